@@ -113,7 +113,7 @@ MORE_CASES = (
 def default_checks(other: Path) -> list[Case]:
     """Return a case for each bundled protocol of the other checkout."""
     listing = run([str(other), "-P", "-m", "quorate.checker", "list", "--format", "json"], Path.cwd(), os.environ)
-    return [Case(each["name"], f"check {each['name']}", ("cold CPU s",)) for each in json.loads(listing.output)]
+    return [Case(model["name"], f"check {model['name']}", ("cold CPU s",)) for model in json.loads(listing.output)]
 
 
 def run_case(python: Path, case: Case) -> Series:
@@ -165,8 +165,11 @@ def _format(value: float) -> str:
 
 def counts_differ(pairs: Sequence[tuple[Series, Series]]) -> bool:
     """Return whether the exhaustive searches of a case with fixed bounds disagree on the number of states."""
-    results = [each.result for pair in pairs for runs in pair for each in runs]
-    return len({each["distinct_states"] for each in results if each.get("exhaustive") and not each["coverage"]}) > 1
+    results = [run.result for pair in pairs for runs in pair for run in runs]
+    return (
+        len({result["distinct_states"] for result in results if result.get("exhaustive") and not result["coverage"]})
+        > 1
+    )
 
 
 def main() -> int:

@@ -123,9 +123,9 @@ class BoundsCase:
 def cases() -> Iterator[BoundsCase]:
     """Yield all cases with their rules, mutants first."""
     yield from mutant_cases()
-    for each in CANDIDATES:
-        kind, breaks = ("candidate", [each.breaks]) if each.breaks else ("control", [])
-        yield BoundsCase(each.name, kind, each.words, frozenset(breaks), each.length)
+    for candidate in CANDIDATES:
+        kind, breaks = ("candidate", [candidate.breaks]) if candidate.breaks else ("control", [])
+        yield BoundsCase(candidate.name, kind, candidate.words, frozenset(breaks), candidate.length)
     for file in DEEP:
         case = BoundsCase(file.stem, "respelled", [str(file)])
         yield from (case, *respelled_cases(case))
@@ -166,7 +166,7 @@ def respelled_cases(case: BoundsCase) -> Iterator[BoundsCase]:
 def breaks_only_rules(case: BoundsCase) -> bool:
     """Return whether a bug's own records name no guarantee."""
     known = properties(System(load_arguments(case.arguments)()).shape)
-    return bool(case.breaks) and case.breaks <= {each.name for each in known if each.is_rule}
+    return bool(case.breaks) and case.breaks <= {declared.name for declared in known if declared.is_rule}
 
 
 def without_rules(chosen: Iterable[BoundsCase]) -> Iterator[BoundsCase]:
@@ -220,7 +220,7 @@ def measure_minimum(case: BoundsCase, folder: str) -> Row:
     if case.rules == "deleted":
         delete_rules(model)
     row: Row = {"verdict": "holds", "property": None, "length": None}
-    for outcome in run_required(model(), ends=lambda each: own_violation(case, each) is not None):
+    for outcome in run_required(model(), ends=lambda ended: own_violation(case, ended) is not None):
         if violation := own_violation(case, outcome):
             length = violation.length if violation.found else None
             row = {"verdict": "violated", "property": violation.name, "length": length, "run": outcome.run.purpose}

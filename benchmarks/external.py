@@ -40,7 +40,7 @@ def measure_speed(command: str, seconds: float) -> str:
 def measure_check(command: str, seed: int, waive_rules: bool = False) -> str:
     """Return a table row with the outcome of the default check."""
     result = check_for(with_node(ExternalRaft, command)(), seed=seed, waive_rules=waive_rules)
-    found = ", ".join(f"{each.name} in {each.length} steps" for each in result.violations)
+    found = ", ".join(f"{violation.name} in {violation.length} steps" for violation in result.violations)
     return f"| `{command}` | {seed} | {result.verdict.value} | {found} | {result.elapsed_seconds:.1f} |"
 
 

@@ -105,8 +105,8 @@ def measure(name: str, seed: int, seconds: float | None) -> str:
     cpu, wall = cpu_seconds(), time.monotonic()
     proof = prove(*(CASES | SET_ASIDE)[name], (), infer=True, seed=seed, time_limit=seconds)
     times = f"{time.monotonic() - wall:.0f} | {cpu_seconds() - cpu:.0f}"
-    declared = [each for each in proof.lemmas if f"def {each}(" not in proof.inferred]
-    lemmas = f"{len(proof.lemmas) - len(declared)} | {', '.join(f'`{each}`' for each in declared) or 'none'}"
+    declared = [lemma for lemma in proof.lemmas if f"def {lemma}(" not in proof.inferred]
+    lemmas = f"{len(proof.lemmas) - len(declared)} | {', '.join(f'`{lemma}`' for lemma in declared) or 'none'}"
     outcome = f"{proof.outcome}: {proof.argument.broken}" if proof.argument else proof.outcome
     return f"| `{name}` | {seed} | {outcome} | {', '.join(proof.unbounded)} | {lemmas} | {times} |"
 

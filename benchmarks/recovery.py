@@ -71,7 +71,9 @@ def measure(protocol: Protocol, is_done: Callable[[Rate], bool], *, is_native: b
     compiled = build_problem(program, protocol, (), symmetry=True, temporal=True)
     options = Options(Limits(states=2**62), threads=1, brief=True, is_target=is_stuck)
     if plan_enumeration(protocol, CheckRequest(bounds=BoundsMode.AUTOMATIC), goal).main.unbounded_network:
-        result = check_unbounded_with_fallback(compiled, lambda each, given, _: explore("auto", each, given), options)
+        result = check_unbounded_with_fallback(
+            compiled, lambda reduced, given, _: explore("auto", reduced, given), options
+        )
     else:
         result = explore("auto", compiled, options)
     if result.violations:

@@ -53,11 +53,11 @@ def measure_run(protocol: Protocol, **options: Any) -> dict[str, float]:
     [result] = run_forked(lambda: [check(protocol, **options)])
     assert result.exhaustive, result.reason
     states, shards = result.distinct_states, result.usage.shards
-    per_state = {name: sum(getattr(each, name) for each in shards) / states for name in ("sent", "disk", "spilled")}
+    per_state = {name: sum(getattr(shard, name) for shard in shards) / states for name in ("sent", "disk", "spilled")}
     return {
         "states": states,
         "depth": result.depth,
-        "seconds": sum(each.seconds for each in result.levels),
+        "seconds": sum(level.seconds for level in result.levels),
         **per_state,
     }
 

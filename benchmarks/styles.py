@@ -35,7 +35,7 @@ def main() -> None:
     options = parser.parse_args()
     parameters = Raft.size_named(options.size).parameters if options.size else {}
     models = Raft(**parameters), EverydayRaft(**parameters)
-    _, *pairs = ([measure(each, options.engine) for each in models] for _ in range(options.runs + 1))
+    _, *pairs = ([measure(model, options.engine) for model in models] for _ in range(options.runs + 1))
     if len({states for pair in pairs for states, _ in pair}) > 1:
         raise SystemExit("the models have different numbers of states")
     ratios = sorted(everyday / bundled for (_, bundled), (_, everyday) in pairs)

@@ -37,7 +37,7 @@ def compare(name: str, runs: int) -> str:
     """Measure one search, and return a line of results."""
     bounds, options = SEARCHES[name]
     models = Raft(**bounds), FsyncRaft(**bounds)
-    _, *pairs = ([measure(each, options) for each in models] for _ in range(runs + 1))
+    _, *pairs = ([measure(model, options) for model in models] for _ in range(runs + 1))
     ratios = sorted(synced / plain for (_, plain), (_, synced) in pairs)
     seconds = statistics.median(plain for (_, plain), _ in pairs)
     (plain_states, _), (synced_states, _) = pairs[0]

@@ -29,7 +29,7 @@ def delete_rules(model: type[Protocol]) -> None:
         for name in methods & vars(base).keys():
             delattr(base, name)
         for name in {"invariants", "step_invariants", "lemmas"} & vars(base).keys():
-            setattr(base, name, tuple(each for each in vars(base)[name] if not is_design_rule(each)))
+            setattr(base, name, tuple(invariant for invariant in vars(base)[name] if not is_design_rule(invariant)))
 
 
 if __name__ == "__main__":

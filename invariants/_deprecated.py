@@ -55,8 +55,8 @@ def votes_safe(p: KeepsVotes) -> bool:
 def _adapt_votes_safe(cls: Any) -> Callable[..., bool] | None:
     """Omit `votes_safe` from a protocol that took it over from Paxos and cannot use it or has its own."""
     has_own = hasattr(cls, "votes_safe") or any(
-        each is not votes_safe and getattr(each, "__name__", "") == "votes_safe"
-        for each in (*cls.invariants, *cls.lemmas)
+        invariant is not votes_safe and getattr(invariant, "__name__", "") == "votes_safe"
+        for invariant in (*cls.invariants, *cls.lemmas)
     )
     is_replaced = decisions.proposals_safe in cls.invariants and not hasattr(cls, "votes")
     return None if has_own or is_replaced else votes_safe
@@ -114,7 +114,11 @@ def _adapt_pairs(
     if not isinstance(definition, FunctionType):
         return current
     if is_bundled(definition):
-        listed = [each for each in (*cls.invariants, *cls.step_invariants, *cls.lemmas) if mentions(each, method)]
+        listed = [
+            invariant
+            for invariant in (*cls.invariants, *cls.step_invariants, *cls.lemmas)
+            if mentions(invariant, method)
+        ]
         for function in (*methods_using(cls, method), *listed):
             rewrite(function, partial(_unpack_triples, method))
         return current

@@ -114,7 +114,7 @@ def _log_recency(process: Appoints) -> tuple[int, int]:
 
 
 def _are_quorum(process: Appoints, members: frozenset[Ref[Any]]) -> bool:
-    return all(2 * len(each & members) > len(each) for each in process.majorities())
+    return all(2 * len(voters & members) > len(voters) for voters in process.majorities())
 
 
 def _majorities_intersect(one: frozenset[Ref[Any]], other: frozenset[Ref[Any]]) -> bool:

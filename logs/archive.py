@@ -40,7 +40,7 @@ class Archive:
     def add_hashes(self, channel: int, batch: int, hashes: Iterable[int]) -> None:
         """Make a batch findable by more hashes."""
         try:
-            rows = [(channel, each, batch) for each in hashes]
+            rows = [(channel, digest, batch) for digest in hashes]
             self._database.executemany("INSERT OR IGNORE INTO keys VALUES (?, ?, ?)", rows)
         except sqlite3.Error as error:
             raise _limit(error) from error

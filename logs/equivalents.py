@@ -58,7 +58,7 @@ class _Remember:
         if committed is not self._committed:
             if not committed >= self._committed:  # The search has gone back.
                 self._committed, self._indices, self._first_missing = frozenset(), set(), 1
-            self._indices.update(each.index for each in committed - self._committed)
+            self._indices.update(commitment.index for commitment in committed - self._committed)
             self._committed = committed
             while self._first_missing in self._indices:
                 self._first_missing += 1
@@ -89,8 +89,12 @@ def _log_terms(p: Has[logs.Leads]) -> bool:
 def _state_machine_safety(p: logs.RemembersCommits) -> bool:
     for log in p.committed_logs():
         size = len(log)
-        for each in p.commitments():
-            if each.index <= size and (entry := log[each.index - 1]) is not each.entry and entry != each.entry:
+        for commitment in p.commitments():
+            if (
+                commitment.index <= size
+                and (entry := log[commitment.index - 1]) is not commitment.entry
+                and entry != commitment.entry
+            ):
                 return False
     return True
 

@@ -54,7 +54,10 @@ class EventChecker:
                     advice = suggest_names(str(event.disk), list(DISK_FATES))
                     raise ModelError("unknown-name", f"a crash cannot leave a disk {event.disk}", instead=advice)
                 parameters = self._signatures[event.who].shape.restart_parameters
-                values, domains = event.restart, {each.name: unbounded(each.domain) for each in parameters}
+                values, domains = (
+                    event.restart,
+                    {parameter.name: unbounded(parameter.domain) for parameter in parameters},
+                )
             case Saves() | BacksUp():
                 return
         is_input = isinstance(event, (Begins, Takes, Crashes))

@@ -36,8 +36,8 @@ class ProcessExecutor:
     ) -> None:
         self._hearing = hearing
         self._reached: list[tuple[Locals, int, tuple[Ref[Any], ...]]] = []
-        faults = (each for each in type(shape.protocol).faults if isinstance(each, Crash))
-        if any(each.title == Crash.title and isinstance(process, each.of) for each in faults):
+        faults = (fault for fault in type(shape.protocol).faults if isinstance(fault, Crash))
+        if any(fault.title == Crash.title and isinstance(process, fault.of) for fault in faults):
             process._seat.on_sync = self._note_sync
         self.process = process
         self._who = process.id

@@ -65,7 +65,7 @@ class Hearing:
             fields = {name: getattr(message, name) for name in domain.field_names}
             candidates = (channel.find(fields) for channel in channels)
             is_forged = bool(faulty) and self._unbounded(kind).contains(message)
-        found = (next((p.source for p in each if matches(p.message) and is_sent(p)), None) for each in candidates)
+        found = (next((p.source for p in packets if matches(p.message) and is_sent(p)), None) for packets in candidates)
         return frozenset(filter(None, found)).union(faulty if is_forged else ())
 
     def _can_forge(self, domain: RecordDomain, matches: Callable[[Any], bool], known: list[tuple[Domain, Any]]) -> bool:
@@ -83,8 +83,8 @@ class Hearing:
     def _list_values(self, who: Ref[Any], call: StepCall) -> list[tuple[Domain, Any]]:
         """Return the values with which a pattern can compare a message, each with its domain."""
         shape = self._shape.shapes[who.cluster]
-        values: Iterator[tuple[Domain, Any]] = zip((each.domain for each in shape.fields), call.fields, strict=True)
+        values: Iterator[tuple[Domain, Any]] = zip((field.domain for field in shape.fields), call.fields, strict=True)
         if call.packet is not None:
             return [*values, (call.packet.handler.message, call.packet.message)]
         parameters = next(method.parameters for method in shape.actions if method.name == call.method)
-        return [*values, *zip((each.domain for each in parameters), call.arguments, strict=True)]
+        return [*values, *zip((parameter.domain for parameter in parameters), call.arguments, strict=True)]

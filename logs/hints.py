@@ -33,7 +33,7 @@ def suggest_fixes(validator: LogValidator, remaining: Iterable[Observation | Non
 def _hints(validator: LogValidator, later: list[Observation]) -> Iterator[str]:
     event = validator.event
     process = validator.processes[event.who]
-    may_lie = any(isinstance(each, Byzantine) for each in type(validator.shape.protocol).faults)
+    may_lie = any(isinstance(fault, Byzantine) for fault in type(validator.shape.protocol).faults)
     if may_lie and not validator.faulty:
         yield "no process counts as Byzantine: if one is, name it with --faulty"
     if isinstance(event, Receives) and not validator.messages.find(event):
@@ -64,7 +64,14 @@ def _misplaced_state(process: ProcessValidator, event: Looks, later: list[Observ
         return
     if any(process.satisfies(transition.before, event) for transition in last.transitions):
         yield f"{who!r} had this state before its latest step: emit Looks before Takes or Receives"
-    upcoming = next((each for each in later if each.who is who and isinstance(each, Takes | Receives | Crashes)), None)
+    upcoming = next(
+        (
+            later_event
+            for later_event in later
+            if later_event.who is who and isinstance(later_event, Takes | Receives | Crashes)
+        ),
+        None,
+    )
     transitions = process.explain(empty_prefixes(process.candidates), upcoming) if upcoming else []
     if any(process.satisfies(transition.after, event) for transition in transitions):
         yield f"{who!r} has this state after its next step: emit Looks after Takes or Receives"

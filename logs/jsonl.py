@@ -79,7 +79,7 @@ class JsonEventReader:
         return peer, message.cls, self._values(get_record_fields(message), line, "fields")
 
     def _values(self, known: Iterable[NamedDomain], line: Members, member: str) -> dict[str, Any]:
-        domains = {each.name: each.domain for each in known}
+        domains = {field.name: field.domain for field in known}
         at = f"/{member}"
         return {
             name: self._value(_lookup(domains, name, at), value, join_pointer(at, name))

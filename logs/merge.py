@@ -94,7 +94,7 @@ class LogMerger(Generic[L]):
         validator, questions = self._validator, self._validator.hearing.questions
         process, state = validator.processes[event.who], validator.search.state
         with suppress(Exception):  # Validation reports the error with its line.
-            moves = [each.moves[-1] for each in process.explain(empty_prefixes(process.candidates), event)]
+            moves = [transition.moves[-1] for transition in process.explain(empty_prefixes(process.candidates), event)]
             has_asked = validator.hearing.questions > questions or any(move.hears for move in moves)
             return has_asked and not any(validator.system.is_heard(state, move) for move in moves)
         return False

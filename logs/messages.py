@@ -217,7 +217,9 @@ class MessageIndex:
 
     def channels_of(self, kind: type, target: Ref[Any] | None, is_scanned: bool) -> list[Channel]:
         """Return the channels of exactly this class, to one target or to all. Scanned ones stay wholly in memory."""
-        channels = [each for (_, to, cls), each in self._channels.items() if cls is kind and target in (None, to)]
+        channels = [
+            matching for (_, to, cls), matching in self._channels.items() if cls is kind and target in (None, to)
+        ]
         if is_scanned:
             self._resident.add(kind)
             for channel in channels:

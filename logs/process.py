@@ -166,7 +166,9 @@ class ProcessValidator:
         for fault in self.faults_of(event):
             points = state.points[::-1] if fault.title == Crash.title else ()
             losses: list[tuple[Locals, Timestamp | None, SyncPoint | None]] = [(state.fields, None, None)]
-            losses += [(point.saved, time, each) for time, point in points for each in self.executor.with_unsent(point)]
+            losses += [
+                (point.saved, time, variant) for time, point in points for variant in self.executor.with_unsent(point)
+            ]
             losses += [(fields, time, None) for time, fields in reversed(unsaved)]
             # Among losses with the same result, the smallest one retracts the fewest messages.
             results: dict[object, tuple[Locals, Timestamp | None, SyncPoint | None]] = {}

@@ -34,7 +34,7 @@ class RemainingCode:
         names = set(_names_from(code, offset))
         yield from names
         owners = [vars(scope[name]) for name in names if isinstance(scope.get(name), ModuleType | type)]
-        for value in [each.get(name) for each in (scope, *self._classes, *owners) for name in names]:
+        for value in [namespace.get(name) for namespace in (scope, *self._classes, *owners) for name in names]:
             function = getattr(value, "__func__", value)
             if isinstance(function, FunctionType) and function not in seen:
                 seen.add(function)
@@ -45,13 +45,17 @@ def _names_from(code: CodeType, offset: int) -> Iterator[str]:
     """Yield the names in all instructions that are reachable from an offset."""
     instructions = list(dis.get_instructions(code))
     # Start with the whole statement, which may already have loaded a helper that it has yet to call.
-    ends = [each.offset for each in instructions if each.offset < offset and each.opname == "STORE_ATTR"]
+    ends = [
+        instruction.offset
+        for instruction in instructions
+        if instruction.offset < offset and instruction.opname == "STORE_ATTR"
+    ]
     offset = max(ends, default=-1) + 1
-    for each in reversed(instructions):
-        if each.offset >= offset and each.opcode in dis.hasjrel:
-            offset = min(offset, each.argval)
-    for each in instructions:
-        if each.offset >= offset and isinstance(each.argval, str):
-            yield each.argval
-        elif each.offset >= offset and isinstance(each.argval, CodeType):
-            yield from _names_from(each.argval, 0)
+    for instruction in reversed(instructions):
+        if instruction.offset >= offset and instruction.opcode in dis.hasjrel:
+            offset = min(offset, instruction.argval)
+    for instruction in instructions:
+        if instruction.offset >= offset and isinstance(instruction.argval, str):
+            yield instruction.argval
+        elif instruction.offset >= offset and isinstance(instruction.argval, CodeType):
+            yield from _names_from(instruction.argval, 0)

@@ -129,7 +129,7 @@ def _replay(system: System, state: State, moves: Sequence[LocalMove]) -> list[Mo
 def _heard_earlier(validator: LogValidator, suffix: Sequence[tuple[GlobalState, LocalMove]]) -> list[Packet]:
     """Return the packets that the moves hear and that were sent before the first of them."""
     heard, first = list[Packet](), suffix[0][0].network
-    for before, move in (each for each in suffix if each[1].hears):
+    for before, move in (taken for taken in suffix if taken[1].hears):
 
         def is_sent(packet: Packet, before: GlobalState = before) -> bool:
             heard.extend([packet] * first.was_sent(packet))

@@ -117,7 +117,9 @@ def _loads(text: str) -> Any:
 def _is_too_deep(value: Any) -> bool:
     level = [value] if isinstance(value, list | dict) else []
     for _ in range(MAX_NESTING):
-        children = (child for each in level for child in (each.values() if isinstance(each, dict) else each))
+        children = (
+            child for container in level for child in (container.values() if isinstance(container, dict) else container)
+        )
         level = [child for child in children if type(child) in (list, dict)]
     return bool(level)
 

@@ -103,7 +103,7 @@ class WitnessSearch:
 
     def revisable_sends(self) -> Iterator[Packet]:
         """Yield the packets that the steps in the window may send."""
-        moves = (move for step in self._steps.values() for each in step.transitions for move in each.moves)
+        moves = (move for step in self._steps.values() for transition in step.transitions for move in transition.moves)
         return (packet for move in moves for packet in move.sent)
 
     def resize_window(self) -> None:
@@ -128,7 +128,7 @@ class WitnessSearch:
         self._crashes = [crash for crash in self._crashes if crash.number >= self._first]
         for crash in reversed(self._crashes):
             if crash.number >= number:
-                times = [move.call.lost_from for each in crash.transitions for move in each.moves]
+                times = [move.call.lost_from for transition in crash.transitions for move in transition.moves]
                 number = min([number, *[time[0] for time in times if time]])
         return number
 

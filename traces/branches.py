@@ -48,9 +48,9 @@ class BranchCoverage:
     def __init__(self, system: System) -> None:
         shape = system.shape
         functions = set(_find_reachable_functions(type(system.protocol), [method.name for method in shape.actions]))
-        for each in shape.shapes.values():
-            names = [*(m.name for m in each.actions), *(h.name for h in each.handlers.values())]
-            functions.update(_find_reachable_functions(each.cls, [*names, *filter(None, [each.restart])]))
+        for process in shape.shapes.values():
+            names = [*(m.name for m in process.actions), *(h.name for h in process.handlers.values())]
+            functions.update(_find_reachable_functions(process.cls, [*names, *filter(None, [process.restart])]))
         self._forks = {function.__code__: _find_branch_points(function.__code__) for function in functions}
 
     @property
@@ -116,7 +116,7 @@ def _find_branch_points(code: CodeType) -> BranchPoints:
 def may_sync(cls: type, method: str) -> bool:
     """Return whether a method, or a helper that it may call, refers to `sync`."""
     functions = _find_reachable_functions(cls, [method])
-    values = (each.__globals__.get(name) for each in functions for name in _collect_names(each.__code__))
+    values = (function.__globals__.get(name) for function in functions for name in _collect_names(function.__code__))
     return any(value is sync or (isinstance(value, ModuleType) and vars(value).get("sync") is sync) for value in values)
 
 

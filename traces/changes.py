@@ -28,8 +28,8 @@ class FieldChange(NamedTuple):
         old, new = _format_members(self.old), _format_members(self.new)
         if old is None or new is None:
             return f"{format_encoded(self.old)} -> {format_encoded(self.new)}"
-        gained, lost = [each for each in new if each not in old], [each for each in old if each not in new]
-        return "; ".join(f"{verb} {', '.join(each)}" for verb, each in (("gains", gained), ("loses", lost)) if each)
+        gained, lost = [item for item in new if item not in old], [item for item in old if item not in new]
+        return "; ".join(f"{verb} {', '.join(items)}" for verb, items in (("gains", gained), ("loses", lost)) if items)
 
     def narrowed(self) -> Iterator[FieldChange]:
         """Yield the parts of a list that change, such as `log[2].term` or `log[3:]`, or else this change."""

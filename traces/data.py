@@ -63,7 +63,7 @@ class TraceData:
     def steps(self) -> list[dict[str, Any]]:
         """The steps as JSON, in the layout of a trace file."""
         parts = enumerate(zip(self.moments, self._states_before, self.evidence, strict=True))
-        return [encode_moment(self.system, number, *each) for number, each in parts]
+        return [encode_moment(self.system, number, *part) for number, part in parts]
 
     @property
     def _states_before(self) -> list[State | None]:

@@ -117,8 +117,8 @@ class DetourSearch:
 
     def as_recording(self, run: Run, rest: Sequence[dict[str, Any]] = ()) -> Recording:
         """Return the recording of a run, followed by some of the recorded steps."""
-        states = None, *(each.state for each in run.moments)
-        steps = [encode_moment(self._system, at, each, states[at]) for at, each in enumerate(run.moments)]
+        states = None, *(moment.state for moment in run.moments)
+        steps = [encode_moment(self._system, at, moment, states[at]) for at, moment in enumerate(run.moments)]
         header = replace(self._recording.header, length=len(steps) + len(rest) - 1, loop=run.loop)
         return replace(self._recording, header=header, steps=[*steps, *rest])
 
@@ -206,7 +206,7 @@ class DetourSearch:
                 yield moment
 
     def _list_expiries(self, state: State) -> list[Step]:
-        return [Step(Kind.ACTION, each.field.expiry, each.process) for each in running_timers(self._system, state)]
+        return [Step(Kind.ACTION, timer.field.expiry, timer.process) for timer in running_timers(self._system, state)]
 
     def _list_own_steps(self, state: State, recorded: RecordedStep) -> list[Step]:
         """Return the steps of a recorded step's process, starting with those that are most like it. None is a fault."""
@@ -216,8 +216,8 @@ class DetourSearch:
             number = system.number(process)
             actions = system.moves.actions(number, state.processes[number], system.inbox(state, process))
             steps += (step for step, _ in actions)
-            envelopes = (each for each in system.deliverable(state) if each.target == process)
-            steps += (system.moves.delivery_step(number, each) for each in envelopes)
+            envelopes = (envelope for envelope in system.deliverable(state) if envelope.target == process)
+            steps += (system.moves.delivery_step(number, envelope) for envelope in envelopes)
         elif recorded["kind"] == Kind.ACTION.value:
             steps += system.protocol_steps
         sender = recorded["message"] and recorded["message"]["src"]
@@ -225,7 +225,7 @@ class DetourSearch:
         def distance(step: Step) -> tuple[bool, bool]:
             return step.name != recorded["action"], sender != (step.envelope and repr(step.envelope.source))
 
-        steps = sorted((each for each in steps if each.title not in self._recording.header.without), key=distance)
+        steps = sorted((own for own in steps if own.title not in self._recording.header.without), key=distance)
         with suppress(StepDisabled, TraceError):  # it may be a fault or a forgery
             steps.insert(0, match_step(system, state, dict(recorded)))
         return steps

@@ -35,7 +35,7 @@ class RecordedEffect:
         """Return whether some steps make at least the recorded changes and messages, and change no other process."""
         if end is None or self._recorded["state"] is None:  # a step that fails has no state
             return end is None and self._recorded["state"] is None
-        if self._has_crash and not any(each.step.is_crash for each in moments):
+        if self._has_crash and not any(moment.step.is_crash for moment in moments):
             return False
         for key, value in self._fields_of(end).items():
             if key not in self._new or agree(self._new[key], value):
@@ -48,8 +48,8 @@ class RecordedEffect:
 
     def is_sent(self, moments: Sequence[Moment]) -> bool:
         """Return whether some steps send all the recorded messages."""
-        sent = [each for moment in moments for each in encode_sent(self._system, moment.sent)]
-        return all(any(self._is_like(wanted, each) for each in sent) for wanted in self._recorded["sent"])
+        sent = [message for moment in moments for message in encode_sent(self._system, moment.sent)]
+        return all(any(self._is_like(wanted, message) for message in sent) for wanted in self._recorded["sent"])
 
     def _is_like(self, wanted: Any, message: Any) -> bool:
         if self._system.nodes:  # a body is opaque, and may have been renamed or encoded differently

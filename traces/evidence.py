@@ -18,7 +18,9 @@ def find_evidence(system: System, before: State | None, step: Step) -> Evidence:
         return NO_EVIDENCE
     heard = system.heard_by(before, step)
     received = [step.envelope] if step.envelope and step.kind is Kind.RECEIVE else []
-    return Evidence(heard, tuple(each for each in dict.fromkeys([*received, *heard]) if system.is_forged(before, each)))
+    return Evidence(
+        heard, tuple(envelope for envelope in dict.fromkeys([*received, *heard]) if system.is_forged(before, envelope))
+    )
 
 
 def encode_step_in(system: System, before: State | None, step: Step, evidence: Evidence) -> dict[str, Json]:
@@ -26,7 +28,7 @@ def encode_step_in(system: System, before: State | None, step: Step, evidence: E
     encoded = encode_step(system, step)
     for name, envelopes in evidence._asdict().items():
         if envelopes:
-            encoded[name] = [encode_envelope(system, each) for each in envelopes]
+            encoded[name] = [encode_envelope(system, envelope) for envelope in envelopes]
     if before is not None and isinstance(crash := encoded.get("crash"), dict):
         crash |= _describe_interruption(system, before, step)
     return encoded

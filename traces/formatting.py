@@ -120,10 +120,13 @@ def format_whole_step(step: Mapping[str, Any]) -> str:
             return f"{process} receives {received} from {message['src']}, and a copy stays in flight"
         case "action" if step["action"] == FORWARDED and step.get("forged"):
             author, m = step["arguments"]["author"], step["arguments"]["m"]
-            for each in step.get("heard", ()):
-                if each["src"] == author and m in (each["fields"], {"type": each["type"], "fields": each["fields"]}):
+            for heard in step.get("heard", ()):
+                if heard["src"] == author and m in (
+                    heard["fields"],
+                    {"type": heard["type"], "fields": heard["fields"]},
+                ):
                     relay = step["forged"][0]["src"]
-                    return f"{process} receives {format_encoded_message(each)} from {author}, forwarded by {relay}"
+                    return f"{process} receives {format_encoded_message(heard)} from {author}, forwarded by {relay}"
         case "lose":
             return f"the network loses {format_envelope(message)}"
         case "crash" if step["action"] in _DISK_FAULTS:

@@ -20,7 +20,11 @@ def walk(data: Any) -> Iterator[Any]:
     level = [data]
     for _ in range(MAX_NESTING + 1):
         yield from level
-        containers = (each for each in level if isinstance(each, (dict, list)))
-        level = [child for each in containers for child in (each.values() if isinstance(each, dict) else each)]
+        containers = (item for item in level if isinstance(item, (dict, list)))
+        level = [
+            child
+            for container in containers
+            for child in (container.values() if isinstance(container, dict) else container)
+        ]
     if level:
         raise RecursionError

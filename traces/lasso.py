@@ -73,7 +73,7 @@ class Lasso:
         """Return the steps that would change the state, including those that a bound prunes, unless optional."""
         attempts = self._specification.attempts(state)
         steps = (step for step, tried in attempts if not (isinstance(tried, Outcome) and tried.state == state))
-        return [each for step in steps if not (each := self._specification.with_timer(state, step)).is_optional]
+        return [timed for step in steps if not (timed := self._specification.with_timer(state, step)).is_optional]
 
     def _taken(self) -> list[Step]:
         steps = zip(self._states[self._loop :], self._trace.moments[self._loop + 1 :], strict=False)
@@ -81,13 +81,20 @@ class Lasso:
 
     def _find_unmet_condition(self) -> Condition | None:
         conditions = self._specification.conditions
-        taken = {each for step in self._taken() for each in conditions(step)}
+        taken = {condition for step in self._taken() for condition in conditions(step)}
         enabled = [
-            dict.fromkeys(each for step in self._enabled(state) for each in conditions(step))
+            dict.fromkeys(condition for step in self._enabled(state) for condition in conditions(step))
             for state in self._states[self._loop :]
         ]
-        waiting = (each for in_state in enabled for each in in_state if each not in taken)
-        return next((each for each in waiting if each.declaration.strong or all(each in s for s in enabled)), None)
+        waiting = (condition for in_state in enabled for condition in in_state if condition not in taken)
+        return next(
+            (
+                condition
+                for condition in waiting
+                if condition.declaration.strong or all(condition in s for s in enabled)
+            ),
+            None,
+        )
 
     def explain(self) -> tuple[Reason, ...]:
         """Return the reasons for the violation, followed by the steps that more fairness would force."""

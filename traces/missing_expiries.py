@@ -26,7 +26,7 @@ def add_missing_expiries(trace: Trace) -> Trace | None:
         variants = list(_with_one_expiry(trace, first))
         if not variants:
             return None
-        trace = next((each for each in variants if _is_possible_until(each, first + 1)), variants[0])
+        trace = next((variant for variant in variants if _is_possible_until(variant, first + 1)), variants[0])
         if not trace.is_impossible:
             return trace
     return None
@@ -34,7 +34,7 @@ def add_missing_expiries(trace: Trace) -> Trace | None:
 
 def _with_one_expiry(trace: Trace, number: int) -> Iterator[Trace]:
     """Yield the counterexamples in which one more timer expires just before a step."""
-    steps, replayer = [each.step for each in trace.moments], PartialReplayer(trace.system, trace)
+    steps, replayer = [moment.step for moment in trace.moments], PartialReplayer(trace.system, trace)
     for timer in running_timers(trace.system, trace.moments[number - 1].state):
         expiry = Step(Kind.ACTION, timer.field.expiry, timer.process)
         if timer.expires_in(steps[number]):

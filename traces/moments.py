@@ -75,7 +75,7 @@ class Reason:
 
 def find_sentence(reasons: Iterable[Reason]) -> str:
     """Return the sentence of the `@explanation` behind some reasons, or an empty string."""
-    return next((each.sentence for each in reasons if each.sentence), "")
+    return next((reason.sentence for reason in reasons if reason.sentence), "")
 
 
 class Execution(Protocol):

@@ -29,7 +29,7 @@ def list_placements(recording: Recording, number: int, others: Iterable[Interrup
     step = recording.steps[number]
     whole = {name: value for name, value in step.items() if name != "crash"}
     crash = whole | {"kind": "crash", "action": "crash", "arguments": step["crash"]["arguments"], "message": None}
-    places = ({"sync": each.sync, "fault": each.fault, "unsent": list(each.unsent)} for each in others)
+    places = ({"sync": other.sync, "fault": other.fault, "unsent": list(other.unsent)} for other in others)
     moved = [[step | {"crash": step["crash"] | place}] for place in places]
     for steps in (*moved, [whole, crash], [crash]):
         header, added = recording.header, len(steps) - 1

@@ -40,7 +40,7 @@ def find_objection(system: System, moments: Sequence[Moment], violated: str, loo
         if not repeated.allow(*repeated.repeat_last(len(cycle))):
             return NO_REPETITION
     # A lemma is about the states of the search, which a proof generalises.
-    invariants = (each for each in properties(system.shape) if each.name == violated and not each.lemma)
+    invariants = (declared for declared in properties(system.shape) if declared.name == violated and not declared.lemma)
     for invariant in invariants:
         if moments[-1].state is not None and (objection := _reevaluate(clocks, invariant)):
             return objection
@@ -76,8 +76,8 @@ class _Clocks:
         self.system, self.moments = system, moments
         self.has_new_order = False
         """Whether `outlasts` was true in a view, although no margin says so."""
-        self._running = [list(running_timers(system, each.state)) for each in moments]
-        self._owners = list(dict.fromkeys(each.process for timers in self._running for each in timers))
+        self._running = [list(running_timers(system, moment.state)) for moment in moments]
+        self._owners = list(dict.fromkeys(timer.process for timers in self._running for timer in timers))
 
     @property
     def may_disagree(self) -> bool:
@@ -85,7 +85,7 @@ class _Clocks:
         if drift_rate(self.system) == 1:
             return False
         for timers in self._running:
-            distinct = {(each.process, each.tag) for each in timers if each.keeps_time}
+            distinct = {(timer.process, timer.tag) for timer in timers if timer.keeps_time}
             if len(distinct) > len({process for process, _ in distinct}):
                 return True
         return False
@@ -96,7 +96,7 @@ class _Clocks:
 
         solver = z3.SolverFor("QF_LRA", ctx=z3.Context())
         solver.set("ctrl_c", False)
-        solver.from_string(self._problem + "".join(f"(assert {each})" for each in conditions))
+        solver.from_string(self._problem + "".join(f"(assert {condition})" for condition in conditions))
         return bool(solver.check() != z3.unsat)
 
     def repeat_last(self, length: int) -> Iterator[str]:
@@ -124,13 +124,13 @@ class _Clocks:
     def view(self, state: State, number: int) -> View:
         """Return a view of the state after a step, in which `outlasts` knows all that follows from the run."""
         view = self.system.filled_view(state)
-        timers = {(each.process, each.field.name): each for each in self._running[number] if each.keeps_time}
+        timers = {(timer.process, timer.field.name): timer for timer in self._running[number] if timer.keeps_time}
 
         def outlasts(first: FieldTimer, second: FieldTimer) -> bool:
-            pair = [timers.get((each.process.id, each.field.name)) for each in (first, second)]
+            pair = [timers.get((given.process.id, given.field.name)) for given in (first, second)]
             if pair[0] is None or pair[1] is None:
                 return False
-            least, most = (self._time_left(each, number) for each in (pair[0], pair[1]))
+            least, most = (self._time_left(timer, number) for timer in (pair[0], pair[1]))
             if pair[0].process != pair[1].process:
                 most = f"(* {_number(drift_rate(self.system))} {most})"
             is_later = not self.allow(f"(<= {least} {most})")
@@ -146,7 +146,7 @@ class _Clocks:
     def _time_left(self, timer: Running, number: int) -> str:
         """Return the time on its own clock for which a timer still runs after a step."""
         start = number
-        while any((each.process, each.tag) == (timer.process, timer.tag) for each in self._running[start - 1]):
+        while any((earlier.process, earlier.tag) == (timer.process, timer.tag) for earlier in self._running[start - 1]):
             start -= 1
         return f"(- {timer.duration} {self._elapsed(timer.process, start, number)})"
 
@@ -160,12 +160,12 @@ class _Clocks:
                 real, shown = self._elapsed(None, number - 1, number), self._elapsed(owner, number - 1, number)
                 conditions.append(f"(<= {shown} {real} (* {_number(drift_rate(self.system))} {shown}))")
         declarations = "".join(f"(declare-const {name} Real)" for name in names)
-        return declarations + "".join(f"(assert {each})" for each in conditions)
+        return declarations + "".join(f"(assert {condition})" for condition in conditions)
 
     def _as_text(self, constraints: Iterable[Constraint]) -> Iterator[str]:
-        for each in constraints:
-            elapsed = self._elapsed(each.process, each.since, each.until)
-            yield f"({'>' if each.is_strict else '>='} {elapsed} {_number(each.least)})"
+        for constraint in constraints:
+            elapsed = self._elapsed(constraint.process, constraint.since, constraint.until)
+            yield f"({'>' if constraint.is_strict else '>='} {elapsed} {_number(constraint.least)})"
 
     def _elapsed(self, owner: Ref[Any] | None, since: int, until: int) -> str:
         return f"(- {self._name(owner, until)} {self._name(owner, since)})"

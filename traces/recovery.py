@@ -123,7 +123,7 @@ def _explain_goal(stuck: Stuck, stall: Stall) -> Iterator[Reason]:
         yield Reason("no process accepts a new request", "", 0)
     else:
         view = system.predicates.load(system.decode(node), stuck.down)
-        yield from explain(Property(system.goal.name, system.goal.method, lambda each: each.protocol), view)
+        yield from explain(Property(system.goal.name, system.goal.method, lambda seen: seen.protocol), view)
 
 
 def _list_guards(stuck: Stuck, stall: Stall) -> Iterator[Reason]:
@@ -135,21 +135,21 @@ def _list_guards(stuck: Stuck, stall: Stall) -> Iterator[Reason]:
     state, reset = system.decode(node), []
     blocked: dict[tuple[str, bool], tuple[Step, StopSite]] = {}
     enabled: set[str] = set()
-    absent, inboxes = {*stuck.down, *system.system.faulty(state)}, [each.inbox for each in system.hearings(node)]
+    absent, inboxes = {*stuck.down, *system.system.faulty(state)}, [hearing.inbox for hearing in system.hearings(node)]
     for number, steps in enumerate(system.steps):
-        for each in (each for each in steps if each.step.process not in absent):
-            site = _find_failed_guard(system.system, state, each.step, inboxes)
+        for stopped in (candidate for candidate in steps if candidate.step.process not in absent):
+            site = _find_failed_guard(system.system, state, stopped.step, inboxes)
             if site is not None and is_generated_file(site.file):
                 continue  # the expiry of a timer that does not run
             if site is not None:
-                key = each.step.title, _is_bundled(site)
+                key = stopped.step.title, _is_bundled(site)
                 is_further = key not in blocked or site.progress > blocked[key][1].progress
-                if is_further and _may_read_field(system.system, each.step, site):
-                    blocked[key] = each.step, site
-            elif each.is_timer and system.is_timer_reset(node, number):
-                reset.append(str(each.step.process))
+                if is_further and _may_read_field(system.system, stopped.step, site):
+                    blocked[key] = stopped.step, site
+            elif stopped.is_timer and system.is_timer_reset(node, number):
+                reset.append(str(stopped.step.process))
             else:
-                enabled.add(each.step.title)
+                enabled.add(stopped.step.title)
     guards = [(step, site) for step, site in blocked.values() if step.title not in enabled]
     own = sorted(
         (guard for guard in blocked.values() if not _is_bundled(guard[1])), key=lambda guard: guard not in guards
@@ -179,7 +179,9 @@ def _may_read_field(system: System, step: Step, site: StopSite) -> bool:
             case ast.Name(id=name) if name not in (own, *arguments):
                 if constants.get(name, heard) is heard:  # a local variable may hold the value of a field
                     return True
-            case ast.Call(args=passed) if any(isinstance(each, ast.Name) and each.id == own for each in passed):
+            case ast.Call(args=passed) if any(
+                isinstance(argument, ast.Name) and argument.id == own for argument in passed
+            ):
                 return True
     return False
 

@@ -50,7 +50,9 @@ def follow_renames(recording: Recording, system: System, given: Mapping[str, str
     """Return the recording with the model's names, as far as they can be inferred or are `given`, and the renames."""
     renamed: dict[str, str] = {}
     tried: set[Name] = set()
-    while obsolete := next((each for each in _list_obsolete(recording, system) if each[0] not in tried), None):
+    while obsolete := next(
+        (candidate for candidate in _list_obsolete(recording, system) if candidate[0] not in tried), None
+    ):
         name, candidates = obsolete
         tried.add(name)
         chosen = given.get(name.text) or _choose(recording, system, name, candidates)
@@ -79,7 +81,7 @@ def _list_obsolete(recording: Recording, system: System) -> Iterator[tuple[Name,
     for step in recording.steps:
         kind, cluster = Kind(step["kind"]), _cluster_of(step["process"])
         if kind in (Kind.ACTION, Kind.INITIAL) and (step["process"] is None or step["process"] in refs):
-            methods = {each.name: each for each in list_step_methods(system, kind, refs.get(step["process"]))}
+            methods = {method.name: method for method in list_step_methods(system, kind, refs.get(step["process"]))}
             if step["action"] in methods:
                 parameters = methods[step["action"]].parameters
                 yield from _list_obsolete_members("argument", step["action"], step["arguments"], parameters)
@@ -101,7 +103,7 @@ def _list_obsolete(recording: Recording, system: System) -> Iterator[tuple[Name,
 def _list_obsolete_members(
     kind: NameKind, owner: str, recorded: Mapping[str, Any], declared: Sequence[NamedDomain]
 ) -> Iterator[tuple[Name, list[str]]]:
-    domains = {each.name: each.domain for each in declared}
+    domains = {field.name: field.domain for field in declared}
     for name, value in recorded.items():
         if name not in domains:
             yield Name(kind, name, owner), [other for other in domains if other not in recorded]
@@ -189,7 +191,7 @@ def _effects(before: RecordedStep | None, step: RecordedStep) -> set[tuple[str, 
         effects.add(("send", message["dst"], message["type"]))
     if before is None or step["state"] is None:
         return effects
-    old, new = ({"": each["state"]["shared"], **each["state"]["processes"]} for each in (before, step))
+    old, new = ({"": moment["state"]["shared"], **moment["state"]["processes"]} for moment in (before, step))
     for owner, fields in new.items():
         for field, value in fields.items():
             if old[owner].get(field) != value:

@@ -314,8 +314,12 @@ class _Replayer:
         variants = (
             variant.crash for _, _, (variant, _) in self._system.interruptions(before, step._replace(crash=None))
         )
-        others = [each for each in variants if each and each.fault in faults and each.arguments == step.crash.arguments]
-        others = [each for each in others if each != step.crash]
+        others = [
+            variant
+            for variant in variants
+            if variant and variant.fault in faults and variant.arguments == step.crash.arguments
+        ]
+        others = [other for other in others if other != step.crash]
         for crash in (step.crash, *others):
             moved = step._replace(crash=crash)
             try:

@@ -143,7 +143,7 @@ class Replayed:
             )
         if self.has_detours:
             lines.append("  with other steps in place of some recorded ones; save the trace again")
-        lines += (f"  warning: {each}" for each in self.warnings)
+        lines += (f"  warning: {warning}" for warning in self.warnings)
         if self.differs_from is not None:
             at = f"from step {self.differs_from} on"
             lines.append(f"  the states differ from the recorded ones {at}: {self.difference}")

@@ -24,7 +24,7 @@ def encode_state(system: System, state: State) -> dict[str, Json]:
     """Encode a state as canonical JSON."""
     stored = zip(system.refs, state.processes, strict=True)
     processes: dict[str, Any] = {
-        repr(ref): encode_fields(get_process_fields(system, ref), each) for ref, each in stored
+        repr(ref): encode_fields(get_process_fields(system, ref), values) for ref, values in stored
     }
     for timer in running_timers(system, state):
         processes[repr(timer.process)][timer.field.name] = f"Timer({timer.duration})"

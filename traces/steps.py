@@ -159,8 +159,8 @@ def get_expected_parameters(system: System, step: Step, has_arguments: bool) -> 
     """Return the parameters of a step whose arguments are yet to be decoded. A crash without any may be for good."""
     if step.kind is not Kind.CRASH or step.process is None:
         return get_step_parameters(system, step)
-    crashes = [each for each in system.faults if isinstance(each, Crash) and each.title == step.name]
-    may_stay_down = any(each.stays_down and step.process in system.shape.members(each.of) for each in crashes)
+    crashes = [fault for fault in system.faults if isinstance(fault, Crash) and fault.title == step.name]
+    may_stay_down = any(crash.stays_down and step.process in system.shape.members(crash.of) for crash in crashes)
     return get_restart_parameters(system, step.process, may_stay_down and not has_arguments)
 
 

@@ -14,7 +14,7 @@ from ..models.semantics.properties import properties
 def property_summaries(system: System) -> dict[str, str]:
     """Return the first sentence of each property's docstring, by property name."""
     goals = {goal.name: inspect.getdoc(goal.method) or "" for goal in recovery_goals(type(system.protocol))}
-    documented = {each.name: each.documentation for each in properties(system.shape)} | goals
+    documented = {declared.name: declared.documentation for declared in properties(system.shape)} | goals
     documented |= temporal_docstrings(type(system.protocol))
     return {name: _first_sentence(documentation) for name, documentation in documented.items()}
 

@@ -38,7 +38,7 @@ def find_times(system: System, moments: Sequence[Moment]) -> tuple[Decimal, ...]
     if not _solve(needed, gaps[-1]):
         return ()
     apart = [Constraint(*pair, Decimal(0), True) for pair in pairwise(range(1, len(moments)))]
-    return next(filter(None, (_solve(each, gap) for each in ([*needed, *apart], needed) for gap in gaps)))
+    return next(filter(None, (_solve(constraints, gap) for constraints in ([*needed, *apart], needed) for gap in gaps)))
 
 
 def drift_rate(system: System) -> Decimal:
@@ -52,10 +52,10 @@ def list_constraints(system: System, moments: Sequence[Moment], rate: Decimal) -
 
     A step that starts a timer ties with no earlier step, and with no deadline.
     """
-    running = [[each for each in running_timers(system, moment.state) if each.keeps_time] for moment in moments]
+    running = [[live for live in running_timers(system, moment.state) if live.keeps_time] for moment in moments]
     started: dict[object, int] = {}
     for number, (before, after) in enumerate(pairwise(running), 1):
-        new = {(each.process, each.tag) for each in after} - {(each.process, each.tag) for each in before}
+        new = {(live.process, live.tag) for live in after} - {(live.process, live.tag) for live in before}
         yield Constraint(number - 1, number, Decimal(0), bool(new) and number > 1)
         for timer in before:
             start = started[timer.process, timer.tag]
@@ -71,8 +71,8 @@ def _solve(constraints: Sequence[Constraint], gap: Decimal) -> tuple[Decimal, ..
 
     graph: networkx.MultiDiGraph[int] = networkx.MultiDiGraph()
     graph.add_node(0)
-    for each in constraints:
-        graph.add_edge(each.since, each.until, weight=-each.least - gap * each.is_strict)
+    for constraint in constraints:
+        graph.add_edge(constraint.since, constraint.until, weight=-constraint.least - gap * constraint.is_strict)
     try:
         distances = networkx.single_source_bellman_ford_path_length(graph, 0)
     except networkx.NetworkXUnbounded:

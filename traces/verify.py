@@ -138,9 +138,9 @@ def retake(system: System, before: State | None, step: Step, wanted: Callable[[S
     if before is None or step.kind not in (Kind.LOSE, Kind.CRASH):
         return system.take(before, step)
     results = list(system.results_of(before, step))
-    for each in results:
-        if wanted is None and isinstance(each, StepFailed):
-            raise each
-        if wanted is not None and isinstance(each, Outcome) and wanted(each.state):
-            return each
-    return next((each for each in results if isinstance(each, Outcome)), None) or system.take(before, step)
+    for result in results:
+        if wanted is None and isinstance(result, StepFailed):
+            raise result
+        if wanted is not None and isinstance(result, Outcome) and wanted(result.state):
+            return result
+    return next((result for result in results if isinstance(result, Outcome)), None) or system.take(before, step)

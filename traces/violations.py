@@ -138,4 +138,4 @@ def reproduce_exception(system: System, before: State | None, step: Step, after:
     """Return the exception that a step raises or, if it leads to `after`, that a property raises there."""
     if after is not None:
         return _find_failure(system, _build_full_evaluator(system), before, step, after)
-    return next((each.cause for each in system.results_of(before, step) if isinstance(each, StepFailed)), None)
+    return next((result.cause for result in system.results_of(before, step) if isinstance(result, StepFailed)), None)

@@ -62,11 +62,11 @@ def reply(history: list[Json]) -> Json:
     """Run a new peer through its inputs, and describe it after the last."""
     start, *inputs = history
     peer = Peer(start["node"], start["nodes"], {"promised": 0, "accepted": [], "decided": None})
-    for each in inputs:
+    for event in inputs:
         peer.outbox = []
-        match each["input"]:
+        match event["input"]:
             case "receive":
-                peer.receive(each["from"], each["body"])
+                peer.receive(event["from"], event["body"])
             case "propose":
                 peer.propose()
             case "crash":

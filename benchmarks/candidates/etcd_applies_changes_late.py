@@ -23,7 +23,7 @@ class AppliesChangesLate(MembershipServer):
         self.applied = self.commit
 
     def latest_members(self) -> frozenset[Ref[Server]]:
-        known = tuple(each for each in self.configurations if each.index <= self.applied)
+        known = tuple(configuration for configuration in self.configurations if configuration.index <= self.applied)
         return known[-1].members if known else self.initial_members()
 
     def is_settled(self) -> bool:

@@ -218,5 +218,5 @@ class EPaxos(Protocol):
     @invariant
     def agreement(self) -> bool:
         """All replicas commit the command with the same dependencies."""
-        committed = [each for each in self.replicas if each.status == "committed"]
+        committed = [replica for replica in self.replicas if replica.status == "committed"]
         return all(a.deps == b.deps for a in committed for b in committed)

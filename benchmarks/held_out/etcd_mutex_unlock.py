@@ -141,4 +141,4 @@ class EtcdMutex(Protocol):
     @invariant
     def mutual_exclusion(self) -> bool:
         """At most one session holds the lock."""
-        return sum(each.state == "holding" for each in self.sessions) <= 1
+        return sum(session.state == "holding" for session in self.sessions) <= 1

@@ -122,7 +122,7 @@ class HotStuff(Protocol):
     @invariant
     def agreement(self) -> bool:
         """The blocks that correct replicas have committed are on one branch."""
-        correct = [each for each in self.replicas if not is_faulty(each)]
+        correct = [replica for replica in self.replicas if not is_faulty(replica)]
         return all(
             extends(a.committed, b.committed) or extends(b.committed, a.committed) for a in correct for b in correct
         )
@@ -130,4 +130,4 @@ class HotStuff(Protocol):
     @step_invariant
     def finality(self, after: HotStuff) -> bool:
         """No replica abandons a block that it has committed."""
-        return all(extends(after.replicas[each.id].committed, each.committed) for each in self.replicas)
+        return all(extends(after.replicas[replica.id].committed, replica.committed) for replica in self.replicas)

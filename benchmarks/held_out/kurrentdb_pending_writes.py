@@ -173,8 +173,8 @@ class Node(Process):
 
     def complete(self, position: int) -> None:
         """Answer the clients whose writes are at or before a position."""
-        self.acknowledged |= {(each, self.log[each - 1]) for each in self.pending if each <= position}
-        self.pending = {each for each in self.pending if each > position}
+        self.acknowledged |= {(waiting, self.log[waiting - 1]) for waiting in self.pending if waiting <= position}
+        self.pending = {waiting for waiting in self.pending if waiting > position}
 
 
 class KurrentDb(Protocol):

@@ -195,5 +195,5 @@ class RocketMq(Protocol):
     @invariant
     def no_message_lost(self) -> bool:
         """The elected master has every message that was confirmed to a producer."""
-        masters = [self.brokers[each.master] for each in self.controllers if each.master is not None]
+        masters = [self.brokers[controller.master] for controller in self.controllers if controller.master is not None]
         return all(master.log[: len(b.confirmed)] == b.confirmed for master in masters for b in self.brokers)

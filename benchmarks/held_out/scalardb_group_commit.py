@@ -190,8 +190,8 @@ class ScalarDb(Protocol):
     def atomicity(self) -> bool:
         """No transaction has both a committed and a rolled-back record."""
         return not any(
-            a.records.get(each.id) == "committed" and b.records.get(each.id) == "rolled_back"
-            for each in self.transactions
+            a.records.get(transaction.id) == "committed" and b.records.get(transaction.id) == "rolled_back"
+            for transaction in self.transactions
             for a in self.shards
             for b in self.shards
         )
@@ -200,8 +200,8 @@ class ScalarDb(Protocol):
     def outcome_is_kept(self) -> bool:
         """No record contradicts the outcome that the client was told."""
         return all(
-            shard.records.get(each.id) != ("rolled_back" if each.told_client else "committed")
-            for each in self.transactions
+            shard.records.get(transaction.id) != ("rolled_back" if transaction.told_client else "committed")
+            for transaction in self.transactions
             for shard in self.shards
-            if each.told_client is not None
+            if transaction.told_client is not None
         )

@@ -34,7 +34,9 @@ def select(args: argparse.Namespace) -> list[ProofTool]:
     """Return the tools selected by `--only`, by default all."""
     every = create_tools(args.mypyvy, args.time_limit)
     prefixes = tuple(args.only) or ("",)
-    return [each for each in every if each.case.startswith(prefixes) or each.tool.startswith(prefixes)]
+    return [
+        benchmark for benchmark in every if benchmark.case.startswith(prefixes) or benchmark.tool.startswith(prefixes)
+    ]
 
 
 def write(table: Sequence[ProofRow], out: Path | None) -> None:

@@ -58,7 +58,7 @@ def _lemma_only_functions(lemmas: list[str], program: ir.Program) -> Iterator[Pl
 
 def _other_entry_points(program: ir.Program, lemmas: list[str]) -> Iterator[str]:
     yield from (*program.initial, *program.actions, *program.histories, *program.constraints)
-    yield from (each.function for each in program.assumptions)
+    yield from (assumption.function for assumption in program.assumptions)
     yield from (step for process in program.processes for step in process.steps)
     for prop in (*program.invariants, *program.step_invariants):
         yield from (name for name in (prop.function, prop.witness) if name and name not in lemmas)
@@ -73,7 +73,7 @@ def _reachable(names: Iterable[str], program: ir.Program) -> set[str]:
         if name not in reached:
             reached.add(name)
             nodes = ir.walk(*program.functions[name].body)
-            waiting += [each for node in nodes for each in getattr(node, "functions", ())]
+            waiting += [function for node in nodes for function in getattr(node, "functions", ())]
     return reached
 
 

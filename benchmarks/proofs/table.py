@@ -49,7 +49,7 @@ def _run(run: SeedRun) -> Record:
 
 def markdown(found: Sequence[Record]) -> str:
     """Render the records as a table."""
-    rows = ["| " + " | ".join(_cells(each)) + " |" for each in found]
+    rows = ["| " + " | ".join(_cells(record)) + " |" for record in found]
     return "\n".join([f"| {' | '.join(COLUMNS)} |", f"|{'---|' * len(COLUMNS)}", *rows]) + "\n"
 
 

@@ -141,7 +141,7 @@ def _diverging_traces(result: Comparison) -> list[tuple[str, Trace]]:
     model, *candidates = result.candidate.model.split(WITH)
     old = revised(model)
     name = WITH.join([old.now if old else model, *candidates])
-    return [(each.title, replace(each.shown_by, model=name)) for each in result.differences]
+    return [(difference.title, replace(difference.shown_by, model=name)) for difference in result.differences]
 
 
 def _status(result: Comparison) -> ExitStatus:

@@ -28,11 +28,11 @@ def data(found: Comparison) -> dict[str, Any]:
         "reason": found.reason,
         "newly_violated": list(found.newly_violated),
         "changes": list(found.changes),
-        "definitions": [each._asdict() for each in found.definitions],
+        "definitions": [definition._asdict() for definition in found.definitions],
         "weakenings": list(found.weakenings),
         "dead": dict(found.dead),
         "possible": dict(found.possible),
-        "differences": [_difference(each) for each in found.differences],
+        "differences": [_difference(difference) for difference in found.differences],
         "compared": {
             "states": found.shared,
             "symmetry": list(found.merged),

@@ -41,7 +41,7 @@ def report(comparison: Comparison) -> str:
         comparison.reason,
         *comparison.changes,
     ]
-    parts = ("\n".join(_difference(each)) for each in comparison.differences)
+    parts = ("\n".join(_difference(difference)) for difference in comparison.differences)
     return "\n\n".join(
         [
             f"\n{' ' * VERDICT_WIDTH}  ".join(first),
@@ -78,7 +78,7 @@ def _side_by_side(comparison: Comparison) -> str:
 def _sizes(comparison: Comparison) -> Iterator[tuple[str, str, str]]:
     both = comparison.base, comparison.candidate
     for name, statistic in (("states", "distinct_states"), ("steps", "generated_states"), ("depth", "depth")):
-        old, new = (f"{getattr(each, statistic):,}{'' if each.exhaustive else ' so far'}" for each in both)
+        old, new = (f"{getattr(result, statistic):,}{'' if result.exhaustive else ' so far'}" for result in both)
         yield name, old, new
 
 
@@ -95,7 +95,7 @@ def _verdicts(comparison: Comparison) -> Iterator[tuple[str, str, str]]:
 
 
 def _verdict(results: Sequence[Result], name: str) -> str:
-    violation = next((each for result in results for each in result.violations if each.name == name), None)
+    violation = next((reported for result in results for reported in result.violations if reported.name == name), None)
     if violation:
         return f"violated after {pluralise(violation.length, 'step')}" if violation.found else "violated"
     verdict = results[0].properties.get(name)
@@ -193,7 +193,7 @@ def _coverage(comparison: Comparison) -> Iterator[tuple[str, str]]:
         takes = violation.takes if violation.found else {}
         bounds = " ".join(f"-p {parameter}={format_parameter_value(value)}" for parameter, value in takes.items())
         selection = [] if name == "assertion" else [f"--property {name}"]
-        violated = {each.name for checked in comparison.candidate_results for each in checked.violations}
+        violated = {reported.name for checked in comparison.candidate_results for reported in checked.violations}
         if violated > {"assertion"}:  # assertions cannot be selected or deselected
             selection.append("--all")
         yield "see", coverage_text.command(result, *selection, bounds or "--exactly")

@@ -70,7 +70,7 @@ def command(
     require_writable(output, plot)
     require_folder(traces)
     spec = [ModelSpec(with_processes(model), candidates, None, parameters) for model in models]
-    costs = [each for model in spec for each in _measure_sizes(model, sizes, states)]
+    costs = [cost for model in spec for cost in _measure_sizes(model, sizes, states)]
     if traces:
         with keep_verdict():
             _save_traces(traces, costs)
@@ -88,9 +88,9 @@ def _measure_sizes(spec: ModelSpec, sizes: Sequence[int], states: int | None) ->
 
 
 def _save_traces(folder: Path, found: Iterable[Cost]) -> None:
-    for each in found:
-        traces = {name: delay.trace for name, delay in each.delays.items()}
-        if each.tolerance.blocked:
-            traces["blocked"] = each.tolerance.blocked.trace
+    for cost in found:
+        traces = {name: delay.trace for name, delay in cost.delays.items()}
+        if cost.tolerance.blocked:
+            traces["blocked"] = cost.tolerance.blocked.trace
         for name, trace in traces.items():
-            save_as(folder, f"{slugify(each.model)}-{each.processes}-{name}.json", as_json(trace))
+            save_as(folder, f"{slugify(cost.model)}-{cost.processes}-{name}.json", as_json(trace))

@@ -61,7 +61,7 @@ def _format_row(cost: Cost) -> tuple[str, ...]:
 def format_cost_cells(cost: Cost) -> tuple[str, ...]:
     """Return a row's measurements in column order, with a dash for those that do not apply."""
     traffic = cost.traffic
-    quorums = (str(each) for each in (cost.quorums.initialise, cost.quorums.vote) if each is not None)
+    quorums = (str(size) for size in (cost.quorums.initialise, cost.quorums.vote) if size is not None)
     return (
         *(str(cost.delays.get(name, "-")) for name in DELAYS),
         str(traffic.messages),
@@ -74,7 +74,7 @@ def format_cost_cells(cost: Cost) -> tuple[str, ...]:
 
 def format_cost_json(costs: Sequence[Cost]) -> str:
     """Format the measurements as JSON."""
-    return json.dumps({"schema": SCHEMA, "costs": [dict(_encode_cost(each)) for each in costs]}, indent=2)
+    return json.dumps({"schema": SCHEMA, "costs": [dict(_encode_cost(cost)) for cost in costs]}, indent=2)
 
 
 def _encode_cost(cost: Cost) -> Iterator[tuple[str, Any]]:
@@ -82,7 +82,7 @@ def _encode_cost(cost: Cost) -> Iterator[tuple[str, Any]]:
     yield "processes", cost.processes
     yield (
         "delays",
-        {name: {"delays": each.delays, "least": each.least} for name, each in cost.delays.items()},
+        {name: {"delays": delay.delays, "least": delay.least} for name, delay in cost.delays.items()},
     )
     yield "messages", cost.traffic.messages
     yield "busiest", {"from": cost.traffic.sent, "to": cost.traffic.received}

@@ -112,7 +112,7 @@ def run_and_report(
     Raises: `click.exceptions.Exit` with the status; `ModelError`; `LimitExceeded` or `KeyboardInterrupt` if stopped
     while the model is loading.
     """
-    require_writable(report.output, report.trace, *(each.path for each in report.reports))
+    require_writable(report.output, report.trace, *(target.path for target in report.reports))
     require_folder(report.keep)
     reject_annotations_in_json(report.reports, not report.is_text)
     try:

@@ -94,6 +94,6 @@ def _load_reader(path: Path | None, protocol: Protocol) -> Reader | None:
         return None
     classes = (
         *type(protocol).__mro__,
-        *(each for cls in cluster_classes(type(protocol)).values() for each in cls.__mro__),
+        *(base for cls in cluster_classes(type(protocol)).values() for base in cls.__mro__),
     )
     return reader_in(import_with_siblings(path, dict.fromkeys(cls.__module__ for cls in classes)))

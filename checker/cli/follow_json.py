@@ -40,12 +40,12 @@ def as_data(result: Followed) -> dict[str, Any]:
 def _refusal(refusal: Refusal) -> dict[str, Any]:
     objections = [
         {
-            "says": each.says,
-            "file": each.stop and each.stop.file,
-            "line": each.stop and each.stop.line,
-            "statement": each.stop and each.stop.statement,
+            "says": objection.says,
+            "file": objection.stop and objection.stop.file,
+            "line": objection.stop and objection.stop.line,
+            "statement": objection.stop and objection.stop.statement,
         }
-        for each in refusal.objections
+        for objection in refusal.objections
     ]
     return asdict(refusal) | {"objections": objections}
 

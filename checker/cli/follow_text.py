@@ -83,7 +83,7 @@ def _coverage(coverage: Coverage) -> Iterator[str]:
     steps = (f"  {name:{width}}  {times:10,}" + f"  {never}" * (not times) for name, times in coverage.steps.items())
     yield "\n".join(["steps", *steps])
     if coverage.missed:
-        missed = (f"  {each.file}:{each.line}  {each.source}" for each in coverage.missed)
+        missed = (f"  {statement.file}:{statement.line}  {statement.source}" for statement in coverage.missed)
         yield "\n".join(["statements not executed", *missed])
     yield "\n".join(["fields compared", *_fields(coverage.compared, coverage.untold)])
 

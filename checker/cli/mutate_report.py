@@ -69,13 +69,13 @@ def report(result: Mutation, *, is_verbose: bool) -> str:
 
 
 def _list_edits(edits: Sequence[EditResult], *, has_details: bool) -> Iterator[str]:
-    width = max(len(each.location) for each in edits)
-    for each in edits:
-        yield f"  {each.location:{width}}  {each.edit.description}"
+    width = max(len(edit.location) for edit in edits)
+    for edit in edits:
+        yield f"  {edit.location:{width}}  {edit.edit.description}"
         if has_details:
-            if detail := ", ".join(each.caught_by) or each.reason:
+            if detail := ", ".join(edit.caught_by) or edit.reason:
                 yield f"      {detail}"
-            yield from (f"    {number:3}  {step}" for number, step in enumerate(each.run, 1))
+            yield from (f"    {number:3}  {step}" for number, step in enumerate(edit.run, 1))
 
 
 def summary(result: Mutation) -> str:
@@ -95,7 +95,7 @@ def as_json(result: Mutation) -> str:
         "schema": SCHEMA,
         "model": result.model,
         "check": None if result.check is None else as_data(result.check),
-        "edits": [_edit(each) for each in result.with_fate(*Fate)],
+        "edits": [_edit(edit) for edit in result.with_fate(*Fate)],
         "skipped": [_describe(edit) for edit in result.skipped],
         "survivors": len(result.survivors),
         "idle_properties": result.idle_properties,

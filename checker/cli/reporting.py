@@ -44,7 +44,7 @@ def parse_report_targets(
     """Parse `FORMAT[=FILE]` values. Raises: `click.BadParameter` for an unknown format or an unwritable file."""
     try:
         targets = tuple(map(_parse_target, given))
-        require_writable(*(each.path for each in targets))
+        require_writable(*(target.path for target in targets))
     except ModelError as error:
         message = "; ".join(filter(None, (error.what, error.because, error.instead)))
         raise click.BadParameter(message, context, option) from error
@@ -68,7 +68,7 @@ def _parse_target(text: str) -> ReportTarget:
 
 def reject_annotations_in_json(reports: Sequence[ReportTarget], is_json: bool) -> None:
     """Raise `click.UsageError` if GitHub annotations would be mixed with JSON on standard output."""
-    if is_json and any(each.path is None for each in reports):
+    if is_json and any(report.path is None for report in reports):
         raise click.UsageError("--report github writes to standard output, so give the JSON a file: --output FILE")
 
 
@@ -103,13 +103,13 @@ def write_reports(cases: Sequence[ReportCase], reports: Sequence[ReportTarget]) 
     """Write the requested reports. A failure does not affect the others."""
     from ..reporting.formats import REPORTS
 
-    for each in reports:
+    for report in reports:
         with keep_verdict():
-            text = REPORTS[each.form](cases)
-            if each.path is None:
+            text = REPORTS[report.form](cases)
+            if report.path is None:
                 _write_to_runner(cases, text)
             else:
-                write(each.path, text)
+                write(report.path, text)
 
 
 def _write_to_runner(cases: Sequence[ReportCase], summary: str) -> None:

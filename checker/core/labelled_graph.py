@@ -207,5 +207,5 @@ class LabelledGraph(Edges):
             steps = [Moment.of(s, o) for s, o in attempts if isinstance(o, Outcome) and o.state == state]
             if not steps:
                 raise SelfCheckFailed(f"no step leads to the next state of the counterexample, {state}")
-            moments.append(next((each for each in steps if each.step == wanted), steps[0]))
+            moments.append(next((candidate for candidate in steps if candidate.step == wanted), steps[0]))
         return tuple(moments)

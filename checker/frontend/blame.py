@@ -49,7 +49,7 @@ def blame_overrides(errors: list[ModelError], compiler: FunctionCompiler) -> lis
 def _find_overrides(compiler: FunctionCompiler) -> Iterator[_Override]:
     for cls in (compiler.symbols.protocol, *compiler.symbols.processes):
         for name in (name for name in dir(cls) if not name.startswith("__")):
-            for owner, base in pairwise(each for each in cls.__mro__ if name in vars(each)):
+            for owner, base in pairwise(base_class for base_class in cls.__mro__ if name in vars(base_class)):
                 is_member = find_method(owner, name) or find_method(base, name) or name in compiler.symbols.fields[cls]
                 if is_member and not is_bundled_class(owner):
                     with suppress(ModelError):  # missing source and undefined annotations have their own errors
@@ -78,14 +78,14 @@ def _find_cause(error: ModelError, overrides: list[_Override], compiler: Functio
     """Return the override that is most directly involved in an error, if any."""
     if error.place is None or not overrides:
         return None
-    incompatible = [each for each in overrides if not each.compatible]
-    suspects = [each for each in incompatible if _is_at(error, each)]
-    inherited = [each for each in incompatible if _is_inherited(error.place, each, compiler)]
+    incompatible = [override for override in overrides if not override.compatible]
+    suspects = [override for override in incompatible if _is_at(error, override)]
+    inherited = [override for override in incompatible if _is_inherited(error.place, override, compiler)]
     for name in _nearby_attributes(error.place, compiler) if inherited else ():
-        suspects += [each for each in inherited if each.name == name]
+        suspects += [override for override in inherited if override.name == name]
     if is_bundled_file(error.place.file):  # bundled code compiles by itself, so weaker evidence is enough
         named = set(re.findall(r"\w+", error.what)) & set(re.findall(r"\.(\w+)", error.place.source()))
-        suspects += [each for each in overrides if each.name in named]
+        suspects += [override for override in overrides if override.name in named]
         suspects += incompatible if error.code in _TYPE_ERRORS else []
     return next(iter(suspects), None)
 
@@ -119,7 +119,7 @@ def _nearby_attributes(place: ir.Place, compiler: FunctionCompiler) -> list[str]
 
 
 def _explain(override: _Override, errors: list[ModelError], compiler: FunctionCompiler) -> ModelError:
-    error = min(errors, key=lambda each: (each.code not in _NAMES_THE_BASE, not _is_at(each, override)))
+    error = min(errors, key=lambda candidate: (candidate.code not in _NAMES_THE_BASE, not _is_at(candidate, override)))
     if error.code in _NAMES_THE_BASE:
         return error
     name, base = override.name, override.base.__name__

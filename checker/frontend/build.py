@@ -38,7 +38,7 @@ def is_present(value: ir.Expr) -> ir.Expr:
 
 def make_tuple(place: ir.Place, *items: ir.Expr) -> ir.Expr:
     """Return a tuple of fixed length."""
-    return ir.MakeTuple(fresh(place), ir.TupleT(tuple(each.type for each in items)), items)
+    return ir.MakeTuple(fresh(place), ir.TupleT(tuple(item.type for item in items)), items)
 
 
 def each_item(place: ir.Place, source: ir.Expr, *names: str) -> tuple[ir.Generator, list[ir.Expr]]:
@@ -47,7 +47,9 @@ def each_item(place: ir.Place, source: ir.Expr, *names: str) -> tuple[ir.Generat
     types = ir.parts(item) if len(names) > 1 else (item,)
     patterns = tuple(ir.Pattern(place, type_, name) for name, type_ in zip(names, types, strict=True))
     target = ir.Pattern(place, item, "", patterns) if len(names) > 1 else patterns[0]
-    return ir.Generator(place, target, source, ()), [ir.Local(place, each.type, each.name) for each in patterns]
+    return ir.Generator(place, target, source, ()), [
+        ir.Local(place, pattern.type, pattern.name) for pattern in patterns
+    ]
 
 
 def failure(place: ir.Place, type_: ir.Type) -> ir.Expr:
@@ -72,7 +74,7 @@ def fail_unless(condition: ir.Expr) -> ir.Stmt:
 
 def is_check(statement: ir.Stmt) -> bool:
     """Return whether a statement was made by `evaluate`."""
-    return isinstance(statement, ir.Assign) and any(each.name.startswith(_CHECK) for each in statement.targets)
+    return isinstance(statement, ir.Assign) and any(target.name.startswith(_CHECK) for target in statement.targets)
 
 
 def always_fails(statement: ir.Stmt) -> bool:

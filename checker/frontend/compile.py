@@ -100,7 +100,7 @@ def lower_protocol(cls: type[Protocol]) -> tuple[ir.Program, FunctionCompiler]:
     compiler = FunctionCompiler(symbols, annotations, sources)
     program = record_usage(ProgramBuilder(compiler).program(), compiler)
     asking = replace(symbols, asks_lost_writes=program.asks_lost_writes)
-    if any(asking.disk_fields(each).keys() != symbols.disk_fields(each).keys() for each in symbols.processes):
+    if any(asking.disk_fields(process).keys() != symbols.disk_fields(process).keys() for process in symbols.processes):
         compiler = FunctionCompiler(asking, annotations, sources)  # The code has turned out to need another field.
         program = record_usage(ProgramBuilder(compiler).program(), compiler)
     compiler.check_aliases(program.assigns_items)
@@ -111,9 +111,9 @@ def lower_protocol(cls: type[Protocol]) -> tuple[ir.Program, FunctionCompiler]:
 
 def _every_asymmetry(program: ir.Program, gap: ir.Uncompiled) -> tuple[ir.Asymmetry, ...]:
     """Return a notice for each cluster and symbol class in the state, since unknown code may treat any specially."""
-    types = [field.type for field in (*program.shared, *(f for each in program.processes for f in each.fields))]
-    types += [handler.message for each in program.processes for handler in each.handlers]
-    names = {each.name for each in program.clusters}.union(*(symmetric_names(program, each) for each in types))
+    types = [field.type for field in (*program.shared, *(f for process in program.processes for f in process.fields))]
+    types += [handler.message for process in program.processes for handler in process.handlers]
+    names = {cluster.name for cluster in program.clusters}.union(*(symmetric_names(program, type_) for type_ in types))
     return tuple(ir.Asymmetry(gap.place, name, "a retransmission is not compiled") for name in sorted(names))
 
 
@@ -167,8 +167,8 @@ def _check_notes(program: ir.Program, compiler: FunctionCompiler) -> Iterator[Mo
         signed = {message for _, message in notes.heard if is_signed(message)}
         heard_anywhere = notes.heard | {(cls, message) for cls in compiler.symbols.processes for message in signed}
         yield from (error for pairs, error in notes.unhandled if pairs.isdisjoint(heard_anywhere))
-    in_steps = {each.name for each in reachable_functions(program, *program.steps)} if notes.lost_writes else ()
-    for name, place in (each for each in notes.lost_writes if each[0] in in_steps):
+    in_steps = {function.name for function in reachable_functions(program, *program.steps)} if notes.lost_writes else ()
+    for name, place in (write for write in notes.lost_writes if write[0] in in_steps):
         yield make_error("lost-writes-in-step", place, function=name.rpartition(".")[2])
 
 
@@ -314,7 +314,9 @@ class ProgramBuilder:
         """Append the ghost fields in which disk faults keep a backup and note lost writes."""
         disk = disk_fields(self.symbols.protocol, cls, self.symbols.asks_lost_writes)
         place, ghost = self.sources.class_place(cls), StorageClass.GHOST
-        copies = (each.replaced(name=disk.copies[each.name], keeping=ghost) for each in own if each.name in disk.copies)
+        copies = (
+            field.replaced(name=disk.copies[field.name], keeping=ghost) for field in own if field.name in disk.copies
+        )
         flags = (ir.Field(place, name, ir.Bool(), ghost, ir.Literal(place, ir.Bool(), False)) for name in disk.flags)
         return (*own, *copies, *flags)
 
@@ -327,7 +329,7 @@ class ProgramBuilder:
             problem = "" if method else f"is not a method of {protocol.__name__}"
             if method and method[0].__code__.co_argcount != 2:
                 problem = "does not take one process"
-            for cls in (each for each in self.symbols.processes if issubclass(each, fault.of)):
+            for cls in (affected for affected in self.symbols.processes if issubclass(affected, fault.of)):
                 process = ir.ProcessT((cls,))
                 function = self._function(method[0], self.owner, (process,)) if method and not problem else None
                 if function and (function.parameters[0].type, function.returns) != (process, ir.Bool()):
@@ -351,7 +353,7 @@ class ProgramBuilder:
         """Return a handler for one class of message that calls the handler of a union."""
         place, (union, *rest) = handler.place, handler.parameters
         parameters = (union.replaced(type=message), *rest)
-        first, *others = (ir.Local(place, each.type, each.name) for each in parameters)
+        first, *others = (ir.Local(place, parameter.type, parameter.name) for parameter in parameters)
         receiver = ir.Self(place, handler.owner) if handler.owner else None
         call = ir.Call(
             place, handler.returns, (handler.name,), receiver, (convert(first, union.type) or first, *others)
@@ -405,21 +407,25 @@ class ProgramBuilder:
     def _temporal_predicates(self) -> tuple[ir.Property, ...]:
         cls = self.symbols.protocol
         compiled = {name: self._method(cls, name, self.owner, chooses=True) for name in temporal_predicates(cls)}
-        return tuple(ir.Property(each.place, name, each.name, None, False) for name, each in compiled.items() if each)
+        return tuple(
+            ir.Property(function.place, name, function.name, None, False)
+            for name, function in compiled.items()
+            if function
+        )
 
     def _marked_properties(self, mark: MethodRole) -> tuple[ir.Property, ...]:
         marked = {
-            name: each[0]
+            name: method[0]
             for name in methods_with_role(self.symbols.protocol, mark)
-            if (each := find_method(self.owner.cls, name))
+            if (method := find_method(self.owner.cls, name))
         }
         lowered = {n: self._property(f, self._function(f, self.owner, ()), mark, self.owner) for n, f in marked.items()}
-        return tuple(each.replaced(name=name) for name, each in lowered.items() if each is not None)
+        return tuple(declared.replaced(name=name) for name, declared in lowered.items() if declared is not None)
 
     def _properties(self, functions: tuple[Callable[..., bool], ...], mark: MethodRole) -> tuple[ir.Property, ...]:
         """Compile the protocol's listed properties, then its decorated ones."""
         lowered = [self._listed_property(f, mark) for f in functions if isinstance(f, FunctionType)]
-        return tuple(each for each in lowered if each is not None) + self._marked_properties(mark)
+        return tuple(declared for declared in lowered if declared is not None) + self._marked_properties(mark)
 
     def _listed_property(self, function: FunctionType, mark: MethodRole) -> ir.Property | None:
         return self._property(function, self._compile_predicate(function, _count_state_arguments(mark)), mark, None)
@@ -480,8 +486,10 @@ class ProgramBuilder:
         """Return the premises of a property, except those that a subclass removed from the inherited lists."""
         cls = self.symbols.protocol
         lists = (vars(base).get(kind) for base in cls.__mro__ for kind in ("invariants", "lemmas"))
-        inherited = {getattr(each, "__name__", "") for listed in lists if isinstance(listed, tuple) for each in listed}
-        removed = inherited - {each.__name__ for each in (*cls.invariants, *cls.lemmas)}
+        inherited = {
+            getattr(invariant, "__name__", "") for listed in lists if isinstance(listed, tuple) for invariant in listed
+        }
+        removed = inherited - {invariant.__name__ for invariant in (*cls.invariants, *cls.lemmas)}
         return tuple(name for name in premises_of(function) if name not in removed)
 
     def _witness(self, function: FunctionType) -> str | None:

@@ -29,8 +29,10 @@ def erase(node: ir.N, origins: Origins) -> ir.N | ir.Expr:
         case ir.Not(value=value) if is_constant(value, False):
             return origins.mark(ir.Literal(build.fresh(node.place), ir.Bool(), True), NEVER_LOST)
         case ir.Logic(op=op, items=items):
-            kept = tuple(each for each in items if not is_constant(each, op is ir.LogicOp.AND)) or items[:1]
+            kept = tuple(item for item in items if not is_constant(item, op is ir.LogicOp.AND)) or items[:1]
             return node if len(kept) == len(items) else node.replaced(items=kept) if kept[1:] else kept[0]
-        case ir.Generator(conditions=conditions) if any(is_constant(each, True) for each in conditions):
-            return node.replaced(conditions=tuple(each for each in conditions if not is_constant(each, True)))
+        case ir.Generator(conditions=conditions) if any(is_constant(condition, True) for condition in conditions):
+            return node.replaced(
+                conditions=tuple(condition for condition in conditions if not is_constant(condition, True))
+            )
     return node

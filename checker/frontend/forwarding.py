@@ -16,13 +16,15 @@ from .statements.functions import FunctionCompiler
 
 def add_forwarding(program: ir.Program, compiler: FunctionCompiler) -> ir.Program:
     """Return the program with that action in each class that handles a signed message which it sends to its peers."""
-    if not (isinstance(program.network, MessageSet) and any(isinstance(each, Byzantine) for each in program.faults)):
+    if not (isinstance(program.network, MessageSet) and any(isinstance(fault, Byzantine) for fault in program.faults)):
         return program
     processes = []
     for process in program.processes:
         nodes = walk_reachable(program, *(program.functions[name] for name in process.steps))
         sent = {n.message.type for n in nodes if isinstance(n, ir.Broadcast) and not isinstance(n.to, ir.Members)}
-        handlers = [each for each in process.handlers if each.message in sent and is_signed(each.message.cls)]
+        handlers = [
+            handler for handler in process.handlers if handler.message in sent and is_signed(handler.message.cls)
+        ]
         added = (_action(process, handlers, compiler).name,) if handlers else ()
         processes.append(process.replaced(actions=(*process.actions, *added)))
     return program.replaced(processes=tuple(processes))
@@ -30,15 +32,15 @@ def add_forwarding(program: ir.Program, compiler: FunctionCompiler) -> ir.Progra
 
 def _action(process: ir.ProcessClass, handlers: Sequence[ir.Handler], compiler: FunctionCompiler) -> ir.Function:
     place, own = handlers[0].place, ir.Self(handlers[0].place, process.type)
-    signed = ir.union_of(each.message for each in handlers)
+    signed = ir.union_of(signed_handler.message for signed_handler in handlers)
     m, author = ir.Local(place, signed, "m"), ir.Local(place, ir.RefT(process.type.classes[0]), "author")
     body: tuple[ir.Stmt, ...] = ()
     for handler in handlers:
         message = ir.Recast(place, handler.message, m) if handlers[1:] else m
         types = own.type, message.type, author.type
         calls = []
-        for each in forwarding_guards(process.type.classes[0]):
-            guard = compiler.function(cast(FunctionType, each), None, types, place)
+        for method in forwarding_guards(process.type.classes[0]):
+            guard = compiler.function(cast(FunctionType, method), None, types, place)
             calls.append(ir.Call(place, guard.returns, (guard.name,), None, (own, message, author)))
         function = compiler.functions[handler.function]
         given = (message, author) if handler.takes_sender else (message,)
@@ -46,6 +48,6 @@ def _action(process: ir.ProcessClass, handlers: Sequence[ir.Handler], compiler: 
         steps = tuple(ir.Perform(place, call) for call in calls)
         is_own = ir.IsInstance(place, ir.Bool(), m, (handler.message.cls,))
         body = (ir.If(place, is_own, steps, body),) if body else steps
-    parameters = tuple(ir.Variable(place, each.name, each.type) for each in (m, author))
+    parameters = tuple(ir.Variable(place, local.name, local.type) for local in (m, author))
     name = f"{process.name}.{FORWARDED}"
     return compiler.add_generated(ir.Function(place, name, process.type, parameters, ir.NoneT(), body))

@@ -194,7 +194,7 @@ class LocalScope:
     def has_effects(self, *nodes: ir.Node) -> bool:
         """Return whether these nodes or their callees assign a field, send a message, sync or have a guard."""
         kinds = ir.ToField, ir.Send, ir.Broadcast, ir.Disconnect, ir.Require, ir.Sync
-        return any(isinstance(each, kinds) for each in with_callees(self.compiler.functions, *nodes))
+        return any(isinstance(node, kinds) for node in with_callees(self.compiler.functions, *nodes))
 
     def block(self, nodes: Sequence[ast.stmt]) -> tuple[ir.Stmt, ...]:
         """Translate statements."""

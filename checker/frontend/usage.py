@@ -41,12 +41,12 @@ def record_usage(program: ir.Program, compiler: FunctionCompiler) -> ir.Program:
 
     hears = bool(notes.hearing)
     if not hears and compiler.errors:  # An error may have hidden the call.
-        hears = any(_calls(each, heard, sources) for each in list(sources.definitions))
+        hears = any(_calls(method, heard, sources) for method in list(sources.definitions))
     if not hears and notes.unhandled and isinstance(program.network, MessageSet):
-        hears = any(_calls(each, heard, SourceIndex()) for each in overridden_methods(symbols))
+        hears = any(_calls(method, heard, SourceIndex()) for method in overridden_methods(symbols))
     if any(isinstance(fault, Byzantine) for fault in program.faults):
         program = program.replaced(
-            processes=tuple(_with_forgers(program, each, compiler) for each in program.processes)
+            processes=tuple(_with_forgers(program, process, compiler) for process in program.processes)
         )
     return program.replaced(hears=hears, asks_lost_writes=asks, assigns_items=assigns_items, loops=frozenset(loops))
 
@@ -55,11 +55,13 @@ def overridden_methods(symbols: SymbolTable) -> list[FunctionType]:
     """Return the methods of the model's process classes, if one of them overrides another."""
     found: list[FunctionType] = []
     for cls in symbols.processes:
-        members = [(name, each) for base in user_classes(cls) for name, each in vars(base).items()]
-        methods = [(name, each) for name, each in members if isinstance(each, FunctionType | property)]
+        members = [(name, member) for base in user_classes(cls) for name, member in vars(base).items()]
+        methods = [(name, member) for name, member in members if isinstance(member, FunctionType | property)]
         if len(dict(methods)) < len(methods):
             found += [
-                each for _, method in methods if isinstance(each := getattr(method, "fget", method), FunctionType)
+                function
+                for _, method in methods
+                if isinstance(function := getattr(method, "fget", method), FunctionType)
             ]
     return found
 
@@ -74,7 +76,7 @@ def _calls(function: FunctionType, builtin: object, sources: SourceIndex) -> boo
 
     with suppress(ModelError):  # It has no source.
         calls = (node for node in ast.walk(sources.function(function)) if isinstance(node, ast.Call))
-        return any(resolve(each.func) is builtin for each in calls)
+        return any(resolve(call.func) is builtin for call in calls)
     return False
 
 
@@ -85,7 +87,11 @@ def _with_forgers(program: ir.Program, process: ir.ProcessClass, compiler: Funct
         method = getattr(cls, handler.function.rpartition(".")[2])
         names = method.__code__.co_varnames[2 : method.__code__.co_argcount]
         hints = [expand_aliases(compiler.hints(method, cls).get(name)) for name in names]
-        argument = next((each for hint in hints for each in ref_arguments(hint)), Any)
-        allowed = {name for name, each in compiler.symbols.clusters.items() if is_admitted(each, argument) is not False}
+        argument = next((named for hint in hints for named in ref_arguments(hint)), Any)
+        allowed = {
+            name
+            for name, process_class in compiler.symbols.clusters.items()
+            if is_admitted(process_class, argument) is not False
+        }
         handlers.append(handler.replaced(forgers=addressing_clusters(program, handler, process) | allowed))
     return process.replaced(handlers=tuple(handlers))

@@ -31,12 +31,12 @@ class BoundRules:
                 case Domain(type=domain):  # Of all domains, only a range is a prefix of its wider version.
                     self._add(item := parts(domain)[0], is_structural=not isinstance(item, Int))
                 case Range(step=step):
-                    self._structural |= {each.name for each in walk(step) if isinstance(each, Parameter)}
+                    self._structural |= {part.name for part in walk(step) if isinstance(part, Parameter)}
         for process in program.processes:
             for handler in process.handlers:
                 self._add(handler.message)
         network = program.network
-        self._limits |= {each.at_most if isinstance(each, Byzantine) else each.times for each in program.faults}
+        self._limits |= {fault.at_most if isinstance(fault, Byzantine) else fault.times for fault in program.faults}
         self._limits |= {network.capacity} if isinstance(network, Bag | Fifo) else set()
         self._limits |= {network.duplicates, network.copies} if isinstance(network, Bag) else set()
         self.limits = tuple(sorted(limit for limit in self._limits if isinstance(limit, str)))

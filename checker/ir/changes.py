@@ -19,17 +19,17 @@ def unchanged_protocols(model: type[Protocol]) -> list[type[Protocol]]:
 def changed_classes(model: type[Protocol]) -> list[type]:
     """Return the protocol and process classes that make up a candidate change."""
     bases = unchanged_protocols(model)
-    original = {cls for base in bases for each in (base, *cluster_classes(base).values()) for cls in each.__mro__}
-    every = dict.fromkeys(cls for each in (model, *cluster_classes(model).values()) for cls in each.__mro__)
+    original = {cls for base in bases for owner in (base, *cluster_classes(base).values()) for cls in owner.__mro__}
+    every = dict.fromkeys(cls for owner in (model, *cluster_classes(model).values()) for cls in owner.__mro__)
     own = (cls for cls in every if not is_bundled_class(cls) or cls in substituted_processes(model))
     return [cls for cls in own if bases and cls not in original]
 
 
 def changed_functions(program: Program) -> list[Function]:
     """Return the methods of a candidate change that steps run, and the functions in its files that those call."""
-    methods = [each for cls in changed_classes(program.cls) for each in vars(cls).values()]
+    methods = [member for cls in changed_classes(program.cls) for member in vars(cls).values()]
     methods += patched_methods(program.cls)
-    codes = [each.__code__ for each in methods if isinstance(each, FunctionType)]
+    codes = [method.__code__ for method in methods if isinstance(method, FunctionType)]
     if not codes:
         return []
     lines = {
@@ -37,7 +37,13 @@ def changed_functions(program: Program) -> list[Function]:
         for code in codes
         for line in range(code.co_firstlineno, max(line or 0 for *_, line in code.co_lines()) + 1)
     }
-    own = [each for each in reachable_functions(program, *program.steps) if (each.place.file, each.place.line) in lines]
-    names, files = {each.name for each in own}, {file for file, _ in lines}
-    callees = reachable_functions(program, *(each.name for each in own))
-    return [each for each in callees if each.name in names or (each.owner is None and each.place.file in files)]
+    own = [
+        function
+        for function in reachable_functions(program, *program.steps)
+        if (function.place.file, function.place.line) in lines
+    ]
+    names, files = {function.name for function in own}, {file for file, _ in lines}
+    callees = reachable_functions(program, *(function.name for function in own))
+    return [
+        callee for callee in callees if callee.name in names or (callee.owner is None and callee.place.file in files)
+    ]

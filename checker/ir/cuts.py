@@ -49,7 +49,7 @@ def with_cut_steps(program: ir.Program) -> tuple[ir.Program, tuple[CutStep, ...]
     syncing = syncing_functions(program)
     functions, cuts = dict(program.functions), []
     for process in program.processes if syncing else ():
-        modes = {not each.stays_down for each in _interrupting_faults(program, process)}
+        modes = {not fault.stays_down for fault in _interrupting_faults(program, process)}
         for step in process.steps if modes else ():
             if step in syncing:
                 builder = _CutBuilder(program, process, program.functions[step], syncing)
@@ -60,7 +60,7 @@ def with_cut_steps(program: ir.Program) -> tuple[ir.Program, tuple[CutStep, ...]
 
 def _interrupting_faults(program: ir.Program, process: ir.ProcessClass) -> Iterator[Crash]:
     crashes = (f for f in program.faults if isinstance(f, Crash) and not isinstance(f, LostDisk | RestoredDisk))
-    return (each for each in crashes if issubclass(process.type.classes[0], each.of))
+    return (fault for fault in crashes if issubclass(process.type.classes[0], fault.of))
 
 
 class _CutBuilder:
@@ -72,11 +72,11 @@ class _CutBuilder:
         self.functions: dict[str, ir.Function] = {}
         self._program, self._process, self._step, self._syncing = program, process, step, syncing
         written = fields_written(program, step)
-        self._written = tuple(each for each in process.fields if each.name in written)
-        self._durable = tuple(each for each in self._written if each.keeping is StorageClass.DURABLE)
+        self._written = tuple(field for field in process.fields if field.name in written)
+        self._durable = tuple(field for field in self._written if field.keeping is StorageClass.DURABLE)
         self._carried = (
             ir.Variable(step.place, _LEFT, ir.Int()),
-            *(ir.Variable(step.place, f"{each.name}$disk", each.type) for each in self._durable),
+            *(ir.Variable(step.place, f"{field.name}$disk", field.type) for field in self._durable),
         )
         self._numbers = count()
         self._self = ir.Self(step.place, process.type)
@@ -85,20 +85,23 @@ class _CutBuilder:
         """Build the variant with or without a restart."""
         step, place = self._step, self._step.place
         restart = self._program.functions[self._process.restart] if restarts and self._process.restart else None
-        chosen = tuple(each.replaced(name=f"{each.name}$restart") for each in (restart.parameters if restart else ()))
+        chosen = tuple(
+            parameter.replaced(name=f"{parameter.name}$restart")
+            for parameter in (restart.parameters if restart else ())
+        )
         point = ir.Variable(place, _POINT, ir.Int())
         run, outcome = self._keep(self._run(_read(point)))
         left, *on_disk = _items(outcome)
         is_at_end = (_equals(left, 1), ir.Order(place, ir.Bool(), ir.OrderOp.GREATER, _read(point), _number(place, 1)))
         reached = (_equals(left, 0), ir.Logic(place, ir.Bool(), ir.LogicOp.AND, is_at_end))
-        volatile = [each for each in self._process.fields if each.keeping is StorageClass.VOLATILE]
+        volatile = [field for field in self._process.fields if field.keeping is StorageClass.VOLATILE]
         body: list[ir.Stmt] = [
             ir.Require(place, ir.Order(place, ir.Bool(), ir.OrderOp.GREATER, _read(point), _number(place, 0))),
             run,
             ir.Require(place, ir.Logic(place, ir.Bool(), ir.LogicOp.OR, reached)),
             ir.Interrupt(place),
             *map(_store, self._durable, on_disk),
-            *(_store(each, each.default) for each in volatile),
+            *(_store(field, field.default) for field in volatile),
         ]
         if restart:
             call = ir.Call(place, restart.returns, (restart.name,), self._self, tuple(map(_read, chosen)))
@@ -112,7 +115,7 @@ class _CutBuilder:
 
     def _counter(self) -> str:
         place = self._step.place
-        saved = [self._keep(self._field(each)) for each in self._written]
+        saved = [self._keep(self._field(field)) for field in self._written]
         run, outcome = self._keep(self._run(_number(place, -1)))  # counting down from -1 never reaches a cut
         left = _items(outcome)[0]
         negated = ir.Arithmetic(place, ir.Int(), ir.ArithmeticOp.SUBTRACT, _number(place, 0), left)
@@ -132,13 +135,13 @@ class _CutBuilder:
         node = ir.map_children(node, lambda child: self._silenced(child, sending))
         if isinstance(node, ir.Send | ir.Broadcast | ir.Disconnect):
             # The operands may call a helper that assigns a field.
-            operands = [each for each in ir.children(node) if isinstance(each, ir.Expr)]
-            calls = (each for each in operands if any(isinstance(part, ir.Call) for part in ir.walk(each)))
-            return _sequence(node.place, [self._keep(each)[0] for each in calls])
+            operands = [operand for operand in ir.children(node) if isinstance(operand, ir.Expr)]
+            calls = (operand for operand in operands if any(isinstance(part, ir.Call) for part in ir.walk(operand)))
+            return _sequence(node.place, [self._keep(call)[0] for call in calls])
         if isinstance(node, ir.Call) and not sending.isdisjoint(node.functions):
             callees = [self.functions.get(name) or self._program.functions[name] for name in node.functions]
-            copies = (ir.map_children(each, lambda child: self._silenced(child, sending)) for each in callees)
-            return node.replaced(functions=tuple(self._add("silent", each) for each in copies))
+            copies = (ir.map_children(callee, lambda child: self._silenced(child, sending)) for callee in callees)
+            return node.replaced(functions=tuple(self._add("silent", copy) for copy in copies))
         return node
 
     def _most_points(self, nodes: Sequence[ir.Node]) -> int | None:
@@ -153,15 +156,15 @@ class _CutBuilder:
                     branches = [then, other]
                 case ir.Call(functions=names):
                     branches = [self._program.functions[name].body for name in names]
-            operands = [each for each in ir.children(node) if isinstance(each, ir.Expr)]
-            counts = [self._most_points([*operands, *each]) for each in branches]
+            operands = [child for child in ir.children(node) if isinstance(child, ir.Expr)]
+            counts = [self._most_points([*operands, *branch]) for branch in branches]
             if None in counts:
                 return None
-            total += isinstance(node, ir.Sync) + max(each or 0 for each in counts)
+            total += isinstance(node, ir.Sync) + max(count or 0 for count in counts)
         return total
 
     def _syncs(self, node: ir.Node) -> bool:
-        return any(isinstance(each, ir.Sync) or self._calls_syncing(each) for each in ir.walk(node))
+        return any(isinstance(part, ir.Sync) or self._calls_syncing(part) for part in ir.walk(node))
 
     def _calls_syncing(self, node: ir.Node) -> bool:
         return isinstance(node, ir.Call) and not self._syncing.isdisjoint(node.functions)
@@ -197,7 +200,7 @@ class _CutBuilder:
         twin = function.replaced(
             owner=self._process.type,
             parameters=(*function.parameters, *self._carried),
-            returns=ir.TupleT((*(each.type for each in self._carried), *result)),
+            returns=ir.TupleT((*(variable.type for variable in self._carried), *result)),
         )
         ending = () if _always_returns(function.body) else (ir.Return(function.place, None),)
         body = self._block((*function.body, *ending), twin)
@@ -216,7 +219,7 @@ class _CutBuilder:
         return ir.If(place, _equals(_read(self._carried[0]), 0), (self._leave(place, twin),), ())
 
     def _block(self, body: Sequence[ir.Stmt], twin: ir.Function) -> Block:
-        return tuple(each for stmt in body for each in self._statement(stmt, twin))
+        return tuple(statement for stmt in body for statement in self._statement(stmt, twin))
 
     def _statement(self, stmt: ir.Stmt, twin: ir.Function) -> Iterator[ir.Stmt]:
         place, before = stmt.place, list[ir.Stmt]()
@@ -244,7 +247,7 @@ class _CutBuilder:
 
     def _operands(self, node: ir.N, twin: ir.Function, before: list[ir.Stmt]) -> ir.N:
         """Move the calls with sync points out of a node's operands, along with all that is evaluated earlier."""
-        pending = sum(isinstance(each, ir.Expr) and self._syncs(each) for each in ir.children(node))
+        pending = sum(isinstance(operand, ir.Expr) and self._syncs(operand) for operand in ir.children(node))
 
         def change(child: ir.Node) -> ir.Node:
             nonlocal pending
@@ -273,7 +276,7 @@ class _CutBuilder:
             case ir.Conditional(test=test, then=then, other=other):
                 test = self._expression(test, twin, before)
                 chosen = ir.Variable(place, f"value{next(self._numbers)}$cut", expr.type)
-                blocks = (self._block([_assign(chosen, each)], twin) for each in (then, other))
+                blocks = (self._block([_assign(chosen, branch)], twin) for branch in (then, other))
                 before.append(ir.If(place, test, *blocks))
                 return _read(chosen)
         expr = self._operands(expr, twin, before)

@@ -48,36 +48,36 @@ class _Encoder:
 
     def model(self, checked: Collection[str]) -> object:
         program = self._program
-        clusters = [(each.name, each.process) for each in program.clusters]
+        clusters = [(cluster.name, cluster.process) for cluster in program.clusters]
         processes = [
             [
-                self.encode((each.type, each.fields), {}),
-                self._steps(each.steps),
-                len(each.actions),
-                self.encode([(h.message, h.takes_sender, h.keeps) for h in each.handlers], {}),
+                self.encode((process.type, process.fields), {}),
+                self._steps(process.steps),
+                len(process.actions),
+                self.encode([(h.message, h.takes_sender, h.keeps) for h in process.handlers], {}),
             ]
-            for each in program.processes
+            for process in program.processes
         ]
         kinds = program.invariants, program.step_invariants, program.lemmas
         # Stored digests lack the other kind. A checkpoint's identity has the symmetry in use as an entry of its own.
-        asymmetric = frozenset(each.name for each in program.notices if not each.hides_failure)
+        asymmetric = frozenset(notice.name for notice in program.notices if not notice.hides_failure)
         return [
             processes,
             self.encode((clusters, program.shared, program.network, program.faults, asymmetric), {}),
             [self._steps(names) for names in (program.initial, program.actions, program.constraints)],
             [self._function(name) for name in program.histories],
-            [self._function(each.function) for each in program.assumptions],
-            [[self._property(each) for each in kind if each.name in checked] for kind in kinds],
-            *([each.fault, self._function(each.function)] for each in program.fault_conditions),
+            [self._function(assumption.function) for assumption in program.assumptions],
+            [[self._property(declared) for declared in kind if declared.name in checked] for kind in kinds],
+            *([condition.fault, self._function(condition.function)] for condition in program.fault_conditions),
         ]
 
     def _steps(self, names: Iterable[str]) -> object:
         """Encode functions with their method names, by which a checkpoint keeps its statistics."""
         return [(name.rpartition(".")[2], self._function(name)) for name in names]
 
-    def _property(self, each: Property) -> object:
-        witness = each.witness and self._function(each.witness)
-        return each.name, self._function(each.function), witness, each.between_crashes
+    def _property(self, declared: Property) -> object:
+        witness = declared.witness and self._function(declared.witness)
+        return declared.name, self._function(declared.function), witness, declared.between_crashes
 
     def _function(self, name: str) -> str:
         if name not in self._functions:
@@ -96,7 +96,7 @@ class _Encoder:
             case Frozen():
                 return self._node(value, variables)
             case tuple() | list():
-                return [self.encode(each, variables) for each in value]
+                return [self.encode(item, variables) for item in value]
             case type():
                 return self._class(value)
         return self._constant(value)
@@ -121,7 +121,7 @@ class _Encoder:
             return type(value).__name__, value.index
         if isinstance(value, frozenset | Mapping):
             items = value.items() if isinstance(value, Mapping) else value
-            return sorted(json.dumps(self.encode(each, {})) for each in items)
+            return sorted(json.dumps(self.encode(item, {})) for item in items)
         if dataclasses.is_dataclass(value):
             omitted = "when" if isinstance(value, Crash) else None  # the condition is encoded as a function
             fields = [getattr(value, field.name) for field in dataclasses.fields(value) if field.name != omitted]
@@ -132,8 +132,8 @@ class _Encoder:
         if issubclass(cls, Protocol):
             return "protocol"
         if issubclass(cls, Process):
-            classes = {each.name: each.process.classes[0] for each in self._program.clusters}
-            return [(name, each is cls) for name, each in classes.items() if issubclass(each, cls)]
+            classes = {cluster.name: cluster.process.classes[0] for cluster in self._program.clusters}
+            return [(name, own is cls) for name, own in classes.items() if issubclass(own, cls)]
         # Numbers keep two classes of the same name apart.
         identity = cls.__name__, self._classes.setdefault(cls, len(self._classes))
         if issubclass(cls, Enum):

@@ -64,23 +64,23 @@ class _Analysis:
 
     def _find_unread_starts(self) -> set[Value]:
         """Return the starts of timers that no code tests, so that their durations make no difference."""
-        read = {each.name for each in self._nodes if isinstance(each, ReadField)}
+        read = {node.name for node in self._nodes if isinstance(node, ReadField)}
         read.update(
             part for name in self._program.functions if name.startswith("outlasts$") for part in name.split("$")
         )
         unread, tested = set[Value](), set[Value]()
         for (_, field), values in list(self._flow.stored.items()):
-            if any(is_timer(each.expr.type) for each in values):
+            if any(is_timer(value.expr.type) for value in values):
                 (tested if field in read else unread).update(self._flow.origins(values))
         return unread - tested
 
     def classify(self, name: str) -> TimeRole:
         """Return the role of one parameter."""
         names = dependent_parameters(self._program.cls, [name])
-        numbers = [each for each in self._inputs if _is_bounded_by(each.expr.type, names)]
+        numbers = [value for value in self._inputs if _is_bounded_by(value.expr.type, names)]
         is_direct = self._sets_duration(names, numbers)
         if not numbers:
-            is_bound = not is_direct and any(_is_bounded_by(each.expr.type, names) for each in self._unread_inputs)
+            is_bound = not is_direct and any(_is_bounded_by(value.expr.type, names) for value in self._unread_inputs)
             return TimeRole.COUNTER if is_bound else TimeRole.DURATION
         has_other_use = self._has_other_use(names)
         if is_direct:
@@ -97,32 +97,32 @@ class _Analysis:
         """Return whether a duration is computed from the parameter, or from an argument that is chosen up to it."""
         if any(isinstance(expr, Parameter) and expr.name in names for _, expr in self._inputs):
             return True
-        handlers = {each.function for process in self._program.processes for each in process.handlers}
-        return any(self._flow.is_chosen(each) and each.function not in handlers for each in numbers)
+        handlers = {handler.function for process in self._program.processes for handler in process.handlers}
+        return any(self._flow.is_chosen(number) and number.function not in handlers for number in numbers)
 
     def _has_other_use(self, names: frozenset[str]) -> bool:
         """Return whether numbers within the bound matter without any timer: as keys, or compared with each other."""
-        keys = (each.type.key for each in self._nodes if isinstance(each, Expr) and isinstance(each.type, MapT))
+        keys = (node.type.key for node in self._nodes if isinstance(node, Expr) and isinstance(node.type, MapT))
         return any(_is_bounded_by(key, names) for key in keys) or any(map(all, self._list_comparisons(names)))
 
     def _list_comparisons(self, names: frozenset[str]) -> Iterator[tuple[bool, bool]]:
         """Yield for each comparison whether its two sides are numbers within the bound."""
-        for each in self._nodes:
-            if isinstance(each, Equal | Order):
-                yield _is_bounded_by(each.left.type, names), _is_bounded_by(each.right.type, names)
+        for node in self._nodes:
+            if isinstance(node, Equal | Order):
+                yield _is_bounded_by(node.left.type, names), _is_bounded_by(node.right.type, names)
 
     def _only_ends_runs(self, names: frozenset[str]) -> bool:
         """Return whether the code reads the parameter only in `require`."""
-        guards = [each for each in self._nodes if isinstance(each, Require)]
-        in_guards = {id(each) for each in walk(*guards)}
-        return all(id(each) in in_guards for each in self._nodes if isinstance(each, Parameter) and each.name in names)
+        guards = [node for node in self._nodes if isinstance(node, Require)]
+        in_guards = {id(node) for node in walk(*guards)}
+        return all(id(node) in in_guards for node in self._nodes if isinstance(node, Parameter) and node.name in names)
 
     def _counts_by_one(self, numbers: Iterable[Value]) -> bool:
         updates = list(self._updates(numbers))
-        return bool(updates) and all(_adds_one(each) for each in updates if each.op is not ArithmeticOp.SUBTRACT)
+        return bool(updates) and all(_adds_one(update) for update in updates if update.op is not ArithmeticOp.SUBTRACT)
 
     def _grows(self, numbers: Iterable[Value]) -> bool:
-        return any(each.op in (ArithmeticOp.ADD, ArithmeticOp.MULTIPLY) for each in self._updates(numbers))
+        return any(update.op in (ArithmeticOp.ADD, ArithmeticOp.MULTIPLY) for update in self._updates(numbers))
 
     def _updates(self, numbers: Iterable[Value]) -> Iterator[Arithmetic]:
         """Yield the arithmetic from which these numbers get their values, also through helpers and messages."""
@@ -135,8 +135,8 @@ class _Analysis:
         model, timing = self._program.cls, self._program.timing
         assert timing is not None
         default = model._defaults.get(name)
-        own = [each for each in model.sizes if timing.parameters.intersection(each.parameters) == {name}]
-        return isinstance(default, int) and any(each.parameters[name] > default for each in own)
+        own = [size for size in model.sizes if timing.parameters.intersection(size.parameters) == {name}]
+        return isinstance(default, int) and any(size.parameters[name] > default for size in own)
 
 
 def _is_bounded_by(type_: Type, names: frozenset[str]) -> bool:
@@ -147,4 +147,6 @@ def _is_bounded_by(type_: Type, names: frozenset[str]) -> bool:
 
 def _adds_one(expr: Arithmetic) -> bool:
     operands: tuple[Expr, Expr] = expr.left, expr.right
-    return expr.op is ArithmeticOp.ADD and any(isinstance(each, Literal) and each.value == 1 for each in operands)
+    return expr.op is ArithmeticOp.ADD and any(
+        isinstance(operand, Literal) and operand.value == 1 for operand in operands
+    )

@@ -20,20 +20,22 @@ _OVERRIDDEN = re.compile(r"\.(\w+)@(\w+)")
 
 def find_facts(program: Program) -> ModelFacts:
     """Return the facts of a program, which has only the functions that the checker can run."""
-    processes = {each.type: each for each in program.processes}
-    clusters = {each.name: processes[each.process] for each in program.clusters}
+    processes = {declared.type: declared for declared in program.processes}
+    clusters = {cluster.name: processes[cluster.process] for cluster in program.clusters}
     syncing = syncing_functions(program)
     messages: set[type] = set()
     if program.hears:
-        messages.update(each.cls for each in heard_classes(program))
-        messages.update(each.cls for process in program.processes for each in accepted_messages(program, process))
+        messages.update(record.cls for record in heard_classes(program))
+        messages.update(record.cls for process in program.processes for record in accepted_messages(program, process))
     forgers = []
     if any(isinstance(fault, Byzantine) for fault in program.faults):
         forgers = [(name, h.message.cls, h.forgers) for name, process in clusters.items() for h in process.handlers]
     forwarded = []
     for name, process in clusters.items():
-        for action in (program.functions[each] for each in process.actions if each.endswith(f".{FORWARDED}")):
-            forwarded.append((name, tuple(each.cls for each in variants(action.parameters[0].type))))
+        for action in (
+            program.functions[action_name] for action_name in process.actions if action_name.endswith(f".{FORWARDED}")
+        ):
+            forwarded.append((name, tuple(variant.cls for variant in variants(action.parameters[0].type))))
     return ModelFacts(
         calls_sent=any(isinstance(node, Sent) for node in walk(*program.functions.values())),
         overridden_calls=frozenset(call for name in program.functions for call in _OVERRIDDEN.findall(name)),

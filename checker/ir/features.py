@@ -44,13 +44,13 @@ def syncing_functions(program: Program) -> frozenset[str]:
 def constant_invariants(program: Program) -> frozenset[str]:
     """Return the invariants that depend only on parameters and identities."""
     reading = functions_with(program, ReadField, Sent, UnderWay, IsDown, IsFaulty, *HEARD)
-    return frozenset(each.name for each in program.invariants if each.function not in reading)
+    return frozenset(invariant.name for invariant in program.invariants if invariant.function not in reading)
 
 
 def functions_with(program: Program, *kinds: type[Node]) -> frozenset[str]:
     """Return the functions that contain a node of these classes, or whose transitive callees do."""
     own, calls = _contents(program.functions)
-    found = {name for name, classes in own.items() if any(issubclass(each, kinds) for each in classes)}
+    found = {name for name, classes in own.items() if any(issubclass(cls, kinds) for cls in classes)}
     while more := {name for name, callees in calls.items() if name not in found and callees & found}:
         found |= more
     return frozenset(found)

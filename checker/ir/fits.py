@@ -124,8 +124,8 @@ def _tuple_if_complete(items: list[Type | None]) -> TupleT | None:
 def join_all(types: Sequence[Type]) -> Type | None:
     """Return the least common supertype, or None if there is none. The join of no types is `Never`."""
     result: Type | None = Never()
-    for each in types:
-        result = result and join(result, each)
+    for type_ in types:
+        result = result and join(result, type_)
     return result
 
 

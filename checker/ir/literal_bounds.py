@@ -32,7 +32,7 @@ class LiteralBound(NamedTuple):
 def literal_bounds(program: Program) -> list[LiteralBound]:
     """Return the literal fault counts, bounds on messages and numbers of symbols."""
     found = (LiteralBound(owner, keyword, value) for owner, keyword, value in _declared(program) if value is not None)
-    return [each for each in found if not names_in(each.value)]
+    return [bound for bound in found if not names_in(bound.value)]
 
 
 def fault_budget(fault: Fault) -> tuple[str, Bound]:

@@ -54,7 +54,7 @@ class Trend:
         return bool(self.direction or self.items)
 
     def __or__(self, other: Trend) -> Trend:
-        worse = max((self, other), key=lambda each: (each.direction | each.items).value)
+        worse = max((self, other), key=lambda trend: (trend.direction | trend.items).value)
         return Trend(
             self.direction | other.direction, self.items | other.items, self.clusters | other.clusters, worse.cause
         )
@@ -162,7 +162,7 @@ class TrendAnalysis:
         key = name, tuple(arguments), context
         if key not in self._results:
             frame = _Frame(self.program.functions[name], context)
-            variables = dict(zip((each.name for each in frame.function.parameters), arguments, strict=False))
+            variables = dict(zip((parameter.name for parameter in frame.function.parameters), arguments, strict=False))
             self._block(frame, frame.function.body, variables, _Position())
             self._results[key] = frame.result
         return self._results[key]
@@ -190,12 +190,12 @@ class TrendAnalysis:
         context = frame.context.under(at.path | frame.returned.times(DOWN))
         is_decisive = isinstance(stmt, ir.Require) or (isinstance(stmt, ir.Return) and context.decisive)
         scope = _Scope(self, frame.function, variables, Context(context.control, is_decisive))
-        operands = [scope.trend(each) for each in ir.children(stmt) if isinstance(each, ir.Expr)]
+        operands = [scope.trend(child) for child in ir.children(stmt) if isinstance(child, ir.Expr)]
         self.inspect(frame.function, stmt, operands, context.control)
         match stmt:
             case ir.Assign(targets=targets):
                 pairs = zip(targets, operands, strict=True)
-                return variables | {each.name: trend for each, trend in pairs if isinstance(each, ir.ToLocal)}
+                return variables | {target.name: trend for target, trend in pairs if isinstance(target, ir.ToLocal)}
             case ir.If():
                 return self._if(frame, stmt, replace(operands[0], cause=stmt.test), variables, at)
             case ir.For():
@@ -238,7 +238,7 @@ class TrendAnalysis:
             known, frame.breaks = (variables, count, frame.returned), []
             start = variables | dict.fromkeys(bound_by(loop.target), source.item())
             end = self._block(frame, loop.body, start, _Position(at.path | count, count, later))
-            variables = _merge(variables, start, end or {}, *(each for each, _ in frame.breaks))
+            variables = _merge(variables, start, end or {}, *(at_break for at_break, _ in frame.breaks))
             # If the messages decide where the loop stops, either run may have more iterations.
             count |= join(path for _, path in frame.breaks).times(ANY)
             for name in _assigned([loop]) if count else ():
@@ -260,15 +260,15 @@ class TrendAnalysis:
             return ANY
         pairs = [(ours, theirs + (() if other and _always_returns(other) else later))]
         pairs += [] if _always_returns(taken) else [(later, theirs)]
-        values = ([[each.value for each in side if each.value] for side in pair] for pair in pairs)
+        values = ([[statement.value for statement in side if statement.value] for side in pair] for pair in pairs)
         return reduce(or_, (self.compare(function, *pair) for pair in values))
 
     def compare(self, function: ir.Function, new: Sequence[ir.Expr], old: Sequence[ir.Expr]) -> Monotonicity:
         """Return the direction from any of the old values to any of the new ones."""
         if not new or not old:
             return SAME
-        lows, highs = zip(*(self._interval(function, each, old) for each in new), strict=True)
-        old_lows, old_highs = zip(*(self._interval(function, each, new) for each in old), strict=True)
+        lows, highs = zip(*(self._interval(function, value, old) for value in new), strict=True)
+        old_lows, old_highs = zip(*(self._interval(function, value, new) for value in old), strict=True)
         return (UP if max(highs) > min(old_lows) else SAME) | (DOWN if min(lows) < max(old_highs) else SAME)
 
     def _interval(self, function: ir.Function, value: ir.Expr, others: Sequence[ir.Expr]) -> tuple[float, float]:
@@ -279,23 +279,23 @@ class TrendAnalysis:
             case ir.MakeSet(items=[]) | ir.MakeSeq(items=[]) | ir.Literal(value=frozenset() | ()) if _is_empty(value):
                 return 0, 0
         if isinstance(value.type, ir.Int):
-            matters = any(isinstance(each, ir.Literal) for each in others)
+            matters = any(isinstance(other, ir.Literal) for other in others)
             return (0 if matters and self.signs.is_natural(function, value) else -math.inf), math.inf
         return (0, 1) if isinstance(value.type, ir.Bool) else (0 if isinstance(value.type, _ORDERED) else -1, math.inf)
 
     def _growth(self, function: ir.Function, name: str, body: Sequence[ir.Stmt]) -> Monotonicity:
         """Return the direction in which running a block moves a variable."""
         nodes = list(ir.walk(*body))
-        if any(isinstance(each, ir.For) and name in bound_by(each.target) for each in nodes):
+        if any(isinstance(node, ir.For) and name in bound_by(node.target) for node in nodes):
             return ANY
-        values = (value for each in nodes for value in assigned_values(each, ir.ToLocal, name))
-        return reduce(or_, (self._update(function, name, each) for each in values), SAME)
+        values = (value for node in nodes for value in assigned_values(node, ir.ToLocal, name))
+        return reduce(or_, (self._update(function, name, value) for value in values), SAME)
 
     def _update(self, function: ir.Function, name: str, value: ir.Expr) -> Monotonicity:
         """Return the direction from a variable to a value that is assigned to it."""
 
         def either(direction: Monotonicity, *operands: ir.Expr) -> Monotonicity:
-            keeps = any(self._update(function, name, each) in direction for each in operands)
+            keeps = any(self._update(function, name, operand) in direction for operand in operands)
             return direction if keeps else ANY
 
         match value := _unwidened(value):
@@ -363,7 +363,7 @@ class _Scope(NamedTuple):
                 inner = self._replace(variables={**self.variables, target.name: CONSTANT})
                 operands = [self._operand(expr.owner), inner._under(replace(own, direction=ANY))._operand(condition)]
             case _:
-                operands = [self._operand(each) for each in ir.children(expr) if isinstance(each, ir.Expr)]
+                operands = [self._operand(child) for child in ir.children(expr) if isinstance(child, ir.Expr)]
         self.analysis.inspect(self.function, expr, operands, self.context.control)
         if isinstance(expr, ir.Call):
             receiver, arguments = operands[: expr.owner is not None], operands[expr.owner is not None :]
@@ -381,7 +381,7 @@ class _Scope(NamedTuple):
             case ir.ToSeq() | ir.Reversed() | ir.MapValues() | ir.Concat():
                 return join(operands)
             case ir.MakeSeq() | ir.MakeTuple():
-                return join(each.as_item() for each in operands)
+                return join(operand.as_item() for operand in operands)
             case ir.TupleItem() | ir.SeqItem() | ir.MapItem() if not first.direction and not any(operands[1:]):
                 return first.item()
             case ir.Length():
@@ -408,7 +408,7 @@ class _Scope(NamedTuple):
                 effects = [DOWN, DOWN]
             case ir.Equal(right=ir.Literal(value=bool(wanted), type=ir.Bool())):
                 effects = [UP if wanted else DOWN, ANY]
-        return join(each.times(effect, expr) for each, effect in zip(operands, effects, strict=True))
+        return join(operand.times(effect, expr) for operand, effect in zip(operands, effects, strict=True))
 
     def _scaling(self, factor: ir.Expr) -> Monotonicity:
         return UP if self.analysis.signs.is_natural(self.function, factor) else ANY
@@ -461,7 +461,7 @@ class _Scope(NamedTuple):
     def _comprehension(self, expr: ir.Sum | ir.ExtremeOf | ir.OnlyOf | ir.SetOf | ir.SeqOf | ir.MapOf) -> Trend:
         scope, count = self._iterations(expr.generators)
         default = getattr(expr, "default", None)
-        parts = [each for each in ir.children(expr) if isinstance(each, ir.Expr) and each is not default]
+        parts = [child for child in ir.children(expr) if isinstance(child, ir.Expr) and child is not default]
         body, *others = map(scope._operand, parts)
         fallback = self._operand(default) if default else CONSTANT
         self.analysis.inspect(self.function, expr, [count], self.context.control)
@@ -529,18 +529,18 @@ def _is_least(value: ir.Expr, other: ir.Expr) -> bool:
 
 
 def _merge(*alternatives: Locals) -> Locals:
-    names = dict.fromkeys(name for each in alternatives for name in each)
-    return {name: join(each.get(name, CONSTANT) for each in alternatives) for name in names}
+    names = dict.fromkeys(name for alternative in alternatives for name in alternative)
+    return {name: join(alternative.get(name, CONSTANT) for alternative in alternatives) for name in names}
 
 
 def _assigned(body: Sequence[ir.Stmt]) -> list[str]:
     nodes = list(ir.walk(*body))
-    targets = (name for each in nodes if isinstance(each, ir.For) for name in bound_by(each.target))
-    return list(dict.fromkeys([*targets, *(each.name for each in nodes if isinstance(each, ir.ToLocal))]))
+    targets = (name for node in nodes if isinstance(node, ir.For) for name in bound_by(node.target))
+    return list(dict.fromkeys([*targets, *(node.name for node in nodes if isinstance(node, ir.ToLocal))]))
 
 
 def _returns(body: Sequence[ir.Stmt]) -> Results:
-    return tuple(each for each in ir.walk(*body) if isinstance(each, ir.Return))
+    return tuple(node for node in ir.walk(*body) if isinstance(node, ir.Return))
 
 
 def _always_returns(body: Sequence[ir.Stmt]) -> bool:
@@ -555,7 +555,7 @@ def _always_returns(body: Sequence[ir.Stmt]) -> bool:
 def _branches(body: Sequence[ir.Stmt]) -> Iterator[Sequence[ir.Stmt]]:
     """Yield a block and the blocks in its conditionals, but not those in its loops."""
     yield body
-    for stmt in (each for each in body if isinstance(each, ir.If)):
+    for stmt in (statement for statement in body if isinstance(statement, ir.If)):
         yield from (*_branches(stmt.then), *_branches(stmt.other))
 
 
@@ -572,8 +572,8 @@ def _final_at_breaks(body: Sequence[ir.Stmt]) -> set[str]:
     """Return the flags that have their final value at every `break`, as in `found = True; break`."""
     flags = set()
     for name, constant in ((name, constant) for name in _assigned(body) for constant in (True, False)):
-        values = [value for each in ir.walk(*body) for value in assigned_values(each, ir.ToLocal, name)]
+        values = [value for node in ir.walk(*body) for value in assigned_values(node, ir.ToLocal, name)]
         are_set = (before and assigned_values(before[-1], ir.ToLocal, name) for before in _find_jumps(body, ir.Break))
-        if values and all(_is_literal(each, constant) for each in values) and all(are_set):
+        if values and all(_is_literal(value, constant) for value in values) and all(are_set):
             flags.add(name)
     return flags

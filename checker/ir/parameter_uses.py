@@ -96,24 +96,28 @@ class ParameterUses:
     """
 
     def __init__(self, program: Program) -> None:
-        self._names = {each.name for each in program.parameters} | {each.name for each in program.clusters}
+        self._names = {parameter.name for parameter in program.parameters} | {
+            cluster.name for cluster in program.clusters
+        }
         rules = {p.name: p.default.rule for p in program.parameters if isinstance(p.default, Derived)}
         # code that could not be compiled may read any parameter
-        unknown = [ParameterUse(each.name, Use.GUARD, "") for each in program.parameters if program.uncompiled]
+        unknown = [
+            ParameterUse(parameter.name, Use.GUARD, "") for parameter in program.parameters if program.uncompiled
+        ]
         uses = {*_declared_uses(program), *_CodeUses(program).find(), *_derivations(rules), *unknown}
         new = set(uses)
-        while new := {source for each in new for source in _of_sources(each, rules.get(each.parameter, ""))} - uses:
+        while new := {source for use in new for source in _of_sources(use, rules.get(use.parameter, ""))} - uses:
             uses |= new
         self.all = frozenset(uses)
 
     def of(self, name: str) -> frozenset[Use]:
         """Return the kinds of use of one parameter."""
-        return frozenset(each.use for each in self.all if each.parameter == name)
+        return frozenset(use.use for use in self.all if use.parameter == name)
 
     def used_as(self, uses: Collection[Use], subjects: Collection[str] | None = None) -> frozenset[str]:
         """Return the parameters with one of these uses, in any subject or in the given ones."""
-        matching = (each for each in self.all if each.use in uses)
-        return frozenset(each.parameter for each in matching if subjects is None or each.subject in subjects)
+        matching = (use for use in self.all if use.use in uses)
+        return frozenset(use.parameter for use in matching if subjects is None or use.subject in subjects)
 
     def limiting_steps(self, functions: Collection[str] | None = None) -> frozenset[str]:
         """Return the parameters that can disable or change any step, or the given ones, without pruning it."""
@@ -125,14 +129,14 @@ class ParameterUses:
 
         A step that a higher value enables can resolve a `deadlock`, whereas a pruned step counts as enabled.
         """
-        relevant = (each for each in self.all if each.use not in (Use.DERIVED, Use.FITS))
-        others = {each.parameter for each in relevant if not each.widens or (deadlock and each.use not in PRUNING)}
+        relevant = (use for use in self.all if use.use not in (Use.DERIVED, Use.FITS))
+        others = {use.parameter for use in relevant if not use.widens or (deadlock and use.use not in PRUNING)}
         return frozenset(self._names - others)
 
     def behind(self, pruned: Collection[str]) -> frozenset[str]:
         """Return the parameters of the bounds and constraints that pruned a search, given the keys of its counts."""
         constraints = self.used_as([Use.CONSTRAINT]) if set(pruned) - self._names else ()
-        sharing = (each.parameter for each in self.all if each.counted_as and each.counted_as in pruned)
+        sharing = (use.parameter for use in self.all if use.counted_as and use.counted_as in pruned)
         return frozenset([*self._names.intersection(pruned), *sharing, *constraints])
 
     def limiting(self, pruned: Collection[str]) -> frozenset[str]:
@@ -183,7 +187,7 @@ def _in_type(type_: Type, use: Use, subject: str) -> Iterator[ParameterUse]:
         case SeqT(most=most):
             yield from _in_bound(most, use, subject)
         case SymbolT(cls=cls):
-            yield from (each._replace(use=Use.SIZE, counted_as="") for each in _in_bound(cls.size, use, cls.__name__))
+            yield from (found._replace(use=Use.SIZE, counted_as="") for found in _in_bound(cls.size, use, cls.__name__))
         case MapT(key=key) if not isinstance(type_, DictT):  # it has every key, whereas a dict prunes a key too many
             yield from _in_type(key, Use.MAP_KEY, subject)
     for part in parts(type_):
@@ -203,8 +207,8 @@ class _CodeUses:
     def __init__(self, program: Program) -> None:
         self._program = program
         self._summaries: dict[str, _Summary] = {}
-        calls = (each for each in walk(*program.functions.values()) if isinstance(each, Call))
-        self._called = {name for each in calls for name in each.functions}
+        calls = (node for node in walk(*program.functions.values()) if isinstance(node, Call))
+        self._called = {name for call in calls for name in call.functions}
 
     def find(self) -> Iterator[ParameterUse]:
         """Yield the uses in all code. A function in no known role counts as a step, which assumes the most."""
@@ -213,10 +217,14 @@ class _CodeUses:
             yield from self._with_callees(_summarise([field.default]), field.name, Use.VALUE)
         properties = (*program.properties, *program.temporal)
         roles = {
-            Use.VALUE: [*program.steps, *program.histories, *(each.function for each in program.fault_conditions)],
+            Use.VALUE: [
+                *program.steps,
+                *program.histories,
+                *(condition.function for condition in program.fault_conditions),
+            ],
             Use.CONSTRAINT: program.constraints,
-            Use.ASSUMPTION: [each.function for each in program.assumptions],
-            Use.PROPERTY: [name for each in properties for name in (each.function, each.witness) if name],
+            Use.ASSUMPTION: [assumption.function for assumption in program.assumptions],
+            Use.PROPERTY: [name for declared in properties for name in (declared.function, declared.witness) if name],
             Use.FITS: program.rules,
         }
         for role, names in roles.items():
@@ -226,7 +234,9 @@ class _CodeUses:
             yield from self._of_root(name, Use.VALUE)
 
     def _of_root(self, name: str, role: Use) -> Iterator[ParameterUse]:
-        is_handler = any(each.function == name for process in self._program.processes for each in process.handlers)
+        is_handler = any(
+            handler.function == name for process in self._program.processes for handler in process.handlers
+        )
         use = Use.MESSAGE if is_handler else Use.ARGUMENT if role is Use.VALUE else role
         for variable in self._program.functions[name].parameters:
             yield from _in_type(variable.type, use, name)
@@ -239,9 +249,9 @@ class _CodeUses:
         todo = [(root, Use.VALUE)]
         while todo:
             summary, position = todo.pop()
-            for each in summary.uses:
-                use = role if role is not Use.VALUE else position if each.use is Use.VALUE else each.use
-                yield each._replace(use=Use.SIZE if each.use is Use.SIZE else use, subject=subject)
+            for found in summary.uses:
+                use = role if role is not Use.VALUE else position if found.use is Use.VALUE else found.use
+                yield found._replace(use=Use.SIZE if found.use is Use.SIZE else use, subject=subject)
             calls = {(name, position if use is Use.VALUE else use) for name, use in summary.calls} - seen
             seen |= calls
             todo += [(self._summary(name), use) for name, use in calls]

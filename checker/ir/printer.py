@@ -31,14 +31,16 @@ def _program(program: ir.Program) -> Iterator[str]:
         yield f"  cluster {cluster.name}: {cluster.process.classes[0].__name__} * {cluster.size}"
     yield f"  network {program.network!r}"
     for number, fault in enumerate(program.faults):
-        conditions = (f" when {each.function}" for each in program.fault_conditions if each.fault == number)
+        conditions = (
+            f" when {condition.function}" for condition in program.fault_conditions if condition.fault == number
+        )
         yield f"  fault {_fault(fault)}{''.join(conditions)}"
     yield from _fields(program.shared)
     yield from _named("initial", program.initial)
     yield from _named("action", program.actions)
     yield from _named("history", program.histories)
     yield from _named("constraint", program.constraints)
-    yield from _named("assume", tuple(each.function for each in program.assumptions))
+    yield from _named("assume", tuple(assumption.function for assumption in program.assumptions))
     yield from _named("fits", program.rules)
     yield from (f"  invariant {_property(p)}" for p in program.invariants)
     yield from (f"  step invariant {_property(p)}" for p in program.step_invariants)

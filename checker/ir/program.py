@@ -188,8 +188,12 @@ class Program(Node):
 
     def fault_condition(self, fault: int, process: type[Process]) -> str | None:
         """Return the function that says whether the fault with this index can strike a process of this exact class."""
-        found = (each for each in self.fault_conditions if each.fault == fault and process in each.process.classes)
-        return next((each.function for each in found), None)
+        found = (
+            condition
+            for condition in self.fault_conditions
+            if condition.fault == fault and process in condition.process.classes
+        )
+        return next((condition.function for condition in found), None)
 
     @property
     def steps(self) -> tuple[str, ...]:

@@ -45,7 +45,7 @@ from .walk import walk
 
 def countable(program: Program) -> frozenset[str]:
     """Return the clusters of which any process may test a majority."""
-    return countable_clusters({each.name: each.process.classes[0] for each in program.clusters})
+    return countable_clusters({cluster.name: cluster.process.classes[0] for cluster in program.clusters})
 
 
 def majority_groups(program: Program) -> set[str]:
@@ -87,10 +87,10 @@ def counted_types(nodes: Iterable[Node]) -> set[Int | SymbolT]:
     for node in nodes:
         match node:
             case Sum(generators=generators) | Length(value=SeqOf(generators=generators)):
-                counted += (each for generator in generators for each in _members(generator.iterable, node))
+                counted += (member for generator in generators for member in _members(generator.iterable, node))
             case Length(value=value):
                 counted += _members(value, node)
-    return {each for each in counted if isinstance(each, Int | SymbolT)}
+    return {member for member in counted if isinstance(member, Int | SymbolT)}
 
 
 def _members(collection: Expr, count: Node) -> list[Type]:
@@ -123,7 +123,7 @@ def _clusters_in(program: Program, nodes: Iterable[Node]) -> set[str]:
     return {
         cluster.name
         for cluster in program.clusters
-        if any(issubclass(each, tuple(classes)) for each in cluster.process.classes)
+        if any(issubclass(own, tuple(classes)) for own in cluster.process.classes)
     }
 
 
@@ -131,7 +131,7 @@ def _voters(program: Program, owners: ProcessT, members: Expr) -> Iterable[type]
     """Return the classes that `is_quorum` counts: the caller's, unless a type or the senders of a message differ."""
     while isinstance(members, Widen):
         members = members.value
-    classes = {each.name: each.process.classes[0] for each in program.clusters}
+    classes = {cluster.name: cluster.process.classes[0] for cluster in program.clusters}
     own = {name for name, cls in classes.items() if cls in owners.classes}
     names = set[str]()
     if isinstance(members, HEARD):

@@ -113,7 +113,7 @@ def indirect_bounds(program: Program, uses: ParameterUses) -> set[str]:
 
     def is_indirect(name: str) -> bool:
         derived = dependent_parameters(program.cls, [name]) - {name}
-        is_source = any(roles.get(each) is ParameterRole.BOUND for each in derived)
+        is_source = any(roles.get(parameter) is ParameterRole.BOUND for parameter in derived)
         return is_source or uses.of(name) - {Use.FITS, Use.DERIVED} == {Use.CONSTRAINT}
 
     found = {name for name, role in roles.items() if role is ParameterRole.RULE and is_indirect(name)}
@@ -134,7 +134,7 @@ def byzantine_thresholds(program: Program) -> frozenset[str]:
     derived = dependent_parameters(program.cls, counts) - counts
     if not derived:
         return counts
-    computed = {each.parameter for each in ParameterUses(program).all if each.use in IN_STEPS and not each.widens}
+    computed = {use.parameter for use in ParameterUses(program).all if use.use in IN_STEPS and not use.widens}
     return counts | (derived & computed & _reads(reachable_functions(program, *program.steps)))
 
 
@@ -145,7 +145,7 @@ def _resized_by_presets(program: Program, roles: Mapping[str, ParameterRole]) ->
         for size in program.cls.sizes
         if all(roles.get(name) is not ParameterRole.RULE for name in size.parameters)
     ]
-    defaults = {**program.cls._defaults, **{each.name: each.size for each in program.clusters}}
+    defaults = {**program.cls._defaults, **{cluster.name: cluster.size for cluster in program.clusters}}
     return {name for preset in presets for name, value in preset.items() if value != defaults.get(name)}
 
 
@@ -155,7 +155,7 @@ def counted_groups(program: Program, steps: Collection[str]) -> set[str]:
     A range through which a field counts up, such as that of rounds or slots, is no group.
     """
     members = counted_types(walk(*reachable_functions(program, *steps)))
-    sizes = _names(each.cls.size if isinstance(each, SymbolT) else each.hi for each in members)
+    sizes = _names(member.cls.size if isinstance(member, SymbolT) else member.hi for member in members)
     return {name for name in sizes - length_bounds(program) if not _counts_up(program, name)}
 
 
@@ -166,7 +166,7 @@ def compared_literals(program: Program) -> frozenset[int]:
     for node in _own_nodes(reachable_functions(program, *program.steps)):
         is_division = isinstance(node, Arithmetic) and node.op in (ArithmeticOp.DIVIDE, ArithmeticOp.REMAINDER)
         if is_division or isinstance(node, Equal | Order | Slice):
-            values = (each.value for each in children(node) if isinstance(each, Literal))
+            values = (child.value for child in children(node) if isinstance(child, Literal))
             found.update(abs(value) for value in values if type(value) is int)
     return frozenset(found)
 
@@ -193,8 +193,14 @@ def length_bounds(program: Program) -> set[str]:
 def counter_bounds(program: Program) -> set[str]:
     """Return the parameters that a run can use up: they bound a field that is a number or a sequence, and no ghost."""
     fields = (*program.shared, *(field for process in program.processes for field in process.fields))
-    direct = _names(bound for each in fields if each.keeping is not StorageClass.GHOST for bound in _bounds(each.type))
-    return {each.name for each in program.parameters if direct & dependent_parameters(program.cls, [each.name])}
+    direct = _names(
+        bound for field in fields if field.keeping is not StorageClass.GHOST for bound in _bounds(field.type)
+    )
+    return {
+        parameter.name
+        for parameter in program.parameters
+        if direct & dependent_parameters(program.cls, [parameter.name])
+    }
 
 
 def round_bound(program: Program, candidates: Collection[str]) -> str | None:
@@ -226,7 +232,7 @@ def round_bound(program: Program, candidates: Collection[str]) -> str | None:
 
 
 def _counters_in(type_: Type) -> set[str]:
-    return _names(each.hi for each in _walk_types([type_]) if isinstance(each, Int))
+    return _names(part.hi for part in _walk_types([type_]) if isinstance(part, Int))
 
 
 def protocol_constants(program: Program) -> set[str]:
@@ -292,7 +298,7 @@ def _assignments(functions: Iterable[Node], bounds: frozenset[str]) -> Iterator[
     for node in _own_nodes(functions):
         for target, value in zip(node.targets, node.values, strict=True) if isinstance(node, Assign) else ():
             if isinstance(target, ToField) and any(
-                bounds & _names(_bounds(each)) for each in _walk_types([target.type])
+                bounds & _names(_bounds(part)) for part in _walk_types([target.type])
             ):
                 yield target.name, value
 

@@ -57,21 +57,21 @@ def accepted_messages(program: Program, process: ProcessClass) -> tuple[RecordT,
     handled = tuple(handler.message for handler in process.handlers)
     sends = _sends_by_class(program).values() if program.hears else ()
     sent = {statements[0].message.type for own in sends for statements in own.values()}
-    others = (each for each in sent if isinstance(each, RecordT) and each not in handled)
-    return (*handled, *sorted(others, key=lambda each: union_order(each.cls)))
+    others = (record for record in sent if isinstance(record, RecordT) and record not in handled)
+    return (*handled, *sorted(others, key=lambda record: union_order(record.cls)))
 
 
 def sending_clusters(program: Program, message: type, receiver: str) -> frozenset[str]:
     """Return the clusters from which a process of the cluster `receiver` may hear a message of a class."""
-    (target,) = (each.process.classes[0] for each in program.clusters if each.name == receiver)
+    (target,) = (cluster.process.classes[0] for cluster in program.clusters if cluster.name == receiver)
     liars = tuple(fault.of for fault in program.faults if isinstance(fault, Byzantine))
     return frozenset(
-        each.name
-        for each in program.clusters
-        if issubclass(each.process.classes[0], liars)
+        cluster.name
+        for cluster in program.clusters
+        if issubclass(cluster.process.classes[0], liars)
         or any(
-            is_signed(message) or _may_reach(send, Ref(each.name, 0), Ref(receiver, 1), target)
-            for send in _sends_by_class(program)[each.process].get(message, ())
+            is_signed(message) or _may_reach(send, Ref(cluster.name, 0), Ref(receiver, 1), target)
+            for send in _sends_by_class(program)[cluster.process].get(message, ())
         )
     )
 

@@ -46,7 +46,7 @@ class Signs:
 
     def _natural(self, function: ir.Function, value: ir.Expr, path: Path) -> bool:
         def every(*values: ir.Node | None, path: Path = path) -> bool:
-            return all(self._natural(function, each, path) for each in values if isinstance(each, ir.Expr))
+            return all(self._natural(function, operand, path) for operand in values if isinstance(operand, ir.Expr))
 
         match value:
             case _ if not any(_integers(value.type, path)):
@@ -56,8 +56,10 @@ class Signs:
             case ir.Literal(value=constant):
                 return _is_natural_constant(constant)
             case ir.Parameter(name=name):  # it is at least 0 unless its annotation says otherwise
-                declared = (each.type for each in self._program.parameters if each.name == name)
-                return all(each == ir.Int() or _is_natural_type(each, ()) for each in declared)
+                declared = (parameter.type for parameter in self._program.parameters if parameter.name == name)
+                return all(
+                    parameter_type == ir.Int() or _is_natural_type(parameter_type, ()) for parameter_type in declared
+                )
             case ir.Domain(type=type_):
                 return _is_natural_type(type_, path)
             case ir.ReadField(type=type_, name=name):
@@ -77,7 +79,7 @@ class Signs:
             case ir.MapItem(value=whole) | ir.MapValues(value=whole):
                 return every(whole, path=(_VALUES, *path))
             case ir.ExtremeOf(extreme=ir.Extreme.GREATEST, type=ir.Int(), key=None) if items := arguments_of(value):
-                return any(self.is_natural(function, each) for each in items)
+                return any(self.is_natural(function, operand) for operand in items)
             case ir.ExtremeOf(body=body, default=default) | ir.OnlyOf(body=body, default=default):
                 return every(body, default)
             case ir.Sum(body=body) | ir.SetOf(body=body) | ir.SeqOf(body=body):
@@ -101,26 +103,30 @@ class Signs:
             self._active.remove(question)
 
     def _nodes(self) -> Iterator[tuple[ir.Function, ir.Node]]:
-        return ((each, node) for each in reachable_functions(self._program, self._root) for node in ir.walk(each))
+        return (
+            (function, node)
+            for function in reachable_functions(self._program, self._root)
+            for node in ir.walk(function)
+        )
 
     def _stored(self, field: str, path: Path) -> Iterator[bool]:
         for function, node in self._nodes() if field in self._changed else ():
-            yield from (self._natural(function, each, path) for each in assigned_values(node, ir.ToField, field))
+            yield from (self._natural(function, value, path) for value in assigned_values(node, ir.ToField, field))
 
     def _returned(self, name: str, path: Path) -> Iterator[bool]:
         function = self._program.functions[name]
         results = (node.value for node in ir.walk(function) if isinstance(node, ir.Return))
-        return (self._natural(function, each, path) for each in results if each)
+        return (self._natural(function, result, path) for result in results if result)
 
     def _bound(self, function: ir.Function, name: str, path: Path) -> Iterator[bool]:
         for node in ir.walk(*function.body):
-            yield from (self._natural(function, each, path) for each in assigned_values(node, ir.ToLocal, name))
+            yield from (self._natural(function, value, path) for value in assigned_values(node, ir.ToLocal, name))
             if isinstance(node, ir.For | ir.Generator) and name in bound_by(node.target):
                 is_item = node.target.name == name and not isinstance(node.iterable.type, ir.MapT)
                 yield self._natural(function, node.iterable, path if is_item else ())
             elif isinstance(node, ir.HeardWhere) and node.target.name == name:
                 yield _is_natural_type(node.target.type, path)
-        for position in (i for i, each in enumerate(function.parameters) if each.name == name):
+        for position in (i for i, parameter in enumerate(function.parameters) if parameter.name == name):
             if function.name == self._root:
                 yield _is_natural_type(function.parameters[position].type, path)
             for caller, node in self._nodes():
@@ -136,7 +142,7 @@ def assigned_values(node: ir.Node, kind: type[ir.Target], name: str) -> list[ir.
 
 def bound_by(pattern: ir.Pattern) -> list[str]:
     """Return the variables of a pattern."""
-    return [each.name for each in ir.walk(pattern) if isinstance(each, ir.Pattern) and each.name]
+    return [node.name for node in ir.walk(pattern) if isinstance(node, ir.Pattern) and node.name]
 
 
 def arguments_of(extreme: ir.ExtremeOf) -> tuple[ir.Expr, ...]:
@@ -158,11 +164,11 @@ def _integers(type_: ir.Type, path: Path) -> Iterator[ir.Int]:
             yield from _integers(value, path[1:])
         case _:
             rest = () if isinstance(type_, ir.RecordT | ir.MapT | ir.SentT) else path
-            yield from (each for part in ir.parts(type_) for each in _integers(part, rest))
+            yield from (integer for part in ir.parts(type_) for integer in _integers(part, rest))
 
 
 def _is_natural_type(type_: ir.Type, path: Path) -> bool:
-    return all(isinstance(each.lo, int) and each.lo >= 0 for each in _integers(type_, path))
+    return all(isinstance(integer.lo, int) and integer.lo >= 0 for integer in _integers(type_, path))
 
 
 def _is_natural_constant(value: object) -> bool:

@@ -17,4 +17,4 @@ def is_timer(type_: ir.Type) -> bool:
 
 def declared(fields: Iterable[ir.Field]) -> list[ir.Field]:
     """Return the fields that a model can name, which are those that were not generated for its timers."""
-    return [each for each in fields if not each.name.startswith(PREFIX)]
+    return [field for field in fields if not field.name.startswith(PREFIX)]

@@ -76,20 +76,20 @@ def derives(actual: Type, wanted: Type) -> bool:
     match actual, wanted:
         case (SentT(), SentT()) | (SetT(), SetT()) | (SeqT(), SeqT()):
             return derives(parts(actual)[0], parts(wanted)[0])
-    classes, bases = [each.cls for each in variants(actual)], tuple(each.cls for each in variants(wanted))
+    classes, bases = [variant.cls for variant in variants(actual)], tuple(variant.cls for variant in variants(wanted))
     return all(issubclass(cls, bases) for cls in classes) and any(cls not in bases for cls in classes)
 
 
 def unite(*types: Type) -> Type | None:
     """Return the least type that admits all these types, or None. Unlike `join_all`, this may form a union."""
     result: Type | None = Never()
-    for each in types:
-        result = result and (join(result, each) or _unite_pair(result, each))
+    for type_ in types:
+        result = result and (join(result, type_) or _unite_pair(result, type_))
     return result
 
 
 def _unite_pair(a: Type, b: Type) -> Type | None:
-    if any(is_named_tuple(each.cls) for each in (*variants(a), *variants(b))):
+    if any(is_named_tuple(variant.cls) for variant in (*variants(a), *variants(b))):
         return None  # named tuples of different classes can be equal
     if strings(a) and strings(b):
         return EnumT(string_enum(strings(a) | strings(b)))

@@ -25,7 +25,9 @@ class ValueFlow:
         self._locals: dict[tuple[str, str], list[Value]] = defaultdict(list)
         self._iterables: dict[tuple[str, str], list[Value]] = defaultdict(list)
         self._results: dict[str, list[Value]] = defaultdict(list)
-        self._chosen = {(step, each.name) for step in program.steps for each in program.functions[step].parameters}
+        self._chosen = {
+            (step, parameter.name) for step in program.steps for parameter in program.functions[step].parameters
+        }
         self.stored: dict[tuple[ir.Type | None, str], list[Value]] = defaultdict(list)
         """The values that each field of a process or record is given."""
         for function in program.functions.values():
@@ -75,14 +77,14 @@ class ValueFlow:
             case ir.Local(name=name):
                 return self._locals[function, name]
             case ir.Call(functions=callees) if callees[0] not in self._opaque:
-                return [each for callee in callees for each in self._results[callee]]
+                return [result for callee in callees for result in self._results[callee]]
         return []
 
     def origins(self, values: Iterable[Value]) -> Iterator[Value]:
         """Yield the expressions of which these values may be copies, through variables, calls and conditions."""
-        for each in BreadthFirst(dict.fromkeys(values), self.copied_from):
-            if self.is_chosen(each) or not self.copied_from(each):
-                yield each
+        for value in BreadthFirst(dict.fromkeys(values), self.copied_from):
+            if self.is_chosen(value) or not self.copied_from(value):
+                yield value
 
     def is_chosen(self, value: Value) -> bool:
         """Return whether a value is an argument of a step or the variable of a loop, which no assignment defines."""
@@ -99,5 +101,5 @@ class ValueFlow:
                 return self.stored[owner.type, name]
             case ir.Length():
                 return []
-        parts = (each.iterable if isinstance(each, ir.Generator) else each for each in ir.children(value.expr))
+        parts = (child.iterable if isinstance(child, ir.Generator) else child for child in ir.children(value.expr))
         return self.copied_from(value) or [Value(value.function, e) for e in parts if isinstance(e, ir.Expr)]

@@ -57,7 +57,7 @@ def _same(*exprs: ir.Expr) -> bool:
 def _holds_items(expr: ir.Expr) -> bool:
     item = item_of(expr.type)
     items: tuple[ir.Expr, ...] = getattr(expr, "items", ())
-    return item is not None and all(fits(each.type, item) for each in items)
+    return item is not None and all(fits(value.type, item) for value in items)
 
 
 def _record(e: ir.MakeRecord) -> bool:

@@ -19,7 +19,7 @@ def children(node: Node) -> list[Node]:
         if isinstance(value, Node):
             nodes.append(value)
         elif isinstance(value, tuple):
-            nodes += [each for each in value if isinstance(each, Node)]
+            nodes += [item for item in value if isinstance(item, Node)]
     return nodes
 
 
@@ -55,9 +55,9 @@ def _descendants(root: Node) -> list[Node]:
             if isinstance(value, Node):
                 todo.append(value)
             elif isinstance(value, tuple):
-                for each in reversed(value):
-                    if isinstance(each, Node):
-                        todo.append(each)
+                for item in reversed(value):
+                    if isinstance(item, Node):
+                        todo.append(item)
     return found[1:]
 
 
@@ -69,6 +69,6 @@ def map_children(node: N, change: Callable[[Any], Node]) -> N:
         if isinstance(old, Node):
             changed |= {} if (new := change(old)) is old else {name: new}
         elif type(old) is tuple:
-            items = tuple(change(each) if isinstance(each, Node) else each for each in old)
+            items = tuple(change(item) if isinstance(item, Node) else item for item in old)
             changed |= {name: items} if any(map(is_not, items, old)) else {}
     return node.replaced(**changed) if changed else node

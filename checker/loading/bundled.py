@@ -100,7 +100,7 @@ def everything(*, external: bool = False) -> Iterator[BundledModel]:
     """Import and yield every bundled model, with the classic examples last. `external` adds those that need a node."""
     for module, name in sorted(_listed_names().items(), key=_listing_order):
         models = _models_in(importlib.import_module(module), name)
-        yield from (each for each in models if external or not is_external(each.model))
+        yield from (bundled for bundled in models if external or not is_external(bundled.model))
 
 
 def _listed_names() -> dict[str, str]:

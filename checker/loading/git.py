@@ -25,4 +25,4 @@ def git(folder: Path, *words: str, given: bytes = b"", environment: Mapping[str,
     if done.returncode:
         message = os.fsdecode(done.stderr).strip().removeprefix("fatal: ").splitlines()
         raise GitError(message[0] if message else "")
-    return [each for each in os.fsdecode(done.stdout).replace("\n", "\0").split("\0") if each]
+    return [entry for entry in os.fsdecode(done.stdout).replace("\n", "\0").split("\0") if entry]

@@ -78,7 +78,7 @@ class ModuleScope:
     @property
     def files(self) -> list[Path]:
         """The source files that the model depends on."""
-        return [Path(file) for each in self._modules.values() if (file := getattr(each, "__file__", None))]
+        return [Path(file) for module in self._modules.values() if (file := getattr(module, "__file__", None))]
 
     @contextmanager
     def activate(self) -> Iterator[None]:
@@ -91,8 +91,8 @@ class ModuleScope:
                 yield
             finally:
                 _is_in_scope.reset(token)
-                imported = {name: each for name, each in sys.modules.items() if each is not before.get(name)}
-                self._modules |= {name: each for name, each in imported.items() if is_user_module(each)}
+                imported = {name: module for name, module in sys.modules.items() if module is not before.get(name)}
+                self._modules |= {name: module for name, module in imported.items() if is_user_module(module)}
                 for name in self._modules:
                     sys.modules.pop(name, None)
                 sys.modules.update({name: before[name] for name in self._modules if name in before})
@@ -181,7 +181,7 @@ def _import_standalone(path: Path, stem: str, package: str) -> ModuleType:
 def _is_elsewhere(module: ModuleType, path: Path) -> bool:
     """Return whether a module is a single file that the current import path no longer provides."""
     folder = Path(getattr(module, "__file__", None) or path).resolve().parent
-    return not hasattr(module, "__path__") and all(Path(each).resolve() != folder for each in sys.path)
+    return not hasattr(module, "__path__") and all(Path(entry).resolve() != folder for entry in sys.path)
 
 
 def _unique_name(name: str) -> str:

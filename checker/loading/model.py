@@ -216,7 +216,7 @@ def _load_mutant(name: str) -> LoadedModel:
     mutants, short = {**MUTANTS, **STUCK_MUTANTS}, name.removeprefix(bundled.MUTANT_PREFIX)
     mutant = mutants.get(short.lower().replace("_", "-"))
     if mutant is None:
-        known = [f"{bundled.MUTANT_PREFIX}{each}" for each in mutants]
+        known = [f"{bundled.MUTANT_PREFIX}{known_name}" for known_name in mutants]
         advice = did_you_mean(name, known, "run quorate list --mutants to see their names")
         raise ModelError("unknown-model", f"there is no mutant {short}", instead=advice)
     return LoadedModel(name, mutant.protocol, mutant.parameters)

@@ -92,7 +92,7 @@ class _Program:
         finally:
             os.close(report)
         self.stop = weakref.finalize(self, _stop, worker, self._report, self.owner)
-        self._input, self._output, self._errors = (each.fileno() for each in _streams(worker) if each)
+        self._input, self._output, self._errors = (stream.fileno() for stream in _streams(worker) if stream)
         self._poll = select.poll()
         for descriptor in (self._input, self._output, self._errors):
             os.set_blocking(descriptor, False)
@@ -129,7 +129,7 @@ class _Program:
                 *lines, self._unfinished = (self._unfinished + data).split(b"\n")
                 if max(len(self._unfinished), len(lines[0]) if lines else 0) > MAX_REPLY_BYTES:
                     raise _oversized(requests[len(replies)])
-                if lines := [each for line in lines if (each := line.removeprefix(codecs.BOM_UTF8).strip())]:
+                if lines := [stripped for line in lines if (stripped := line.removeprefix(codecs.BOM_UTF8).strip())]:
                     replies += lines
                     left = self._seconds = REPLY_SECONDS
         if len(replies) > len(requests) or self._unfinished.strip():

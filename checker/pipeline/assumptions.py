@@ -26,7 +26,7 @@ def require_fair_assumptions(plan: Plan, compiled: CompiledProblem, result: Resu
     bounds, is_automatic = Bounds.of(compiled.program, protocol), plan.main.bounds is BoundsMode.AUTOMATIC
     parameters = bounds.widen() if is_automatic else bounds.add_capacity(bounds.given)
     try:
-        found = [str(each) for each in find_masking(type(protocol)(**parameters), request.without)]
+        found = [str(masking) for masking in find_masking(type(protocol)(**parameters), request.without)]
     except ModelError:  # an argument may have too many values at these bounds
         return result
     except KeyboardInterrupt:

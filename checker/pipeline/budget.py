@@ -46,7 +46,7 @@ def share_seconds(request: CheckRequest, share: float) -> float | None:
 
 def without_temporal_share(request: CheckRequest) -> CheckRequest:
     """Return the request with the part of its budget that temporal properties leave."""
-    seconds, limit = (each and each * (1 - TEMPORAL_SHARE) for each in (request.seconds, request.time_limit))
+    seconds, limit = (given and given * (1 - TEMPORAL_SHARE) for given in (request.seconds, request.time_limit))
     return replace(request, seconds=seconds, time_limit=limit)
 
 

@@ -37,11 +37,11 @@ def list_literals(program: Program, result: Result) -> tuple[str, ...]:
     """Return the literal bounds that apply to the search or the walks of a result."""
     has_walks = result.coverage is not None and result.coverage.walked and not result.coverage.is_final
     listed = []
-    for each in literal_bounds(program):
-        if not (each.is_on_messages and result.any_messages):
-            listed.append(str(each))
-        elif has_walks and each.keyword != "copies":
-            listed.append(f"{each} in random walks")
+    for bound in literal_bounds(program):
+        if not (bound.is_on_messages and result.any_messages):
+            listed.append(str(bound))
+        elif has_walks and bound.keyword != "copies":
+            listed.append(f"{bound} in random walks")
     return tuple(listed)
 
 

@@ -29,37 +29,37 @@ class Ranking:
 
     def of_kind(self, *kinds: PhaseKind) -> list[PhaseResult]:
         """Return the phases of these kinds that ran."""
-        return [each for each in self.ran if each.phase.kind in kinds]
+        return [finished for finished in self.ran if finished.phase.kind in kinds]
 
-    def has_failed(self, each: PhaseResult) -> bool:
+    def has_failed(self, finished: PhaseResult) -> bool:
         """Return whether a phase found an unexpected violation."""
-        return any(violation.name != self.expected for violation in each.result.violations)
+        return any(violation.name != self.expected for violation in finished.result.violations)
 
     @cached_property
     def _current(self) -> Sequence[PhaseResult]:
         """The phases from the remainder on, which repeats whatever the searches before it left open."""
-        kinds = [each.phase.kind for each in self.ran]
+        kinds = [finished.phase.kind for finished in self.ran]
         return self.ran[kinds.index(PhaseKind.REMAINDER) :] if PhaseKind.REMAINDER in kinds else self.ran
 
-    def is_open(self, each: PhaseResult) -> bool:
+    def is_open(self, finished: PhaseResult) -> bool:
         """Return whether a phase left something undecided that no later one repeats."""
         # Callers treat an interrupted *holds* as no pass, but would accept an interrupted expected violation.
-        is_cut_short = each.result.interrupted and any(other.result.violations for other in self.ran)
-        return any(each is other for other in self._current) and (is_cut_short or not _is_decided(each))
+        is_cut_short = finished.result.interrupted and any(other.result.violations for other in self.ran)
+        return any(finished is other for other in self._current) and (is_cut_short or not _is_decided(finished))
 
     def _worst_search(self, phases: Sequence[PhaseResult]) -> PhaseResult:
         """Return the search for safety violations that speaks for these phases, or the first phase if none is one."""
-        searches = [each for each in phases if each.phase.kind in _SAFETY]
+        searches = [finished for finished in phases if finished.phase.kind in _SAFETY]
         if not searches:
             return phases[0]
-        if failed := [each for each in searches if self.has_failed(each)]:
+        if failed := [finished for finished in searches if self.has_failed(finished)]:
             return failed[0]
-        undecided = [each for each in searches if self.is_open(each)]
-        if aborted := [each for each in undecided if _was_aborted(each.result)]:
+        undecided = [finished for finished in searches if self.is_open(finished)]
+        if aborted := [finished for finished in undecided if _was_aborted(finished.result)]:
             return aborted[-1]  # it explains why the check ended
         if undecided:
             return undecided[0]
-        if expected := [each for each in searches if each.result.violations]:
+        if expected := [finished for finished in searches if finished.result.violations]:
             return expected[0]
         return searches[-1]
 
@@ -71,24 +71,24 @@ class Ranking:
     @cached_property
     def _contenders(self) -> list[PhaseResult]:
         later = self.of_kind(PhaseKind.RECOVERY, PhaseKind.TEMPORAL)
-        return [self.main, *(each for each in later if each is not self.main)]
+        return [self.main, *(finished for finished in later if finished is not self.main)]
 
     @cached_property
     def deciding(self) -> PhaseResult:
         """The phase that gives the result its parameters, its statistics and its first violation."""
         # A broken guarantee and a stuck cluster are both worse than the broken design rule that preceded them.
-        for each in self.of_kind(PhaseKind.GUARANTEES):
-            if self.has_failed(each):
-                return each
-        failed = [each for each in self._contenders if self.has_failed(each)]
-        for each in failed:
-            if each.phase.kind is PhaseKind.RECOVERY:
-                return each
+        for finished in self.of_kind(PhaseKind.GUARANTEES):
+            if self.has_failed(finished):
+                return finished
+        failed = [finished for finished in self._contenders if self.has_failed(finished)]
+        for finished in failed:
+            if finished.phase.kind is PhaseKind.RECOVERY:
+                return finished
         if failed:
             return failed[0]
         if self.is_open(self.main):  # the expected violation must not hide an undecided search
             return self.main
-        if expected := [each for each in self._contenders if each.result.violations]:
+        if expected := [finished for finished in self._contenders if finished.result.violations]:
             return expected[0]
         return self.main
 
@@ -96,14 +96,14 @@ class Ranking:
     def reported(self) -> list[PhaseResult]:
         """The phases whose warnings and verdicts on properties are listed. Of the others, only violations are."""
         phases, is_after_failure = [], False
-        for each in self._contenders:
-            is_hidden = is_after_failure or self.has_failed(each)
-            is_deciding = each is self.deciding or (
-                each is self.main and self.deciding.phase.kind is PhaseKind.GUARANTEES
+        for finished in self._contenders:
+            is_hidden = is_after_failure or self.has_failed(finished)
+            is_deciding = finished is self.deciding or (
+                finished is self.main and self.deciding.phase.kind is PhaseKind.GUARANTEES
             )
-            if is_deciding or each.phase.kind is PhaseKind.TEMPORAL or not is_hidden:
-                phases.append(self._worst_search(self._current) if each is self.main else each)
-            is_after_failure |= is_deciding and self.has_failed(each)
+            if is_deciding or finished.phase.kind is PhaseKind.TEMPORAL or not is_hidden:
+                phases.append(self._worst_search(self._current) if finished is self.main else finished)
+            is_after_failure |= is_deciding and self.has_failed(finished)
         return phases
 
 
@@ -111,25 +111,25 @@ def combine(ranking: Ranking, goals: Sequence[str]) -> Result:
     """Return the result of a check of a model with these recovery goals."""
     ran, deciding, main = ranking.ran, ranking.deciding, ranking.main.result
     violations = _violations(ranking)
-    recovery = tuple(report for each in ran for report in each.result.recovery)
-    guarantees = next((each.result for each in ranking.of_kind(PhaseKind.GUARANTEES)), None)
-    warnings = [text for each in ranking.reported for text in each.result.warnings]
+    recovery = tuple(report for finished in ran for report in finished.result.recovery)
+    guarantees = next((finished.result for finished in ranking.of_kind(PhaseKind.GUARANTEES)), None)
+    warnings = [text for finished in ranking.reported for text in finished.result.warnings]
     if guarantees is not None:
         warnings += guarantees.warnings
     result = replace(
         deciding.result,
         violations=violations,
-        properties=dict(_verdicts(ranking)) | {each.name: Verdict.VIOLATED for each in violations},
+        properties=dict(_verdicts(ranking)) | {violation.name: Verdict.VIOLATED for violation in violations},
         warnings=tuple(dict.fromkeys((*warnings, *ran[0].phase.warnings))),
-        elapsed_seconds=sum(each.result.elapsed_seconds for each in ran),
-        interrupted=any(each.result.interrupted for each in ran if each.result is not guarantees),
+        elapsed_seconds=sum(finished.result.elapsed_seconds for finished in ran),
+        interrupted=any(finished.result.interrupted for finished in ran if finished.result is not guarantees),
         coverage=main.coverage,
         design_rules=main.design_rules,
         waived=ran[0].phase.request.waive if ranking.of_kind(PhaseKind.SAFETY) else (),
         guarantees=guarantees,
         recovery=recovery,
         unchecked_goals=tuple(goal for goal in goals if all(goal != report.goal for report in recovery)),
-        temporal=next((each.result.temporal for each in ranking.of_kind(PhaseKind.TEMPORAL)), None),
+        temporal=next((finished.result.temporal for finished in ranking.of_kind(PhaseKind.TEMPORAL)), None),
     )
     if ranking.has_failed(deciding):
         return _as_failure(result, ranking)
@@ -144,11 +144,11 @@ def _as_failure(result: Result, ranking: Ranking) -> Result:
         result = replace(result, reason=reason)
     if deciding.phase.kind is PhaseKind.TEMPORAL:
         earlier = [ranking.main, *filter(ranking.is_open, ranking.of_kind(PhaseKind.RECOVERY))]
-        is_exhaustive = all(each.result.exhaustive or each.result.violations for each in earlier)
+        is_exhaustive = all(finished.result.exhaustive or finished.result.violations for finished in earlier)
         return replace(result, exhaustive=result.exhaustive and is_exhaustive)
-    for each in ranking.of_kind(PhaseKind.DEADLOCK):
-        if each.phase.searches is deciding.phase.searches and not each.result.exhaustive:
-            return replace(result, exhaustive=False, stop_reason=each.result.stop_reason)
+    for finished in ranking.of_kind(PhaseKind.DEADLOCK):
+        if finished.phase.searches is deciding.phase.searches and not finished.result.exhaustive:
+            return replace(result, exhaustive=False, stop_reason=finished.result.stop_reason)
     return result
 
 
@@ -160,14 +160,16 @@ def _require_decided(result: Result, ranking: Ranking) -> Result:
         phases.append(ranking.main)
     phases += reversed(ranking.of_kind(PhaseKind.RECOVERY))  # an interrupt can only have ended the last one
     phases += ranking.ran
-    undecided = [each for each in phases if ranking.is_open(each)]
+    undecided = [finished for finished in phases if ranking.is_open(finished)]
     if not (undecided or ranking.skipped):
         return result
     if undecided:
         stop = _explain(undecided[0])
     else:  # only an interrupt skips a phase after decided ones
         stop = Stop(f"{INTERRUPTED} before the {ranking.skipped[0].kind.value} check began", INTERRUPTED.reason)
-    is_exhaustive = bool(undecided) and all(each.result.exhaustive for each in undecided) and not result.violations
+    is_exhaustive = (
+        bool(undecided) and all(finished.result.exhaustive for finished in undecided) and not result.violations
+    )
     # A search that stopped after the expected violation keeps it, so that `compare` does not take it for fixed.
     is_own = bool(undecided) and undecided[0] is ranking.deciding and ranking.deciding.phase.kind in _SAFETY
     result = replace(
@@ -176,16 +178,16 @@ def _require_decided(result: Result, ranking: Ranking) -> Result:
         exhaustive=result.exhaustive and is_exhaustive,
         violations=ranking.deciding.result.violations if is_own else (),
     )
-    trace = next((each.result.unconfirmed for each in undecided if each.result.unconfirmed), None)
-    doubts = [doubt for each in undecided for doubt in each.result.doubts]
-    lacks_progress = any(each.is_vacuity or each.lacks_progress for each in doubts)
+    trace = next((finished.result.unconfirmed for finished in undecided if finished.result.unconfirmed), None)
+    doubts = [doubt for finished in undecided for doubt in finished.result.doubts]
+    lacks_progress = any(raised.is_vacuity or raised.lacks_progress for raised in doubts)
     doubt = Doubt(str(stop), is_partial=True, trace=trace, lacks_progress=lacks_progress)
     return restate(result, [doubt], ranking.expected)
 
 
-def _is_decided(each: PhaseResult) -> bool:
+def _is_decided(finished: PhaseResult) -> bool:
     """Return whether a phase gave a verdict on all that it had to check, or found a violation that ends it."""
-    phase, result = each.phase, each.result
+    phase, result = finished.phase, finished.result
     has_verdict = result.verdict is not Verdict.INCONCLUSIVE
     if phase.goal is not None:  # a failed assertion ends the search without a verdict on the goal
         return has_verdict and phase.goal.name in result.properties
@@ -194,7 +196,7 @@ def _is_decided(each: PhaseResult) -> bool:
     is_remainder = bool(phase.searches.ignored)
     # A search that covers only part of the check cannot tell whether the whole is vacuous.
     is_part = is_remainder or phase.search is not phase.searches.main
-    if is_part and result.exhaustive and all(each.is_vacuity for each in result.doubts):
+    if is_part and result.exhaustive and all(doubt.is_vacuity for doubt in result.doubts):
         return True
     if is_remainder:
         return has_verdict and result.exhaustive
@@ -205,9 +207,9 @@ def _was_aborted(result: Result) -> bool:
     return result.interrupted or result.stop_reason is StopReason.WORKER_LOST
 
 
-def _explain(each: PhaseResult) -> Stop:
+def _explain(finished: PhaseResult) -> Stop:
     """Return the reason that a phase is undecided."""
-    phase, result = each.phase, each.result
+    phase, result = finished.phase, finished.result
     if doubts := [doubt for doubt in result.doubts if not doubt.is_vacuity]:
         return Stop(doubts[0].reason, result.stop_reason)
     if result.verdict is Verdict.INCONCLUSIVE:
@@ -225,9 +227,9 @@ def _explain(each: PhaseResult) -> Stop:
 def _violations(ranking: Ranking) -> tuple[Violation, ...]:
     """Return one violation per property. Those of other phases than the deciding one carry their own command."""
     by_name = {violation.name: violation for violation in ranking.deciding.result.violations}
-    for each in ranking.ran:
-        for violation in each.result.violations:
-            by_name.setdefault(violation.name, replace(violation, follow_up=each.result.follow_up))
+    for finished in ranking.ran:
+        for violation in finished.result.violations:
+            by_name.setdefault(violation.name, replace(violation, follow_up=finished.result.follow_up))
     return tuple(by_name.values())
 
 
@@ -235,10 +237,10 @@ def _verdicts(ranking: Ranking) -> Iterator[tuple[str, Verdict]]:
     """Yield the verdicts on properties, of which a later one replaces an earlier."""
     if ranking.of_kind(PhaseKind.REMAINDER):  # keep the order of declaration
         yield from ranking.ran[0].result.properties.items()
-    for each in ranking.reported:
-        request = each.phase.request
+    for finished in ranking.reported:
+        request = finished.phase.request
         # A goal that holds is listed only if its verdict applies to the result's bounds, or the user named properties.
         is_listed = choose_bounds(request) is BoundsMode.FIXED or request.properties or request.expected
-        if each.phase.goal is None or is_listed or each is ranking.main or not each.result:
-            yield from each.result.properties.items()
+        if finished.phase.goal is None or is_listed or finished is ranking.main or not finished.result:
+            yield from finished.result.properties.items()
     yield from ((name, Verdict.INCONCLUSIVE) for phase in ranking.skipped for name in phase.temporal)

@@ -147,8 +147,8 @@ def _same_question(given: CheckRequest, without: tuple[str, ...]) -> CheckReques
 def exceeds_capacity(plan: Plan, result: Result) -> bool:
     """Return whether a counterexample has more messages in flight than any parameter of the model could allow."""
     own = type(plan.protocol).network
-    networks = (type(each.found.system.protocol).network for each in result.violations if each.found)
-    return isinstance(own, Bag) and own.capacity is not None and any(each != own for each in networks)
+    networks = (type(violation.found.system.protocol).network for violation in result.violations if violation.found)
+    return isinstance(own, Bag) and own.capacity is not None and any(network != own for network in networks)
 
 
 def _parameters(plan: Plan, result: Result) -> dict[str, object]:

@@ -19,7 +19,7 @@ def with_fallbacks(result: Result, ran: Sequence[PhaseResult]) -> Result:
 
     A lost reduction is no warning, which would fail a strict check, because it may follow from the model's design.
     """
-    warnings = (*result.warnings, *(text for each in ran for text in each.result.warnings))
+    warnings = (*result.warnings, *(text for finished in ran for text in finished.result.warnings))
     engine: dict[tuple[str, Place | None], str] = {}
     for warning in select_warnings(warnings, WarningKind.ENGINE_FALLBACK):
         engine.setdefault((warning.subject, warning.place), warning)
@@ -29,14 +29,14 @@ def with_fallbacks(result: Result, ran: Sequence[PhaseResult]) -> Result:
         if (rare.subject, rare.place) not in engine:
             reason = f"the reference engine took a few steps, and no work was left out: {rare.subject}"
             fallbacks.append(DisabledOptimisation("native_engine", reason, rare.place))
-    fallbacks += [fallback for each in ran for fallback in _lost_reductions(each)]
+    fallbacks += [fallback for finished in ran for fallback in _lost_reductions(finished)]
     # These networks have no bound to fall back to, so only the speed was lost.
-    networks = (each.compiled.program.network for each in ran if each.compiled)
+    networks = (finished.compiled.program.network for finished in ran if finished.compiled)
     is_unlimited = any(map(_is_unlimited, networks))
     return replace(
         result,
         fallbacks=tuple(dict.fromkeys(fallbacks)),
-        warnings=(*engine.values(), *(each for each in result.warnings if each not in moved)),
+        warnings=(*engine.values(), *(kept for kept in result.warnings if kept not in moved)),
         bounded="" if is_unlimited else str(result.bounded),
     )
 
@@ -53,6 +53,6 @@ def _lost_reductions(ran: PhaseResult) -> Iterator[DisabledOptimisation]:
         yield lost_network_reduction(compiled, reason)
     if wants_symmetry(plan, result):
         is_warning = plan.request.symmetry and plan.main.bounds is BoundsMode.FIXED
-        yield from (replace(each, is_warning=is_warning) for each in lost_symmetry(compiled))
+        yield from (replace(optimisation, is_warning=is_warning) for optimisation in lost_symmetry(compiled))
     for warning in select_warnings(result.warnings, WarningKind.SYMMETRY_FALLBACK):
         yield DisabledOptimisation("symmetry", warning.subject, warning.place, is_warning=True)

@@ -128,7 +128,7 @@ def narrow(protocol: Protocol, phase: Phase, earlier: Sequence[PhaseResult], so_
             if previous.phase.search is searches.main:  # that search covered the deadlocks too
                 return None
         case PhaseKind.REMAINDER:
-            found = [violation for each in earlier for violation in each.result.violations]
+            found = [violation for finished in earlier for violation in finished.result.violations]
             if {violation.name for violation in found} != {request.expected}:
                 return None
             searches = plan_remainder(protocol, request, previous.result.properties, found[0], phase.share)

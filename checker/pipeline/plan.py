@@ -130,7 +130,7 @@ def _known_assertion(protocol: Protocol, found: Violation) -> Place | None:
     if found.found is None or is_external(protocol):
         return None
     functions = compile_model(protocol).functions.values()
-    lines = {(each.place.file, each.place.line) for each in walk(*functions) if isinstance(each, Assert)}
+    lines = {(node.place.file, node.place.line) for node in walk(*functions) if isinstance(node, Assert)}
     return assertion_place(found.found) if len(lines) > 1 else None
 
 

@@ -68,12 +68,14 @@ def without_impossible(result: Result, expected: str = "") -> Result:
     dropped = list(filter(_is_impossible, result.violations))
     if not dropped:
         return result
-    doubts = [Doubt(describe_impossible(each.trace), is_partial=True, trace=each.trace) for each in dropped]
-    kept = tuple(each for each in result.violations if not _is_impossible(each))
-    properties = {**result.properties, **{each.name: Verdict.INCONCLUSIVE for each in dropped}}
+    doubts = [
+        Doubt(describe_impossible(violation.trace), is_partial=True, trace=violation.trace) for violation in dropped
+    ]
+    kept = tuple(violation for violation in result.violations if not _is_impossible(violation))
+    properties = {**result.properties, **{violation.name: Verdict.INCONCLUSIVE for violation in dropped}}
     result = replace(result, violations=kept, properties=properties, guarantees=None)
     if kept:
-        warnings = (*result.warnings, *(each.reason for each in doubts))
+        warnings = (*result.warnings, *(doubt.reason for doubt in doubts))
         result = replace(result, reason=f"{kept[0].name} is violated", warnings=warnings)
     else:
         result = replace(result, follow_up=())
@@ -101,7 +103,10 @@ def check_in_real_time(check: Check, protocol: Protocol, request: CheckRequest) 
     if exact.verdict is Verdict.INCONCLUSIVE:
         reason = f"{result.reason}; with exact time, {exact.reason}"
         return replace(result, reason=reason, interrupted=exact.interrupted, elapsed_seconds=seconds)
-    found = tuple(replace(each, found=each.found and _without_zones(each.found, model)) for each in exact.violations)
+    found = tuple(
+        replace(violation, found=violation.found and _without_zones(violation.found, model))
+        for violation in exact.violations
+    )
     return without_impossible(replace(exact, violations=found, elapsed_seconds=seconds), request.expected)
 
 

@@ -24,7 +24,7 @@ def waived_rules(protocol: Protocol, request: CheckRequest) -> tuple[str, ...]:
     """Return the names that a request waives, whether it gives them or waives every rule."""
     if not request.waive_rules:
         return request.waive
-    rules = [each.name for each in properties(System(protocol).shape) if each.is_rule]
+    rules = [declared.name for declared in properties(System(protocol).shape) if declared.is_rule]
     return tuple(dict.fromkeys((*request.waive, *rules)))
 
 
@@ -33,11 +33,11 @@ def select_unwaived(protocol: Protocol, request: CheckRequest) -> tuple[str, ...
     if not request.waive:
         return request.properties
     known = properties(System(protocol).shape)
-    rules = [each.name for each in known if each.is_rule]
+    rules = [declared.name for declared in known if declared.is_rule]
     for name in request.waive:
         if name in (*(request.properties or ()), request.expected):
             raise ModelError("conflicting-options", f"{name} is both waived and selected", instead="remove one of them")
-        if name not in rules and any(each.name == name for each in known):
+        if name not in rules and any(declared.name == name for declared in known):
             because = "only a property marked @design_rule can be waived"
             advice = "fix the violation, or select other properties with --property"
             raise ModelError("not-a-design-rule", f"{name} is a guarantee", because=because, instead=advice)
@@ -46,7 +46,7 @@ def select_unwaived(protocol: Protocol, request: CheckRequest) -> tuple[str, ...
             raise ModelError("unknown-design-rule", what, instead=suggest_names(name, rules))
     if request.properties is not None or request.never:
         return request.properties
-    return tuple(each.name for each in known if not each.lemma and each.name not in request.waive)
+    return tuple(declared.name for declared in known if not declared.lemma and declared.name not in request.waive)
 
 
 def request_guarantees(request: CheckRequest, result: Result) -> CheckRequest | None:
@@ -73,9 +73,9 @@ def find_earlier_violation(error: ModelFailed) -> Trace | None:
         if moment.state is None:
             break
         with suppress(PropertyFailed):
-            for each in violated_properties(trace.system, evaluator, before, moment.step, moment.state):
-                kind: Kind = "step invariant" if each.on_step else "invariant"
-                return replace(trace, moments=trace.moments[: number + 1], kind=kind, violated=each.name, why=())
+            for broken in violated_properties(trace.system, evaluator, before, moment.step, moment.state):
+                kind: Kind = "step invariant" if broken.on_step else "invariant"
+                return replace(trace, moments=trace.moments[: number + 1], kind=kind, violated=broken.name, why=())
         before = moment.state
     return None
 

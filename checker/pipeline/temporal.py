@@ -30,10 +30,10 @@ def select_temporal(protocol: Protocol, request: CheckRequest) -> tuple[tuple[st
     if not mentions_temporal(type(protocol)):
         return (), None
     program, specification = compile_model(protocol), TemporalSpecification(System(protocol))
-    for each in program.temporal:
-        if not isinstance(returns := program.functions[each.function].returns, ir.Bool):
-            what = f"{each.name} returns {ir.describe(returns)}, but a temporal property needs bool"
-            raise ModelError("temporal-signature", what, place=each.place, instead="return a condition")
+    for formula in program.temporal:
+        if not isinstance(returns := program.functions[formula.function].returns, ir.Bool):
+            what = f"{formula.name} returns {ir.describe(returns)}, but a temporal property needs bool"
+            raise ModelError("temporal-signature", what, place=formula.place, instead="return a condition")
     is_default = request.properties is None and request.never is None
     names = tuple(name for name in specification.properties if is_default or name in (request.properties or ()))
     fair = [title for title in request.without if specification.is_fair(title)]

@@ -36,7 +36,7 @@ def warn_about_vacuity(result: Result, main: PhaseResult, search: Callable[[Plan
         return result
     started = time.monotonic()
     names = [name for name in main.result.properties if not name.startswith(NEVER_PREFIX)]
-    idle = {each.subject for each in select_warnings(result.warnings, WarningKind.IDLE_STEP)}
+    idle = {warning.subject for warning in select_warnings(result.warnings, WarningKind.IDLE_STEP)}
     try:
         witnesses = WitnessSearch(compiled.program, compiled.problem.system, names, idle)
         seek = None if plan.request.is_brief else lambda never: search(_plan_search(plan, never))
@@ -46,7 +46,7 @@ def warn_about_vacuity(result: Result, main: PhaseResult, search: Callable[[Plan
     except KeyboardInterrupt:
         return replace(result, interrupted=True)
     except OtherViolation as other:
-        verdicts = {each.name: Verdict.VIOLATED for each in other.result.violations}
+        verdicts = {violation.name: Verdict.VIOLATED for violation in other.result.violations}
         return replace(other.result, properties=verdicts, follow_up=follow_up_arguments(plan, other.result))
     seconds = result.elapsed_seconds + time.monotonic() - started
     return replace(result, warnings=(*result.warnings, *warnings), elapsed_seconds=seconds)
@@ -57,9 +57,9 @@ def _look_at_the_source(
 ) -> list[str]:
     """Return the warnings about properties that cannot fail, and about lines that never ran."""
     program, system = compiled.program, compiled.problem.system
-    vacuous = {each.subject for each in select_warnings(earlier, WarningKind.VACUOUS_PROPERTY)}
+    vacuous = {warning.subject for warning in select_warnings(earlier, WarningKind.VACUOUS_PROPERTY)}
     tautologies = list(list_tautologies(program, system, [name for name in names if name not in vacuous]))
-    vacuous.update(each.subject for each in select_warnings(tautologies, WarningKind.VACUOUS_PROPERTY))
+    vacuous.update(warning.subject for warning in select_warnings(tautologies, WarningKind.VACUOUS_PROPERTY))
     if not result.exhaustive:
         return tautologies
     # With automatic bounds, the branches of a candidate change have a search and a warning of their own.

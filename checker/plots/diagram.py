@@ -131,6 +131,6 @@ class _StateDiagram:
         """Return the x coordinate where an edge meets a box. Edges are ordered by their other end."""
         item, items = self._layout.items[number], self._layout.items
         side = item.before if items[other].layer < item.layer else item.after
-        ordered = sorted(side, key=lambda each: items[each].x)
+        ordered = sorted(side, key=lambda index: items[index].x)
         apart = min(PORT_SPACING, item.box.width * 0.9 / len(side))
         return item.x + apart * (ordered.index(other) - (len(side) - 1) / 2)

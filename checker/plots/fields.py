@@ -84,7 +84,7 @@ def _tally(value: Any) -> Any:
     if not isinstance(value, dict):
         return value
     counts = Counter(map(format_encoded, value.values()))
-    return ", ".join(f"{times} {TIMES} {each}" for each, times in sorted(counts.items()))
+    return ", ".join(f"{times} {TIMES} {text}" for text, times in sorted(counts.items()))
 
 
 def format_label_lines(owned: ValuesByOwner) -> list[str]:

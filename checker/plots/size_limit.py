@@ -40,8 +40,8 @@ def _suggest_fields(graph: GraphData) -> list[tuple[str, int]]:
         values: dict[str, list[object]] = {}
         for field, value in flatten_state(data["state"]).items():
             values.setdefault(field.name, []).append(value)
-        for name, each in values.items():
-            seen.setdefault(name, set()).add(json.dumps(each))
+        for name, column in values.items():
+            seen.setdefault(name, set()).add(json.dumps(column))
     fitting = [
         (max(map(len, distinct)), name, len(distinct))
         for name, distinct in seen.items()

@@ -93,8 +93,8 @@ def fit_trace(trace: Trace, protocol: Protocol) -> Trace | None:
     loose = concretise_trace(trace, _on_network(protocol, replace(network, capacity=None, duplicates=trace.length)))
     own = System(_on_network(protocol, replace(network, capacity=None)), trace.system.without)
     for variant in _shorter_variants(loose) if loose else ():
-        steps = [each.step for each in variant.moments]
-        once = (each._replace(kind=Kind.RECEIVE) if each.kind is Kind.DUPLICATE else each for each in steps)
+        steps = [moment.step for moment in variant.moments]
+        once = (step._replace(kind=Kind.RECEIVE) if step.kind is Kind.DUPLICATE else step for step in steps)
         if found := PartialReplayer(own, variant).take(variant, once):
             system = System(with_capacity(protocol, peak_in_flight(found)), trace.system.without)
             fitted = PartialReplayer(system, found).follow(found)

@@ -66,7 +66,7 @@ def build_reduction(
     envelopes = sorted(analysis.envelopes, key=system.key)
     bits = {envelope: 1 << number for number, envelope in enumerate(envelopes)}
     observed = sum(bit for envelope, bit in bits.items() if type(envelope.message) in seen.classes)
-    asked = {each.cls for each in heard_classes(program)}
+    asked = {record.cls for record in heard_classes(program)}
     heard = sum(bit for envelope, bit in bits.items() if type(envelope.message) in asked)
     dead = analysis.dead_messages({envelope: bit & ~observed & ~heard for envelope, bit in bits.items()})
     return Reduction(tuple(envelopes), dead, observed, heard=heard, analysis=analysis)

@@ -20,7 +20,9 @@ def unlimited_crash_bounds(program: ir.Program) -> tuple[str, ...]:
     """Return the parameters that limit tolerated crashes with a restart, and that nothing else depends on."""
     excluded = constrained_parameters(program) | network_bound_names(program.network)
     return tuple(
-        each.name for each in program.parameters if each.name not in excluded and _only_counts(program, each.name)
+        parameter.name
+        for parameter in program.parameters
+        if parameter.name not in excluded and _only_counts(program, parameter.name)
     )
 
 

@@ -23,14 +23,14 @@ def explain_limit(program: ir.Program, system: System, error: LocalStateLimit) -
         instance = Instance(program, system.protocol.parameters)
         declared = instance.class_of(error.process)
         owner, advice = system.shape.classes[error.process.cluster], "reset it once it is no longer needed"
-        fields = [(each.name, instance.domain(each.type), each.place) for each in declared.fields]
+        fields = [(field.name, instance.domain(field.type), field.place) for field in declared.fields]
     else:
         owner, advice = error.message, "send less of it at once"
         domain = system.shape.resolver.record(owner)
         fields = [(name, item, place_of(owner)) for name, item in zip(domain.field_names, domain.items, strict=True)]
     reason, place = str(error), place_of(owner)
     if fields:
-        name, largest, place = max(fields, key=lambda each: cardinality(each[1]))
+        name, largest, place = max(fields, key=lambda field: cardinality(field[1]))
         if error.message is None and _holds_replies(largest):
             advice = f"if it gathers replies, take the best one with heard(...): see {BEST_REPLY}"
         reason += f" (give {owner.__name__}.{name} fewer values, or {advice})"

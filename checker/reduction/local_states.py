@@ -104,7 +104,7 @@ class LocalReachability:
                 self._explore([number], MAX_SILENT_DELIVERIES)
                 continue
             self._states.clear()
-            self._pending = [each for each in self._pending if system.number(each.target) != number]
+            self._pending = [waiting for waiting in self._pending if system.number(waiting.target) != number]
             del self.processes[number]
 
     idle_guards: frozenset[str] = frozenset()
@@ -119,7 +119,9 @@ class LocalReachability:
                 image = cache(lambda ignored, swap=swap: frozenset(map(swap.envelope, ignored)))
                 dead[number] = {swap.process(number, fields): image(ignored) for fields, ignored in known.items()}
         mask = cache(lambda ignored: sum(masks[envelope] for envelope in ignored))
-        return tuple({fields: mask(each) for fields, each in dead.get(n, {}).items()} for n in range(len(system.refs)))
+        return tuple(
+            {fields: mask(envelopes) for fields, envelopes in dead.get(n, {}).items()} for n in range(len(system.refs))
+        )
 
     def _explore(self, numbers: Collection[int], budget: int) -> None:
         self._tries = self._budget = budget

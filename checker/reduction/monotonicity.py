@@ -85,7 +85,7 @@ class _FailureAnalysis(_NetworkAnalysis):
             case ir.Call(owner=ir.Expr(), functions=names) if operands[0]:
                 # A callee is analysed as if both runs had the same receiver.
                 for callee in reachable_functions(self.program, *names):
-                    self.hidden += [each for each in ir.walk(*callee.body) if self._may_fail(callee, each)]
+                    self.hidden += [part for part in ir.walk(*callee.body) if self._may_fail(callee, part)]
             case ir.Arithmetic():
                 operands = operands[1:]
             case ir.SeqItem() | ir.MapItem():

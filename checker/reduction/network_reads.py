@@ -40,15 +40,15 @@ def _classes(scope: MonotonicityScope, properties: Sequence[ir.Property]) -> fro
 def _classes_read(node: ir.Node) -> Iterator[type]:
     match node:
         case ir.UnderWay(type=asked) | ir.Sent(type=asked) if isinstance(asked, ir.SetT):
-            yield from (each.cls for message in ir.parts(asked.item) for each in ir.variants(message))
+            yield from (variant.cls for message in ir.parts(asked.item) for variant in ir.variants(message))
 
 
 def _transition_obstacles(scope: MonotonicityScope) -> Iterator[str]:
     """Yield a reason for each function that makes the transition relation depend on the network's contents."""
     program = scope.program
     roles = {"step": program.steps, "history variable": program.histories, "constraint": program.constraints}
-    roles["assumption"] = tuple(each.function for each in program.assumptions)
-    roles["fault condition"] = tuple(each.function for each in program.fault_conditions)
+    roles["assumption"] = tuple(assumption.function for assumption in program.assumptions)
+    roles["fault condition"] = tuple(condition.function for condition in program.fault_conditions)
     for role, functions in roles.items():
         yield from (
             f"the {role} {function.rpartition('.')[2]} reads the network"

@@ -26,7 +26,7 @@ def report(result: Result, command: Callable[[Result], str]) -> str:
     """Return the short report. `command` gives the command line that repeats a violated result."""
     warnings = text.format_warnings(result)
     if result.violations:
-        blocks = [block for each in result.violations for block in _violation_blocks(result, each, command)]
+        blocks = [block for violation in result.violations for block in _violation_blocks(result, violation, command)]
         return "\n\n".join(filter(None, [warnings, *blocks]))
     rows = [*_coverage_rows(result), (headline_label(result), _conclusion(result))]
     blocks = [text.format_unconfirmed(result, format_steps), str(result.diagnosis or ""), warnings, _format_rows(rows)]
@@ -73,7 +73,7 @@ def _coverage_rows(result: Result) -> Rows:
         yield from (("also", search) for search in coverage_text.list_others(result.coverage))
         if lower := coverage_text.describe_lower(result.coverage):
             yield "up to", lower
-    yield from (("faults", each) for each in result.faults)
+    yield from (("faults", fault) for fault in result.faults)
     if result.beginning:
         yield "from", f"{result.beginning}; only states reachable from there are checked"
     yield from fallback_rows(result, is_short=True)
@@ -81,7 +81,7 @@ def _coverage_rows(result: Result) -> Rows:
         yield "assumes", f"{', '.join(restrictions)}: other executions are not checked"
     if result.waived:
         yield "waived", ", ".join(result.waived)
-    yield from (("recovery", _describe_recovery(each, result.parameters)) for each in result.recovery)
+    yield from (("recovery", _describe_recovery(goal, result.parameters)) for goal in result.recovery)
     if result.verdict is Verdict.HOLDS and result.unchecked_goals:
         yield "recovery", f"not checked; add --recovery to check {', '.join(result.unchecked_goals)}"
     if result.temporal:
@@ -96,7 +96,9 @@ def _coverage_rows(result: Result) -> Rows:
 def _search_row(result: Result) -> tuple[str, str]:
     label = "exhaustive" if result.exhaustive else "partial"
     shown = result.coverage.unlimited if result.coverage else ()
-    bounds = format_bounds({name: each for name, each in result.parameters.items() if each is not ANY or name in shown})
+    bounds = format_bounds(
+        {name: value for name, value in result.parameters.items() if value is not ANY or name in shown}
+    )
     scope = ", ".join(filter(None, [bounds, "any number of messages" * result.any_messages]))
     if result.engine == "symbolic":
         searched = f"every run of at most {pluralise(result.depth - 1, 'step')}" if result.depth else "no runs"

@@ -65,7 +65,7 @@ def summarise_case(case: ReportCase) -> str:
     if not case.known or case.outcome is CaseOutcome.INCONCLUSIVE:
         return summary
     if case.outcome is CaseOutcome.VIOLATED:
-        others = ", ".join(each.name for each in case.found.violations if each.name != case.known)
+        others = ", ".join(violation.name for violation in case.found.violations if violation.name != case.known)
         return f"only {case.known} should be violated; unexpectedly violated: {others}"
     return (
         f"{summary}, as expected"

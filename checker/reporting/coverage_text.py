@@ -17,8 +17,8 @@ HEADER = ("bound", "initial", "exhaustive", "partial", "random walks", "pruned")
 def format_coverage(coverage: Coverage, cut: Mapping[str, int]) -> str:
     """Tabulate the highest value of each bound in exhaustive searches, partial searches and random walks."""
     others = (
-        f"also explored exhaustively with {format_bounds(each.changed)}: {each.distinct_states:,} states"
-        for each in coverage.also_explored
+        f"also explored exhaustively with {format_bounds(search.changed)}: {search.distinct_states:,} states"
+        for search in coverage.also_explored
     )
     return "\n".join(filter(None, [align_columns([HEADER, *_rows(coverage, cut)]), *others]))
 

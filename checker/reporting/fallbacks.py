@@ -11,14 +11,16 @@ from ..core.source_files import PACKAGE_ROOT
 
 def fallback_rows(result: Result, *, is_short: bool = False) -> Iterator[tuple[str, str]]:
     """Yield the rows. The short report leaves out the asymmetry of a bundled protocol, which its user did not write."""
-    lost = [each for each in result.fallbacks if not each.is_warning]
+    lost = [fallback for fallback in result.fallbacks if not fallback.is_warning]
     if result.bounded:
-        own = next((each for each in lost if each.name == "network_reduction" and not _is_bundled(each)), None)
+        own = next(
+            (fallback for fallback in lost if fallback.name == "network_reduction" and not _is_bundled(fallback)), None
+        )
         yield "messages", f"bounded: {own.cause if own else result.bounded}"
-        lost = [each for each in lost if each.name != "network_reduction"]
-    for each in lost:
-        if not (is_short and each.name == "symmetry" and _is_bundled(each)):
-            yield "fallback", str(each)
+        lost = [fallback for fallback in lost if fallback.name != "network_reduction"]
+    for fallback in lost:
+        if not (is_short and fallback.name == "symmetry" and _is_bundled(fallback)):
+            yield "fallback", str(fallback)
 
 
 def _is_bundled(fallback: DisabledOptimisation) -> bool:

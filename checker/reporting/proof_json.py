@@ -37,7 +37,7 @@ def _header(proof_report: ProofReport) -> dict[str, Any]:
         "bounds": list(proof.bounds),
         "disabled": list(proof.disabled),
         "invariants": list(proof.invariants),
-        "left_out": [asdict(each) for each in proof.left_out],
+        "left_out": [asdict(omitted) for omitted in proof.left_out],
         "lemmas": list(proof.lemmas),
         "dropped": list(proof.dropped),
         "inferred": proof.inferred or None,

@@ -173,8 +173,8 @@ def limit_rows(proof: Proof) -> Iterator[tuple[str, str]]:
 def _left_out(proof: Proof) -> str:
     """List the properties by kind, such as `invariant: a, b; recovery goal: c`."""
     names: dict[str, list[str]] = {}
-    for each in proof.left_out:
-        names.setdefault(each.kind, []).append(f"{each.name} (searched)" if each.searched else each.name)
+    for omitted in proof.left_out:
+        names.setdefault(omitted.kind, []).append(f"{omitted.name} (searched)" if omitted.searched else omitted.name)
     return "; ".join(f"{kind}: {', '.join(omitted)}" for kind, omitted in names.items())
 
 

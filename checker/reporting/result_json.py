@@ -55,7 +55,7 @@ def _verdicts(result: Result) -> dict[str, Any]:
         "exhaustive": result.exhaustive,
         "any_messages": result.any_messages,
         "bounded": result.bounded or None,
-        "fallbacks": [each.as_data() for each in result.fallbacks],
+        "fallbacks": [fallback.as_data() for fallback in result.fallbacks],
         "interrupted": result.interrupted,
         "properties": {name: verdict.value for name, verdict in result.properties.items()},
         "design_rules": list(result.design_rules),
@@ -64,7 +64,7 @@ def _verdicts(result: Result) -> dict[str, Any]:
         "violation": violations[0] if violations else None,
         "violations": violations,
         "unconfirmed": result.unconfirmed and json.loads(write(result.unconfirmed)),
-        "recovery": [_describe_recovery(each) for each in result.recovery],
+        "recovery": [_describe_recovery(goal) for goal in result.recovery],
         "unchecked_goals": list(result.unchecked_goals),
         "temporal": result.temporal and _temporal(result.temporal),
         "warnings": list(result.warnings),
@@ -101,7 +101,7 @@ def _coverage(coverage: Coverage) -> dict[str, Any]:
         "given": _plain(coverage.given),
         "seen": coverage.seen and _plain(coverage.seen),
         "passes_with": coverage.passes_with and _plain(coverage.passes_with),
-        "begun": [_search(each) for each in coverage.begun],
+        "begun": [_search(search) for search in coverage.begun],
         "walked": {
             "steps": coverage.walked,
             "beyond": coverage.walked_beyond,
@@ -117,9 +117,9 @@ def _coverage(coverage: Coverage) -> dict[str, Any]:
         "complete": coverage.complete,
         "cluster_sizes": {name: list(sizes) for name, sizes in coverage.cluster_sizes.items()},
         "up_to": list(coverage.up_to),
-        "runs": [asdict(each) | {"parameters": _plain(each.parameters)} for each in coverage.runs],
+        "runs": [asdict(run) | {"parameters": _plain(run.parameters)} for run in coverage.runs],
         "minimum_met": coverage.minimum_met,
-        "also_explored": [_search(each) for each in coverage.also_explored],
+        "also_explored": [_search(search) for search in coverage.also_explored],
         "simulated_only": coverage.simulated_only and _plain(coverage.simulated_only),
     }
 

@@ -50,7 +50,7 @@ def _advice(result: Result) -> str:
 def format_shards(shards: Sequence[ShardUsage]) -> str:
     """Tabulate the usage of each shard, if there are several."""
     head = "shard", "threads", "states", "memory", "disk", "sent"
-    each = [
+    rows = [
         (
             f"{n} on {s.host}",
             str(s.threads),
@@ -61,7 +61,7 @@ def format_shards(shards: Sequence[ShardUsage]) -> str:
         )
         for n, s in enumerate(shards)
     ]
-    return align_columns([head, *each]) if len(shards) > 1 else ""
+    return align_columns([head, *rows]) if len(shards) > 1 else ""
 
 
 def summary(shards: Sequence[ShardUsage]) -> str:

@@ -77,7 +77,9 @@ def advise_on_rule(result: Result, name: str) -> str:
     """Return the advice for a broken design rule. It suggests a waiver only if the guarantees passed a whole check."""
     guarantees = result.guarantees
     if harmed := [
-        each.name for each in result.violations if each.kind != "stuck" and each.name not in result.design_rules
+        violation.name
+        for violation in result.violations
+        if violation.kind != "stuck" and violation.name not in result.design_rules
     ]:
         return f"the guarantee {harmed[0]} is violated too"
     if guarantees and not guarantees.interrupted and guarantees.coverage and guarantees.coverage.minimum_met:
@@ -153,14 +155,14 @@ def _symbolic_rows(result: Result) -> Iterator[tuple[str, str]]:
     yield "covered", f"part of the state space: {result.reason}"
     searched = f"every run of at most {pluralise(result.depth - 1, 'step')}" if result.depth else "no runs"
     yield "searched", f"{searched} within the bounds"
-    yield from (("faults", each) for each in result.faults)
+    yield from (("faults", fault) for fault in result.faults)
     yield from result.limit_rows
     yield "time", f"{result.elapsed_seconds:.2f} s, symbolic engine"
 
 
 def _search_rows(result: Result) -> Iterator[tuple[str, str]]:
     yield "covered", result.covered
-    yield from (("faults", each) for each in result.faults)
+    yield from (("faults", fault) for fault in result.faults)
     yield from result.limit_rows
     if result.beginning:
         yield "from", f"{result.beginning}; only states reachable from there are checked"
@@ -216,7 +218,7 @@ def _automatic_bounds_rows(result: Result, coverage: Coverage) -> Iterator[tuple
         yield "bounds", "raising those that are not fixed would add no states"
     else:
         there = f", {coverage.on_cluster:,} of them on the cluster" if coverage.on_cluster else ""
-        sizes = "".join(f"; {name}={','.join(map(str, each))}" for name, each in coverage.cluster_sizes.items())
+        sizes = "".join(f"; {name}={','.join(map(str, counts))}" for name, counts in coverage.cluster_sizes.items())
         if coverage.walked or not result.temporal:
             yield "simulated", f"no violation in {coverage.walked:,} random steps{there} (not exhaustive){sizes}"
         if result.passing:
@@ -241,8 +243,8 @@ def _engine(result: Result) -> str:
 
 def _memory(result: Result) -> str:
     taken, states = sum(result.usage.memory.values()), result.distinct_states
-    each = f", {taken / states:,.0f} bytes per state" if states >= MIN_STATES_FOR_AVERAGE else ""
-    return f"{taken / 2**20:,.0f} MiB{each}"
+    average = f", {taken / states:,.0f} bytes per state" if states >= MIN_STATES_FOR_AVERAGE else ""
+    return f"{taken / 2**20:,.0f} MiB{average}"
 
 
 def _format_pruned(result: Result) -> str:

@@ -106,7 +106,7 @@ def save_as(folder: Path, name: str, text: str) -> Path:
 def _free_path(path: Path) -> Path:
     """Return `path` or its first numbered sibling that holds nothing, or only a saved trace."""
     paths = chain([path], (_sibling_path(path, str(number)) for number in count(2)))
-    return next(each for each in paths if not os.path.lexists(each) or _is_saved_trace(each))
+    return next(candidate for candidate in paths if not os.path.lexists(candidate) or _is_saved_trace(candidate))
 
 
 def _is_saved_trace(path: Path) -> bool:

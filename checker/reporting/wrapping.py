@@ -66,7 +66,7 @@ def _wrap_line(line: str, width: int) -> Iterator[str]:
         yield from _wrap_line(lead.rstrip(), width)
         lead = indent
     *continued, last = _fill(_SHELL_WORD.findall(lead + rest), indent, width - 2)
-    yield from (f"{each} \\" for each in continued)
+    yield from (f"{part} \\" for part in continued)
     yield last
 
 

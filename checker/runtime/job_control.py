@@ -66,8 +66,8 @@ def _suspend(number: int, frame: object) -> None:
 def _child_groups(groups: set[int]) -> set[int]:
     """Return the process groups that members of `groups` have started."""
     processes = list_processes()
-    members = {each.pid for each in processes if each.group in groups}
-    return {each.group for each in processes if each.parent in members} - {os.getpgrp()}
+    members = {process.pid for process in processes if process.group in groups}
+    return {process.group for process in processes if process.parent in members} - {os.getpgrp()}
 
 
 def _signal_groups(groups: set[int], number: int) -> None:

@@ -73,7 +73,7 @@ class MemoryShare(NamedTuple):
     """A number of forked workers, and the memory limit of each in bytes."""
 
     workers: int
-    each: int
+    per_worker: int
 
 
 def divide_memory(limit: int | None, workers: int, at_least: int = 1) -> MemoryShare:

@@ -34,13 +34,13 @@ class Change:
     @cached_property
     def added_steps(self) -> list[str]:
         """The titles of the actions and handlers that the change defines, and no unchanged protocol has."""
-        bases, own = unchanged_protocols(type(self.protocol)), {each.name for each in self._functions}
+        bases, own = unchanged_protocols(type(self.protocol)), {function.name for function in self._functions}
 
         def is_inherited(title: str) -> bool:
             cluster, _, name = title.rpartition(".")
             return any(hasattr(cluster_classes(base).get(cluster) if cluster else base, name) for base in bases)
 
-        return [title for title, each in self._steps.items() if each.name in own and not is_inherited(title)]
+        return [title for title, function in self._steps.items() if function.name in own and not is_inherited(title)]
 
     @cached_property
     def branches(self) -> frozenset[Arm]:
@@ -49,9 +49,9 @@ class Change:
         if not statements:
             return frozenset()
         live = {
-            (each.place.file, each.place.line, holds)
-            for each in statements
-            for holds, body in ((True, each.then), (False, each.other))
+            (statement.place.file, statement.place.line, holds)
+            for statement in statements
+            for holds, body in ((True, statement.then), (False, statement.other))
             if not any(map(always_stops, body))
         }
         arms = BranchCoverage(System(self.protocol)).arms
@@ -65,19 +65,19 @@ class Change:
 
     def focus(self, missing: Collection[object] = ()) -> Focus:
         """Return a focus on the steps that run changed code, and on those that may enable what is `missing`."""
-        program, own = self.program, {each.name for each in self._functions}
+        program, own = self.program, {function.name for function in self._functions}
         if not own:
             return Focus()
-        lines = {each.line for each in missing if isinstance(each, Arm)}
+        lines = {branch.line for branch in missing if isinstance(branch, Arm)}
         tests = [
-            each.test for each in ir.walk(*self._functions) if isinstance(each, ir.If) and each.place.line in lines
+            node.test for node in ir.walk(*self._functions) if isinstance(node, ir.If) and node.place.line in lines
         ]
-        guards = walk_reachable(program, *(each for title, each in self._steps.items() if title in missing))
-        needed = fields_read(program, *tests, *(each for each in guards if isinstance(each, ir.Require)))
+        guards = walk_reachable(program, *(function for title, function in self._steps.items() if title in missing))
+        needed = fields_read(program, *tests, *(guard for guard in guards if isinstance(guard, ir.Require)))
         titles = (
             title
             for title, step in self._steps.items()
-            if any(each.name in own for each in reachable_functions(program, step.name))
+            if any(function.name in own for function in reachable_functions(program, step.name))
             or not needed.isdisjoint(fields_written(program, step))
         )
         return Focus(titles=frozenset(titles), branches=self.branches)
@@ -87,7 +87,7 @@ def step_functions(program: ir.Program) -> dict[str, ir.Function]:
     """Return the function of each action and handler, by title."""
     names = {name.rpartition(".")[2]: name for name in program.actions}
     for cluster in program.clusters:
-        for process in (each for each in program.processes if each.type == cluster.process):
+        for process in (declared for declared in program.processes if declared.type == cluster.process):
             own = (*process.actions, *(handler.function for handler in process.handlers))
             names |= {f"{cluster.name}.{name.rpartition('.')[2]}": name for name in own}
     return {title: program.functions[name] for title, name in names.items()}

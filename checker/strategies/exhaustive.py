@@ -109,7 +109,7 @@ def _run_focused(
     program: Program, problem: Problem, options: Options, native: Callable[[NativeModel, Options], Runner], walks: bool
 ) -> tuple[Runner, Stop, tuple[str, ...]]:
     """Run on the native engine, with the guides of walks compiled in, and note the watched branches that were taken."""
-    focus, checked = options.focus, [each.name for each in problem.evaluator.properties]
+    focus, checked = options.focus, [declared.name for declared in problem.evaluator.properties]
     guides = tuple(name for name in focus.guides if walks and name not in checked)
     models: list[NativeModel] = []
 

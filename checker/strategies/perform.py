@@ -126,7 +126,7 @@ def _attempt(query: SearchQuery, run: Run, end: float) -> Outcome | InvalidBound
         return unsupported
     if isinstance(run, Search) and run.stands_for is not None and result.violations:
         return _confirm_on_declared_clusters(query, run, result)
-    return Outcome(run, result, is_untraced=not all(each.found for each in result.violations), share=share)
+    return Outcome(run, result, is_untraced=not all(violation.found for violation in result.violations), share=share)
 
 
 def _blame_bounds(query: SearchQuery, run: Run, error: ModelError) -> InvalidBounds:

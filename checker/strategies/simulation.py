@@ -57,9 +57,9 @@ def run_simulation(query: SearchQuery, engine: Engine, walks: WalkOptions, *, wi
 def _divide_walks(bounds: Bounds, walks: WalkOptions) -> Schedule:
     """Divide the walks equally among the initial bounds and wider ones."""
     wider = [bounds.given, *islice(bounds.widenings(Random(walks.seed)), WIDER_BOUNDS_COUNT)]
-    each = -(-walks.walks // len(wider))
+    share = -(-walks.walks // len(wider))
     for number, parameters in enumerate(wider):
-        if (count := min(each, walks.walks - number * each)) > 0:
+        if (count := min(share, walks.walks - number * share)) > 0:
             yield Walks(parameters, "simulation", is_required=False, count=count, seed=walks.seed, steps=walks.steps)
 
 

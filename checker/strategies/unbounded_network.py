@@ -129,9 +129,11 @@ def check_unbounded_with_fallback(
 
 def _with_real(own: Result, real: Result | None) -> Result:
     """Add to a search of the protocol's own network the violations that need more room than it had."""
-    if real is None or {each.name for each in real.violations} <= {each.name for each in own.violations}:
+    if real is None or {violation.name for violation in real.violations} <= {
+        violation.name for violation in own.violations
+    }:
         return own
-    properties = dict(own.properties) | {each.name: Verdict.VIOLATED for each in real.violations}
+    properties = dict(own.properties) | {violation.name: Verdict.VIOLATED for violation in real.violations}
     result = replace(real, properties=properties, exhaustive=own.exhaustive, interrupted=own.interrupted)
     return result.with_violations(own.violations)
 
@@ -175,7 +177,7 @@ def with_room(compiled: CompiledProblem, messages: int) -> CompiledProblem:
     if type(protocol) is not type(given.system.protocol):
         program = on_network(program, type(protocol))
     system = System(protocol, given.system.without)
-    evaluator = PropertyEvaluator(system, [each.name for each in given.evaluator.properties])
+    evaluator = PropertyEvaluator(system, [declared.name for declared in given.evaluator.properties])
     return CompiledProblem(program, replace(given, system=system, evaluator=evaluator), compiled.warnings)
 
 
@@ -204,16 +206,16 @@ def check_unbounded(
 
     def search(problem: CompiledProblem, given: Options) -> tuple[Result, list[SpuriousTrace]]:
         abstract = partial(_abstract_problem, problem, given, native, moves, uncounted)
-        return _search_and_concretise(problem, lambda each: run(each, given), given, abstract, native)
+        return _search_and_concretise(problem, lambda reduced: run(reduced, given), given, abstract, native)
 
     result, spurious = search(compiled, options)
     if not spurious:
         return result
     if not (options.go_on or options.is_target):
         result = _search_other_properties(search, compiled, options, result, spurious)
-    largest = max(spurious, key=lambda each: each.needs)
+    largest = max(spurious, key=lambda error: error.needs)
     if result.violations:
-        undecided = {each.name: Verdict.INCONCLUSIVE for each in compiled.problem.evaluator.properties}
+        undecided = {declared.name: Verdict.INCONCLUSIVE for declared in compiled.problem.evaluator.properties}
         largest.real = replace(result, properties=undecided | dict(result.properties), exhaustive=False)
     raise largest
 
@@ -230,7 +232,7 @@ def _search_other_properties(
     The protocol's own network has a capacity, so its search would miss what the other properties need more room for.
     """
     problem = compiled.problem
-    names = [each.name for each in problem.evaluator.properties]
+    names = [declared.name for declared in problem.evaluator.properties]
     found = list(spurious)
     while found and not (result.violations or options.go_on):
         trace = found[0].trace
@@ -284,10 +286,10 @@ def _search_and_concretise(
         try:
             traces = _concretise_all(protocol, [violation.found for violation in real])
         except SpuriousTrace as error:
-            real = [each for each in real if each.found is not error.trace]
+            real = [violation for violation in real if violation.found is not error.trace]
             spurious.append(error)
     if spurious:
-        undecided = {each.name: Verdict.INCONCLUSIVE for each in result.violations if each not in real}
+        undecided = {violation.name: Verdict.INCONCLUSIVE for violation in result.violations if violation not in real}
         properties = {name: undecided.get(name, verdict) for name, verdict in result.properties.items()}
         reason = f"{real[0].name} is violated" if real else result.reason
         result = replace(result, properties=properties, reason=reason)
@@ -384,9 +386,9 @@ def _tabulate(
     """Analyse the processes in machine code, without the properties if those cannot be compiled."""
     from ..engines.native.tabulation import tabulate  # other searches start sooner without it
 
-    for each in (problem, replace(problem, evaluator=PropertyEvaluator(problem.system, ()))):
+    for attempt in (problem, replace(problem, evaluator=PropertyEvaluator(problem.system, ()))):
         try:
-            return tabulate(program, each, options, moves, sampling)
+            return tabulate(program, attempt, options, moves, sampling)
         except FallbackRequired:
             break
         except ModelError as error:

@@ -103,9 +103,9 @@ class LemmaFile:
             end = _end_of_definitions(statements, _find_class(statements, self._model.__name__), text.end)
             text.replace(end, end, ["", "", *head, *textwrap.indent(body, "    ").split("\n")])
         after_imports = 0
-        for each in takewhile(lambda each: not isinstance(each, ast.ClassDef), statements):
-            if isinstance(each, ast.Import | ast.ImportFrom):
-                after_imports = each.end_lineno or each.lineno
+        for statement in takewhile(lambda leading: not isinstance(leading, ast.ClassDef), statements):
+            if isinstance(statement, ast.Import | ast.ImportFrom):
+                after_imports = statement.end_lineno or statement.lineno
         text.replace(after_imports, after_imports, self._missing_imports(inferred, names.name(proof_of)))
         # Such a character is written as an escape, which is valid in a string but not in a name.
         if gap := text.describe_encoding_gap(members):
@@ -159,7 +159,14 @@ class LemmaFile:
 
 
 def _find_class(statements: Sequence[ast.stmt], name: str) -> ast.ClassDef | None:
-    return next((each for each in reversed(statements) if isinstance(each, ast.ClassDef) and each.name == name), None)
+    return next(
+        (
+            statement
+            for statement in reversed(statements)
+            if isinstance(statement, ast.ClassDef) and statement.name == name
+        ),
+        None,
+    )
 
 
 def _end_of_definitions(statements: Sequence[ast.stmt], model: ast.ClassDef | None, end: int) -> int:
@@ -176,13 +183,13 @@ def _end_of_definitions(statements: Sequence[ast.stmt], model: ast.ClassDef | No
 def _extend(text: SourceLines, cls: ast.ClassDef, members: str, dropped: Collection[str]) -> None:
     """Change the lines of a class. The user may have written a dropped lemma, so its text stays."""
     margin = text.margin(cls.body[0])
-    gone = [each for each in cls.body if _defined_name(each) in dropped]
+    gone = [statement for statement in cls.body if _defined_name(statement) in dropped]
     if members or len(gone) == len(cls.body):
         end = cls.end_lineno or cls.lineno
         text.replace(end, end, ["", *textwrap.indent(members or "pass", margin).split("\n")])
-    for each in gone:
-        first = min(node.lineno for node in (each, *getattr(each, "decorator_list", ())))
-        text.comment_out(first - 1, each.end_lineno or first, margin)
+    for statement in gone:
+        first = min(node.lineno for node in (statement, *getattr(statement, "decorator_list", ())))
+        text.comment_out(first - 1, statement.end_lineno or first, margin)
 
 
 def _defined_name(statement: ast.stmt) -> str:

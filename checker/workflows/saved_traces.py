@@ -37,7 +37,7 @@ def find_trace_files(paths: tuple[Path, ...]) -> Iterator[TracePath]:
         files = sorted(path.glob("*.json")) if path.is_dir() else [path]
         if not files:
             raise ModelError("bad-trace", f"there is no trace in {path}", because="no file in it ends in .json")
-        yield from (TracePath(each, path.is_dir()) for each in files)
+        yield from (TracePath(file, path.is_dir()) for file in files)
 
 
 def read_saved_trace(path: Path) -> Recording:

@@ -46,7 +46,7 @@ def label(module: str, name: str) -> str:
 def properties(module: str) -> list[str]:
     """Return the names of a module's invariants in definition order."""
     members = vars(import_module(module)).items()
-    return [n for n, each in members if inspect.isfunction(each) and each.__module__ == module and n[0] != "_"]
+    return [n for n, member in members if inspect.isfunction(member) and member.__module__ == module and n[0] != "_"]
 
 
 def link(module: str, name: str) -> str:
@@ -96,7 +96,7 @@ def required_interface(module: str, name: str) -> str:
     """Describe the methods that an invariant requires of the protocol or of each process."""
     first, *_ = typing.get_type_hints(getattr(import_module(module), name)).values()
     interface, *_ = typing.get_args(first) or [first]
-    members = ", ".join(f"`{each}`" for each in interface_members(interface))
+    members = ", ".join(f"`{member}`" for member in interface_members(interface))
     return f"each process: {members}" if typing.get_args(first) else members
 
 

@@ -27,7 +27,7 @@ def entries(module: str, names: list[str], table: str) -> str:
 def interfaces(module: str) -> list[str]:
     """Return the names of the interface classes in a module of invariants."""
     members = vars(import_module(module)).items()
-    return [name for name, each in members if inspect.isclass(each) and each.__module__ == module]
+    return [name for name, member in members if inspect.isclass(member) and member.__module__ == module]
 
 
 def directive(module: str, name: str) -> str:
@@ -35,7 +35,9 @@ def directive(module: str, name: str) -> str:
     definition = getattr(import_module(module), name)
     if inspect.isclass(definition):
         arguments = "()" if getattr(definition, "_is_protocol", False) else ""  # interfaces are never instantiated
-        return f".. autoclass:: {module}.{name}{arguments}\n" + "".join(f"   :{each}\n" for each in options(definition))
+        return f".. autoclass:: {module}.{name}{arguments}\n" + "".join(
+            f"   :{option}\n" for option in options(definition)
+        )
     if inspect.isfunction(definition):
         return f".. autofunction:: {module}.{name}\n"
     text = docstring(module, name).replace("\n", "\n   ")

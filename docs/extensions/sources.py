@@ -57,7 +57,7 @@ def write(app: Sphinx, failed: Exception | None) -> None:
     for name in sorted(vars(app.env).get("shown_sources", ())):
         language = "python" if name.endswith(".py") else "text"
         file = ROOT / name
-        source = file.read_text() if file.is_file() else "\n".join(sorted(each.name for each in file.glob("[!_]*")))
+        source = file.read_text() if file.is_file() else "\n".join(sorted(entry.name for entry in file.glob("[!_]*")))
         text = app.builder.highlighter.highlight_block(source, language, linenos="inline", lineanchors="L")
         page = Path(app.outdir, FOLDER, f"{name}.html")
         page.parent.mkdir(parents=True, exist_ok=True)

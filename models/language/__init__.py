@@ -165,5 +165,5 @@ if not TYPE_CHECKING:
         """Compute `__all__` for the importing module, so that `import *` does not replace its own later names."""
         if name != "__all__":
             raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-        later = {each: globals()[each] for each in _LATER_NAMES}
-        return star_imports.list_exports({each: globals()[each] for each in _EXPORTED}, sys._getframe(1), later)
+        later = {export: globals()[export] for export in _LATER_NAMES}
+        return star_imports.list_exports({export: globals()[export] for export in _EXPORTED}, sys._getframe(1), later)

@@ -63,7 +63,7 @@ def add_field_alias(cls: Any, old: str, new: str) -> None:
 def field_name(cls: type, name: str) -> str:
     """Return the name of the field that an attribute refers to: `name` itself unless it is an alias."""
     definitions = [vars(base)[name] for base in cls.__mro__ if name in vars(base)]
-    aliases = [each for each in definitions if isinstance(each, FieldAlias)]
+    aliases = [definition for definition in definitions if isinstance(definition, FieldAlias)]
     return aliases[0].new if aliases and len(aliases) == len(definitions) else name
 
 
@@ -85,16 +85,18 @@ def adapt_properties(cls: Any) -> None:
     """Replace the shared invariants and lemmas of a protocol class by the variants that suit its interface."""
     for kind in ("invariants", "lemmas"):
         listed = getattr(cls, kind)
-        if isinstance(listed, tuple) and all(isinstance(each, FunctionType) for each in listed):
-            variants = [PROPERTY_ADAPTERS[each](cls) if each in PROPERTY_ADAPTERS else each for each in listed]
+        if isinstance(listed, tuple) and all(isinstance(function, FunctionType) for function in listed):
+            variants = [
+                PROPERTY_ADAPTERS[function](cls) if function in PROPERTY_ADAPTERS else function for function in listed
+            ]
             if variants != list(listed):
                 setattr(cls, kind, tuple(filter(None, variants)))
 
 
 def methods_using(cls: type, name: str) -> list[FunctionType]:
     """Return the user-defined methods of a class and its bases that have this name or mention it."""
-    methods = (each for base in cls.__mro__ if not is_bundled(base) for each in vars(base).values())
-    return [each for each in methods if mentions(each, name)]
+    methods = (member for base in cls.__mro__ if not is_bundled(base) for member in vars(base).values())
+    return [method for method in methods if mentions(method, name)]
 
 
 def mentions(function: object, name: str) -> bool:
@@ -139,7 +141,7 @@ def rewrite(function: FunctionType, edit: Callable[[ast.FunctionDef], bool]) -> 
             node.body = [*body, ast.If(ast.Constant(False), [ast.Expr(ast.Tuple(variables, ast.Load()))], [])]
             compiled = compile(ast.fix_missing_locations(module), code.co_filename, "exec", dont_inherit=True)
             node.body = body
-            by_position = {(each.co_name, each.co_firstlineno): each for each in nested_code(compiled)}
+            by_position = {(inner.co_name, inner.co_firstlineno): inner for inner in nested_code(compiled)}
             function.__code__ = by_position[code.co_name, code.co_firstlineno]
             vars(function)["__quorate_definition__"] = node
 

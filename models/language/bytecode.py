@@ -49,7 +49,9 @@ class SourceOnlyLoader(SourceFileLoader):
 
 class _SourceFinder:
     def find_spec(self, name: str, path: Sequence[str] | None, target: ModuleType | None = None) -> ModuleSpec | None:
-        others = (each for each in sys.meta_path if hasattr(each, "find_spec") and not isinstance(each, _SourceFinder))
+        others = (
+            finder for finder in sys.meta_path if hasattr(finder, "find_spec") and not isinstance(finder, _SourceFinder)
+        )
         spec = next(filter(None, (finder.find_spec(name, path, target) for finder in others)), None)
         if spec and type(spec.loader) is SourceFileLoader and _is_editable(spec) and name.split(".")[0] != _LIBRARY:
             spec.loader = SourceOnlyLoader(name, spec.loader.path)

@@ -260,7 +260,7 @@ def has_cost_role(cls: type, name: str, part: CostRole) -> bool:
 def find_cost_method(cls: type, part: CostRole) -> str | None:
     """Return the name of the method with this role in a class or its bases, or None."""
     marked = (
-        name for base in cls.__mro__ for name, each in vars(base).items() if getattr(each, _COST_ROLE, None) is part
+        name for base in cls.__mro__ for name, member in vars(base).items() if getattr(member, _COST_ROLE, None) is part
     )
     return next(marked, None)
 

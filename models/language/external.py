@@ -189,7 +189,7 @@ def is_external(model: Protocol | type[Protocol]) -> bool:
         classes = cluster_classes(model if isinstance(model, type) else type(model))
     except Exception:  # reported, with its line, when the model is compiled
         return False
-    return any(isinstance(each, type) and issubclass(each, External) for each in classes.values())
+    return any(isinstance(process, type) and issubclass(process, External) for process in classes.values())
 
 
 def node_arguments(model: Protocol | type[Protocol]) -> tuple[str, ...]:

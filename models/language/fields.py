@@ -124,7 +124,12 @@ class Declarations(Generic[T]):
 
 def declared_as(cls: type, kind: type[T]) -> dict[str, T]:
     """Return the attributes of one kind, base classes first. A redeclared one follows the method resolution order."""
-    return {name: each for base in reversed(cls.__mro__) for name, each in vars(base).items() if isinstance(each, kind)}
+    return {
+        name: member
+        for base in reversed(cls.__mro__)
+        for name, member in vars(base).items()
+        if isinstance(member, kind)
+    }
 
 
 def reject_reserved_names(cls: type, base: type, names: Iterable[str]) -> None:

@@ -65,7 +65,7 @@ def _expand(hint: Any, bound: Mapping[Any, Any], enclosing: tuple[Any, ...], ext
     written = typing.get_args(hint)
     if origin is typing.Literal:
         return expand_literal(written, extras) or hint
-    arguments = tuple(_expand(each, bound, enclosing, extras) for each in written)
+    arguments = tuple(_expand(argument, bound, enclosing, extras) for argument in written)
     alias = origin or hint
     if is_alias(alias):
         if alias in enclosing:

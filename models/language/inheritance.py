@@ -17,8 +17,12 @@ def merge_property_lists(cls: type) -> None:
         owners = most_derived([base for base in cls.__mro__ if name in vars(base)])
         # The front end reports a list that is not a tuple, with its line.
         if len(owners) > 1 and all(isinstance(vars(owner)[name], tuple) for owner in owners):
-            excluded = [each for owner in owners for base in owner.__mro__ for each in _excluded(base, owner, name)]
-            merged = {id(each): each for owner in owners for each in vars(owner)[name] if each not in excluded}
+            excluded = [
+                function for owner in owners for base in owner.__mro__ for function in _excluded(base, owner, name)
+            ]
+            merged = {
+                id(function): function for owner in owners for function in vars(owner)[name] if function not in excluded
+            }
             setattr(cls, name, tuple(merged.values()))
 
 
@@ -33,9 +37,9 @@ def _excluded(base: type, extension: type, name: str) -> list[object]:
     Replacing the whole list only selects what to check, and excludes nothing.
     """
     inherited, own = vars(base).get(name), vars(extension)[name]
-    if not isinstance(inherited, tuple) or not any(each in own for each in inherited):
+    if not isinstance(inherited, tuple) or not any(function in own for function in inherited):
         return []
-    return [each for each in inherited if each not in own]
+    return [function for function in inherited if function not in own]
 
 
 def find_witness(cls: type, function: Callable[..., Any]) -> tuple[Callable[[Any], bool] | None, bool]:
@@ -46,8 +50,10 @@ def find_witness(cls: type, function: Callable[..., Any]) -> tuple[Callable[[Any
         definitions.append(vars(base).get(name))
         for kind in PROPERTY_LISTS:
             if isinstance(listed := vars(base).get(kind), tuple):
-                definitions += [each for each in listed if getattr(each, "__name__", None) == name]
-    for each in definitions:
-        if witness := getattr(each, "__quorate_witness__", None):
-            return witness, bool(getattr(each, "__quorate_required__", False))
+                definitions += [
+                    listed_function for listed_function in listed if getattr(listed_function, "__name__", None) == name
+                ]
+    for definition in definitions:
+        if witness := getattr(definition, "__quorate_witness__", None):
+            return witness, bool(getattr(definition, "__quorate_required__", False))
     return None, False

@@ -32,10 +32,10 @@ def string_enum(strings: Iterable[str]) -> type[StringLiteral]:
 
 @cache
 def _string_enum(strings: tuple[str, ...]) -> type[StringLiteral]:
-    if any(not each or each == "mro" or each[0] == each[-1] == "_" for each in strings):
+    if any(not string or string == "mro" or string[0] == string[-1] == "_" for string in strings):
         raise ValueError(f"{strings} cannot name the members of an enum")
     name = f"Literal[{', '.join(map(repr, strings))}]"
-    return cast("type[StringLiteral]", cast(Any, StringLiteral)(name, [(each, each) for each in strings]))
+    return cast("type[StringLiteral]", cast(Any, StringLiteral)(name, [(string, string) for string in strings]))
 
 
 def _reduce_enum(cls: Any) -> Any:
@@ -51,8 +51,8 @@ def _member(strings: tuple[str, ...], string: str) -> StringLiteral:
 
 def expand_literal(values: tuple[object, ...], include_extras: bool) -> Any:
     """Return the annotation that means `Literal[values]`, or None unless they are strings or consecutive integers."""
-    strings = [each for each in values if isinstance(each, str) and type(each) is str]
-    numbers = sorted(each for each in values if isinstance(each, int) and type(each) is int)
+    strings = [value for value in values if isinstance(value, str) and type(value) is str]
+    numbers = sorted(value for value in values if isinstance(value, int) and type(value) is int)
     count = len(values) - (None in values)
     expanded: Any
     if numbers and len(numbers) == count == numbers[-1] - numbers[0] + 1:

@@ -26,9 +26,9 @@ _prepared: WeakKeyDictionary[FunctionType, dict[Place, int]] = WeakKeyDictionary
 def prepare_loops(function: FunctionType, reorderings: Iterable[orders.Reordering]) -> None:
     """Recompile a function with those changes. The front end still sees the source."""
     levels = dict(_prepared.get(function, {}))  # another model may share the function
-    for each in reorderings:
-        if each.place.file == function.__code__.co_filename:
-            levels[each.place] = max(each.level, levels.get(each.place, 0))
+    for reordering in reorderings:
+        if reordering.place.file == function.__code__.co_filename:
+            levels[reordering.place] = max(reordering.level, levels.get(reordering.place, 0))
     if _prepared.get(function) == levels:
         return
     _prepared[function] = levels
@@ -62,8 +62,8 @@ class _Reordering(ast.NodeTransformer):
             return node
         reorder = parse_python(f"__import__({orders.__name__!r}, fromlist=['']).reorder", mode="eval").body
         call = ast.Call(reorder, [ast.Constant(self._levels[node])], [])
-        for each in ast.walk(call):
-            ast.copy_location(each, node)
+        for part in ast.walk(call):
+            ast.copy_location(part, node)
         call.args.append(node)
         return call
 
@@ -81,8 +81,8 @@ class _Counting(ast.NodeTransformer):
             f"__import__({__name__!r}, fromlist=['']).stop_loop({self._file!r}, {node.lineno}, {node.col_offset + 1})"
         )
         added = parse_python(f"{count} = 0\nif ({count} := {count} + 1) > {MAX_ITERATIONS}: {stop}")
-        for each in ast.walk(added):
-            ast.copy_location(each, node.test)
+        for part in ast.walk(added):
+            ast.copy_location(part, node.test)
         node.body.insert(0, added.body[1])
         return [added.body[0], node]
 

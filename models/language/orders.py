@@ -57,7 +57,9 @@ def in_every_order(run: Callable[..., T], *arguments: object) -> T:
         return result
     tried: set[frozenset[tuple[int, int]]] = {frozenset()}
     try:
-        while untried := [each for each in _list_orders(sizes) if each not in tried]:  # an order may reach new loops
+        while untried := [
+            candidate for candidate in _list_orders(sizes) if candidate not in tried
+        ]:  # an order may reach new loops
             for order in untried:
                 tried.add(order)
                 ORDERS.firsts = dict(order)

@@ -110,7 +110,7 @@ def source_parameters(model: type[Any], names: Iterable[str]) -> frozenset[str]:
     """Return `names` and all parameters and clusters from which they are transitively derived."""
     sources = frozenset(names)
     rules = (rule for name, rule in model._defaults.items() if name in sources and isinstance(rule, Derived))
-    more = sources.union(*(names_in(each.rule) for each in rules))
+    more = sources.union(*(names_in(rule.rule) for rule in rules))
     return sources if more == sources else source_parameters(model, more)
 
 

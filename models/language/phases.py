@@ -29,7 +29,7 @@ def in_phase(phase: Phase) -> Callable[[F], F]:
             "unknown-phase",
             "@in_phase names no phase" if callable(phase) else f"there is no phase {phase!r}",
             because="all protocols use the same four phases, so that they can be compared",
-            instead="write one of " + ", ".join(f'@in_phase("{each}")' for each in PHASES),
+            instead="write one of " + ", ".join(f'@in_phase("{known}")' for known in PHASES),
         )
 
     def mark(method: F) -> F:

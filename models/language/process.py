@@ -116,7 +116,7 @@ class Process:
         """
         if members <= self._seat.cluster:
             return 2 * len(members) > len(self._seat.cluster)
-        cluster, *others = sorted({each.cluster for each in members})
+        cluster, *others = sorted({member.cluster for member in members})
         if others:
             what = f"is_quorum is given processes of several clusters: {', '.join([cluster, *others])}"
         elif cluster not in self._seat.countable:

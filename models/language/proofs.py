@@ -153,7 +153,9 @@ def uses(*lemma_names: str) -> Callable[[F], F]:
 
 def used_lemmas(cls: type[Protocol], name: str) -> tuple[str, ...]:
     """Return the lemmas that `@uses` names on a model's property."""
-    listed = (each for each in (*cls.lemmas, *cls.invariants, *cls.step_invariants) if each.__name__ == name)
+    listed = (
+        function for function in (*cls.lemmas, *cls.invariants, *cls.step_invariants) if function.__name__ == name
+    )
     return getattr(next(listed, None) or getattr(cls, name, None), _USES, ())
 
 
@@ -194,10 +196,10 @@ def proof_classes(cls: type[Protocol], names: Collection[str] | None = None) -> 
     With `names`, return only those for one of these invariants or lemmas, and their bases.
     """
     known = [proof for base in reversed(cls.__mro__) for proof in _REGISTERED.values() if _model_of(proof) is base]
-    asked = [each for each in known if names is None or _serves(each, names)]
-    needed = dict.fromkeys(base for each in asked for base in reversed(each.__mro__) if is_proof_class(base))
+    asked = [proof for proof in known if names is None or _serves(proof, names)]
+    needed = dict.fromkeys(base for proof in asked for base in reversed(proof.__mro__) if is_proof_class(base))
     present = {source_of_members(base) for base in cls.__mro__}
-    return tuple(each for each in needed if each not in present)
+    return tuple(proof for proof in needed if proof not in present)
 
 
 def _serves(proof: type[Protocol], names: Collection[str]) -> bool:
@@ -219,8 +221,8 @@ def with_proofs_defining(cls: type[Protocol], names: Collection[str]) -> type[Pr
     """Add the proof classes that define those of the lemmas or ghost fields `names` which the model lacks."""
     missing = {name for name in names if not hasattr(cls, name) and not has_property(cls, name)}
     available = proof_classes(cls)
-    owners = [each for each in available if not missing.isdisjoint(_own_members(each))]
-    return reduce(with_proof, (each for each in available if any(issubclass(own, each) for own in owners)), cls)
+    owners = [proof for proof in available if not missing.isdisjoint(_own_members(proof))]
+    return reduce(with_proof, (proof for proof in available if any(issubclass(own, proof) for own in owners)), cls)
 
 
 def has_property(cls: type[Protocol], name: str) -> bool:
@@ -230,9 +232,11 @@ def has_property(cls: type[Protocol], name: str) -> bool:
 
 def _property_names(cls: type[Protocol]) -> list[str]:
     lists = (getattr(cls, kind) for kind in PROPERTY_LISTS)
-    listed = [getattr(each, "__name__", "") for items in lists if isinstance(items, tuple) for each in items]
+    listed = [getattr(function, "__name__", "") for items in lists if isinstance(items, tuple) for function in items]
     roles = MethodRole.INVARIANT, MethodRole.STEP_INVARIANT, MethodRole.LEMMA
-    return listed + [name for base in cls.__mro__ for name, each in vars(base).items() if method_role(each) in roles]
+    return listed + [
+        name for base in cls.__mro__ for name, member in vars(base).items() if method_role(member) in roles
+    ]
 
 
 def with_lemmas(cls: type[Protocol], source: str, names: Mapping[str, Any]) -> type[Protocol]:
@@ -259,7 +263,7 @@ def proof_ghosts(cls: type[Protocol]) -> frozenset[str]:
 def omitted_members(cls: type[Protocol]) -> tuple[str, ...]:
     """Return the members of proof classes that `with_proof` left out of a model."""
     changes = (vars(base).get("_change") for base in cls.__mro__)
-    return tuple(sorted(name for each in changes if isinstance(each, _ProofMembers) for name in each.without))
+    return tuple(sorted(name for change in changes if isinstance(change, _ProofMembers) for name in change.without))
 
 
 def source_of_members(cls: type) -> type:
@@ -285,7 +289,7 @@ class _SourceMembers(Extension):
     def members(self, cls: type[Protocol]) -> dict[str, object]:
         text = f"class Lemmas:\n{textwrap.indent(self.source or 'pass', '    ')}\n"
         file = f"<lemmas-{hashlib.sha256(text.encode()).hexdigest()[:12]}>"
-        language = {each.__name__: each for each in (ghost, history, lemma, follows_from, Ref)}
+        language = {member.__name__: member for member in (ghost, history, lemma, follows_from, Ref)}
         scope = {**language, cls.__name__: cls, **model_globals(cls), **dict(self.names)}
         try:
             tree = parse_python(text, file)
@@ -341,7 +345,7 @@ def _is_special_method(name: str, value: object) -> bool:
 def _model_of(proof: type[Protocol]) -> type[Protocol]:
     """Return the model that a proof class extends, directly or through other proof classes."""
     model, *others = (base for base in proof.__mro__[1:] if not is_proof_class(base))
-    if model is Protocol or not issubclass(model, Protocol) or any(each not in model.__mro__ for each in others):
+    if model is Protocol or not issubclass(model, Protocol) or any(other not in model.__mro__ for other in others):
         what = f"the proof class {proof.__name__} does not extend exactly one model"
         advice = f"write class {proof.__name__}(Model), or extend other proof classes of that model"
         raise ModelError("bad-proof", what, place=place_of(proof), instead=advice)

@@ -151,7 +151,7 @@ class Protocol:
     sizes: Sizes = ()
 
     _declared = Declarations(lambda cls: declared_as(cls, FieldDeclaration))
-    _clusters = Declarations(lambda cls: {name: each.default for name, each in declared_as(cls, ClusterSize).items()})
+    _clusters = Declarations(lambda cls: {name: size.default for name, size in declared_as(cls, ClusterSize).items()})
     _defaults = Declarations(lambda cls: {name: getattr(cls, name) for name in cls._parameter_names})
     _parameter_names: ClassVar[tuple[str, ...]] = ()
     _as_written: ClassVar[object] = None
@@ -273,7 +273,9 @@ def _declarations(cls: type[Protocol]) -> object:
 def is_reassigned(cls: type[Protocol]) -> bool:
     """Return whether a declaration of a protocol or of its processes was assigned after its class statement."""
     processes = cluster_classes(cls).values()
-    return cls._as_written != _declarations(cls) or any(each._as_written != each._declared for each in processes)
+    return cls._as_written != _declarations(cls) or any(
+        process._as_written != process._declared for process in processes
+    )
 
 
 def reject_assignments(protocol: Protocol) -> None:
@@ -409,7 +411,7 @@ def _create_subclass(cls: type[Protocol], change: _Change) -> type[Protocol]:
 def model_globals(cls: type[Protocol]) -> dict[str, Any]:
     """Merge the module globals of a protocol and its processes. The most derived class wins a conflict."""
     classes = (*cls.__mro__, *(base for process in cluster_classes(cls).values() for base in process.__mro__))
-    models = [each.__module__ for each in classes if issubclass(each, Protocol | Process)]
+    models = [owner.__module__ for owner in classes if issubclass(owner, Protocol | Process)]
     modules = [name for name in dict.fromkeys(models) if name not in (__name__, Process.__module__)]
     return {name: value for module in reversed(modules) for name, value in vars(sys.modules[module]).items()}
 
@@ -471,7 +473,7 @@ def _clusters_of_bases(cls: type[Protocol], process: type[Process]) -> list[str]
         what = f"{process.__name__} extends no process of {cls.__name__}"
         # Suggest the most closely related class first.
         known = sorted(set(classes.values()), key=lambda known: -len({*known.__mro__} & {*process.__mro__}))
-        written_out = " or ".join(f"class Candidate({each.__name__})" for each in known)
+        written_out = " or ".join(f"class Candidate({process_class.__name__})" for process_class in known)
         advice = f"extend an existing class: {written_out or f'class Candidate({cls.__name__})'}"
     because = "a candidate change replaces the process class that it extends"
     raise ModelError("no-place-for-process", what, place=place_of(process), because=because, instead=advice)

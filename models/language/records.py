@@ -73,7 +73,7 @@ def is_frozen_dataclass(cls: object) -> bool:
 
 def record_fields(cls: type) -> tuple[str, ...]:
     """Return the field names of a dataclass or named tuple, in order."""
-    return tuple(each.name for each in fields(cls)) if is_dataclass(cls) else tuple(getattr(cls, "_fields", ()))
+    return tuple(field.name for field in fields(cls)) if is_dataclass(cls) else tuple(getattr(cls, "_fields", ()))
 
 
 def union_order(cls: type) -> tuple[str, str]:

@@ -131,7 +131,7 @@ def recovery_goals(cls: type) -> tuple[RecoveryGoal, ...]:
 
 def _bind_goals(cls: type) -> Iterator[RecoveryGoal]:
     def bind(function: Any) -> Any:
-        names = (name for base in cls.__mro__ for name, each in vars(base).items() if each is function)
+        names = (name for base in cls.__mro__ for name, member in vars(base).items() if member is function)
         return next((getattr(cls, name) for name in names), function) if function else None
 
     for name, goal in _find_marks(cls, _GOAL).items():
@@ -154,14 +154,16 @@ def goal_functions(goal: RecoveryGoal, protocol: type) -> list[FunctionType]:
 
 def _with_callees(roots: Iterable[object], classes: Sequence[type]) -> list[FunctionType]:
     """Follow names through the given classes and each function's module. The code is not compiled, so has no IR."""
-    functions, names = [each for each in roots if isinstance(each, FunctionType)], set[str]()
+    functions, names = [root for root in roots if isinstance(root, FunctionType)], set[str]()
     for function in functions:  # grows while it is read
         new = [name for name in dict.fromkeys(_mentioned_names(function.__code__)) if name not in names]
         names.update(new)
         scopes = [function.__globals__, *(vars(base) for cls in classes for base in cls.__mro__)]
         functions += [scope[name] for name in new for scope in scopes if isinstance(scope.get(name), FunctionType)]
     return [
-        each for each in dict.fromkeys(functions) if not str(each.__module__).startswith(__name__.rpartition(".")[0])
+        callee
+        for callee in dict.fromkeys(functions)
+        if not str(callee.__module__).startswith(__name__.rpartition(".")[0])
     ]
 
 
@@ -173,8 +175,8 @@ def _mentioned_names(code: CodeType) -> Iterator[str]:
 
 
 def _find_marks(cls: type, mark: str) -> dict[str, Any]:
-    methods = ((name, each) for base in reversed(cls.__mro__) for name, each in vars(base).items())
-    return {name: vars(each)[mark] for name, each in methods if inspect.isfunction(each) and mark in vars(each)}
+    methods = ((name, member) for base in reversed(cls.__mro__) for name, member in vars(base).items())
+    return {name: vars(member)[mark] for name, member in methods if inspect.isfunction(member) and mark in vars(member)}
 
 
 def _validate(goal: RecoveryGoal, cls: Any) -> RecoveryGoal:

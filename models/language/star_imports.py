@@ -36,5 +36,5 @@ class _Relay:
         caller = sys._getframe(1)
         if name != "__all__" or not _is_module(caller):  # other code must see that there is none
             raise AttributeError(f"module {self._namespace.get('__name__')!r} has no attribute {name!r}")
-        public = {each: value for each, value in self._namespace.items() if not each.startswith("_")}
+        public = {exported: value for exported, value in self._namespace.items() if not exported.startswith("_")}
         return list_exports(public, caller, self._later)

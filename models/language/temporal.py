@@ -115,7 +115,7 @@ def temporal_docstrings(cls: type) -> dict[str, str]:
 
 def temporal_predicates(cls: type) -> tuple[str, ...]:
     """Return the names of the methods that a class's temporal properties evaluate."""
-    names = (each for name, declared in temporal_declarations(cls).items() for each in (name, declared.premise))
+    names = (method for name, declared in temporal_declarations(cls).items() for method in (name, declared.premise))
     return tuple(dict.fromkeys(filter(None, names)))
 
 

@@ -140,7 +140,7 @@ class CountsItself(JointServer):
     """A leader that is being removed counts itself towards a majority of the new configuration."""
 
     def is_quorum(self, members: frozenset[Ref[Server]]) -> bool:
-        return all(2 * len((each | {self.id}) & members) > len(each) for each in self.majorities())
+        return all(2 * len((voters | {self.id}) & members) > len(voters) for voters in self.majorities())
 
 
 @source(f"{PAPER}, section 6: a change is over when C-new is committed")

@@ -120,7 +120,7 @@ class CountsItself(MembershipServer):
     """A leader that has removed itself still counts itself towards a majority."""
 
     def is_quorum(self, members: frozenset[Ref[Server]]) -> bool:
-        return all(2 * len((each | {self.id}) & members) > len(each) for each in self.majorities())
+        return all(2 * len((voters | {self.id}) & members) > len(voters) for voters in self.majorities())
 
 
 @source(f"{THESIS}, section 4.1: majorities of the configuration in force")
@@ -140,7 +140,7 @@ class CountsAnybody(MembershipServer):
     """Removed servers still count towards a majority."""
 
     def is_quorum(self, members: frozenset[Ref[Server]]) -> bool:
-        return all(2 * len(members) > len(each) for each in self.majorities())
+        return all(2 * len(members) > len(voters) for voters in self.majorities())
 
 
 @source(f"{THESIS}, section 4.1: a server must be prepared to go back to the previous configuration in its log")
@@ -200,7 +200,7 @@ class CountsLearners(LearnerServer):
     """A leader counts learners towards a quorum, and commits an entry that no majority of voters has."""
 
     def is_quorum(self, members: frozenset[Ref[Server]]) -> bool:
-        return all(2 * len((each | self.learners) & members) > len(each) for each in self.majorities())
+        return all(2 * len((voters | self.learners) & members) > len(voters) for voters in self.majorities())
 
 
 @source(f"{THESIS}, section 4.1: servers accept requests from servers that are not in their configuration")

@@ -24,8 +24,8 @@ class KeepsStaleMembership(SnapshotServer):
     """A snapshot overwrites a configuration entry, which stays in effect because the snapshot's own is older."""
 
     def following_configurations(self, m: InstallState) -> Configurations:
-        latest = max((each.index for each in m.configurations), default=0)
-        return tuple(each for each in self.configurations if each.index > latest)
+        latest = max((configuration.index for configuration in m.configurations), default=0)
+        return tuple(configuration for configuration in self.configurations if configuration.index > latest)
 
 
 @source("deventlab/d-engine, issue 418")

@@ -287,8 +287,8 @@ class Replica(StateMachine):
 
 def _has_current_leader(paxos: MultiPaxos, replica: Replica, senders: frozenset[Ref[Replica]]) -> bool:
     """Return whether a replica that is up leads the highest ballot, so that no other would suspect it."""
-    up = [each for each in paxos.replicas if not is_down(each)]
-    return any(each.leads() and each.epoch() == max(other.epoch() for other in up) for each in up)
+    up = [candidate for candidate in paxos.replicas if not is_down(candidate)]
+    return any(candidate.leads() and candidate.epoch() == max(other.epoch() for other in up) for candidate in up)
 
 
 class MultiPaxos(Protocol):
@@ -370,12 +370,16 @@ class MultiPaxos(Protocol):
     def has_live_quorum(self) -> bool:
         """Return whether a quorum is up, including a replica that owns ballots."""
         up = frozenset(replica.id for replica in self.replicas if not is_down(replica))
-        return all(replica.is_quorum(up) for replica in self.replicas) and any(rank(each) < self.leaders for each in up)
+        return all(replica.is_quorum(up) for replica in self.replicas) and any(
+            rank(server) < self.leaders for server in up
+        )
 
     @recovery_goal(when=has_live_quorum, down=2, probe=True, headroom=("ballots", "slots"))
     def executes_again(self) -> bool:
         """Once faults stop, a leader proposes a new command, and every replica that is up executes it."""
-        leader = max((each for each in self.replicas if each.leads()), key=lambda each: each.epoch(), default=None)
+        leader = max(
+            (replica for replica in self.replicas if replica.leads()), key=lambda replica: replica.epoch(), default=None
+        )
         return (
             leader is not None
             and leader.next_slot > 1
@@ -385,7 +389,9 @@ class MultiPaxos(Protocol):
     @recovery_goal(when=has_live_quorum, idle=True, resets_timer=_has_current_leader, headroom=("ballots", "slots"))
     def catches_up_when_idle(self) -> bool:
         """Once faults stop, every replica that is up executes what the leader has, without a new command."""
-        leader = max((each for each in self.replicas if each.leads()), key=lambda each: each.epoch(), default=None)
+        leader = max(
+            (replica for replica in self.replicas if replica.leads()), key=lambda replica: replica.epoch(), default=None
+        )
         return leader is not None and all(
             replica.first_open() >= leader.first_open() or is_down(replica) for replica in self.replicas
         )

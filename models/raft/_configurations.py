@@ -83,15 +83,17 @@ class ConfiguredServer(Server):
 
     def is_quorum(self, members: frozenset[Ref[Server]]) -> bool:
         """Return whether the servers form an election or commit quorum. Non-members do not count."""
-        return all(2 * len(each & members) > len(each) for each in self.majorities())
+        return all(2 * len(voters & members) > len(voters) for voters in self.majorities())
 
     def is_member(self) -> bool:
         """Return whether this server is in an active configuration."""
-        return any(self.id in each for each in self.majorities())
+        return any(self.id in voters for voters in self.majorities())
 
     def audience(self) -> Members:
         """Return the recipients of vote requests and log entries."""
-        return frozenset(server for server in self.members(Server) if any(server in each for each in self.majorities()))
+        return frozenset(
+            server for server in self.members(Server) if any(server in voters for voters in self.majorities())
+        )
 
     def appoint(self, members: Members, value: Value) -> None:
         """Append a configuration entry, which takes effect immediately."""
@@ -163,13 +165,13 @@ class ConfiguredRaft(Raft):
     changes: int = 2
     # A committed entry is on a quorum of the configuration that committed it, but not necessarily of the latest.
     invariants: Invariants = (
-        *(each for each in Raft.invariants if each not in (quorum_log, committed_is_durable)),
+        *(invariant for invariant in Raft.invariants if invariant not in (quorum_log, committed_is_durable)),
         configuration_matching,
         one_configuration_in_flight,
         active_configurations_overlap,
     )
     step_invariants: StepInvariants = (
-        *(each for each in Raft.step_invariants if each is not elected_by_quorum),
+        *(invariant for invariant in Raft.step_invariants if invariant is not elected_by_quorum),
         elected_by_members,
         committed_by_members,
     )
@@ -179,7 +181,7 @@ class ConfiguredRaft(Raft):
     def leader_configurations(self) -> tuple[tuple[tuple[Index, Entry], ...], ...]:
         """Return (index, entry) for each configuration in each leader's log."""
         return tuple(
-            tuple((each.index, server.log[each.index - 1]) for each in server.configurations)
+            tuple((configuration.index, server.log[configuration.index - 1]) for configuration in server.configurations)
             for server in self.servers
             if server.leads()
         )

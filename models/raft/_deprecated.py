@@ -39,7 +39,7 @@ def _init_server_subclass(cls: Any, /, **options: Any) -> None:
 def _upgrade_retry(method: ast.FunctionDef) -> bool:
     """Turn definitions and calls of `retry(follower)` into `retry(m, sender)`."""
     parameters = method.args.posonlyargs if len(method.args.posonlyargs) > 1 else method.args.args
-    names = [each.arg for each in (*method.args.posonlyargs, *method.args.args)]
+    names = [parameter.arg for parameter in (*method.args.posonlyargs, *method.args.args)]
     is_override = method.name == "retry" and len(names) == 2
     if is_override:
         parameters.insert(-1, ast.arg(_REPLY))
@@ -54,7 +54,7 @@ def _upgrade_retry(method: ast.FunctionDef) -> bool:
 def _is_old_call(call: ast.Call, self_name: str) -> bool:
     if not isinstance(call.func, ast.Attribute) or call.func.attr != "retry":
         return False
-    arguments = [ast.unparse(each) for each in (*call.args, *call.keywords)]
+    arguments = [ast.unparse(argument) for argument in (*call.args, *call.keywords)]
     owner = ast.unparse(call.func.value)
     if owner == self_name or owner.startswith("super("):
         return len(arguments) == 1

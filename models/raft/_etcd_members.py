@@ -48,7 +48,7 @@ class AppliesChanges(Server):
 
     def latest_until(self, index: Index) -> Configuration:
         """Return the last configuration up to an index of the log."""
-        known = tuple(each for each in self.configurations if each.index <= index)
+        known = tuple(configuration for configuration in self.configurations if configuration.index <= index)
         return known[-1] if known else Configuration(0, self.members(Server), self.members(Server))
 
     def majorities(self) -> Majorities:
@@ -57,7 +57,7 @@ class AppliesChanges(Server):
 
     def is_quorum(self, members: frozenset[Ref[Server]]) -> bool:
         """Return whether the servers form an election or commit quorum (`JointConfig`)."""
-        return all(2 * len(each & members) > len(each) for each in self.majorities())
+        return all(2 * len(voters & members) > len(voters) for voters in self.majorities())
 
     def audience(self) -> Voters:
         """Return the servers whose votes count."""
@@ -84,7 +84,7 @@ class AppliesChanges(Server):
 
     def may_change(self) -> bool:
         """Return whether this leader has applied every configuration in its log."""
-        return self.leads() and all(each.index <= self.configured for each in self.configurations)
+        return self.leads() and all(configuration.index <= self.configured for configuration in self.configurations)
 
     def appoint(self, voters: Voters, outgoing: Voters, value: Value) -> None:
         """Append a configuration entry without applying it."""
@@ -94,7 +94,11 @@ class AppliesChanges(Server):
     @action
     def apply_change(self) -> None:
         """Apply the leader's next committed configuration, which may commit more entries (`switchToConfig`)."""
-        ready = tuple(each for each in self.configurations if self.configured < each.index <= self.commit)
+        ready = tuple(
+            configuration
+            for configuration in self.configurations
+            if self.configured < configuration.index <= self.commit
+        )
         require(self.leads() and len(ready) > 0)
         self.configured = ready[0].index
         if self.id in self.audience():
@@ -113,13 +117,17 @@ class AppliesChanges(Server):
 
     def carried(self, first: Index, last: Index) -> Configurations:
         """Return the configurations with indices from `first` to `last`, inclusive."""
-        return tuple(each for each in self.configurations if first <= each.index <= last)
+        return tuple(configuration for configuration in self.configurations if first <= configuration.index <= last)
 
     def adopt(self, configurations: Configurations) -> None:
         """Record the configurations of newly accepted entries."""
-        self.configurations += tuple(each for each in configurations if each not in self.configurations)
+        self.configurations += tuple(
+            configuration for configuration in configurations if configuration not in self.configurations
+        )
 
     def replace_after(self, index: Index, entries: Log) -> None:
         """Replace a log suffix and discard the configurations in it."""
         super().replace_after(index, entries)
-        self.configurations = tuple(each for each in self.configurations if each.index <= index)
+        self.configurations = tuple(
+            configuration for configuration in self.configurations if configuration.index <= index
+        )

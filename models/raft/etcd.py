@@ -199,7 +199,9 @@ class EtcdRaft(Raft):
     )
     # The two quorum properties assume fixed membership, and the model does not track next indices.
     invariants: Invariants = tuple(
-        each for each in Raft.invariants if each not in (quorum_log, committed_is_durable, next_after_match)
+        invariant
+        for invariant in Raft.invariants
+        if invariant not in (quorum_log, committed_is_durable, next_after_match)
     )
     step_invariants: StepInvariants = ConfiguredRaft.step_invariants
     lemmas: Invariants = ConfiguredRaft.lemmas
@@ -207,7 +209,7 @@ class EtcdRaft(Raft):
     def has_live_quorum(self) -> bool:
         """Also require a live majority of each configuration that has yet to be applied."""
         up = frozenset(server.id for server in self.servers if not is_down(server))
-        pending = (each.voters for server in self.servers for each in server.configurations)
+        pending = (configuration.voters for server in self.servers for configuration in server.configurations)
         return super().has_live_quorum() and all(2 * len(voters & up) > len(voters) for voters in pending)
 
     def has_recovered_under(self, leader: Server) -> bool:

@@ -82,7 +82,7 @@ Log = Annotated[tuple[Entry, ...], AtMost("entries")]
 
 def _commits(raft: ExternalRaft) -> list[Committed]:
     """Return the commits of the entries of elected leaders. A node may start with others."""
-    return [each for each in raft.committed for term, _ in raft.led if each.entry.term == term]
+    return [commit for commit in raft.committed for term, _ in raft.led if commit.entry.term == term]
 
 
 _MILESTONES = (
@@ -97,12 +97,12 @@ _MILESTONES = (
         {"terms": 1, "entries": 1},
     ),
     Milestone(
-        lambda raft: len(_commits(raft)) > len({each.entry.term for each in _commits(raft)}),
+        lambda raft: len(_commits(raft)) > len({commit.entry.term for commit in _commits(raft)}),
         "no leader committed a second entry; check that a request reaches the log",
         {"terms": 1, "entries": 2},
     ),
     Milestone(
-        lambda raft: any(later > each.term for each in _commits(raft) for later, _ in raft.led),
+        lambda raft: any(later > commit.term for commit in _commits(raft) for later, _ in raft.led),
         "no leader was elected after a commit, so nothing tests leader_completeness; if followers ignore elections "
         "while they trust a leader, let timeout expire that lease, or turn it off",
         {"terms": 2, "entries": 1},

@@ -488,7 +488,9 @@ class Raft(Protocol):
     )
     def commits_again(self) -> bool:
         """Once faults stop, a leader commits a new request on every voter that is up."""
-        leader = max((server for server in self.servers if server.leads()), key=lambda each: each.term, default=None)
+        leader = max(
+            (server for server in self.servers if server.leads()), key=lambda server: server.term, default=None
+        )
         return leader is not None and self.has_recovered_under(leader)
 
     def has_recovered_under(self, leader: Server) -> bool:
@@ -501,7 +503,9 @@ class Raft(Protocol):
     @recovery_goal(when=has_live_quorum, idle=True, resets_timer=hears_from_leader, headroom=("terms", "entries"))
     def catches_up_when_idle(self) -> bool:
         """Once faults stop, every voter that is up commits what the leader has, without a new request."""
-        leader = max((server for server in self.servers if server.leads()), key=lambda each: each.term, default=None)
+        leader = max(
+            (server for server in self.servers if server.leads()), key=lambda server: server.term, default=None
+        )
         return leader is not None and all(
             server.commit >= leader.commit or is_down(server) or not can_vote(leader, server.id)
             for server in self.servers

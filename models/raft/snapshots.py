@@ -37,7 +37,7 @@ class StateMachineServer(ApplyingServer, ConfiguredServer):
 
     def snapshot_configurations(self) -> Configurations:
         """Return the configurations up to the snapshot's last index. Later ones may still be overwritten."""
-        return tuple(each for each in self.configurations if each.index <= self.snapshot)
+        return tuple(configuration for configuration in self.configurations if configuration.index <= self.snapshot)
 
     def on_install_snapshot(self, m: InstallSnapshot | InstallState, sender: Ref[Server]) -> None:
         """Extend the handler to snapshots with a state machine."""
@@ -55,7 +55,11 @@ class StateMachineServer(ApplyingServer, ConfiguredServer):
     def following_configurations(self, m: InstallState) -> Configurations:
         """Return the configurations of the entries that are kept after the snapshot."""
         last = len(m.state)
-        return tuple(each for each in self.configurations if last < each.index <= last + len(self.following(m)))
+        return tuple(
+            configuration
+            for configuration in self.configurations
+            if last < configuration.index <= last + len(self.following(m))
+        )
 
     def has(self, index: Index, entry: Entry) -> bool:
         """Return whether the log still has the entry. A delayed configuration entry may be compacted already."""

@@ -39,7 +39,7 @@ class PropertyEvaluator:
             if not evaluate_predicate(p.name, p.function, *arguments):
                 yield p
             elif p.name in self._constant:
-                self._on_states = [each for each in self._on_states if each[0] is not p]
+                self._on_states = [pair for pair in self._on_states if pair[0] is not p]
 
     def of_state(self, state: State) -> Iterator[Property]:
         """Yield the same as `broken`, and record the vacuity witnesses that the state satisfies."""

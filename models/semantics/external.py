@@ -93,8 +93,8 @@ class ExternalTransitions(LocalTransitions):
         _validate(shape)
         super().__init__(shape, view, envelopes)
         self.is_fifo = isinstance(type(shape.protocol).network, Fifo)
-        self._classes = [cast("type[External]", each.cls) for each in self._shapes]
-        self._history_at = [[field.name for field in each.fields].index(HISTORY) for each in self._shapes]
+        self._classes = [cast("type[External]", process.cls) for process in self._shapes]
+        self._history_at = [[field.name for field in process.fields].index(HISTORY) for process in self._shapes]
         self._replies: dict[tuple[str, ...], bytes | NodePanicked] = {}
         self._values: dict[tuple[str, int, bytes], tuple[Any, str | None]] = {}
         self._offers: dict[int, Offer] = {}
@@ -219,7 +219,7 @@ class ExternalTransitions(LocalTransitions):
         if arguments is not None:
             done = self.execute(Step(Kind.CRASH, Crash.title, ref), number, left, str(self._shapes[number].restart))
         if isinstance(done, Effect):
-            return done._replace(sent=(*(Envelope(ref, *each) for each in posted), *done.sent))
+            return done._replace(sent=(*(Envelope(ref, *message) for message in posted), *done.sent))
         return done
 
     def _ask(self, history: tuple[str, ...]) -> bytes | NodePanicked:
@@ -269,7 +269,7 @@ class ExternalTransitions(LocalTransitions):
         if (
             outbox
             or process._seat.cut
-            or any(cls._declared[each].keeping is not StorageClass.GHOST for each in written)
+            or any(cls._declared[field].keeping is not StorageClass.GHOST for field in written)
         ):
             raise ModelError(
                 "external-step",
@@ -301,14 +301,14 @@ class ExternalTransitions(LocalTransitions):
             case None | bool() | int() | str():
                 return value
             case Map():
-                return [self._as_json(each) for each in value.values()]
+                return [self._as_json(item) for item in value.values()]
             case dict():
                 return sorted(map(self._as_json, value.items()), key=canonical_json)
             case _ if is_record_like(type(value)):
                 fields = {name: self._as_json(getattr(value, name)) for name in record_fields(type(value))}
                 return {"type": type(value).__name__, **fields}
             case tuple() | list():
-                return [self._as_json(each) for each in value]
+                return [self._as_json(item) for item in value]
             case set() | frozenset():
                 return sorted(map(self._as_json, value), key=canonical_json)
         raise ModelError("external-step", f"call() cannot write {value!r} as JSON", instead="pass a value of the model")
@@ -318,7 +318,7 @@ class ExternalTransitions(LocalTransitions):
         after, cut, cluster = list(fields), None, self._shape.refs[number].cluster
         for at, field in self.reported(number):
             if field.name not in reply.fields:
-                names = ", ".join(each.name for _, each in self.reported(number))
+                names = ", ".join(reported.name for _, reported in self.reported(number))
                 raise BadReply(f"the node's reply has no field {field.name}", f"report {names} in `fields`")
             key = cluster, at, marshal.dumps(reply.fields[field.name], 2)  # the last format without references
             if key not in self._values:
@@ -341,7 +341,7 @@ class ExternalTransitions(LocalTransitions):
         """Return the fields that a node must report, with their positions."""
         if number not in self._reported:
             cls = self._classes[number]
-            needed = {name for each in self.offer(number).inputs for name in cls.optional_inputs.get(each, ())}
+            needed = {name for kind in self.offer(number).inputs for name in cls.optional_inputs.get(kind, ())}
             absent = {HISTORY, *(name for names in cls.optional_inputs.values() for name in names)} - needed
             self._reported[number] = [
                 (at, field)
@@ -400,14 +400,14 @@ def _validate(shape: Shape) -> None:
         "timers with durations": Clocks.title in titles,
         "a RestoredDisk fault": any(isinstance(fault, RestoredDisk) for fault in model.faults),
         "a fault with a condition": any(isinstance(fault, Crash) and fault.when for fault in model.faults),
-        "a @restart method with parameters": any(each.restart_parameters for each in shape.shapes.values()),
+        "a @restart method with parameters": any(process.restart_parameters for process in shape.shapes.values()),
         "a call of heard or sync": shape.hears or shape.syncs,
-        "a call of has_lost_writes": any(each.disk.lost_writes for each in shape.shapes.values()),
+        "a call of has_lost_writes": any(process.disk.lost_writes for process in shape.shapes.values()),
         "two faults of one kind": len(set(titles)) < len(titles),
         "a handler other than deliver": any(
             (kind, handler.name, handler.keeps) != (Packet, "deliver", False)
-            for each in shape.shapes.values()
-            for kind, handler in each.handlers.items()
+            for process in shape.shapes.values()
+            for kind, handler in process.handlers.items()
         ),
     }
     for feature, is_used in unsupported.items():

@@ -199,7 +199,7 @@ def _require_targets(fault: Fault, targets: tuple[Ref[Any], ...]) -> tuple[Ref[A
 
 def validate_faults(model: type[Protocol], members: Callable[[type[Process]], tuple[Ref[Any], ...]]) -> None:
     """Raise `ModelError` for a condition that is no method, or for faults that would share their state."""
-    for fault in (each for each in model.faults if isinstance(each, Crash) and each.condition):
+    for fault in (declared for declared in model.faults if isinstance(declared, Crash) and declared.condition):
         versions = [vars(base).get(str(fault.condition)) for base in model.__mro__]
         method = next(filter(None, versions), None)
         is_method = inspect.isfunction(method) and len(inspect.signature(method).parameters) == 2

@@ -40,7 +40,7 @@ class Forgeries:
                     require_enumerable(handler.message, f"the forged messages of class {kind.__name__}")
                     forged += [Envelope(source, target, message) for message in handler.message.values()]
             forged.sort(key=self._key)
-            self._steps[source, number] = tuple(self._moves.delivery_step(number, each) for each in forged)
+            self._steps[source, number] = tuple(self._moves.delivery_step(number, envelope) for envelope in forged)
         return self._steps[source, number]
 
     def deliveries(
@@ -50,7 +50,9 @@ class Forgeries:
         known = self._attempts.get((source, number, fields))
         if known is None:
             tried = ((step, self._moves.attempt(step, number, fields)) for step in self.steps(source, number))
-            known = self._attempts[source, number, fields] = tuple(each for each in tried if each[1] is not None)
+            known = self._attempts[source, number, fields] = tuple(
+                delivery for delivery in tried if delivery[1] is not None
+            )
         self._moves.lookups += len(known)
         for step, attempt in known:
             done = attempt.given(inbox) if isinstance(attempt, Guarded) else attempt
@@ -76,12 +78,14 @@ def minimal_witness(
     except StepFailed:
         pass  # the guards before the failure still need their messages
     liars = [ref for ref in shape.refs if ref in faulty]
-    forged = [Envelope(ref, process, each.forgery) for each in questions if each.is_forgeable for ref in liars]
+    forged = [
+        Envelope(ref, process, question.forgery) for question in questions if question.is_forgeable for ref in liars
+    ]
     # All real messages are candidates, because a guard may take another branch without the forged ones.
-    real = sorted(real, key=lambda each: each.target is not process)
+    real = sorted(real, key=lambda other: other.target is not process)
     kept = list(dict.fromkeys([*real, *forged]))
     for envelope in kept[::-1]:
-        fewer = [each for each in kept if each != envelope]
+        fewer = [other for other in kept if other != envelope]
         if moves.execute(step, number, fields, inbox=Inbox(fewer)) is not None:
             kept = fewer
     return tuple(kept)

@@ -50,7 +50,7 @@ class Inbox:
 
 def audible(envelopes: Iterable[Envelope], process: Ref[Any]) -> Iterator[Envelope]:
     """Yield the envelopes that a process can hear: those addressed to it, and all signed ones."""
-    return (each for each in envelopes if each.target is process or is_signed(type(each.message)))
+    return (envelope for envelope in envelopes if envelope.target is process or is_signed(type(envelope.message)))
 
 
 class Question:

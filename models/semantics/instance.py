@@ -27,7 +27,7 @@ class Instance:
     def __init__(self, protocol: Protocol) -> None:
         self.protocol = protocol
         self.shape = Shape(protocol)
-        for action in (*self.shape.actions, *(a for each in self.shape.shapes.values() for a in each.actions)):
+        for action in (*self.shape.actions, *(a for process in self.shape.shapes.values() for a in process.actions)):
             action.require_enumerable()
         self.refs = self.shape.refs
         self._number = {ref: i for i, ref in enumerate(self.refs)}
@@ -43,7 +43,9 @@ class Instance:
         self.fault_semantics = tuple(
             build_fault_semantics(f, self.shape.members, count, self.shape.restart_choices) for f in self.faults
         )
-        self._byzantine = [i for i, each in enumerate(self.fault_semantics) if isinstance(each, ByzantineSemantics)]
+        self._byzantine = [
+            i for i, semantics in enumerate(self.fault_semantics) if isinstance(semantics, ByzantineSemantics)
+        ]
         self._inboxes: tuple[State | None, dict[Ref[Any], Inbox]] = None, {}
 
     @cached_property

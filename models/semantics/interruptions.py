@@ -73,7 +73,7 @@ class Interruptions:
             saved = shape.rolled_back(written, points[-1].written if points else fields)
             posted = (*points[-1].posted, *points[-1].recent) if points else ()
             recent = [(to, snapshot_value(freeze(message))) for to, message in seat.outbox[len(posted) :]]
-            recent.sort(key=lambda each: self._order(Envelope(seat.id, *each)))
+            recent.sort(key=lambda message: self._order(Envelope(seat.id, *message)))
             points.append(SyncPoint(place, written, saved, posted, frozenset(seat.cut), tuple(recent)))
 
         def on_sync() -> None:
@@ -124,7 +124,7 @@ class Interruptions:
             choices = unsent_choices(self._shape, [to for to, _ in point.recent])
             for arguments, unsent in product(shape.restart_choices if restarts else [()], choices):
                 given = arguments if restarts else None
-                posted = (*point.posted, *(each for n, each in enumerate(point.recent, 1) if n not in unsent))
+                posted = (*point.posted, *(message for n, message in enumerate(point.recent, 1) if n not in unsent))
                 done = self._moves.resume(step, number, fields, left, given, posted, point.cut)
                 if done is not None:
                     yield count, arguments, unsent, done

@@ -25,10 +25,14 @@ def is_bundled_protocol(model: type[Protocol]) -> bool:
 
 def patched_methods(model: type[Protocol]) -> list[FunctionType]:
     """Return the user's functions that were assigned to the bundled classes of a protocol or its processes."""
-    owners = (cls for each in (source_class(model), *cluster_classes(model).values()) for cls in each.__mro__)
-    members = (each for cls in dict.fromkeys(owners) if is_bundled_class(cls) for each in vars(cls).values())
-    functions = (each.fget if isinstance(each, property) else getattr(each, "__func__", each) for each in members)
-    return [each for each in functions if isinstance(each, FunctionType) and not _is_bundled_function(each)]
+    owners = (cls for owner in (source_class(model), *cluster_classes(model).values()) for cls in owner.__mro__)
+    members = (member for cls in dict.fromkeys(owners) if is_bundled_class(cls) for member in vars(cls).values())
+    functions = (
+        member.fget if isinstance(member, property) else getattr(member, "__func__", member) for member in members
+    )
+    return [
+        function for function in functions if isinstance(function, FunctionType) and not _is_bundled_function(function)
+    ]
 
 
 def _is_bundled_function(function: FunctionType) -> bool:
@@ -42,7 +46,7 @@ def has_only_bundled_code(model: type[Protocol]) -> bool:
     source = source_class(model)
     # A class made with `type(...)` may borrow the module and name of its base.
     is_declared = getattr(sys.modules.get(source.__module__), source.__name__, None) is source
-    return is_declared and is_bundled_protocol(model) and all(isinstance(each, type | Network) for each in changes)
+    return is_declared and is_bundled_protocol(model) and all(isinstance(change, type | Network) for change in changes)
 
 
 def before_network_change(model: type[Protocol]) -> type[Protocol]:

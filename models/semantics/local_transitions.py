@@ -100,7 +100,7 @@ class LocalTransitions:
             return known
         self.lookups += len(known)
         given = [(step, done.given(inbox) if type(done) is Guarded else done) for step, done in known]
-        return tuple([each for each in given if each[1] is not None])
+        return tuple([attempt for attempt in given if attempt[1] is not None])
 
     def action(self, step: Step, number: int, fields: Locals, inbox: Inbox | None = None) -> LocalTransition | None:
         """Run one action or handler. Return None if it is disabled."""
@@ -284,7 +284,7 @@ class LocalTransitions:
             return None
         named = self._shapes[number].fields
         bound = check_changed_fields(step, named, fields, after)
-        if bound is None and all(each.domain.contains(value) for each, value in zip(named, after, strict=True)):
+        if bound is None and all(field.domain.contains(value) for field, value in zip(named, after, strict=True)):
             self._validated.add(id(after))
         return bound
 

@@ -37,7 +37,7 @@ def locate_method(system: System, step: Step, field: str) -> Place | None:
     restart = step.process and shape.shapes[step.process.cluster].restart
     methods = [getattr(owner, step.name, None) or getattr(owner, restart or "", None)]
     histories = (getattr(protocol, name) for name in methods_with_role(protocol, MethodRole.HISTORY))
-    methods += [each for each in histories if field in each.__code__.co_names]
+    methods += [history for history in histories if field in history.__code__.co_names]
     code = getattr(methods[-1], "__code__", None)
     return code and Place(code.co_filename, code.co_firstlineno)
 

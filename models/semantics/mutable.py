@@ -131,7 +131,7 @@ class Converter:
 
     def __init__(self, fields: Sequence[d.NamedDomain], maps: bool) -> None:
         self._arguments = fields, maps
-        whole = d.TupleDomain(tuple(each.domain for each in fields))
+        whole = d.TupleDomain(tuple(field.domain for field in fields))
         self.thaw: Callable[[Locals], Locals] = thawing(whole, maps)
         self.freeze: Callable[[Locals], Locals] = freezing(whole)
         self.is_needed = self.thaw is not _unchanged or self.freeze is not _unchanged

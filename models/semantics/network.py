@@ -241,12 +241,15 @@ class ConnectionSemantics(FifoSemantics):
                 queues.pop(back, None)
                 if ends not in added:
                     queues.pop(ends, None)
-            elif back in queues and any(each.message in self._resets for each in queues[back]):
+            elif back in queues and any(queued.message in self._resets for queued in queues[back]):
                 continue
             added.setdefault(ends, []).append(envelope)
         for ends, new in added.items():
             queue = queues[ends] = (*queues.get(ends, ()), *new)
-            if self._capacity and len([each for each in queue if each.message not in self._resets]) > self._capacity[0]:
+            if (
+                self._capacity
+                and len([queued for queued in queue if queued.message not in self._resets]) > self._capacity[0]
+            ):
                 raise NetworkFull(self._capacity[1])
         return self._pack(queues)
 

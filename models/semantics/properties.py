@@ -107,10 +107,10 @@ def properties(shape: Shape) -> tuple[Property, ...]:
         Property(n, getattr(protocol, n), _whole_protocol, lemma=True)
         for n in methods_with_role(protocol, MethodRole.LEMMA)
     ]
-    for each in declared:
-        _reject_hidden(protocol, each)
-        each.witness, each.required = find_witness(protocol, each.function)
-        each.is_rule |= any(is_design_rule(vars(base).get(each.name)) for base in protocol.__mro__)
+    for checked in declared:
+        _reject_hidden(protocol, checked)
+        checked.witness, checked.required = find_witness(protocol, checked.function)
+        checked.is_rule |= any(is_design_rule(vars(base).get(checked.name)) for base in protocol.__mro__)
     return tuple(declared)
 
 

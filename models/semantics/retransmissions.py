@@ -38,7 +38,7 @@ def takes_retransmissions(model: type[Protocol]) -> bool:
             return bool(vars(cls)[_SETTING])
     # A mutant replaces a process, and the search on an unbounded network replaces the network.
     changes = (vars(cls)["_change"] for cls in generated)
-    return not (is_bundled_protocol(model) and all(isinstance(each, type | MessageSet) for each in changes))
+    return not (is_bundled_protocol(model) and all(isinstance(change, type | MessageSet) for change in changes))
 
 
 def retransmitting(model: type[Protocol], is_on: bool = True) -> type[Protocol]:

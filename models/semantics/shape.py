@@ -94,13 +94,13 @@ class ProcessShape:
         self.initial = (*initial, *(initial[at] for at in self._copied), *[False] * len(disk.flags))
         self.keeping = keeping = (*(declared[f.name].keeping for f in own), *[StorageClass.GHOST] * len(added))
         self._backup_at = len(own)
-        self._volatile = tuple(each is StorageClass.VOLATILE for each in keeping)
-        self._not_ghosts = tuple(each is not StorageClass.GHOST for each in keeping)
+        self._volatile = tuple(storage is StorageClass.VOLATILE for storage in keeping)
+        self._not_ghosts = tuple(storage is not StorageClass.GHOST for storage in keeping)
         self.actions = tuple(MethodShape(n, parameters_of(cls, n, resolver)) for n in action_names(cls, retransmits))
         self.handlers = {
-            each.message.cls: each
+            handler.message.cls: handler
             for n in methods_with_role(cls, MethodRole.RECEIVE)
-            for each in _handlers(cls, n, resolver)
+            for handler in _handlers(cls, n, resolver)
         }
         self.restart = next(iter(methods_with_role(cls, MethodRole.RESTART)), None)
         self.restart_parameters = parameters_of(cls, self.restart, resolver) if self.restart else ()
@@ -110,11 +110,11 @@ class ProcessShape:
     def restart_choices(self) -> tuple[tuple[Any, ...], ...]:
         """Every choice of arguments for the restart method, in domain order."""
         MethodShape(self.restart or "", self.restart_parameters).require_enumerable()
-        return tuple(itertools.product(*(each.domain.values() for each in self.restart_parameters)))
+        return tuple(itertools.product(*(parameter.domain.values() for parameter in self.restart_parameters)))
 
     def step_names(self) -> tuple[str, ...]:
         """Return the names of the actions, followed by those of the handlers. Forwarding is a part of a fault."""
-        names = (each.name for steps in (self.actions, self.handlers.values()) for each in steps)
+        names = (step.name for steps in (self.actions, self.handlers.values()) for step in steps)
         return tuple(name for name in dict.fromkeys(names) if name != FORWARDED)
 
     def lost(self, loses_disk: bool) -> tuple[bool, ...]:
@@ -197,7 +197,7 @@ class Shape:
         self.assumptions = methods_with_role(cls, MethodRole.ASSUME)
         if timing:
             self._add_timer_steps(timing)
-        elif any(each.cls is RunningTimer for each in self.resolver.records):
+        elif any(record.cls is RunningTimer for record in self.resolver.records):
             what = f"the timers of {cls.__name__} need a compiled model"
             raise facts.refusal or ModelError("timer-place", what, place=place_of(cls), because=facts.error)
         for function in facts.loops:
@@ -223,16 +223,19 @@ class Shape:
 
     def _accept_heard_classes(self, used: frozenset[type]) -> None:
         """Let every process be sent every message class. The front end reports one that is never handled or heard."""
-        named = {*used, *(each.cls for each in self.resolver.records)} & MESSAGES
-        handled = dict.fromkeys(kind for each in self.shapes.values() for kind in each.handlers)
+        named = {*used, *(record.cls for record in self.resolver.records)} & MESSAGES
+        handled = dict.fromkeys(kind for process in self.shapes.values() for kind in process.handlers)
         kinds = [*handled, *sorted(named.difference(handled), key=union_order)]
-        for each in self.shapes.values():
-            each.accepts = {kind: self.resolver.record(kind) for kind in kinds}
+        for process in self.shapes.values():
+            process.accepts = {kind: self.resolver.record(kind) for kind in kinds}
 
     def _build_converters(self, maps: bool) -> None:
         owners = {"": (self.fields, (*self.actions, *self.initials))}
-        for name, each in self.shapes.items():
-            owners[name] = each.fields, (*each.actions, MethodShape(each.restart or "", each.restart_parameters))
+        for name, process in self.shapes.items():
+            owners[name] = (
+                process.fields,
+                (*process.actions, MethodShape(process.restart or "", process.restart_parameters)),
+            )
         self.converters = {name: Converter(fields, maps) for name, (fields, _) in owners.items()}
         self.message_converter = MessageConverter(self.messages, maps)
         self._argument_converters = {
@@ -368,4 +371,6 @@ def _handlers(cls: type[Process], name: str, resolver: Resolver) -> list[Handler
             instead=f"write def {name}(self, m: Vote, sender: Ref[Server]) -> None, with Vote a @message",
         )
     keeps = keeps_message(cls, name)
-    return [HandlerShape(name, resolver.record(each), len(hints) == 2, keeps) for each in message_classes(hints[0])]
+    return [
+        HandlerShape(name, resolver.record(message), len(hints) == 2, keeps) for message in message_classes(hints[0])
+    ]

@@ -99,7 +99,7 @@ class System(Instance):
             step = Step(Kind.INITIAL, "initial", faulty=faulty)
             yield step, self._started(self.nodes, blank) if self.nodes else Outcome(blank)
         for method in self.shape.initials:
-            for step in (each._replace(faulty=faulty) for each in self._choices(Kind.INITIAL, method)):
+            for step in (choice._replace(faulty=faulty) for choice in self._choices(Kind.INITIAL, method)):
                 tried = self.run_protocol_step(blank, step)
                 if tried is not None:
                     yield step, tried
@@ -128,7 +128,7 @@ class System(Instance):
         if state is None:
             return self._assumed(self._chosen())
         taken = self._assumed(self._taken(state))
-        return (each for each in taken if self.takes(each[0].title)) if self.without else taken
+        return (attempt for attempt in taken if self.takes(attempt[0].title)) if self.without else taken
 
     def takes(self, title: str) -> bool:
         """Return whether steps with this title are included.
@@ -372,8 +372,8 @@ class System(Instance):
         if not self.shape.hears or ref is None or step.kind not in (Kind.ACTION, Kind.RECEIVE):
             return True
         held = audible(self.network_semantics.contents(state.network), ref)
-        held = (each for each in held if self.takes_steps(state, each.target))  # the others forward nothing
-        inbox = Inbox(each for each in held if not self._is_blocked(state, each._replace(target=ref)))
+        held = (envelope for envelope in held if self.takes_steps(state, envelope.target))  # the others forward nothing
+        inbox = Inbox(envelope for envelope in held if not self._is_blocked(state, envelope._replace(target=ref)))
         number = self._number[ref]
         return self.moves.execute(step._replace(crash=None), number, state.processes[number], inbox=inbox) is not None
 

@@ -117,8 +117,8 @@ class TemporalSpecification:
     @cached_property
     def has_optional_steps(self) -> bool:
         """Whether the faults can make a fair step optional."""
-        withholds = any(not isinstance(each, Crash) or each.stays_down for each in self.system.faults)
-        forges = any(isinstance(each, Byzantine) for each in self._model.faults)
+        withholds = any(not isinstance(fault, Crash) or fault.stays_down for fault in self.system.faults)
+        forges = any(isinstance(fault, Byzantine) for fault in self._model.faults)
         return bool(self.fairness) and (forges or (withholds and self.system.shape.hears))
 
     def attempts(self, state: State | None) -> Iterator[tuple[Step, Tried | StepFailed]]:
@@ -138,7 +138,7 @@ class TemporalSpecification:
         """
         if step.title not in self.expiries:
             return step
-        timer = next(each for each in running_timers(self.system, state) if each.expires_in(step))
+        timer = next(running for running in running_timers(self.system, state) if running.expires_in(step))
         return step._replace(arguments=(timer.tag,), is_optional=not timer.keeps_time)
 
     def conditions(self, step: Step) -> list[Condition]:
@@ -146,7 +146,10 @@ class TemporalSpecification:
         if step.title in self.expiries:
             return [Condition(_EXPIRY, (step.process, step.name, *step.arguments))]
         declarations = self._by_title.get(step.title, ())
-        return [Condition(each, (step.process, *(self._key(step, name) for name in each.per))) for each in declarations]
+        return [
+            Condition(declaration, (step.process, *(self._key(step, name) for name in declaration.per)))
+            for declaration in declarations
+        ]
 
     def _key(self, step: Step, name: str) -> Hashable:
         if step.kind is Kind.RECEIVE and step.envelope is not None:
@@ -158,14 +161,16 @@ class TemporalSpecification:
         """Return the names that `per` may use for a step."""
         cluster, _, name = title.rpartition(".")
         owner = self.system.shape.shapes[cluster] if cluster else self.system.shape
-        action = next((each for each in owner.actions if each.name == name), None)
+        action = next((method for method in owner.actions if method.name == name), None)
         if action is None:
             return _HANDLER_KEYS if cluster else ()
         return tuple(parameter.name for parameter in action.parameters)
 
     def _declared_fairness(self) -> Iterator[FairnessDeclaration]:
         for owner, setting in fairness_settings(self._model):
-            if not isinstance(setting, tuple) or not all(isinstance(each, FairnessDeclaration) for each in setting):
+            if not isinstance(setting, tuple) or not all(
+                isinstance(declaration, FairnessDeclaration) for declaration in setting
+            ):
                 raise ModelError(
                     "bad-fairness",
                     f"{owner.__name__}.fairness is not a tuple of WeakFairness and StrongFairness",
@@ -212,16 +217,16 @@ class TemporalSpecification:
                 raise ModelError("process-property", what, place=place_of(getattr(process, name)), instead=advice)
             for owner, setting in fairness_settings(process):
                 declared = setting if isinstance(setting, tuple | list) else (setting,)
-                for each in (each for each in declared if isinstance(each, FairnessDeclaration)):
+                for declaration in (candidate for candidate in declared if isinstance(candidate, FairnessDeclaration)):
                     what = f"the process {owner.__name__} declares fairness"
                     advice = f'move it to {self._model.__name__}, and name the cluster: "servers.timeout"'
-                    raise ModelError("bad-fairness", what, place=each.place, instead=advice)
+                    raise ModelError("bad-fairness", what, place=declaration.place, instead=advice)
 
     def _validate_property(self, name: str, declared: TemporalDeclaration) -> None:
         method, premise = inspect.getattr_static(self._model, name), declared.premise
         if not isinstance(method, FunctionType):
             raise self._signature_error(name, f"the temporal property {name} is not a plain method", "")
-        if method_role(method) or name in [each.name for each in properties(self.system.shape)]:
+        if method_role(method) or name in [other.name for other in properties(self.system.shape)]:
             what = f"{name} is both a temporal property and another property or step"
             raise self._signature_error(name, what, "write one method for each")
         if premise and not isinstance(inspect.getattr_static(self._model, premise, None), FunctionType):

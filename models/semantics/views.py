@@ -70,7 +70,7 @@ class View:
         converter = self._shape.message_converter
         if not converter.is_needed:
             return envelopes
-        return frozenset(each._replace(message=converter.thaw_hashable(each.message)) for each in envelopes)
+        return frozenset(envelope._replace(message=converter.thaw_hashable(envelope.message)) for envelope in envelopes)
 
     def _process(self, number: int) -> Process:
         ref = self._shape.refs[number]
@@ -204,7 +204,7 @@ class View:
 
 def _fill_map(fields: Sequence[NamedDomain], name: str, default: object) -> object:
     """Return the value of `every(...)` for a field. Each key gets its own copy of a list, set or dict."""
-    domain = next(each.domain for each in fields if each.name == name)
+    domain = next(field.domain for field in fields if field.name == name)
     return thawing(domain, maps=True)(freezing(domain)(domain.complete(default)))
 
 

@@ -443,7 +443,9 @@ class ViewstampedReplication(Protocol):
     @recovery_goal(when=has_live_quorum, down=2, probe=True, headroom=("views", "operations"))
     def commits_again(self) -> bool:
         """Once faults stop, a primary accepts a new operation, and every replica that is up commits its whole log."""
-        primary = max((each for each in self.replicas if each.leads()), key=lambda each: each.epoch(), default=None)
+        primary = max(
+            (replica for replica in self.replicas if replica.leads()), key=lambda replica: replica.epoch(), default=None
+        )
         return (
             primary is not None
             and len(primary.log) > 0
@@ -453,7 +455,9 @@ class ViewstampedReplication(Protocol):
     @recovery_goal(when=has_live_quorum, idle=True, headroom=("views", "operations"))
     def catches_up_when_idle(self) -> bool:
         """Once faults stop, every replica that is up commits what the primary has, without a new operation."""
-        primary = max((each for each in self.replicas if each.leads()), key=lambda each: each.epoch(), default=None)
+        primary = max(
+            (replica for replica in self.replicas if replica.leads()), key=lambda replica: replica.epoch(), default=None
+        )
         return primary is not None and all(
             replica.commit >= primary.commit or is_down(replica) for replica in self.replicas
         )

@@ -19,7 +19,7 @@ _RELEASED: dict[object, object] = {
 @dataclass(frozen=True)
 class _ReleasedRules(Extension):
     def members(self, cls: type[Protocol]) -> dict[str, object]:
-        return {"invariants": tuple(_RELEASED.get(each, each) for each in cls.invariants)}
+        return {"invariants": tuple(_RELEASED.get(invariant, invariant) for invariant in cls.invariants)}
 
 
 def released_equivalent(model: type[Protocol], servers: Iterable[type[Process]]) -> type[Protocol] | None:
@@ -27,4 +27,8 @@ def released_equivalent(model: type[Protocol], servers: Iterable[type[Process]])
 
     Each released property implies the current one, so the states that passed it need no second check.
     """
-    return with_extension(model, _ReleasedRules()) if any(each in _RELEASED for each in model.invariants) else None
+    return (
+        with_extension(model, _ReleasedRules())
+        if any(invariant in _RELEASED for invariant in model.invariants)
+        else None
+    )

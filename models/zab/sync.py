@@ -108,8 +108,8 @@ class ZabSync(ZabCoarse):
     """Whether `queued` is a snapshot that replaces the history on disk."""
 
     invariants: Invariants = tuple(
-        epoch_begun_with_history if each is primary_order.epoch_begun_with_history else each
-        for each in ZabCoarse.invariants
+        epoch_begun_with_history if invariant is primary_order.epoch_begun_with_history else invariant
+        for invariant in ZabCoarse.invariants
     )
 
     sizes: Sizes = (

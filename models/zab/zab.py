@@ -202,7 +202,7 @@ class Zab(Protocol):
         Pings are not modelled. If some server promised a later epoch, it can rejoin only after a new election.
         """
         leader = None if server.leader is None else self.servers[server.leader]
-        latest = max(each.accepted_epoch for each in self.servers)
+        latest = max(member.accepted_epoch for member in self.servers)
         return leader is not None and leader.leads() and leader.phase is Phase.BROADCAST and leader.epoch() == latest
 
     @recovery_goal(
@@ -214,7 +214,9 @@ class Zab(Protocol):
     )
     def delivers_again(self) -> bool:
         """Once faults stop, a leader broadcasts a new transaction, and every server that is up delivers it."""
-        leader = max((each for each in self.servers if each.leads()), key=lambda each: each.epoch(), default=None)
+        leader = max(
+            (server for server in self.servers if server.leads()), key=lambda server: server.epoch(), default=None
+        )
         return (
             leader is not None
             and leader.last_zxid(leader.log).epoch == leader.epoch()
@@ -239,7 +241,9 @@ class Zab(Protocol):
     )
     def catches_up_when_idle(self) -> bool:
         """Once faults stop, every server that is up delivers the leader's history, without a new transaction."""
-        leader = max((each for each in self.servers if each.leads()), key=lambda each: each.epoch(), default=None)
+        leader = max(
+            (server for server in self.servers if server.leads()), key=lambda server: server.epoch(), default=None
+        )
         return (
             leader is not None
             and leader.phase is Phase.BROADCAST

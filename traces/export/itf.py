@@ -249,12 +249,12 @@ def _encode_picks(system: System, step: Step, evidence: Evidence) -> Json:
         "process": _encode_optional(None if step.process is None else repr(step.process)),
         "message": _encode_optional(None if step.envelope is None else _encode_envelope(system, step.envelope)),
     }
-    if any(each.restart_parameters for each in system.shape.shapes.values()):
+    if any(process.restart_parameters for process in system.shape.shapes.values()):
         own["restart"] = _encode_optional(_encode_restart(system, step))
     if system.shape.syncs or system.nodes:
         own["interrupted_at"] = _encode_optional(step.crash and _encode_integer(step.crash.sync))
     if system.shape.hears:
-        own["heard"] = _encode_set(_encode_envelope(system, each) for each in evidence.heard)
+        own["heard"] = _encode_set(_encode_envelope(system, envelope) for envelope in evidence.heard)
     return sanitise_names(own | _rename_clashes(arguments, own))
 
 

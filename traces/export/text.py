@@ -47,7 +47,7 @@ def _format_forgeries(trace: TraceData) -> Iterator[str]:
     classes = [type(flight.envelope.message) for flight in forged]
     for name in trace.faulty:
         uses: dict[tuple[int, str], list[str]] = {}
-        for flight in (each for each in forged if repr(each.envelope.source) == name):
+        for flight in (tracked for tracked in forged if repr(tracked.envelope.source) == name):
             message = encode_envelope(trace.system, flight.envelope)
             steps = f"step{'s' * (len(flight.used) > 1)} {' and '.join(map(str, flight.used))}"
             key = classes.index(type(flight.envelope.message)), format_encoded_message(message)
@@ -127,8 +127,8 @@ def _format_changes(before: dict[str, Any], step: dict[str, Any], lost: list[dic
     width = max((len(_format_path(change, step)) for change in changes), default=0)
     for change in changes:
         yield f"{_format_path(change, step):<{width}}  {change.describe()}"
-    for each in lost:
-        yield f"disconnects, and loses {format_envelope(each)}"
+    for envelope in lost:
+        yield f"disconnects, and loses {format_envelope(envelope)}"
 
 
 def _format_watched(trace: TraceData, number: int) -> Iterator[str]:

@@ -33,7 +33,7 @@ def explain_field(frame: FrameType | None, message: Any, field: str) -> Reason |
 
 
 def _find_field_argument(frame: FrameType, scope: EvaluationScope, message: Any, field: str) -> ast.expr:
-    names = [each.name for each in fields(message)]
+    names = [declared.name for declared in fields(message)]
     for node in scope.source.nodes():
         match node:
             case ast.Call(func=ast.Name(id=name)) if name == type(message).__name__ and _is_at(node, frame.f_lineno):

@@ -101,7 +101,7 @@ class _TraceReconstructor:
 
     def _shows(self, finding: Finding, before: State | None, step: Step, after: State) -> bool:
         findings = check_transition(self._system, self._evaluator, before, step, after)
-        return any((each.kind, each.name) == (finding.kind, finding.name) for each in findings)
+        return any((shown.kind, shown.name) == (finding.kind, finding.name) for shown in findings)
 
     def _failing(self, moments: list[Moment], finding: Finding) -> Moment:
         for step, failed in self._attempts(moments):

@@ -155,10 +155,10 @@ class Reduction:
         Raises: `UnsoundReduction` otherwise; `StepFailed` for a model error.
         """
         dead = self.ignored(state.processes)
-        restored = [each for each in self.messages(dead) if not system.is_forged(state, each)]
+        restored = [envelope for envelope in self.messages(dead) if not system.is_forged(state, envelope)]
         more = state._replace(network=system.network_semantics.send(state.network, restored))
         few, many = list(system.successors(state)), list(system.successors(more))
-        effects, others = (Counter((step, _effect(tried)) for step, tried in each) for each in (few, many))
+        effects, others = (Counter((step, _effect(tried)) for step, tried in attempts) for attempts in (few, many))
         crashes = [tried for step, tried in few if step.kind is Kind.CRASH]
         for step, end in (effects - others) + (others - effects):
             is_idle = _is_among(end, crashes) if step.crash else end == (without_messages(state), ())
@@ -173,8 +173,10 @@ def _is_among(effect: Cut | tuple[State, tuple[Envelope, ...]], results: Sequenc
     """Return whether some result is pruned like an effect, or has its control state and sends at least as much."""
     if isinstance(effect, Cut):
         return effect in results
-    outcomes = (each for each in results if isinstance(each, Outcome))
-    return any(effect[0] == without_messages(each.state) and set(effect[1]) <= set(each.sent) for each in outcomes)
+    outcomes = (outcome for outcome in results if isinstance(outcome, Outcome))
+    return any(
+        effect[0] == without_messages(outcome.state) and set(effect[1]) <= set(outcome.sent) for outcome in outcomes
+    )
 
 
 def _effect(tried: Tried) -> Cut | tuple[State, tuple[Envelope, ...]]:

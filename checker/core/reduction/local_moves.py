@@ -44,7 +44,11 @@ def interrupts(system: System, crash: FaultMove) -> bool:
 
 def possible_liars(system: System) -> Senders:
     """Return the processes that are Byzantine in some initial state."""
-    faults = (each for each in system.fault_semantics if isinstance(each, ByzantineSemantics) and each.at_most)
+    faults = (
+        semantics
+        for semantics in system.fault_semantics
+        if isinstance(semantics, ByzantineSemantics) and semantics.at_most
+    )
     return frozenset(ref for fault in faults for ref in fault.targets)
 
 
@@ -98,7 +102,7 @@ class IsolatedProcess:
         self._number = number
         self._inbox = inbox
         self.faults = fault_moves(system, system.refs[number])
-        self.interrupting = [each for each in self.faults if interrupts(system, each)]
+        self.interrupting = [fault for fault in self.faults if interrupts(system, fault)]
 
     def is_guarded(self, step: Step, fields: Locals) -> bool:
         """Return whether an action or delivery reaches a call of `heard`."""

@@ -72,7 +72,7 @@ def _with_senders(trace: Trace, numbers: Collection[int]) -> set[int]:
             continue
         # A guard should make do with what the steps that stay anyway have sent.
         kept = {envelope for n in needed if n < number for envelope in moments[n].sent}
-        fewer = before._replace(network=tuple(each for each in before.network if each in kept))
+        fewer = before._replace(network=tuple(in_flight for in_flight in before.network if in_flight in kept))
         used = [step.envelope]
         if not _passes_guards(trace.system, fewer, step):
             used += trace.system.heard_by(before, step)

@@ -42,15 +42,17 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
         base, frontier = main.parameters, _frontier(main, log, scope)
     else:  # an unfinished search covers nothing
         main, base, frontier = None, scope.given, Frontier({}, ())
-    ran = [(each.run, each.result) for each in log.outcomes if each.result is not None]
+    ran = [(outcome.run, outcome.result) for outcome in log.outcomes if outcome.result is not None]
     searches = [result for run, result in ran if isinstance(run, Search)]
     walks = [(run, result) for run, result in ran if isinstance(run, Walks) and result.distinct_states]
-    explored = [each for each in searches if each.exhaustive and not each.violations]
-    stopped = {str(each.parameters): each for each in searches if not each.exhaustive and each.distinct_states}
-    begun = [_relative(each, base) for each in stopped.values() if not is_within(each.parameters, base)]
-    begun = [replace(each, changed=_numbers(each.changed, base)) for each in begun]
+    explored = [search for search in searches if search.exhaustive and not search.violations]
+    stopped = {
+        str(search.parameters): search for search in searches if not search.exhaustive and search.distinct_states
+    }
+    begun = [_relative(search, base) for search in stopped.values() if not is_within(search.parameters, base)]
+    begun = [replace(search, changed=_numbers(search.changed, base)) for search in begun]
     replaced = (run.replaces for run, _ in walks if run.purpose == LEADER_CHANGE and run.replaces)
-    passing = [each.parameters for each in explored if each.verdict is Verdict.HOLDS]
+    passing = [search.parameters for search in explored if search.verdict is Verdict.HOLDS]
     others = _uncovered(explored, [] if main is None else [base], scope)
     walked_beyond = 0
     for run, result in walks:
@@ -60,19 +62,19 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
     return Coverage(
         given=scope.given,
         seen=None if main is None else base,
-        begun=tuple(each for each in begun if each.changed),
+        begun=tuple(search for search in begun if search.changed),
         walked=sum(result.generated_states for _, result in walks),
         widest=highest([scope.given, *(run.parameters for run, _ in walks)]),
         next=frontier.next,
-        untried=tuple(name for name in frontier.next if not any(name in each.changed for each in begun)),
+        untried=tuple(name for name in frontier.next if not any(name in search.changed for search in begun)),
         fixed=scope.fixed,
         on_cluster=sum(result.generated_states for run, result in walks if run.on_cluster),
         cluster_sizes={
             name: tuple(sorted({run.parameters[name] for run, _ in walks})) for name in scope.clusters if walks
         },
         minimum_met=main is not None and not log.shortfall,
-        also_explored=tuple(_relative(each, base) for each in others),
-        simulated_only=next((each for each in replaced if not is_within(each, base)), None),
+        also_explored=tuple(_relative(search, base) for search in others),
+        simulated_only=next((bounds for bounds in replaced if not is_within(bounds, base)), None),
         unraised=frontier.unraised,
         unlimited=tuple(name for name, value in base.items() if value is ANY and name not in scope.on_messages),
         reached=reached_by(log.outcomes, scope),
@@ -98,22 +100,22 @@ def merge_usage(result: Result, log: Log, scope: Scope) -> Result:
     """
     if not result.exhaustive or result.doubts:
         return result
-    declared = [each for each in log.results if scope.has_declared_clusters(each.parameters)]
-    smaller = [each for each in log.results if not scope.has_declared_clusters(each.parameters)]
+    declared = [run for run in log.results if scope.has_declared_clusters(run.parameters)]
+    smaller = [run for run in log.results if not scope.has_declared_clusters(run.parameters)]
     return _merge_witnesses(_merge_steps(result, declared, smaller, scope), declared, smaller, scope)
 
 
 def _merge_steps(result: Result, declared: Sequence[Result], smaller: Sequence[Result], scope: Scope) -> Result:
-    taken = {name: times for each in reversed(declared) for name, times in each.actions.items() if times}
+    taken = {name: times for run in reversed(declared) for name, times in run.actions.items() if times}
     # a fault may have a budget only in other runs
-    counts = {name: 0 for each in (result, *declared) for name in each.actions} | taken
+    counts = {name: 0 for run in (result, *declared) for name in run.actions} | taken
     idle = idle_steps(counts)
-    known = {*result.actions, *(each.subject for each in select_warnings(result.warnings, WarningKind.IDLE_STEP))}
+    known = {*result.actions, *(warning.subject for warning in select_warnings(result.warnings, WarningKind.IDLE_STEP))}
     unreported = [name for name in idle if name not in known and not result.beginning]
     warnings = drop_warnings(result.warnings, WarningKind.IDLE_STEP, counts.keys() - idle)
     warnings += tuple(map(describe_idle, unreported))
-    for name in [each.subject for each in select_warnings(warnings, WarningKind.IDLE_STEP)]:
-        if sizes := [_describe_smaller(each, scope) for each in smaller if each.actions.get(name)]:
+    for name in [warning.subject for warning in select_warnings(warnings, WarningKind.IDLE_STEP)]:
+        if sizes := [_describe_smaller(run, scope) for run in smaller if run.actions.get(name)]:
             warnings = drop_warnings(warnings, WarningKind.IDLE_STEP, [name])
             warnings += (describe_idle(name, f"was never taken, except in a smaller cluster ({sizes[0]})"),)
     actions = {name: result.actions.get(name) or counts[name] for name in (*result.actions, *unreported)}
@@ -123,7 +125,7 @@ def _merge_steps(result: Result, declared: Sequence[Result], smaller: Sequence[R
 def _merge_witnesses(result: Result, declared: Sequence[Result], smaller: Sequence[Result], scope: Scope) -> Result:
     properties, warnings = dict(result.properties), result.warnings
     for name, verdict in result.properties.items():
-        exercising = [each for each in (*declared, *smaller) if each.properties.get(name) is Verdict.HOLDS]
+        exercising = [run for run in (*declared, *smaller) if run.properties.get(name) is Verdict.HOLDS]
         if verdict is not Verdict.INCONCLUSIVE or not exercising:
             continue
         properties[name] = Verdict.HOLDS
@@ -142,7 +144,8 @@ def _describe_smaller(result: Result, scope: Scope) -> str:
 def highest(bounds: Sequence[Parameters]) -> Parameters:
     """Return the highest value of each number, and the first of any other parameter."""
     return {
-        name: max(each[name] for each in bounds) if type(value) is int else value for name, value in bounds[0].items()
+        name: max(parameters[name] for parameters in bounds) if type(value) is int else value
+        for name, value in bounds[0].items()
     }
 
 
@@ -159,11 +162,11 @@ def _frontier(main: Result, log: Log, scope: Scope) -> Frontier:
 
 def _uncovered(searches: Iterable[Result], main: Sequence[Parameters], scope: Scope) -> list[Result]:
     """Return the searches that neither the main one nor any other covers."""
-    distinct = {tuple(map(str, each.parameters.values())): each for each in searches}
+    distinct = {tuple(map(str, other.parameters.values())): other for other in searches}
     kept = []
     for _, search in sorted(distinct.items()):
-        others = [*main, *(each.parameters for each in distinct.values() if each is not search)]
-        if not any(covers(each, search.parameters, scope.only_pruning) for each in others):
+        others = [*main, *(other.parameters for other in distinct.values() if other is not search)]
+        if not any(covers(parameters, search.parameters, scope.only_pruning) for parameters in others):
             kept.append(search)
     return kept
 

@@ -64,22 +64,22 @@ class Diagnosis:
         return "\n".join([*self._count_lines(), *self._disabled_lines()])
 
     def _count_lines(self) -> Iterator[str]:
-        fields = [each for each in self.fields[:SHOWN] if each.values > 1]
-        rows = [("ghost" if each.ghost else "field", each) for each in fields]
-        rows += [("message", each) for each in self.messages[:SHOWN]]
+        fields = [field for field in self.fields[:SHOWN] if field.values > 1]
+        rows = [("ghost" if field.ghost else "field", field) for field in fields]
+        rows += [("message", message) for message in self.messages[:SHOWN]]
         if not rows:
             return
         yield f"most distinct values, in a sample of {self.sampled_states:,} states"
-        width = max(len(each.name) for _, each in rows)
-        for kind, each in rows:
-            yield f"  {kind:8}{each.name:{width}}  {each.values:6,}  {_format_place(each.place)}".rstrip()
+        width = max(len(count.name) for _, count in rows)
+        for kind, count in rows:
+            yield f"  {kind:8}{count.name:{width}}  {count.values:6,}  {_format_place(count.place)}".rstrip()
         if self.most_in_flight:
             yield f"  {'network':8}up to {self.most_in_flight:,} in flight"
 
     def _disabled_lines(self) -> Iterator[str]:
         if self.disabled:
             yield "optimisations not used"
-        yield from (f"  {each}" for each in self.disabled)
+        yield from (f"  {optimisation}" for optimisation in self.disabled)
 
     def as_data(self) -> dict[str, Any]:
         """Return the diagnosis as JSON-compatible data."""
@@ -88,7 +88,7 @@ class Diagnosis:
             "fields": [{"name": f.name, "values": f.values, "ghost": f.ghost, **_locate(f.place)} for f in self.fields],
             "messages": [{"name": m.name, "values": m.values, **_locate(m.place)} for m in self.messages],
             "most_in_flight": self.most_in_flight,
-            "disabled": [each.as_data() for each in self.disabled],
+            "disabled": [optimisation.as_data() for optimisation in self.disabled],
         }
 
 

@@ -37,9 +37,9 @@ def list_gaps(log: Log) -> Iterator[str]:
         cause = (isinstance(outcome.invalid, TaggedWarning) and outcome.invalid.subject) or outcome.invalid
         skipped.setdefault(cause, []).append(outcome)
     yield from (_nearest(outcomes, log).invalid for outcomes in skipped.values())
-    if capped := [each.capped for each in log.outcomes if each.capped and not each.run.is_required]:
+    if capped := [logged.capped for logged in log.outcomes if logged.capped and not logged.run.is_required]:
         yield f"{capped[0]} in {len(capped)} of the optional searches at higher bounds; they cover nothing"
-    yield from (each.run.shortfall for each in log.outcomes if each.run.shortfall and not each.lacks_native)
+    yield from (logged.run.shortfall for logged in log.outcomes if logged.run.shortfall and not logged.lacks_native)
 
 
 def _nearest(outcomes: Sequence[Outcome], log: Log) -> Outcome:
@@ -94,15 +94,15 @@ def _is_settled(shrunk: Outcome, log: Log) -> bool:
     """Return whether a search of the declared clusters has ruled out a violation that a shrunk one had."""
     if not isinstance(shrunk.run, Search) or not shrunk.needs_declared:
         return False
-    return any(each.is_exhaustive and each.run.parameters == shrunk.run.stands_for for each in log.outcomes)
+    return any(outcome.is_exhaustive and outcome.run.parameters == shrunk.run.stands_for for outcome in log.outcomes)
 
 
 def list_left_out(log: Log, scope: Scope, *, is_final: bool) -> Iterator[str]:
     """Yield the lines of a summary. If the main search `is_final`, no higher bound could have added a state."""
-    explored = [each.parameters for each in log.results if each.exhaustive]
+    explored = [result.parameters for result in log.results if result.exhaustive]
     if not explored:
         return
-    if scope.rounds is not None and all(each[scope.rounds] < 2 for each in explored):
+    if scope.rounds is not None and all(parameters[scope.rounds] < 2 for parameters in explored):
         if scope.rounds in scope.fixed:
             yield f"a second round, because {scope.rounds} is fixed"
         elif not is_final:
@@ -132,7 +132,7 @@ def list_left_out(log: Log, scope: Scope, *, is_final: bool) -> Iterator[str]:
 def _unexplored(log: Log, scope: Scope, explored: Sequence[Parameters]) -> list[str]:
     """Return the lowest planned searches beyond every explored one, each by the bounds that it raises."""
     missing: dict[str, Parameters] = {}
-    skipped = [each.run.parameters for each in log.outcomes if each.invalid]  # these have a warning
+    skipped = [outcome.run.parameters for outcome in log.outcomes if outcome.invalid]  # these have a warning
     for planned in scope.planned:
         raised = {
             name: value
@@ -141,7 +141,7 @@ def _unexplored(log: Log, scope: Scope, explored: Sequence[Parameters]) -> list[
         }
         alike = (other for other in skipped if all(other[name] == planned[name] for name in scope.clusters))
         is_skipped = any(is_within(other, planned) for other in alike)
-        if raised and not is_skipped and not any(_reaches(each, raised) for each in explored):
+        if raised and not is_skipped and not any(_reaches(parameters, raised) for parameters in explored):
             missing[format_bounds(raised)] = {**scope.given, **raised}
     lowest = []
     for text, bounds in missing.items():

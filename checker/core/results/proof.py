@@ -190,7 +190,9 @@ class Proof:
 
     def named(self, model: str) -> Proof:
         """Return the proof and its traces under the model's command-line name."""
-        outcomes = (replace(each, trace=each.trace and replace(each.trace, model=model)) for each in self.outcomes)
+        outcomes = (
+            replace(outcome, trace=outcome.trace and replace(outcome.trace, model=model)) for outcome in self.outcomes
+        )
         violation = self.violation
         if violation and violation.found:
             violation = replace(violation, found=replace(violation.found, model=model))

@@ -128,7 +128,7 @@ class FinishedRun:
         if reduction is None:
             return dict(protocol.parameters)
         faults = [self.problem.system.faults[number] for number in reduction.uncounted]
-        return {**protocol.parameters, **{str(each.times): ANY for each in faults if isinstance(each, Crash)}}
+        return {**protocol.parameters, **{str(fault.times): ANY for fault in faults if isinstance(fault, Crash)}}
 
     def _violation(self, finding: Finding) -> Violation:
         trace = self._trace(finding)
@@ -195,7 +195,9 @@ class FinishedRun:
 
     def _assumptions(self) -> tuple[str, ...]:
         shape = self.problem.system.shape
-        return tuple(describe_assumption(each, shape.timing, shape.protocol.parameters) for each in shape.assumptions)
+        return tuple(
+            describe_assumption(assumption, shape.timing, shape.protocol.parameters) for assumption in shape.assumptions
+        )
 
     def _describe_stop(self) -> str:
         """Describe the stop reason, with advice if the network grows indefinitely."""

@@ -226,9 +226,9 @@ class Result:
     def __str__(self) -> str:
         counted = f"{self.distinct_states:,} distinct states, depth {self.depth}" if self.distinct_states else ""
         warnings = "\n".join(f"warning: {text}" for text in self.warnings)
-        recovery = "\n".join(f"recovery: {each}" for each in self.recovery)
-        lost = "\n".join(f"fallback: {each}" for each in self.fallbacks if not each.is_warning)
-        faults = "\n".join(f"faults: {each}" for each in self.faults if not self.violations)
+        recovery = "\n".join(f"recovery: {goal}" for goal in self.recovery)
+        lost = "\n".join(f"fallback: {fallback}" for fallback in self.fallbacks if not fallback.is_warning)
+        faults = "\n".join(f"faults: {fault}" for fault in self.faults if not self.violations)
         limits = "\n".join(f"{label}: {text}" for label, text in self.limit_rows)
         parts = self._headline, counted, faults, limits, recovery, lost, str(self.diagnosis or ""), warnings
         head = "\n".join(filter(None, parts))
@@ -250,7 +250,7 @@ class Result:
             covered = f"; covered: {self.covered}" if self.exhaustive else ""
             details.append(f"{self.distinct_states:,} distinct states, depth {self.depth}{covered}")
         details += [f"{label}: {text}" for label, text in self.limit_rows]
-        details += [f"recovery: {each}" for each in self.recovery]
+        details += [f"recovery: {goal}" for goal in self.recovery]
         verdicts = {name: verdict.value for name, verdict in self.properties.items()}
         parts = [notebook.render_verdict(self.verdict.value, self.reason, details, verdicts)]
         parts += [notebook.render_counterexample(violation.name, violation.found) for violation in self.violations]
@@ -273,8 +273,8 @@ class Result:
         if self.literals:
             rows.append(("literal", f"{', '.join(self.literals)}: higher values are not checked"))
         if self.coverage:
-            rows += [("left out", each) for each in self.coverage.left_out]
-            if any(each.purpose == OVERTIME for each in self.coverage.runs):
+            rows += [("left out", omission) for omission in self.coverage.left_out]
+            if any(run.purpose == OVERTIME for run in self.coverage.runs):
                 rows.append((OVERTIME, "the declared bounds alone exceed the usual budget; lower ones check faster"))
         return rows
 

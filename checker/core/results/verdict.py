@@ -39,7 +39,7 @@ def decide(
     violation outranks every doubt, unless it is the `expected` one. Only a check that `passes_on_sample`, as that of
     recovery does, can hold without an exhaustive search.
     """
-    has_failed = any(each.name != expected for each in result.violations)
+    has_failed = any(violation.name != expected for violation in result.violations)
     if log is not None and scope is not None:
         result = _with_log(result, log, scope, has_failed=has_failed)
         doubts = *_doubts_about(log, expected), *doubts
@@ -70,7 +70,7 @@ def as_sample(result: Result) -> Result:
 
 def as_finished(result: Result, searches: Sequence[Statistics]) -> Result:
     """Return the merged result of several runs as exhaustive, if there are `searches` among them and all finished."""
-    if not searches or not all(each.complete for each in searches):
+    if not searches or not all(search.complete for search in searches):
         return result
     return replace(result, exhaustive=True, stop_reason=StopReason.COMPLETED, doubts=())
 
@@ -78,14 +78,14 @@ def as_finished(result: Result, searches: Sequence[Statistics]) -> Result:
 def _withdraw(result: Result, doubts: tuple[Doubt, ...]) -> Result:
     """Return the inconclusive result, with the first doubt as its reason."""
     result = replace(result, verdict=Verdict.INCONCLUSIVE, reason=str(doubts[0].reason), doubts=doubts)
-    if not all(each.is_partial for each in doubts):
-        held = [name for name, each in result.properties.items() if each is Verdict.HOLDS]
+    if not all(doubt.is_partial for doubt in doubts):
+        held = [name for name, verdict in result.properties.items() if verdict is Verdict.HOLDS]
         result = replace(result, properties={**result.properties, **dict.fromkeys(held, Verdict.INCONCLUSIVE)})
-    if stops := [each.stop for each in doubts if each.stop is not StopReason.COMPLETED]:
+    if stops := [doubt.stop for doubt in doubts if doubt.stop is not StopReason.COMPLETED]:
         is_interrupted = result.interrupted or StopReason.INTERRUPTED in stops
         stop_reason = StopReason.INTERRUPTED if is_interrupted else stops[0]
         result = replace(result, exhaustive=False, stop_reason=stop_reason, interrupted=is_interrupted)
-    return replace(result, unconfirmed=next((each.trace for each in doubts if each.trace), None))
+    return replace(result, unconfirmed=next((doubt.trace for doubt in doubts if doubt.trace), None))
 
 
 def _with_log(result: Result, log: Log, scope: Scope, *, has_failed: bool) -> Result:
@@ -116,10 +116,10 @@ def _doubts_about(log: Log, expected: str) -> Iterator[Doubt]:
         if outcome.is_untraced and outcome.result is not None:
             yield from outcome.result.doubts
     # One reason for an early end is enough. A lost worker comes first, because it can cause the others.
-    lost = (each.stop for each in log.outcomes if each.stop.reason is StopReason.WORKER_LOST)
+    lost = (logged.stop for logged in log.outcomes if logged.stop.reason is StopReason.WORKER_LOST)
     if stop := next(lost, COMPLETED):
         yield Doubt(stop, stop.reason)
-    elif capped := [each for each in log.outcomes if each.capped and each.run.is_required]:
+    elif capped := [logged for logged in log.outcomes if logged.capped and logged.run.is_required]:
         reason = f"{capped[0].capped} in a required search"
         if bounds := format_bounds(capped[0].run.parameters):
             reason += f", with {bounds}"

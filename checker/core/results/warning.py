@@ -47,12 +47,14 @@ class TaggedWarning(str):
 
 def select_warnings(warnings: Iterable[str], *kinds: WarningKind) -> list[TaggedWarning]:
     """Return the warnings of these kinds."""
-    return [each for each in warnings if isinstance(each, TaggedWarning) and each.kind in kinds]
+    return [warning for warning in warnings if isinstance(warning, TaggedWarning) and warning.kind in kinds]
 
 
 def drop_warnings(warnings: Iterable[str], kind: WarningKind, subjects: Iterable[str]) -> tuple[str, ...]:
     """Return the warnings without those of a kind that concern one of the `subjects`."""
     dropped = {(kind, subject) for subject in subjects}
     return tuple(
-        each for each in warnings if not isinstance(each, TaggedWarning) or (each.kind, each.subject) not in dropped
+        warning
+        for warning in warnings
+        if not isinstance(warning, TaggedWarning) or (warning.kind, warning.subject) not in dropped
     )

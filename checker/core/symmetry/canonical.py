@@ -64,7 +64,7 @@ class Symmetry:
         except StepFailed as failed:  # the search never visits the image, so it would miss this failure
             raise self._asymmetry("whether a step fails") from failed
         # Usually the same permutation maps each successor to its counterpart, and no canonical form is needed.
-        if _count(one, self._some_image) == _count(other, lambda each: each):
+        if _count(one, self._some_image) == _count(other, lambda unchanged: unchanged):
             return
         ours, theirs = _count(one, self.canonical), _count(other, self.canonical)
         if changed := sorted({name for _, name in (ours - theirs) + (theirs - ours)}):

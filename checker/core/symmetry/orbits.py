@@ -81,7 +81,7 @@ class Orbit:
         """Return whether members occur anywhere other than the shared signature fields."""
         shape = self._system.shape
         shared = [f.domain for i, f in enumerate(shape.fields) if i not in self.shared]
-        others = [f.domain for each in shape.shapes.values() for f in each.fields]
+        others = [f.domain for process in shape.shapes.values() for f in process.fields]
         named = any(self.name in domain.names for domain in (*shared, *others, *shape.messages))
         # The network and the fault state refer to processes.
         return named or (isinstance(self.name, str) and bool(shape.messages or type(shape.protocol).faults))

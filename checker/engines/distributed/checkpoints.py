@@ -136,7 +136,9 @@ class Checkpoints:
         """Set `code` on a trusted format 1 history if its initial states match."""
         reader = journal.Journal(self.folder, initial.shape[1], durable=False)
         with closing(reader.file):
-            first = [rows for level in ledger.levels[:1] for each in level.segments for rows in reader.states(each)]
+            first = [
+                rows for level in ledger.levels[:1] for segment in level.segments for rows in reader.states(segment)
+            ]
             if {row.tobytes() for rows in first for row in rows} == {row.tobytes() for row in initial}:
                 ledger.code = code
 
@@ -180,7 +182,7 @@ class Checkpoints:
             why = f"it has {then.frontier:,} states at depth {depth}, and this model has {now.frontier:,}"
             raise manifest.mismatch_error(self.folder, why)
         if depth == len(old.levels) or (self.archive and not now.frontier):
-            journals = {self.folder / each.file for each in old.segments} & set(list_journals(self.folder))
+            journals = {self.folder / segment.file for segment in old.segments} & set(list_journals(self.folder))
             if self.archive:
                 self._move_to(self.archive, journals)
             manifest.write(self.folder, current)

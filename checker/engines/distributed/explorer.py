@@ -58,7 +58,7 @@ class ShardedExplorer:
     def findings(self) -> list[Finding]:
         """Findings in the reference engine's order, followed by any violation that has no trace yet."""
         findings, seen = self._driver.oracle.findings.found, self._driver.seen
-        return [*findings, seen] if seen and all(each.name != seen.name for each in findings) else findings
+        return [*findings, seen] if seen and all(finding.name != seen.name for finding in findings) else findings
 
     @property
     def usage(self) -> Usage:

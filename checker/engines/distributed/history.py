@@ -60,4 +60,4 @@ class SearchHistory:
 def _parse_level(segments: list[list[Any]], tally: dict[str, Any], elapsed: float) -> CompletedLevel:
     suspect = tally["suspect"] and UnconfirmedViolation(*tally["suspect"])
     typed: dict[str, Any] = {"actions": Counter(tally["actions"]), "cut": Counter(tally["cut"]), "suspect": suspect}
-    return CompletedLevel(tuple(Segment(*each) for each in segments), LevelSummary(**tally | typed), elapsed)
+    return CompletedLevel(tuple(Segment(*segment) for segment in segments), LevelSummary(**tally | typed), elapsed)

@@ -99,7 +99,7 @@ class ReferenceOracle:
         findings = (
             self.findings_after(words) if suspect.with_steps else self._at(None, None, self.model.code.decode(words))
         )
-        return next((each for each in findings if each.kind == "error" or each.name not in names), None)
+        return next((finding for finding in findings if finding.kind == "error" or finding.name not in names), None)
 
     def findings_after(self, words: list[int] | None) -> Iterator[Finding]:
         """Yield the findings in a state's steps and successors, or in the initial states for None."""

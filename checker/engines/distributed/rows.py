@@ -49,7 +49,7 @@ def group_batches(batches: Iterable[Rows], size: int) -> Iterator[list[Rows]]:
 
 def call(kernel: Kernel, *given: object) -> int:
     """Call a kernel, passing arrays as pointers. The arrays must be contiguous."""
-    return kernel(*(each.ctypes.data if isinstance(each, np.ndarray) else each for each in given))
+    return kernel(*(argument.ctypes.data if isinstance(argument, np.ndarray) else argument for argument in given))
 
 
 def by_owner(program: NativeProgram, states: Rows, shards: int) -> Sequence[Rows]:

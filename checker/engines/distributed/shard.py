@@ -74,7 +74,7 @@ class Shard:
 
     def restore(self, segments: Sequence[Segment]) -> None:
         """Load this shard's states from segments written by any number of shards."""
-        own = chain.from_iterable(self._own(each, self._journal.states(each)) for each in segments)
+        own = chain.from_iterable(self._own(segment, self._journal.states(segment)) for segment in segments)
         for bundle in group_batches(own, min(_BUNDLE, self._budget.batch)):
             self._poll()
             self._visited.restore(bundle)
@@ -89,9 +89,9 @@ class Shard:
 
     def begin(self, segments: Sequence[Segment], goals: SearchGoals) -> list[list[int]]:
         """Prepare to expand this shard's part of a level. Return one sample state, if there is any."""
-        mine = [each for each in segments if each.shard % self._config.shards == self._config.number]
+        mine = [segment for segment in segments if segment.shard % self._config.shards == self._config.number]
         batches = chain.from_iterable(map(self._journal.frontier, mine))
-        self._parents = BatchQueue(pieces(batches, _PARENTS), sum(each.frontier for each in mine))
+        self._parents = BatchQueue(pieces(batches, _PARENTS), sum(segment.frontier for segment in mine))
         for worker in self._workers:
             worker.start_level(goals)
         if (first := self._parents.take()) is None:
@@ -109,7 +109,7 @@ class Shard:
             batches.append(by_owner(self._program, self._workers[thread].expand(self._parents, until), shards))
 
         self._pool.all(work, -(-self._parents.left // _PARENTS))
-        self._sent += sum(rows.nbytes for each in batches for owner, rows in enumerate(each) if owner != number)
+        self._sent += sum(rows.nbytes for batch in batches for owner, rows in enumerate(batch) if owner != number)
         return [[rows for rows in bucket if len(rows)] for bucket in zip(*batches, strict=True)]
 
     def absorb(self, *buckets: list[Rows]) -> ShardStatus:
@@ -171,7 +171,7 @@ class Shard:
         self._parents = BatchQueue(pieces(self._band.frontier(band), _PARENTS), band.frontier)
 
     def _counted(self, segments: Sequence[Segment]) -> Iterator[tuple[Rows, Rows]]:
-        for states in chain.from_iterable(self._own(each, self._journal.frontier(each)) for each in segments):
+        for states in chain.from_iterable(self._own(segment, self._journal.frontier(segment)) for segment in segments):
             self._poll()
             message_set = states[:, self._config.code.messages_at :].view(np.uint64)
             yield states, np.bitwise_count(message_set).sum(axis=1, dtype=np.int64)

@@ -54,7 +54,7 @@ class VisitedSet:
         """Insert states and yield the candidates known to be new. `flush` returns the rest."""
         for _ in self._insert_all(batches):
             yield self.flush()  # otherwise they would match themselves in the run about to be written
-        if not self.spilled or sum(each.nbytes for each in self._pending) >= self._budget.batch:
+        if not self.spilled or sum(rows.nbytes for rows in self._pending) >= self._budget.batch:
             yield self.flush()
 
     def restore(self, batches: Iterable[Rows]) -> None:

@@ -65,17 +65,17 @@ class Activity:
         self, given: Input, named: Sequence[d.NamedDomain], fields: Locals, parameters: Mapping[str, Any]
     ) -> None:
         """Note the fields that an input has taken beyond their bounds."""
-        for each, value in zip(named, fields, strict=True):
-            if bound := each.domain.check(value):
-                used = max((amount for limit, amount in usage(each.domain, value) if limit == bound), default=0)
-                text = f"{given.name} takes the field {each.name} to {used}, beyond {bound}={parameters[bound]}"
+        for reported, value in zip(named, fields, strict=True):
+            if bound := reported.domain.check(value):
+                used = max((amount for limit, amount in usage(reported.domain, value) if limit == bound), default=0)
+                text = f"{given.name} takes the field {reported.name} to {used}, beyond {bound}={parameters[bound]}"
                 self.pruned.setdefault(given, (bound, text))
-                if used > OUTLIER_FACTOR * (_highest(each.domain) + 1):
-                    self.outliers.setdefault(each.name, text)
+                if used > OUTLIER_FACTOR * (_highest(reported.domain) + 1):
+                    self.outliers.setdefault(reported.name, text)
 
     def note_change(self, named: Sequence[d.NamedDomain], before: Locals, after: Locals) -> None:
         """Note the fields that differ."""
-        self.changed.update([each.name for each in compress(named, map(ne, before, after))])
+        self.changed.update([field.name for field in compress(named, map(ne, before, after))])
 
     def note_value(self, proposed: str, before: Locals, after: Locals) -> None:
         """Note what a node has made of a `Distinct` argument."""
@@ -115,9 +115,9 @@ def usage(domain: d.Domain, value: Any) -> Iterator[tuple[str, int]]:
         case d.SequenceDomain() | d.SetDomain():
             if isinstance(domain, d.SequenceDomain) and domain.bound:
                 yield domain.bound, len(value)
-            parts = ((domain.item, each) for each in value)
+            parts = ((domain.item, item) for item in value)
         case d.MapDomain():
-            parts = ((domain.item, each) for each in value.values())
+            parts = ((domain.item, item) for item in value.values())
         case d.OptionalDomain() if value is not None:
             parts = [(domain.item, value)]
         case d.TupleDomain():

@@ -74,7 +74,7 @@ class Events:
             [self._add(Event(step, number, step.title)) for step in steps if system.takes(step.title)]
             for number, steps in enumerate(map(system.moves.actions_of, range(count)))
         ]
-        fresh = tuple(each.fresh() for each in system.fault_semantics)
+        fresh = tuple(semantics.fresh() for semantics in system.fault_semantics)
         self.fault_events = {
             step: self._add_fault(step, system.number(step.process), effect)
             for semantics, kept in zip(system.fault_semantics, fresh, strict=True)
@@ -173,7 +173,7 @@ class Events:
     def send(self, network: Any, sent: Sequence[int]) -> Any:
         """Return the network with more messages, or None if they exceed its capacity."""
         try:
-            return self.network.send(network, [self.events[each].envelope for each in sent]) if sent else network
+            return self.network.send(network, [self.events[message].envelope for message in sent]) if sent else network
         except NetworkFull as full:
             self.cut[full.bound] += 1
             return None
@@ -194,10 +194,10 @@ class Events:
         """Return the deliveries, duplications and losses that a network offers."""
         events = [envelope.message for envelope in self.network.deliverable(network)]
         if self.network.kept(network) is not None:
-            events += [self.variant(each, Kind.DUPLICATE) for each in events]
+            events += [self.variant(event, Kind.DUPLICATE) for event in events]
         events += self.breaks or [self.variant(lost.message, Kind.LOSE) for lost, _ in self.network.losses(network)]
         if self.system.without:
-            return [each for each in events if self.system.takes(self.events[each].step.title)]
+            return [event for event in events if self.system.takes(self.events[event].step.title)]
         return events
 
 

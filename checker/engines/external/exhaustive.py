@@ -34,12 +34,12 @@ def explore(tables: Tables, statistics: Statistics) -> Iterator[Found | None]:
     assert tables.first is not None
     taken: Counter[int] = Counter()
     search = _SetSearch(tables, statistics, taken).run if tables.is_set else _PlainSearch(tables, statistics, taken).run
-    for each in search(tables.first):
+    for progress in search(tables.first):
         for event, times in taken.items():
             statistics.actions[tables.events[event].step.title] += times
             statistics.generated += times
         taken.clear()
-        yield each
+        yield progress
     statistics.complete = True
 
 
@@ -78,7 +78,7 @@ class _PlainSearch:
         """Return the events of a network, each with the network that it leaves."""
         tables, held = self._tables, self._networks.listed[network]
         return [
-            (each, self._networks[tables.receive(held, each)]) for each in dict.fromkeys(tables.network_events(held))
+            (event, self._networks[tables.receive(held, event)]) for event in dict.fromkeys(tables.network_events(held))
         ]
 
     def _send(self, key: tuple[int, tuple[int, ...]]) -> int:
@@ -146,11 +146,14 @@ class _SetSearch:
 
     def run(self, first: Configuration) -> Iterator[Found | None]:
         tables, statistics = self._tables, self._statistics
-        events = (*(event for own in tables.actions for event in own), *(each.message for each in first.network))
+        events = (
+            *(event for own in tables.actions for event in own),
+            *(envelope.message for envelope in first.network),
+        )
         self._visit(first[:3], self._mask(events), None)
         while self._level:
             statistics.start_level(len(self._level), len(self._antichains))
-            current, self._level = sorted(self._level, key=lambda each: -each[1].bit_count()), []
+            current, self._level = sorted(self._level, key=lambda entry: -entry[1].bit_count()), []
             for count, (control, messages, path) in enumerate(current):
                 if not count % PAUSE_STATES:
                     statistics.distinct = len(self._antichains)
@@ -171,10 +174,10 @@ class _SetSearch:
 
     def _visit(self, control: Control, messages: int, path: Path) -> None:
         known = self._antichains.get(control, ())
-        for each in known:
-            if messages | each == each:
+        for stored in known:
+            if messages | stored == stored:
                 return
-        self._antichains[control] = [messages, *[each for each in known if messages | each != messages]]
+        self._antichains[control] = [messages, *[stored for stored in known if messages | stored != messages]]
         self._level.append((control, messages, path))
 
     def _expand(self, control: Control, messages: int, path: Path) -> Iterator[Found]:
@@ -193,7 +196,7 @@ class _SetSearch:
                 events += list_bits(own & known.moving)
                 for event in list_bits(own & known.unsynced):
                     variants = cast("Move", tables.moves[local][event]).interruptions
-                    events += [each for each in variants if tables.events[each].fault in allowed.steps]
+                    events += [variant for variant in variants if tables.events[variant].fault in allowed.steps]
                 if not (staying := own & known.staying):
                     continue
                 any_event = staying.bit_length() - 1
@@ -205,7 +208,7 @@ class _SetSearch:
                 for event in list_bits(own & known.sending):
                     if (sent := self._mask(cast("Move", tables.moves[local][event]).sent)) & ~messages:
                         messages, path = messages | sent, (path, event)
-        self._antichains[control] = [messages, *[each for each in self._antichains[control] if each & ~messages]]
+        self._antichains[control] = [messages, *[stored for stored in self._antichains[control] if stored & ~messages]]
         for event in events:
             number, left = tables.events[event].target, allowed.steps.get(tables.events[event].fault, faults)
             move = tables.move(states[number], event)

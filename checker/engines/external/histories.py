@@ -35,13 +35,13 @@ def find_lasting_fault(connection: Connection, nodes: int, histories: Sequence[H
 
     Return None if the difference does not repeat.
     """
-    by_request = {format_request(list_inputs(each)): each for each in histories}
+    by_request = {format_request(list_inputs(history)): history for history in histories}
     replies = {}
     for request in by_request:
         connection.close()  # a program may keep state between requests by mistake
         seen = [_ask(connection, nodes, request) for _ in range(1 + REPETITIONS)]
         replies[request] = usual = max(seen, key=seen.count)
-        if len(others := [each for each in seen if each != usual]) > 1:
+        if len(others := [reply for reply in seen if reply != usual]) > 1:
             return not_deterministic(request, f"two replies to one request: {_compare(usual, others[0])}")
     for one, other in combinations(by_request, 2):
         if replies[one] != replies[other] and _have_one_key(connection, nodes, by_request[one], by_request[other]):
@@ -58,7 +58,7 @@ def find_lasting_fault(connection: Connection, nodes: int, histories: Sequence[H
 def _have_one_key(connection: Connection, nodes: int, *histories: History) -> bool:
     """Return whether the histories have one key before their last inputs. A rare reply may have merged them."""
     earlier = (_ask(connection, nodes, format_request(list_inputs(history))) for history, _ in histories)
-    first, second = ({**each, "sent": "", "unsynced": ""} for each in earlier)
+    first, second = ({**reply, "sent": "", "unsynced": ""} for reply in earlier)
     return first == second
 
 
@@ -67,7 +67,7 @@ def describe_unrepeated(request: str, first: Summary, second: Summary, log: str)
     lines = [
         f"the node gave a reply that it did not repeat: {_compare(first, second)}",
         f"the request was {request}",
-        *(f"{title} reply: {_format(each)}" for title, each in (("one", first), ("the other", second))),
+        *(f"{title} reply: {_format(reply)}" for title, reply in (("one", first), ("the other", second))),
     ]
     return "\n    ".join([*lines, with_log("the node's log", log) if log.strip() else "the node logged nothing"])
 

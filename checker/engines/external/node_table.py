@@ -134,13 +134,13 @@ class NodeTable:
             slot, history = self._free.pop() if self._free else live.popitem(last=False)[1][0], states[state].history
             first = f'{history[1][:-1]},"slot":{slot}}}'
         lines.reverse()
-        for each in lines:
-            history = history, each
+        for earlier_line in lines:
+            history = history, earlier_line
         return f"[{first},{','.join(lines)}]", slot, history
 
     def _ask_singly(self, histories: Sequence[History], panic: str) -> list[bytes | NodePanicked]:
         """Find the request that ended a program, which may have lost buffered replies to earlier ones."""
-        requests = [format_request(list_inputs(each)) for each in histories]
+        requests = [format_request(list_inputs(history)) for history in histories]
         lines = [self._connection.ask([request])[0] for request in requests]
         if not any(isinstance(line, NodePanicked) for line in lines):
             raise not_deterministic(requests[0], f"a panic that it did not repeat: {panic}")
@@ -251,7 +251,7 @@ class NodeTable:
                 if not self._agrees(self.answers[state][history[1]], history, line)
             ]
             log = self._connection.read_log() if wrong else ""
-            yield from (Refutation(*each, log) for each in wrong)
+            yield from (Refutation(*claim, log) for claim in wrong)
 
     def _agrees(self, answer: Answer, history: History, line: bytes | NodePanicked) -> bool:
         if isinstance(line, NodePanicked) or answer.state == PANICKED:
@@ -263,12 +263,12 @@ class NodeTable:
 
     def audit_merges(self, random: Random, count: int) -> None:
         """Repeat `count` known transitions, or all if there are fewer, after another history of the same state."""
-        merges = [each for each in self._merges if self.answers[each.state]]
-        if sum(len(self.answers[each.state]) for each in merges) <= count:
-            claims = [((each.history, line), each.state) for each in merges for line in self.answers[each.state]]
+        merges = [merge for merge in self._merges if self.answers[merge.state]]
+        if sum(len(self.answers[merge.state]) for merge in merges) <= count:
+            claims = [((merge.history, line), merge.state) for merge in merges for line in self.answers[merge.state]]
         else:
             chosen = random.choices(merges, k=count)
-            claims = [((each.history, random.choice([*self.answers[each.state]])), each.state) for each in chosen]
+            claims = [((merge.history, random.choice([*self.answers[merge.state]])), merge.state) for merge in chosen]
         self.audit([(history, state) for history, state in claims if self.answers[state][history[1]].state != PANICKED])
 
     def audit_idle(self, random: Random, idle: Sequence[tuple[int, str]], count: int) -> None:

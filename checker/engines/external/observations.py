@@ -64,16 +64,21 @@ class Observations:
         self.alarms: list[Alarm] = []
         self._raised: set[Alarm] = set()
         self._step = Step(Kind.INITIAL, "initial")
-        checks = {each: self._memoise(each.name, each.function, each.argument) for each in problem.evaluator.properties}
-        self._invariants = [check for each, check in checks.items() if not each.on_step]
+        checks = {
+            declared: self._memoise(declared.name, declared.function, declared.argument)
+            for declared in problem.evaluator.properties
+        }
+        self._invariants = [check for declared, check in checks.items() if not declared.on_step]
         self._on_steps = [
-            [check for each, check in checks.items() if each.on_step and not each.exempts(step)]
+            [check for declared, check in checks.items() if declared.on_step and not declared.exempts(step)]
             for step in _BY_SEVERITY
         ]
-        names = {each.name for each in checks}
-        self._guarantees = {check for each, check in checks.items() if not each.is_rule}
-        self._witnesses = [self._memoise(*each) for each in witnesses(shape) if each.property in names]
-        self._milestones = [self._memoise(each.missing, each.is_reached) for each in milestones_of(shape)]
+        names = {declared.name for declared in checks}
+        self._guarantees = {check for declared, check in checks.items() if not declared.is_rule}
+        self._witnesses = [self._memoise(*witness) for witness in witnesses(shape) if witness.property in names]
+        self._milestones = [
+            self._memoise(milestone.missing, milestone.is_reached) for milestone in milestones_of(shape)
+        ]
         self._constraints, self._assumptions = (
             [self._memoise(name, getattr(type(shape.protocol), name)) for name in some]
             for some in (shape.constraints, shape.assumptions)
@@ -94,7 +99,7 @@ class Observations:
     def drop_rules(self) -> None:
         """Check only the guarantees from now on, if there are any."""
         for checks in (self._invariants, *self._on_steps) if self._guarantees else ():
-            checks[:] = [each for each in checks if each in self._guarantees]
+            checks[:] = [check for check in checks if check in self._guarantees]
 
     def begin(self, views: tuple[int, ...]) -> int:
         """Return the initial observation, or `PRUNED`."""
@@ -212,7 +217,7 @@ class Observations:
             self._note_reached(self._milestones, new, after)
 
     def _note_reached(self, unseen: list[Memoised[bool]], bits: int, observation: Observation) -> None:
-        for check in [each for each in unseen if each.of(bits, observation)]:
+        for check in [unseen_check for unseen_check in unseen if unseen_check.of(bits, observation)]:
             unseen.remove(check)
             self._activity.reached.add(check.name)
 
@@ -221,7 +226,7 @@ class Observations:
         shape, protocol, old = self._shape, after.protocol, before.protocol
         for name in shape.histories:
             run_guarded(self._step, getattr(protocol, name), (old,))
-        fields = tuple([getattr(protocol, each.name) for each in shape.fields])
+        fields = tuple([getattr(protocol, field.name) for field in shape.fields])
         shared, ghosts = freeze_value(shape.converters[""].freeze(fields)), self.projections.ghosts
         if shared not in ghosts and (bound := check_changed_fields(self._step, shape.fields, shape.initial, shared)):
             self._exceeded[ghosts[shared]] = bound

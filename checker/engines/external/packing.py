@@ -52,4 +52,4 @@ class Packing:
 
     def mask(self, names: Container[str]) -> int:
         """Return the bits of these fields in all parts."""
-        return sum(each.mask for own in self._parts for each in own if each.name in names or each.name == IS_DOWN)
+        return sum(part.mask for own in self._parts for part in own if part.name in names or part.name == IS_DOWN)

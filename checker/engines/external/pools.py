@@ -105,10 +105,10 @@ class ExactPool(Pool):
         tables, style, random = self._tables, self._style, self._random
         if random() < style.loses or random() < style.repeats:  # a loss also makes room in a blocked channel
             events = tables.network_events(self._network)
-            events = [each for each in events if tables.events[each].step.kind is not Kind.RECEIVE]
+            events = [event for event in events if tables.events[event].step.kind is not Kind.RECEIVE]
         else:
             heads: Sequence[Any] = tables.network.deliverable(self._network)
-            events = [each.message for each in heads if tables.channels[each.message] not in style.blocked]
+            events = [head.message for head in heads if tables.channels[head.message] not in style.blocked]
         return events[int(len(events) * random())] if events else NOTHING
 
     def put_back(self, event: int) -> None:

@@ -79,7 +79,7 @@ class Projections(dict[tuple[frozenset[str], int], "Projection"]):
         self.views: Numbering[NodeView] = Numbering()
         self.ghosts: Numbering[Locals] = Numbering()
         fields = [*(shape.shapes[ref.cluster].fields for ref in shape.refs), shape.fields]
-        self.names = [[each.name for each in own] for own in fields]
+        self.names = [[field.name for field in own] for own in fields]
         self.every_name = frozenset(name for own in self.names for name in own)
         self.declaring: dict[int, frozenset[str]] = {}
         """The names of the fields that each declaration stands for, by its identity."""
@@ -100,7 +100,7 @@ class Projections(dict[tuple[frozenset[str], int], "Projection"]):
         self.unread: list[tuple[int, frozenset[str]]] = []
         template = system.new_view()
         self.settings = {**vars(template.protocol), "_sent": _NoMessages(), "_held": _NoMessages()}
-        self.seats = [(replace(each._seat, is_down=bool), each._seat) for each in template.processes]
+        self.seats = [(replace(process._seat, is_down=bool), process._seat) for process in template.processes]
         self.clusters = [
             (name, slice(numbers[0], numbers[-1] + 1))
             for name in shape.classes

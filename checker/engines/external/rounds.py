@@ -67,7 +67,7 @@ def _list_majorities(nodes: range, random: Random) -> list[frozenset[int]]:
     """Return the smallest majorities, or a sample if there are many."""
     size = len(nodes) // 2 + 1
     if math.comb(len(nodes), size) <= MAX_MAJORITIES:
-        return [frozenset(each) for each in combinations(nodes, size)]
+        return [frozenset(members) for members in combinations(nodes, size)]
     return [frozenset(random.sample(nodes, size)) for _ in range(MAX_MAJORITIES)]
 
 
@@ -92,7 +92,7 @@ class Rounds(Sampler):
         self._kinds = [[], [], *by_label.values()]
         nodes = range(len(tables.actions))
         everyone, majorities = frozenset(nodes), _list_majorities(nodes, self._random)
-        groups = dict.fromkeys((first, each) for each in (everyone, *majorities) for first in (everyone, each))
+        groups = dict.fromkeys((first, group) for group in (everyone, *majorities) for first in (everyone, group))
         self._groups = [*([pair for pair in groups if number in pair[1]] for number in nodes), [(everyone, everyone)]]
         self._is_fifo = isinstance(type(tables.system.protocol).network, Fifo)
         self._hops: defaultdict[int, dict[int, _Hop | tuple[()]]] = defaultdict(dict)
@@ -110,7 +110,7 @@ class Rounds(Sampler):
         first = tables.first
         assert first is not None
         cell = sum(self._hashes[self._shape_of[view]] for view in tables.observations.listed[first.observation][:-1])
-        network = sum(1 << each.message for each in first.network) if tables.is_set else first.network
+        network = sum(1 << envelope.message for envelope in first.network) if tables.is_set else first.network
         self._save(_Start(*first[:3], cell, network, None, 0), 0, 0)
 
     def _price(self, used: int) -> int:
@@ -120,10 +120,10 @@ class Rounds(Sampler):
     def _anonymise(self, view: int) -> int:
         number, _, is_down, _ = self._tables.observations.views.listed[view]
         own, fields = self._tables.system.refs[number], self._tables.notable_fields(view)
-        return self._shapes[is_down, *[_without_identities(each, own) for each in fields]]
+        return self._shapes[is_down, *[_without_identities(field, own) for field in fields]]
 
     def _longest(self, shape: int) -> int:
-        return max([len(each) for each in self._shapes.listed[shape] if type(each) is tuple], default=0)
+        return max([len(value) for value in self._shapes.listed[shape] if type(value) is tuple], default=0)
 
     def _compare(self, pair: tuple[int, int]) -> int:
         one, other = (self._shapes.listed[shape] for shape in pair)
@@ -166,7 +166,7 @@ class Rounds(Sampler):
         events = list_bits(start.network) if tables.is_set else tables.network_events(start.network)
         if kind == OLD_MESSAGE:
             return events
-        moves = (tables.moves[start.locals[tables.events[each].target]].get(each) for each in self._actions + events)
+        moves = (tables.moves[start.locals[tables.events[event].target]].get(event) for event in self._actions + events)
         return [event for move in moves if move for event in move.interruptions]
 
     def _expand(self, start: _Start, kind: int, used: int, level: int) -> Iterator[Question | Found]:
@@ -187,13 +187,13 @@ class Rounds(Sampler):
     def _list_losses(self, network: Any) -> list[tuple[int, int]]:
         """Return the steps that empty a network, so that the messages of earlier rounds hold up none of this one."""
         tables, steps = self._tables, list[tuple[int, int]]()
-        busy = {frozenset(each[:2]) for each in tables.network.contents(network)}
+        busy = {frozenset(envelope[:2]) for envelope in tables.network.contents(network)}
         for event, notices in tables.breaks.items():
             if frozenset(tables.events[notices[0]].envelope[:2]) in busy:
-                steps += [(each, tables.events[each].target) for each in (event, *notices)]
+                steps += [(delivery, tables.events[delivery].target) for delivery in (event, *notices)]
         if not tables.breaks:
             events = tables.network_events(network)
-            steps = [(each, -1) for each in events if tables.events[each].step.kind is Kind.LOSE]
+            steps = [(loss, -1) for loss in events if tables.events[loss].step.kind is Kind.LOSE]
         return steps
 
     def _play(
@@ -210,7 +210,11 @@ class Rounds(Sampler):
             if not is_set and (left := tables.receive(network, event)) is None:
                 if self._is_fifo and number >= 0 and len(queue) < ROUND_STEPS:  # it may wait behind older ones
                     ends = events[event].envelope[:2]
-                    queue += [(each.message, number) for each in tables.network.contents(network) if each[:2] == ends]
+                    queue += [
+                        (envelope.message, number)
+                        for envelope in tables.network.contents(network)
+                        if envelope[:2] == ends
+                    ]
                 continue
             if (hop := hops[states[number]].get(event)) is None:
                 hop, work = (yield from self._learn(states[number], event, path)), work + QUESTION_STEPS
@@ -236,7 +240,7 @@ class Rounds(Sampler):
             if given.effect:
                 allowed = tables.faults(faults := allowed.steps[given.fault])
             if sent and len(queue) < ROUND_STEPS:
-                queue += [each for each in sent if each[1] in hearers]
+                queue += [delivery for delivery in sent if delivery[1] in hearers]
                 hearers, has_sent = group[1], True
             if change:
                 cell += change
@@ -258,9 +262,11 @@ class Rounds(Sampler):
                 yield question
                 tables.fill(local, event)
             if move := tables.moves[local][event]:
-                old, new = (self._hashes[self._shape_of[tables.locals.listed[each][1]]] for each in (local, move.local))
-                sent = [(each, tables.events[each].target) for each in move.sent]
-                hop = _Hop(move, new - old, sent, sum({1 << each for each in move.sent}))
+                old, new = (
+                    self._hashes[self._shape_of[tables.locals.listed[number][1]]] for number in (local, move.local)
+                )
+                sent = [(message, tables.events[message].target) for message in move.sent]
+                hop = _Hop(move, new - old, sent, sum({1 << message for message in move.sent}))
             elif tables.observations.alarms:
                 yield from take_alarms(tables, (path, event))
         self._hops[local][event] = hop
@@ -268,6 +274,6 @@ class Rounds(Sampler):
 
 
 def _without_identities(value: Any, own: Ref[Any]) -> Any:
-    if isinstance(value, frozenset) and all(isinstance(each, Ref) for each in value):
+    if isinstance(value, frozenset) and all(isinstance(member, Ref) for member in value):
         return 2 * len(value) + (own in value)
     return None if isinstance(value, Ref) else value

@@ -65,7 +65,7 @@ def draw_style(tables: Tables, random: Random) -> Style:
     )
     rates = ((0.2, 0.4, 0.6, 0.8), (0, 0, 0.05, 0.2), (0, 0.3, 0.8), (0, 0.5, 0.9), (0, 0, 0.1, 0.3))
     channels = frozenset(sender * len(nodes) + receiver for sender, receiver in blocked)
-    delivers, repeats, newest, oldest, loses = (random.choice(each) for each in rates)
+    delivers, repeats, newest, oldest, loses = (random.choice(choices) for choices in rates)
     return Style(spontaneous, delivers, repeats, newest, oldest, loses, channels)
 
 
@@ -84,7 +84,7 @@ class Features:
     def describe_move(self, local: int, event: int, move: Move) -> tuple[int, int]:
         """Fill and return an entry of `of_move`: the kind of a step, and a bit for each label that it sends."""
         events, view = self._tables.events, self._tables.locals.listed[local][1]
-        sent = sum({1 << self._labels[events[each].label] for each in move.sent})
+        sent = sum({1 << self._labels[events[message].label] for message in move.sent})
         kind = self._kinds[events[event].label, self._relations[view, move.view][0] if move.view >= 0 else 0, sent]
         self.of_move[local, event] = kind, sent
         return kind, sent
@@ -143,9 +143,9 @@ class Corpus(Generic[S]):
             return None
         weights = [min(size, FULL_LEVEL) * LEVEL_DECAY**level for level, size in self._sizes.items()]
         kinds = self._levels[random.choices([*self._sizes], weights)[0]]
-        keys = max(random.choices(kinds, k=random.choice(TOURNAMENTS)), key=lambda each: each[0][1].bit_count())
+        keys = max(random.choices(kinds, k=random.choice(TOURNAMENTS)), key=lambda kind: kind[0][1].bit_count())
         # Equal counts of actions lead to many states if the actions conflict, as elections do; the others are cheaper.
-        return self._starts[min(random.choices(keys, k=3), key=lambda each: self._by_counts[each[2]])]
+        return self._starts[min(random.choices(keys, k=3), key=lambda key: self._by_counts[key[2]])]
 
 
 def relate(one: Any, other: Any) -> int:

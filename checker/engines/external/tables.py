@@ -102,7 +102,7 @@ class Tables(Events):
         states, views, network = [], [], self.network.empty()
         for number, answer in enumerate(self.nodes.starts):
             view = self._observe(self.observations.views[NodeView(number, self._shapes[number].initial)], answer.state)
-            network = self.send(network, [self._delivery(number, *each) for each in answer.sent])
+            network = self.send(network, [self._delivery(number, *message) for message in answer.sent])
             if self.observations.views.listed[view].is_pruned or network is None:
                 return None
             views.append(view)
@@ -185,7 +185,7 @@ class Tables(Events):
             return crash
         assert given.step.crash is not None
         unsynced = enumerate(self.nodes.answers[state][str(intent.line)].unsynced, 1)
-        sent = [self._delivery(given.target, *each) for at, each in unsynced if at not in given.step.crash.unsent]
+        sent = [self._delivery(given.target, *message) for at, message in unsynced if at not in given.step.crash.unsent]
         after = self.locals.listed[crash.local][1]
         return Move(crash.local, -1 if after == view else after, (*sent, *crash.sent))
 
@@ -278,7 +278,7 @@ class Tables(Events):
         number, fields, _, _ = self.observations.views.listed[view]
         shape = self._shapes[number]
         ignored = getattr(shape.cls, "_bookkeeping", ())
-        return tuple([value for each, value in zip(shape.fields, fields, strict=True) if each.name not in ignored])
+        return tuple([value for field, value in zip(shape.fields, fields, strict=True) if field.name not in ignored])
 
     def change(self, observation: int, view: int, event: int) -> int:
         """Return the observation after an event that leads to this view, or `PRUNED`."""
@@ -325,7 +325,7 @@ class Tables(Events):
     def claims(self, path: Sequence[int]) -> Iterator[tuple[History, int]]:
         """Yield, for each input along a path, the node's whole history and the state in which the table took it."""
         assert self.first is not None
-        states, histories = list(self.first.locals), [each.history for each in self.nodes.starts]
+        states, histories = list(self.first.locals), [start.history for start in self.nodes.starts]
         for event in path:
             given = self.events[event]
             if (number := given.target) < 0:

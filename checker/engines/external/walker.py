@@ -78,7 +78,7 @@ class Walker(Sampler):
         self._corpus: Corpus[_Start] = Corpus()
         self._styles = self._draw_styles(STYLES)
         self._pool = SetPool if tables.is_set else ExactPool
-        network = (tuple(each.message for each in first.network), ()) if tables.is_set else first.network
+        network = (tuple(envelope.message for envelope in first.network), ()) if tables.is_set else first.network
         self._first = _Start(*first[:3], network, None, 0, 0, 0, 0, 0)
 
     def _draw_styles(self, count: int) -> list[Style]:

@@ -39,7 +39,7 @@ def compile_graph_kernels(
 
     with gc_disabled():
         # The atoms depend on the bounds, so no ceiling applies.
-        recipe = "graph", [each.name for each in problem.evaluator.properties], atoms, slots
+        recipe = "graph", [declared.name for declared in problem.evaluator.properties], atoms, slots
         code = shared_code(program, problem.system, replace(options, ceiling=None), recipe, slots, lower)
         loaded = load_code(*_source(code), options)
     kernels = _load(loaded.machine)
@@ -57,7 +57,11 @@ def _source(code: Code) -> ProgramSource:
 
 def _load(machine: MachineCode) -> dict[str, Kernel]:
     def bind(function: Callable[..., int]) -> Kernel:
-        return lambda *given: function(*(each.address if isinstance(each, Region) else each for each in given))
+        return lambda *given: function(
+            *(argument.address if isinstance(argument, Region) else argument for argument in given)
+        )
 
-    counts = {each.__name__: len(inspect.signature(each).parameters) for each in (*graph.EXPORTS, *components.EXPORTS)}
+    counts = {
+        kernel.__name__: len(inspect.signature(kernel).parameters) for kernel in (*graph.EXPORTS, *components.EXPORTS)
+    }
     return {name: bind(machine.function(name, count)) for name, count in counts.items()}

@@ -144,5 +144,12 @@ def _model_code(program: ir.Program, problem: Problem, options: Options, slots: 
 
     if reduction and reduction.envelopes:  # The code lists the messages of these bounds.
         return lower(problem.system)
-    recipe = "model", [each.name for each in evaluator.properties], symmetry.names, slots, options.hash_seed, variant
+    recipe = (
+        "model",
+        [declared.name for declared in evaluator.properties],
+        symmetry.names,
+        slots,
+        options.hash_seed,
+        variant,
+    )
     return shared_code(program, problem.system, options, recipe, slots, lower)

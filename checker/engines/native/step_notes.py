@@ -53,4 +53,4 @@ def decode_point(point: int) -> tuple[int, tuple[int, ...]]:
 def routes_of(layout: CellLayout) -> Iterator[tuple[Ref[Any], Ref[Any], type]]:
     """Yield the sender, receiver and class of all that correct processes can send, which define *everyone*."""
     refs, envelopes = layout.system.refs, layout.envelopes
-    return ((refs[each.source], refs[each.target], envelopes.messages[each.kind].cls) for each in envelopes.blocks)
+    return ((refs[block.source], refs[block.target], envelopes.messages[block.kind].cls) for block in envelopes.blocks)

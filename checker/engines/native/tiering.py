@@ -66,7 +66,7 @@ def load_code(
     """
     cache = code_cache(options)
     metering = {METERED: 1} if options.is_metered else {}
-    divided = [Build(each.text, {**each.constants, **metering}, each.tables, each.exports) for each in units]
+    divided = [Build(unit.text, {**unit.constants, **metering}, unit.tables, unit.exports) for unit in units]
     build = Build(text, {**constants, **metering}, tables, exports, cache, divided)
     note_build(build.key, SECONDS_PER_LINE * build.lines)
     with cache.exclusive(build.key, options):

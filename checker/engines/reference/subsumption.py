@@ -120,7 +120,7 @@ class SubsumptionExplorer(ReferenceExplorer):
         if self._system.shape.hears or self._system.shape.syncs:
             # A step may need many messages, and a delivery may have many results, so ask the system for each set.
             attempts = list(self._attempts(state))
-            yield from self._enter(state, [each for each in attempts if each[0] not in control.taken])
+            yield from self._enter(state, [attempt for attempt in attempts if attempt[0] not in control.taken])
             control.taken.update(step for step, _ in attempts)
             sent, moves = self._transitions(state, attempts)
         else:
@@ -217,5 +217,5 @@ class SubsumptionExplorer(ReferenceExplorer):
             replies = [self._answers[number, fields, state.faults] for number, fields in enumerate(state.processes)]
             control = self._controls[key] = ControlState(self._system.left_out(key), tuple(replies))
             self.statistics.enter(control.left_out)
-        control.antichain = [state.network, *(each for each in control.antichain if each & ~state.network)]
+        control.antichain = [state.network, *(stored for stored in control.antichain if stored & ~state.network)]
         return state if control.left_out is None else None

@@ -74,10 +74,10 @@ class TourGenerator:
         tries = self._problem.system.attempts(before)
         choices = [Moment.of(step, tried) for step, tried in tries if isinstance(tried, Outcome)]
         # A driver can kill a process at a sync point, but has no hold on its send buffers.
-        choices = [each for each in choices if not (each.step.crash and each.step.crash.unsent)]
+        choices = [choice for choice in choices if not (choice.step.crash and choice.step.crash.unsent)]
         while choices:
             new = [moment for moment in choices if self.parts.covered_by(before, moment.step) & wanted] or choices
-            moment = self._random.choices(new, [weights[each.step.title] for each in new])[0]
+            moment = self._random.choices(new, [weights[choice.step.title] for choice in new])[0]
             if self._can_extend(before, moment):
                 return moment
             choices.remove(moment)

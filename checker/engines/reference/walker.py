@@ -53,7 +53,7 @@ class Walker:
     @property
     def findings(self) -> list[Finding]:
         """The first failure of the known assertion and the finding that ended the walks, where there is one."""
-        return [each for each in (self._known, self._found) if each]
+        return [finding for finding in (self._known, self._found) if finding]
 
     def run(self) -> Stop:
         """Run the walks and return the reason for stopping."""

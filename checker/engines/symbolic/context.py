@@ -71,7 +71,7 @@ class EncodingContext(Instance):
             return False
         # A queue can hold messages that are too many for a set. Properties that do not call `sent` remain provable.
         bounded = (route.message for route in self.routes if not self.is_unbounded(route.message))
-        return self.sparse or not any(self.has_more_values_than(each, MAX_DOMAIN_SIZE) for each in bounded)
+        return self.sparse or not any(self.has_more_values_than(message, MAX_DOMAIN_SIZE) for message in bounded)
 
     @cached_property
     def _with_cuts(self) -> tuple[ir.Program, tuple[CutStep, ...]]:
@@ -93,7 +93,7 @@ class EncodingContext(Instance):
     def step_rules(self) -> frozenset[str]:
         """The step invariants that are design rules."""
         declared = properties(Shape(self.program.cls(**self.parameters)))
-        return frozenset(each.name for each in declared if each.is_rule and each.on_step)
+        return frozenset(rule.name for rule in declared if rule.is_rule and rule.on_step)
 
     @cached_property
     def any_clusters(self) -> frozenset[str]:
@@ -121,7 +121,7 @@ class EncodingContext(Instance):
     @cached_property
     def symbolic(self) -> frozenset[str]:
         """The unbounded parameters that are unknown integers. The bounds of the others are simply dropped."""
-        bounds = (bound for each in self.key_ranges for bound in (each.lo, each.hi) if bound is not None)
+        bounds = (bound for key_range in self.key_ranges for bound in (key_range.lo, key_range.hi) if bound is not None)
         return self.free.intersection(name for bound in bounds for name in names_in(bound))
 
     def symbolic_bound(self, bound: t.Bound) -> z3.ExprRef | None:
@@ -229,7 +229,9 @@ class EncodingContext(Instance):
     @cached_property
     def _accepted(self) -> dict[t.ProcessT, dict[type, t.RecordT]]:
         program = self.program
-        return {of.type: {each.cls: each for each in accepted_messages(program, of)} for of in program.processes}
+        return {
+            of.type: {message.cls: message for message in accepted_messages(program, of)} for of in program.processes
+        }
 
     def has_more_values_than(self, type_: t.Type, most: int) -> bool:
         """Return whether a bounded type has more than `most` values, without enumerating them all."""

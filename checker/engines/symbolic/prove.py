@@ -131,7 +131,10 @@ class Prover:
 
     def context(self) -> EncodingContext:
         """Build the encoding context. Raises: `ModelError` for an unknown parameter."""
-        bounds, clusters = [each.name for each in self.program.parameters], [c.name for c in self.program.clusters]
+        bounds, clusters = (
+            [parameter.name for parameter in self.program.parameters],
+            [c.name for c in self.program.clusters],
+        )
         for given, known in ((self.options.unbounded, bounds), (self.options.any, [*clusters, *bounds])):
             for name in (name for name in given if name not in known):
                 what = f"{self.program.name} has no parameter {name} that can be made unbounded"
@@ -183,8 +186,8 @@ class Prover:
             weakened=collector.agenda.weakened,
             assumes=axioms,
             assumptions=tuple(
-                describe_assumption(each.name, self.program.timing, self.protocol.parameters)
-                for each in self.program.assumptions
+                describe_assumption(assumption.name, self.program.timing, self.protocol.parameters)
+                for assumption in self.program.assumptions
             ),
             interrupted=interrupted,
         )
@@ -219,7 +222,7 @@ class Prover:
 
         ((count, repeated),) = run_forked(work)
         system = System(self.protocol)
-        return count, [Sample(system, *each, reachable=False) for each in repeated]
+        return count, [Sample(system, *transition, reachable=False) for transition in repeated]
 
     def check_unbounded(self, proof: Proof, samples: Sequence[Sample], optional: int) -> Counter[str]:
         """Compare the unbounded encoding with the reference engine. Returns and raises: as `UnboundedCheck.run`."""
@@ -427,7 +430,9 @@ class _ProofCollector:
     def in_order(self) -> tuple[ObligationResult, ...]:
         """The outcomes in the order of the agenda, regardless of completion order."""
         place = {obligation: number for number, obligation in enumerate(self.agenda.work)}
-        return tuple(sorted(self.outcomes, key=lambda each: (place.get(each.obligation, -1), each.obligation.property)))
+        return tuple(
+            sorted(self.outcomes, key=lambda outcome: (place.get(outcome.obligation, -1), outcome.obligation.property))
+        )
 
 
 def _failed_obligation(event: Event) -> Obligation | None:

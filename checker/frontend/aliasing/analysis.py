@@ -44,9 +44,9 @@ class AliasAnalysis:
         self._stores: dict[object, ir.Place] = {}
         self._leftovers: list[tuple[list[tuple[Holder, ob.Path]], ir.Place]] = []
         hints: dict[Holder, object] = {
-            (cls, name): each.hint
+            (cls, name): field.hint
             for cls, own in symbols.fields.items()
-            for name, each in {**own, **symbols.disk_fields(cls)}.items()
+            for name, field in {**own, **symbols.disk_fields(cls)}.items()
         }
         hints |= {(None, name): hint for (cls, name), hint in hints.items() if cls is symbols.protocol}
         fields: dict[Holder, Value] = {holder: ob.declared(hint, maps, holder) for holder, hint in hints.items()}
@@ -58,20 +58,23 @@ class AliasAnalysis:
         self._is_protocol_step = isinstance(function.owner, ir.ProtocolT)
         self._state.held = dict(self._fields)
         arguments = [
-            ob.declared(hints.get(each.name.partition("$")[0]), self._maps, each) for each in function.parameters
+            ob.declared(hints.get(parameter.name.partition("$")[0]), self._maps, parameter)
+            for parameter in function.parameters
         ]
         self._run(function, arguments, False)
         places: dict[object, list[tuple[Holder, ob.Path]]] = {}
         for holder in list(self._state.held):
             value = self._state.read(holder, function.place)
-            for path, each in ob.walk(value) if holder not in (_OUTBOX, _HISTORY) else ():
-                if each.kind in (*ob.MUTABLE, "repeated"):
-                    places.setdefault(each.identity, []).append((holder, path))
+            for path, found in ob.walk(value) if holder not in (_OUTBOX, _HISTORY) else ():
+                if found.kind in (*ob.MUTABLE, "repeated"):
+                    places.setdefault(found.identity, []).append((holder, path))
         self._leftovers += [
             (own, self._stores[key]) for key, own in places.items() if len(own) > 1 and key in self._stores
         ]
         # One mistake can fail several checks on its line.
-        return list({(each.place and each.place.line, each.what): each for each in self._state.errors[::-1]}.values())
+        return list(
+            {(error.place and error.place.line, error.what): error for error in self._state.errors[::-1]}.values()
+        )
 
     def check_leftovers(self) -> Iterator[ModelError]:
         """Report objects that a step leaves in two places of the state, if some step changes one of them in place."""
@@ -201,7 +204,7 @@ class AliasAnalysis:
 
     def _check_independent(self, source: Value, target: Value, holder: Holder, place: ir.Place) -> None:
         """Report an iterator that reads the collection which its items go into. Python adds them one at a time."""
-        watched = {each.identity for each in source.select("view")}
+        watched = {found.identity for found in source.select("view")}
         if target.select(*ob.MUTABLE) and (
             watched & ob.identities(target) or Object("reads", holder) in source.objects
         ):
@@ -217,50 +220,52 @@ class AliasAnalysis:
         while isinstance(key, ir.Widen):
             key = key.value
         loop = frame.loops.get(key.name) if isinstance(key, ir.Local) else None
-        for each in target.select(*ob.MUTABLE):
-            self._changed.add(each.identity)
-            if Object("repeated", each.identity) in target.objects:
+        for found in target.select(*ob.MUTABLE):
+            self._changed.add(found.identity)
+            if Object("repeated", found.identity) in target.objects:
                 reason = "the same object may occur several times in the collection around it"
                 self._state.errors.append(
                     shared_error(place, reason, "create each item separately, or store a .copy()")
                 )
-            is_direct = loop and each.identity not in ob.identities(ob.part(self._state.get(loop), ITEMS))
+            is_direct = loop and found.identity not in ob.identities(ob.part(self._state.get(loop), ITEMS))
             self._state.invalidate(
-                each.identity, Object("changed", place), [holder, loop] if loop and is_direct else [holder]
+                found.identity, Object("changed", place), [holder, loop] if loop and is_direct else [holder]
             )
 
     def _change(self, frame: Frame, node: ir.Assign, change: Change) -> None:
         state, holder = self._state, self._holder(frame, node.targets[-1])
-        augments = [each for each in change.stored if self._origins.get(each) == "in place"]
+        augments = [operand for operand in change.stored if self._origins.get(operand) == "in place"]
         self._evaluate(frame, change.operands)
-        stored = [(each, self._augment(frame, each, holder)) for each in augments] or self._evaluate(
+        stored = [(operand, self._augment(frame, operand, holder)) for operand in augments] or self._evaluate(
             frame, change.stored
         )
         sources = self._evaluate(frame, change.merged)
-        merged = [(each, ob.part(value, ITEMS)) for each, value in sources]
+        merged = [(operand, ob.part(value, ITEMS)) for operand, value in sources]
         whole = target = state.read(holder, node.place)
         for step in change.path:
             target = ob.part(target, step)
         if target.kinds - {*change.kinds, "repeated"}:
             state.errors.append(_immutable_error(node.place, change, target))
             return
-        for each, value in self._evaluate(frame, [change.key] if change.key else []):
-            self._attempt(op.check_key, each, value)
-        for each, value in (*stored, *merged):
-            self._attempt(op.check_member if "set" in change.kinds else op.check_item, each, value)
+        for operand, value in self._evaluate(frame, [change.key] if change.key else []):
+            self._attempt(op.check_key, operand, value)
+        for operand, value in (*stored, *merged):
+            self._attempt(op.check_member if "set" in change.kinds else op.check_item, operand, value)
         self._invalidate_others(frame, target, holder, node.place, change.key)
         for _, value in (*sources, *self._evaluate(frame, change.lazy)):
             self._check_independent(value, target, holder, node.place)
         items = ob.part(target, ITEMS)
         if change.taken:
-            is_unique = all(state.holding(each) == [holder] for each in ob.identities(items))
-            is_unique &= all(each.kind != "repeated" for _, each in ob.walk(items))
+            is_unique = all(state.holding(identity) == [holder] for identity in ob.identities(items))
+            is_unique &= all(found.kind != "repeated" for _, found in ob.walk(items))
             state.set((frame, change.taken), ob.renew(items) if is_unique else items)
             self._changed |= ob.identities(items) if is_unique else set()
         new = ob.either(*ob.together(value for _, value in (*stored, *merged)))
         added = ob.identities(new) - (ob.identities(items) if augments else set())
         whole = ob.repeat(ob.extend(whole, (*change.path, ITEMS), new), added & ob.identities(whole))
-        self._store(holder, next((each for each, _ in (*stored, *merged)), node.values[-1]), whole, node.place, added)
+        self._store(
+            holder, next((operand for operand, _ in (*stored, *merged)), node.values[-1]), whole, node.place, added
+        )
 
     def _for(self, frame: Frame, loop: ir.For) -> None:
         state, holder = self._state, (object(), LOOP)
@@ -301,9 +306,12 @@ class AliasAnalysis:
     def _evaluate(self, frame: Frame, operands: Sequence[ir.Expr]) -> op.Operands:
         """Evaluate expressions in order. A later one may invalidate the result of an earlier one."""
         holders = [(object(), OPERAND) for _ in operands]
-        for holder, each in zip(holders, operands, strict=True):
-            self._state.set(holder, self._value(frame, each))
-        return [(each, self._state.take(holder, each.place)) for holder, each in zip(holders, operands, strict=True)]
+        for holder, operand in zip(holders, operands, strict=True):
+            self._state.set(holder, self._value(frame, operand))
+        return [
+            (operand, self._state.take(holder, operand.place))
+            for holder, operand in zip(holders, operands, strict=True)
+        ]
 
     def _operands(self, frame: Frame, node: ir.Node) -> op.Operands:
         operands = self._evaluate(frame, _operands(node))
@@ -323,8 +331,8 @@ class AliasAnalysis:
                 value = NOTHING if node.value is None else PLAIN
             case ir.Local():
                 value = state.read((frame, node.name), node.place)
-                for each in value.select(*ob.ITERATORS):
-                    state.invalidate(each.identity, Object("consumed", each.kind))
+                for iterator in value.select(*ob.ITERATORS):
+                    state.invalidate(iterator.identity, Object("consumed", iterator.kind))
             case ir.ReadField():
                 self._value(frame, node.owner)
                 value = ob.either(*(state.read(holder, node.place) for holder in self._field_holders(frame, node)))
@@ -346,7 +354,7 @@ class AliasAnalysis:
                     after.append(dict(state.held))
                 state.join(after)
             case ir.Call():
-                arguments = [each for _, each in self._operands(frame, node)][node.owner is not None :]
+                arguments = [argument for _, argument in self._operands(frame, node)][node.owner is not None :]
                 is_foreign = frame.is_foreign or not isinstance(node.owner, ir.Self)
                 value = state.alternatives(lambda name: self._call(name, arguments, is_foreign), node.functions)
             case _ if hasattr(node, "generators"):
@@ -362,7 +370,7 @@ class AliasAnalysis:
 
     def _messages(self, frame: Frame, node: ir.Sent | ir.UnderWay) -> Value:
         self._value(frame, node.owner)
-        classes = [each.cls for sent in ir.parts(node.type) for each in ir.variants(*ir.parts(sent))]
+        classes = [variant.cls for sent in ir.parts(node.type) for variant in ir.variants(*ir.parts(sent))]
         message = ob.either(*(ob.declared(cls, False, _HISTORY) for cls in classes))
         self._state.set(_HISTORY, ob.either(self._state.get(_HISTORY), message))
         return ob.frozen({ITEMS: ob.frozen({0: PLAIN, 1: PLAIN, 2: message})})
@@ -378,7 +386,7 @@ class AliasAnalysis:
     def _select_argument(self, frame: Frame, node: ir.ExtremeOf, clause: ir.Generator) -> Value:
         """Interpret `max(a, b)` or `min(a, b)`, which returns one of its arguments unchanged."""
         state, operands = self._state, self._evaluate(frame, _operands(clause.iterable))
-        value = ob.either(*(each for _, each in operands))
+        value = ob.either(*(operand for _, operand in operands))
         if node.key is None:
             self._attempt(op.check_operands, node, operands, "arguments")
             return value
@@ -394,7 +402,7 @@ class AliasAnalysis:
         def is_plain(*values: Value) -> bool:
             held = self._state.held.items()
             visible = any(isinstance(scope, type) or "reads" in value.kinds for (scope, _), value in held)
-            return not visible and all(each in (PLAIN, NOTHING) for each in values)
+            return not visible and all(operand in (PLAIN, NOTHING) for operand in values)
 
         was_plain = not self._fields and is_plain(*arguments)
         if was_plain and name in self._plain:
@@ -423,7 +431,9 @@ class AliasAnalysis:
                 items = self._value(frame, clause.iterable) if number else state.read(iterated, node.place)
                 self._bind(frame, clause.target, ob.items_of(items, clause.iterable.type))
                 self._evaluate(frame, clause.conditions)
-            operands = [value for each, value in self._operands(frame, node) if each is not getattr(node, "key", None)]
+            operands = [
+                value for operand, value in self._operands(frame, node) if operand is not getattr(node, "key", None)
+            ]
             new, earlier = ob.either(*operands), state.get(produced)
             again = set() if is_selection or is_filter else ob.identities(new) & ob.identities(earlier)
             state.set(produced, ob.repeat(ob.either(earlier, new), again))
@@ -464,7 +474,7 @@ def _current_key(loop: ir.For, source: Value) -> str:
 
 
 def _watch(value: Value) -> frozenset[Object]:
-    return ob.views(value) | {Object("view", each) for each in ob.identities(value)}
+    return ob.views(value) | {Object("view", identity) for identity in ob.identities(value)}
 
 
 def _converted(node: ir.Expr) -> ir.Expr | None:

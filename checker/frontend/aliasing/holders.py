@@ -55,7 +55,7 @@ class Holders:
 
     def holding(self, identity: object) -> list[Holder]:
         """Return the holders that contain or depend on an object."""
-        return [h for h, value in self.held.items() if any(each.identity == identity for _, each in ob.walk(value))]
+        return [h for h, value in self.held.items() if any(found.identity == identity for _, found in ob.walk(value))]
 
     def invalidate(self, identity: object, mark: Object, spared: Collection[Holder] = ()) -> None:
         """Mark the holders of an object as unreadable."""
@@ -65,8 +65,8 @@ class Holders:
 
     def join(self, environments: Sequence[Environment]) -> bool:
         """Merge the paths that meet here, and return whether there are any."""
-        holders = dict.fromkeys(holder for each in environments for holder in each)
-        self.held = {h: ob.either(*(each.get(h, PLAIN) for each in environments)) for h in holders}
+        holders = dict.fromkeys(holder for environment in environments for holder in environment)
+        self.held = {h: ob.either(*(environment.get(h, PLAIN) for environment in environments)) for h in holders}
         return bool(environments)
 
     def repeat(self, iteration: Callable[[], bool]) -> None:

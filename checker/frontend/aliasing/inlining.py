@@ -39,13 +39,13 @@ def inline_helper(scope: LocalScope, node: ast.stmt, lowered: Sequence[ir.Stmt])
     if helper is None:
         return None
     definition, names = helper
-    keywords = {each.arg or "": each.value for each in call.keywords}
+    keywords = {keyword.arg or "": keyword.value for keyword in call.keywords}
     arguments = dict(zip(names, call.args, strict=False)) | keywords
-    if arguments.keys() != set(names) or any(isinstance(each, ast.Starred) for each in call.args):
+    if arguments.keys() != set(names) or any(isinstance(argument, ast.Starred) for argument in call.args):
         return None
     shared = {name: arguments.get(name) or build.name(name, call) for name in changed}
     own = {
-        each.id for each in ast.walk(definition) if isinstance(each, ast.Name) and not isinstance(each.ctx, ast.Load)
+        part.id for part in ast.walk(definition) if isinstance(part, ast.Name) and not isinstance(part.ctx, ast.Load)
     }
     if not own.isdisjoint(changed) or not _can_share(scope, node, list(shared.values()), translated):
         return None
@@ -65,10 +65,12 @@ def inline_helper(scope: LocalScope, node: ast.stmt, lowered: Sequence[ir.Stmt])
 def _changed_parameters(scope: LocalScope, call: ir.Call) -> set[str]:
     """Return the parameters that a callee changes in place. Those of a nested function include its outer variables."""
     callee = scope.compiler.functions[call.functions[0]]
-    parameters = {each.name.partition("$")[0] for each in callee.parameters if ir.parts(each.type)}
-    changes = (each for each in ir.walk(*callee.body) if isinstance(each, ir.Assign)) if parameters else ()
-    targets = (each.targets[-1] for each in changes if isinstance(scope.compiler.origins.meaning(each), Change))
-    return parameters & {each.name for each in targets if isinstance(each, ir.ToLocal)}
+    parameters = {parameter.name.partition("$")[0] for parameter in callee.parameters if ir.parts(parameter.type)}
+    changes = (
+        (statement for statement in ir.walk(*callee.body) if isinstance(statement, ir.Assign)) if parameters else ()
+    )
+    targets = (change.targets[-1] for change in changes if isinstance(scope.compiler.origins.meaning(change), Change))
+    return parameters & {target.name for target in targets if isinstance(target, ir.ToLocal)}
 
 
 def _find_definition(scope: LocalScope, call: ast.Call) -> tuple[ast.FunctionDef, list[str]] | None:
@@ -87,25 +89,25 @@ def _find_definition(scope: LocalScope, call: ast.Call) -> tuple[ast.FunctionDef
         definition = function.definition
     elif isinstance(function, FunctionType) and function.__globals__ is scope.unit.function.__globals__:
         definition = SourceIndex().function(function)
-        used = {each.id for part in definition.body for each in ast.walk(part) if isinstance(each, ast.Name)}
+        used = {node.id for part in definition.body for node in ast.walk(part) if isinstance(node, ast.Name)}
         hidden = {*scope.locals, *bound_names(scope.unit.definition), *scope.unit.function.__code__.co_freevars}
         if function.__closure__ or hidden & (used - bound_names(definition)):
             return None
     else:
         return None
     given = definition.args
-    names = [each.arg for each in (*given.posonlyargs, *given.args, *given.kwonlyargs)]
-    is_simple = not any(isinstance(each, _BINDERS) for part in definition.body for each in ast.walk(part))
+    names = [parameter.arg for parameter in (*given.posonlyargs, *given.args, *given.kwonlyargs)]
+    is_simple = not any(isinstance(node, _BINDERS) for part in definition.body for node in ast.walk(part))
     is_plain = not definition.decorator_list and names[: len(receiver)] == receiver
     return (definition, names[len(receiver) :]) if is_simple and is_plain else None
 
 
 def _can_share(scope: LocalScope, node: ast.stmt, paths: Sequence[ast.expr], call: ir.Call) -> bool:
     """Return whether each argument keeps naming one object during the call, and some other code can see the change."""
-    if all(isinstance(each, ast.Name) and each.id in scope.locals for each in paths):
-        outer = {each.arg for each in ast.walk(scope.unit.definition.args) if isinstance(each, ast.arg)}
+    if all(isinstance(path, ast.Name) and path.id in scope.locals for path in paths):
+        outer = {parameter.arg for parameter in ast.walk(scope.unit.definition.args) if isinstance(parameter, ast.arg)}
         names = map(ast.unparse, paths)
-        return any(each in outer or is_read_later(scope, each, node) or is_linked(scope, each) for each in names)
+        return any(name in outer or is_read_later(scope, name, node) or is_linked(scope, name) for name in names)
     location = stable_location(scope, paths[0]) if len(paths) == 1 else None
     inputs = read_names(scope.compiler.functions, location.value) if location else set()
     return location is not None and inputs.isdisjoint(scope.compiler.written_fields(call))
@@ -114,7 +116,7 @@ def _can_share(scope: LocalScope, node: ast.stmt, paths: Sequence[ast.expr], cal
 def _rename(definition: ast.FunctionDef, renamed: dict[str, str], shared: dict[str, ast.expr]) -> list[ast.stmt]:
     """Copy a body with new names for its own variables, and with the caller's paths for the shared ones."""
     replacements: dict[int, ast.expr] = {}
-    for node in (each for each in ast.walk(definition) if isinstance(each, ast.Name)):
+    for node in (use for use in ast.walk(definition) if isinstance(use, ast.Name)):
         if node.id in renamed:
             replacements[id(node)] = build.at(ast.Name(renamed[node.id], node.ctx), node)
         elif node.id in shared:
@@ -127,7 +129,7 @@ def _rename(definition: ast.FunctionDef, renamed: dict[str, str], shared: dict[s
 def _without_returns(body: list[ast.stmt], result: str, call: ast.Call) -> list[ast.stmt] | None:
     """Rewrite a body so that it assigns its result and ends. Return None if it returns from a loop."""
     for position, stmt in enumerate(body):
-        if not any(isinstance(each, ast.Return) for each in ast.walk(stmt)):
+        if not any(isinstance(node, ast.Return) for node in ast.walk(stmt)):
             continue
         if isinstance(stmt, ast.Return):
             value = stmt.value or build.at(ast.Constant(None), stmt)
@@ -135,7 +137,7 @@ def _without_returns(body: list[ast.stmt], result: str, call: ast.Call) -> list[
         if not isinstance(stmt, ast.If):
             return None
         rest = body[position + 1 :]
-        then, other = (_without_returns([*each, *rest], result, call) for each in (stmt.body, stmt.orelse))
+        then, other = (_without_returns([*branch, *rest], result, call) for branch in (stmt.body, stmt.orelse))
         if then is None or other is None:
             return None
         return [*body[:position], build.at(ast.If(stmt.test, then, other), stmt)]

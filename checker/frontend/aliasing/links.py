@@ -60,9 +60,9 @@ def _needs_link(scope: LocalScope, node: ast.stmt, name: str, root: ast.expr) ->
     """Return whether the root of a path may be read after a change, and is not first assigned from the variable."""
     if isinstance(root, ast.Name):
         return is_read_later(scope, root.id, node) or is_linked(scope, root.id)
-    for each in ast.walk(scope.unit.definition):
-        match each:
-            case ast.Assign([target], ast.Name(id=value)) if value == name and each.lineno > node.lineno:
+    for part in ast.walk(scope.unit.definition):
+        match part:
+            case ast.Assign([target], ast.Name(id=value)) if value == name and part.lineno > node.lineno:
                 if ast.unparse(target) == ast.unparse(root):
                     return False
     return True
@@ -75,8 +75,8 @@ def is_linked(scope: LocalScope, name: str) -> bool:
 
 def is_read_later(scope: LocalScope, name: str, node: ast.stmt) -> bool:
     """Return whether a line after a statement reads a variable."""
-    names = (each for each in ast.walk(scope.unit.definition) if isinstance(each, ast.Name) and each.id == name)
-    return any(isinstance(each.ctx, ast.Load) and each.lineno > node.lineno for each in names)
+    names = (use for use in ast.walk(scope.unit.definition) if isinstance(use, ast.Name) and use.id == name)
+    return any(isinstance(use.ctx, ast.Load) and use.lineno > node.lineno for use in names)
 
 
 def redirect_change(scope: LocalScope, node: ast.stmt, lowered: Sequence[ir.Stmt]) -> list[ast.stmt] | None:
@@ -93,9 +93,9 @@ def redirect_change(scope: LocalScope, node: ast.stmt, lowered: Sequence[ir.Stmt
         if method is None:
             return None
         node = build.at(ast.Expr(ast.Call(ast.Attribute(variable, method, ast.Load()), [node.value], [])), node)
-    elif not any(scope.compiler.origins.meaning(each) for each in walk_statements(lowered)):
+    elif not any(scope.compiler.origins.meaning(statement) for statement in walk_statements(lowered)):
         return None  # a method of a record
-    taken = [each.id for each in getattr(node, "targets", ()) if isinstance(each, ast.Name)]
+    taken = [target.id for target in getattr(node, "targets", ()) if isinstance(target, ast.Name)]
     if not {variable.id, *read_names(scope.compiler.functions, scope.inner().expr(path))}.isdisjoint(taken):
         return None
     refresh = build.assign(variable.id, copy.deepcopy(path), node)
@@ -105,7 +105,9 @@ def redirect_change(scope: LocalScope, node: ast.stmt, lowered: Sequence[ir.Stmt
 def lasting_links(facts: frozenset[str], loop: ir.For) -> frozenset[str]:
     """Return the links that hold throughout a loop, given the facts that hold before and after its body."""
     links = frozenset(fact for fact in facts if _parse(fact))
-    has_jumps = bool(links) and any(isinstance(each, ir.Break | ir.Continue) for each in walk_statements(loop.body))
+    has_jumps = bool(links) and any(
+        isinstance(statement, ir.Break | ir.Continue) for statement in walk_statements(loop.body)
+    )
     return frozenset() if has_jumps else links
 
 
@@ -130,7 +132,7 @@ def index_loop(scope: LocalScope, node: ast.For, loop: ir.For) -> ast.stmt | Non
     if location is None or not isinstance(_present(location.value.type), kind):
         return None
     inputs = read_names(scope.compiler.functions, location.value)
-    if not inputs.isdisjoint(written | {each.id for each in ast.walk(node.target) if isinstance(each, ast.Name)}):
+    if not inputs.isdisjoint(written | {part.id for part in ast.walk(node.target) if isinstance(part, ast.Name)}):
         return None
     keys = path if kind is ir.MapT else build.call("range", path, build.call("len", path, path))
     fetch = build.assign(item, build.subscript(path, build.name(ast.unparse(index), index), path), item)
@@ -139,9 +141,9 @@ def index_loop(scope: LocalScope, node: ast.For, loop: ir.For) -> ast.stmt | Non
 
 
 def _written_names(scope: LocalScope, *body: ir.Stmt) -> frozenset[str]:
-    loops = (each.target for each in walk_statements(body) if isinstance(each, ir.For))
-    own = {each.name for each in ir.walk(*body) if isinstance(each, ir.ToLocal)}
-    return scope.compiler.written_fields(*body) | own | {getattr(each, "name", "") for each in ir.walk(*loops)}
+    loops = (statement.target for statement in walk_statements(body) if isinstance(statement, ir.For))
+    own = {node.name for node in ir.walk(*body) if isinstance(node, ir.ToLocal)}
+    return scope.compiler.written_fields(*body) | own | {getattr(node, "name", "") for node in ir.walk(*loops)}
 
 
 def stable_location(scope: LocalScope, path: ast.expr) -> Location | None:
@@ -204,8 +206,8 @@ def _links(scope: LocalScope, source: ast.AST) -> Iterator[tuple[str, ast.expr]]
     for name, text, line in filter(None, map(_parse, sorted(scope.narrowed))):
         if line == scope.unit.definition.lineno:
             path = ast.parse(text, mode="eval").body
-            for each in ast.walk(path):
-                ast.copy_location(each, source)
+            for part in ast.walk(path):
+                ast.copy_location(part, source)
             yield name, path
 
 
@@ -247,7 +249,7 @@ def _may_change(function: ast.FunctionDef, name: str) -> bool:
             case ast.AugAssign(target=ast.Name()):
                 return True
             case ast.Expr(value=ast.Call() as call) | ast.Assign(value=ast.Call() as call):
-                arguments = (*call.args, *(each.value for each in call.keywords))
-                if any(getattr(_root(each), "id", "") == name for each in arguments):
+                arguments = (*call.args, *(keyword.value for keyword in call.keywords))
+                if any(getattr(_root(argument), "id", "") == name for argument in arguments):
                     return True
     return False

@@ -45,11 +45,11 @@ class Value(NamedTuple):
     @property
     def kinds(self) -> set[str]:
         """The kinds of the outermost object."""
-        return {each.kind for each in self.objects}
+        return {found.kind for found in self.objects}
 
     def select(self, *kinds: str) -> frozenset[Object]:
         """Return the outermost objects of some kinds."""
-        return frozenset(each for each in self.objects if each.kind in kinds)
+        return frozenset(found for found in self.objects if found.kind in kinds)
 
 
 IMMUTABLE = Object("plain")
@@ -70,7 +70,7 @@ def create(kind: str, items: Value = NOTHING) -> Value:
 
 def frozen(parts: Mapping[Step, Value]) -> Value:
     """Return an immutable container with these parts."""
-    return PLAIN if all(each in (PLAIN, NOTHING) for each in parts.values()) else Value(PLAIN.objects, parts)
+    return PLAIN if all(inner in (PLAIN, NOTHING) for inner in parts.values()) else Value(PLAIN.objects, parts)
 
 
 def part(value: Value, step: Step) -> Value:
@@ -79,7 +79,7 @@ def part(value: Value, step: Step) -> Value:
         return value.parts[step]
     if not isinstance(step, tuple):
         # A tuple of fixed length and a sequence are the same to Python.
-        same = [each for key, each in value.parts.items() if not isinstance(key, tuple) and ITEMS in (key, step)]
+        same = [inner for key, inner in value.parts.items() if not isinstance(key, tuple) and ITEMS in (key, step)]
         if same:
             return either(*same)
     # A record that needs a list, set or dict is never plain, so a plain one has another class.
@@ -107,22 +107,22 @@ def _join(one: Value, other: Value) -> Value:
 
 def walk(value: Value, path: Path = ()) -> Iterator[tuple[Path, Object]]:
     """Yield every object in a value with the path to it."""
-    yield from ((path, each) for each in value.objects)
+    yield from ((path, found) for found in value.objects)
     for step, inner in value.parts.items():
         yield from walk(inner, (*path, step))
 
 
 def identities(value: Value) -> set[object]:
     """Return the identities of the mutable objects in a value."""
-    return {each.identity for _, each in walk(value) if each.kind in MUTABLE}
+    return {found.identity for _, found in walk(value) if found.kind in MUTABLE}
 
 
 def repeat(value: Value, shared: set[object]) -> Value:
     """Mark the objects with these identities as occurring more than once."""
     if not shared:
         return value
-    marks = {Object("repeated", each.identity) for each in value.select(*MUTABLE) if each.identity in shared}
-    return Value(value.objects | marks, {step: repeat(each, shared) for step, each in value.parts.items()})
+    marks = {Object("repeated", found.identity) for found in value.select(*MUTABLE) if found.identity in shared}
+    return Value(value.objects | marks, {step: repeat(inner, shared) for step, inner in value.parts.items()})
 
 
 def together(values: Iterable[Value]) -> list[Value]:
@@ -131,7 +131,7 @@ def together(values: Iterable[Value]) -> list[Value]:
     for own in map(identities, every):
         shared |= seen & own
         seen |= own
-    return [repeat(each, shared) for each in every]
+    return [repeat(value, shared) for value in every]
 
 
 def extend(value: Value, path: Path, new: Value) -> Value:
@@ -144,14 +144,14 @@ def extend(value: Value, path: Path, new: Value) -> Value:
 
 def renew(value: Value, tokens: dict[object, object] | None = None) -> Value:
     """Return a value of the same form whose objects are new."""
-    tokens = {each: object() for each in identities(value)} if tokens is None else tokens
-    own = frozenset(each._replace(identity=tokens.get(each.identity, each.identity)) for each in value.objects)
-    return Value(own, {step: renew(each, tokens) for step, each in value.parts.items()})
+    tokens = {identity: object() for identity in identities(value)} if tokens is None else tokens
+    own = frozenset(found._replace(identity=tokens.get(found.identity, found.identity)) for found in value.objects)
+    return Value(own, {step: renew(inner, tokens) for step, inner in value.parts.items()})
 
 
 def views(value: Value) -> frozenset[Object]:
     """Return the dependencies of a view or iterator that reads a collection later."""
-    return value.select("view", "reads") | {Object("view", each.identity) for each in value.select(*MUTABLE)}
+    return value.select("view", "reads") | {Object("view", found.identity) for found in value.select(*MUTABLE)}
 
 
 def declared(hint: Any, maps: bool, origin: object = None, path: Path = ()) -> Value:
@@ -167,16 +167,18 @@ def declared(hint: Any, maps: bool, origin: object = None, path: Path = ()) -> V
     if generic is typing.Annotated:
         return declared(arguments[0], maps, origin, path)
     if generic in (typing.Union, types.UnionType):
-        return either(*(declared(each, maps, origin, path) for each in arguments if each is not types.NoneType))
+        return either(
+            *(declared(argument, maps, origin, path) for argument in arguments if argument is not types.NoneType)
+        )
     if generic in (list, set, dict) or (maps and generic is Map):
         items = PLAIN if generic is set else inner(ITEMS, arguments[-1])
         return Value(frozenset((Object(generic.__name__, (origin, path)),)), {ITEMS: items})
     if generic is Map or (generic is tuple and Ellipsis in arguments):
         return frozen({ITEMS: inner(ITEMS, arguments[generic is Map])})
     if generic is tuple:
-        return frozen({index: inner(index, each) for index, each in enumerate(arguments)})
+        return frozen({index: inner(index, argument) for index, argument in enumerate(arguments)})
     if is_record_like(hint):
-        return frozen({(hint, name): inner((hint, name), each) for name, each in field_hints(hint).items()})
+        return frozen({(hint, name): inner((hint, name), field) for name, field in field_hints(hint).items()})
     return PLAIN
 
 

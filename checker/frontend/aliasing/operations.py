@@ -35,7 +35,7 @@ def result(node: ir.Expr, operands: Operands, origin: str, maps: bool) -> Value:
         case ir.RecordItem(value=ir.Expr(type=ir.SentT()), name=name):
             return ob.part(values[0], 2) if name == "message" else PLAIN
         case ir.RecordItem(value=record, name=name):
-            return ob.either(*(ob.part(values[0], (each.cls, name)) for each in ir.variants(record.type)))
+            return ob.either(*(ob.part(values[0], (variant.cls, name)) for variant in ir.variants(record.type)))
         case ir.SeqItem() | ir.MapItem():
             return ob.part(values[0], ITEMS)
         case ir.Range():
@@ -54,7 +54,7 @@ def result(node: ir.Expr, operands: Operands, origin: str, maps: bool) -> Value:
 
 
 def _iterator(node: ir.Expr, operands: Operands) -> Value:
-    items = [ob.items_of(value, each.type) for each, value in operands]
+    items = [ob.items_of(value, operand.type) for operand, value in operands]
     match node:
         case ir.Enumerate():
             made = ob.create("enumerate", ob.frozen({0: PLAIN, 1: items[0]}))
@@ -83,7 +83,7 @@ def _collection(node: ir.Expr, operands: Operands, origin: str, maps: bool) -> V
         case ir.Sorted(value=source):
             return ob.create("list", ob.items_of(values[0], source.type))
         case ir.SetOperation():
-            is_set = "set" in first or (origin != "set method" and any("keys" in each.kinds for each in values))
+            is_set = "set" in first or (origin != "set method" and any("keys" in value.kinds for value in values))
             kinds = {"set"} if is_set else set()
             return _each_of(kinds | (first & {"plain"}), _merged(values))
         case ir.MapUpdate():
@@ -103,7 +103,7 @@ def _collection(node: ir.Expr, operands: Operands, origin: str, maps: bool) -> V
 
 
 def _merged(collections: Sequence[Value]) -> Value:
-    return ob.either(*ob.together(ob.part(each, ITEMS) for each in collections))
+    return ob.either(*ob.together(ob.part(collection, ITEMS) for collection in collections))
 
 
 def _each_of(kinds: set[str], items: Value) -> Value:
@@ -193,7 +193,7 @@ def derived(name: str, operands: Operands) -> Value:
 def _with_constant_mark(value: Value, is_constant: bool) -> Value:
     """Add or remove the mark that forbids changing the mutable objects in a value."""
     objects = value.objects | {_CONSTANT} if is_constant and value.select(*ob.MUTABLE) else value.objects - {_CONSTANT}
-    parts = {step: _with_constant_mark(each, is_constant) for step, each in value.parts.items()}
+    parts = {step: _with_constant_mark(inner, is_constant) for step, inner in value.parts.items()}
     return value if objects == value.objects and parts == value.parts else Value(objects, parts)
 
 
@@ -201,7 +201,7 @@ def check_operands(node: ir.Node, operands: Operands, origin: str) -> None:
     """Raise `ModelError` if Python treats an operand differently from the value that represents it."""
     if all(value is PLAIN for _, value in operands) and not isinstance(node, ir.MakeRecord | ir.Replace):
         return
-    if isinstance(node, ir.Equal) and any(getattr(each, "value", 0) is None for each, _ in operands):
+    if isinstance(node, ir.Equal) and any(getattr(side, "value", 0) is None for side, _ in operands):
         return
     for position, (operand, value) in enumerate(operands):
         for kind in sorted(value.kinds):
@@ -254,7 +254,7 @@ def _unhashable_kinds(node: ir.Node, position: int) -> frozenset[str]:
 
 
 def _check_hashable(operand: ir.Expr, value: Value, forbidden: frozenset[str] = ob.UNHASHABLE) -> None:
-    for kind in sorted({each.kind for _, each in ob.walk(value)} & {*forbidden, "keys"}):
+    for kind in sorted({found.kind for _, found in ob.walk(value)} & {*forbidden, "keys"}):
         if kind == "keys":
             raise misuse(kind, operand)
         advice = {"set": "write frozenset(...) where the set is made", "list": "write tuple(...)"}.get(kind)
@@ -297,8 +297,8 @@ def _check_combination(node: ir.Node, operands: Operands, origin: str) -> None:
             )
         case ir.ExtremeOf():
             compared = operands if origin == "arguments" else operands[-1:] if node.key else operands[:1]
-            for each in compared:
-                _check_alike(*compared[0], *each)
+            for combined in compared:
+                _check_alike(*compared[0], *combined)
         case ir.Concat() if origin != "extends a list":
             (left, one), (right, other) = operands
             _check_alike(left, Value(one.objects), right, Value(other.objects))

@@ -297,7 +297,7 @@ class _Description:
         self._add_file(code.co_filename)
         # With -O the code lacks its assertions, but the front end still translates them.
         if origin == "bundled" and not sys.flags.optimize:
-            named = {name for each in nested_code(code) for name in each.co_names}
+            named = {name for inner in nested_code(code) for name in inner.co_names}
             self._attributes |= named
             self._look_up(scope, named)
             return
@@ -312,15 +312,15 @@ class _Description:
     def _mentions(self, function: FunctionType) -> _Mentions:
         code = function.__code__
         nested = list(nested_code(code))
-        names = frozenset(name for each in nested for name in each.co_names)
+        names = frozenset(name for inner in nested for name in inner.co_names)
         with suppress(ModelError):
             if code.co_filename != "<string>":
                 written = _mentions_in(self._sources.function(function))
                 mangled = {name for name in names if name[0] == "_" and name[1:2] != "_"}
                 return written._replace(names=written.names | mangled)
         # Without source it cannot be translated, only run.
-        strings = frozenset(each for inner in nested for each in inner.co_consts if type(each) is str)
-        return _Mentions(names, names, strings, any(_IMPORT in each.co_code[::2] for each in nested))
+        strings = frozenset(constant for inner in nested for constant in inner.co_consts if type(constant) is str)
+        return _Mentions(names, names, strings, any(_IMPORT in inner.co_code[::2] for inner in nested))
 
 
 class _Mentions(NamedTuple):
@@ -340,7 +340,7 @@ def _mentions_in(definition: ast.FunctionDef) -> _Mentions:
     return _Mentions(
         frozenset(node.id for node in nodes if isinstance(node, ast.Name)),
         frozenset(node.attr for node in nodes if isinstance(node, ast.Attribute)),
-        frozenset(each for each in constants if isinstance(each, str)),
+        frozenset(constant for constant in constants if isinstance(constant, str)),
         any(isinstance(node, ast.Import | ast.ImportFrom) for node in nodes),
     )
 
@@ -367,7 +367,7 @@ _IMMUTABLE = 1 << 8  # Py_TPFLAGS_IMMUTABLETYPE
 
 
 def _is_written_in_c(cls: type) -> bool:
-    own = (each.__objclass__ is cls for each in vars(cls).values() if isinstance(each, _C_METHODS))
+    own = (member.__objclass__ is cls for member in vars(cls).values() if isinstance(member, _C_METHODS))
     return bool(cls.__flags__ & _IMMUTABLE) or any(own)
 
 
@@ -376,8 +376,8 @@ def _layout(cls: type) -> tuple[Any, tuple[tuple[str, Any], ...]]:
     """Return the built-in base of a class that holds data, if any, and its slots. Raises: `Opaque`."""
     if any(base not in _PLAIN_BASES and _is_written_in_c(base) for base in cls.__mro__):
         raise Opaque(cls)
-    members = (each for base in cls.__mro__ if base not in _PLAIN_BASES for each in vars(base).items())
-    slots = tuple((name, each) for name, each in members if isinstance(each, types.MemberDescriptorType))
+    members = (member for base in cls.__mro__ if base not in _PLAIN_BASES for member in vars(base).items())
+    slots = tuple((name, member) for name, member in members if isinstance(member, types.MemberDescriptorType))
     return next((base for base in cls.__mro__ if base in (int, str, *_CONTAINERS)), None), slots
 
 
@@ -390,7 +390,7 @@ def _code_digest(code: CodeType) -> bytes:
     if known is None:
         if len(_code_digests) >= MAX_CODE_DIGESTS:
             _code_digests.clear()
-        parts: Any = _CODE_PARTS(code), [_flatten(each) for each in code.co_consts]
+        parts: Any = _CODE_PARTS(code), [_flatten(constant) for constant in code.co_consts]
         known = _code_digests[id(code)] = code, hashlib.blake2b(marshal.dumps(parts, 2), digest_size=32).digest()
     return known[1]
 
@@ -411,7 +411,11 @@ def _content(cell: types.CellType) -> object:
 
 def _overlaps(objects: Iterable[object]) -> list[list[bool]]:
     """Return which process classes have a common subclass, so that their identities can be compared."""
-    classes = [each for each in objects if isinstance(each, type) and each is not Process and Process in each.__mro__]
+    classes = [
+        candidate
+        for candidate in objects
+        if isinstance(candidate, type) and candidate is not Process and Process in candidate.__mro__
+    ]
     families = [set(subclasses(cls)) for cls in classes]
     return [[one.isdisjoint(other) for other in families] for one in families]
 
@@ -434,4 +438,4 @@ def _is_standard_module(module: str) -> bool:
     return file is None or file.startswith(_STANDARD_FOLDERS) or not file.endswith(".py")
 
 
-_STANDARD_FOLDERS = tuple({os.path.dirname(each.__file__ or "") for each in (os, dis)})
+_STANDARD_FOLDERS = tuple({os.path.dirname(module.__file__ or "") for module in (os, dis)})

@@ -101,7 +101,7 @@ class _Writer(pickle.Pickler):
 
     def __init__(self, objects: Sequence[object]) -> None:
         self._buffer = io.BytesIO()
-        self._positions = {id(each): position for position, each in enumerate(objects)}
+        self._positions = {id(known): position for position, known in enumerate(objects)}
         super().__init__(self._buffer, pickle.HIGHEST_PROTOCOL)
 
     def write(self, value: object) -> bytes:

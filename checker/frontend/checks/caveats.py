@@ -30,8 +30,8 @@ def _instant_restarts(program: Program) -> Iterator[str]:
     """Warn if a restart uses timers after an interrupted step. Any other crash can be put off until its restart."""
     if program.timing is None:
         return
-    timers = {each.name for each in program.timing.fields}
-    interrupted = {each.process for each in with_cut_steps(program)[1] if each.restarts}
+    timers = {field.name for field in program.timing.fields}
+    interrupted = {step.process for step in with_cut_steps(program)[1] if step.restarts}
     for process in program.processes:
         if process.type in interrupted and process.restart and process.epilogue:
             (own,) = set(direct_callees(*program.functions[process.restart].body)) - {process.epilogue}

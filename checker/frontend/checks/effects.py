@@ -27,7 +27,7 @@ def check_effects(program: ir.Program) -> Iterator[ModelError]:
     for prop in (*program.properties, *program.assumptions, *program.temporal):
         names = [prop.function, *([prop.witness] if prop.witness else [])]
         yield from _check_pure(program, prop.name, *names)
-    for name in (*program.constraints, *(each.function for each in program.fault_conditions)):
+    for name in (*program.constraints, *(condition.function for condition in program.fault_conditions)):
         yield from _check_pure(program, name.rpartition(".")[2], name)
     yield from _check_comprehensions(program)
     yield from _check_evaluation_order(program)
@@ -232,7 +232,7 @@ def _describe_non_parameter(node: ir.Node, counts: list[ir.Expr]) -> str:
     """Describe a use of anything but parameters, or return "". The operands of `len` in `counts` are allowed."""
     match node:
         case ir.Processes():
-            return "" if any(node is each for each in counts) else "reads processes"
+            return "" if any(node is count for count in counts) else "reads processes"
         case ir.Domain():
             return "iterates over a domain"
     return _describe_state_access(node)

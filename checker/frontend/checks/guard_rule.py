@@ -33,7 +33,7 @@ def check_guard_rule(program: ir.Program) -> tuple[ir.Program, list[ModelError]]
     doubts: dict[str, ir.Place] = {}
     hearing, errors, limits = hearing_functions(program), dict[object, ModelError](), list[Limit]()
     for cluster in program.clusters if hearing else ():
-        (process,) = (each for each in program.processes if each.type == cluster.process)
+        (process,) = (declared for declared in program.processes if declared.type == cluster.process)
         for step in (name for name in process.steps if name in hearing and name != process.restart):
             rule = _GuardRule(program, cluster.name, program.functions[step], hearing)
             rule.result(step)
@@ -53,8 +53,8 @@ def list_doubtful_iterables(program: ir.Program) -> Iterator[ir.Expr]:
         if not isinstance(quantifier, ir.Quantified) or is_always_true(quantifier):
             continue
         inside = list(walk_reachable(program, *deferred_parts(quantifier)))
-        has_lookup = any(isinstance(each, ir.SeqItem | ir.MapItem) for each in inside)
-        if has_lookup and any(isinstance(each, HEARD) for each in inside):
+        has_lookup = any(isinstance(node, ir.SeqItem | ir.MapItem) for node in inside)
+        if has_lookup and any(isinstance(node, HEARD) for node in inside):
             yield from (clause.iterable for clause in quantifier.generators)
 
 
@@ -89,7 +89,7 @@ class _GuardRule(TrendAnalysis):
                 self._check_effect(node, "has an assertion", join(operands), control)
             case ir.HeardWhere(condition=condition):
                 nodes = walk_reachable(self.program, condition)
-                if operands[1] or any(isinstance(each, Effect | ir.Heard | ir.HeardWhere) for each in nodes):
+                if operands[1] or any(isinstance(inner, Effect | ir.Heard | ir.HeardWhere) for inner in nodes):
                     self.errors.append(make_error("heard-pattern", condition.place))
             case ir.Expr():
                 self._check_members(node, operands)
@@ -158,11 +158,11 @@ def _up_to_last_use(body: Sequence[ir.Stmt], hearing: frozenset[str]) -> Sequenc
     affected, count = set[str](), 0
     for number, stmt in enumerate(body, 1):
         nodes = list(ir.walk(stmt))
-        asks = any(isinstance(each, HEARD) for each in nodes) or not hearing.isdisjoint(direct_callees(stmt))
-        if asks or any(isinstance(each, ir.Local) and each.name in affected for each in nodes):
-            if any(isinstance(each, ir.Return) for each in nodes):
+        asks = any(isinstance(node, HEARD) for node in nodes) or not hearing.isdisjoint(direct_callees(stmt))
+        if asks or any(isinstance(node, ir.Local) and node.name in affected for node in nodes):
+            if any(isinstance(node, ir.Return) for node in nodes):
                 return body
-            affected |= assigned_locals(each for each in nodes if isinstance(each, ir.Stmt))
+            affected |= assigned_locals(node for node in nodes if isinstance(node, ir.Stmt))
             count = number
     return body[:count]
 

@@ -145,7 +145,7 @@ class _PartialEvaluator:
             case ir.SetOperation(op=ir.SetOp.UNION, left=left, right=right) | ir.Concat(left=left, right=right):
                 return self._contains(left, item) or self._contains(right, item)
             case ir.MakeSet(items=items) | ir.MakeSeq(items=items) | ir.MakeTuple(items=items):
-                return any(self._same(each, item) for each in items)
+                return any(self._same(known, item) for known in items)
             case ir.Widen(value=value):
                 return self._contains(value, item)
         return False
@@ -165,5 +165,5 @@ def _is_none(e: ir.Expr) -> bool:
 def _shape(value: object) -> object:
     """Return the structure of an expression without locations and types."""
     if isinstance(value, ir.Node):
-        return type(value), [_shape(each) for name, each in vars(value).items() if name not in ("place", "type")]
-    return [_shape(each) for each in value] if isinstance(value, tuple) else value
+        return type(value), [_shape(part) for name, part in vars(value).items() if name not in ("place", "type")]
+    return [_shape(part) for part in value] if isinstance(value, tuple) else value

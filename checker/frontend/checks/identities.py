@@ -37,7 +37,7 @@ def possible_names(program: ir.Program, function: ir.Function, value: ir.Expr) -
     for _, source, wanted in _trace(program, function, value):
         narrower = _ref_classes(wanted) if source.type != wanted else ()
         for cls in _ref_classes(source.type):
-            if any(each is not cls and issubclass(each, cls) for each in narrower):
+            if any(other is not cls and issubclass(other, cls) for other in narrower):
                 names |= symmetric_names(program, ir.RefT(cls))
     return names
 
@@ -46,9 +46,9 @@ def unexpected_senders(program: ir.Program, function: ir.Function, value: ir.Exp
     """Return the clusters that may reach a value as the sender of a message whose handler names another class."""
     unexpected: set[str] = set()
     for owner, source, _ in _trace(program, function, value):
-        if isinstance(source, ir.Local) and [source.name] == [each.name for each in owner.parameters[1:]]:
+        if isinstance(source, ir.Local) and [source.name] == [parameter.name for parameter in owner.parameters[1:]]:
             for process in program.processes:
-                for handler in (each for each in process.handlers if each.function == owner.name):
+                for handler in (declared for declared in process.handlers if declared.function == owner.name):
                     unexpected |= _senders(program, handler, process) - symmetric_names(program, source.type)
     return frozenset(unexpected)
 
@@ -103,12 +103,12 @@ def _sources(program: ir.Program, function: ir.Function, value: ir.Expr) -> Iter
         case ir.Call(functions=names):
             for callee in map(program.functions.__getitem__, names):
                 results = (node.value for node in ir.walk(*callee.body) if isinstance(node, ir.Return))
-                yield from ((callee, each, value.type) for each in results if each is not None)
+                yield from ((callee, result, value.type) for result in results if result is not None)
         case ir.MakeRecord(items=items) | ir.MakeTuple(items=items):
-            yield from ((function, each, type_) for each, type_ in zip(items, ir.parts(value.type), strict=True))
+            yield from ((function, item, type_) for item, type_ in zip(items, ir.parts(value.type), strict=True))
         case _:
-            for each in (child for child in ir.children(value) if isinstance(child, ir.Expr)):
-                yield function, each, each.type if isinstance(value, _PROJECTIONS) else value.type
+            for operand in (child for child in ir.children(value) if isinstance(child, ir.Expr)):
+                yield function, operand, operand.type if isinstance(value, _PROJECTIONS) else value.type
 
 
 def _bindings(program: ir.Program, function: ir.Function, variable: ir.Local) -> Iterator[Flow]:
@@ -121,8 +121,10 @@ def _bindings(program: ir.Program, function: ir.Function, variable: ir.Local) ->
             case ir.For() | ir.Generator() if variable.name in pattern_names(node.target):
                 yield function, node.iterable, node.iterable.type
                 if isinstance(node, ir.Generator) and isinstance(node.iterable, ir.Domain):  # `sorted` lists a set so
-                    tests = (each for each in ir.walk(*node.conditions) if isinstance(each, ir.Contains))
-                    yield from ((function, each.collection, each.collection.type) for each in tests)
+                    tests = (
+                        node_inside for node_inside in ir.walk(*node.conditions) if isinstance(node_inside, ir.Contains)
+                    )
+                    yield from ((function, test.collection, test.collection.type) for test in tests)
     for position, parameter in enumerate(function.parameters):
         for caller in program.functions.values() if parameter.name == variable.name else ():
             calls = (node for node in ir.walk(*caller.body) if isinstance(node, ir.Call))

@@ -103,11 +103,11 @@ class _NormalForm:
         """
         match nodes:
             case [ir.Generator(target=target, iterable=ir.Zip() as source, conditions=tests), *rest] if len(
-                names := {each.name for each in target.items} - {""}
+                names := {pattern.name for pattern in target.items} - {""}
             ) == len(source.items) and assigned_locals(ir.walk(*tests, *rest)).isdisjoint(names):
                 # Naming each variable after its sequence makes the order of the sequences irrelevant.
                 forms, clause = list(map(self.of, source.items)), (self.owner, frozenset(names))
-                known = {each.name: (clause, form) for each, form in zip(target.items, forms, strict=True)}
+                known = {pattern.name: (clause, form) for pattern, form in zip(target.items, forms, strict=True)}
                 inner = replace(self, known={**self.known, **known})
                 return ir.Zip, source.strict, _multiset(forms), inner.of(tests), inner.in_scope(rest, is_free)
             case [ir.Generator(target=target, iterable=source, conditions=tests), *rest]:
@@ -142,7 +142,9 @@ class _NormalForm:
         function = self.functions[call.functions[0]]
         match function.body:
             case [ir.Return(value=ir.Expr() as value)] if len(call.functions) == 1:
-                known = {each.name: self.of(a) for each, a in zip(function.parameters, call.arguments, strict=True)}
+                known = {
+                    parameter.name: self.of(a) for parameter, a in zip(function.parameters, call.arguments, strict=True)
+                }
                 if not self._may_fail(*ir.children(call)) and assigned_locals(ir.walk(value)).isdisjoint(known):
                     return _NormalForm(self.functions, known | {_SELF: self.of(call.owner)}, function.name).of(value)
         return None
@@ -150,8 +152,8 @@ class _NormalForm:
 
 def _operands(node: ir.Logic | ir.Arithmetic | ir.SetOperation) -> Iterator[ir.Expr]:
     """Yield the operands of a chain of one associative operator."""
-    for each in node.items if isinstance(node, ir.Logic) else (node.left, node.right):
-        if isinstance(each, ir.Logic | ir.Arithmetic | ir.SetOperation) and each.op is node.op:
-            yield from _operands(each)
+    for operand in node.items if isinstance(node, ir.Logic) else (node.left, node.right):
+        if isinstance(operand, ir.Logic | ir.Arithmetic | ir.SetOperation) and operand.op is node.op:
+            yield from _operands(operand)
         else:
-            yield each
+            yield operand

@@ -19,7 +19,7 @@ from ...ir.callgraph import direct_callees, reachable_functions
 def specification_warnings(program: ir.Program) -> tuple[str, ...]:
     """Return a warning for dropped properties, and for each override of a property or of a helper of one."""
     bases = baselines(program.cls)
-    warnings = (each for warn in (_warn_dropped, _warn_overridden, _warn_goals) for each in warn(program, bases))
+    warnings = (warning for warn in (_warn_dropped, _warn_overridden, _warn_goals) for warning in warn(program, bases))
     return tuple(dict.fromkeys(warnings)) if bases else ()
 
 
@@ -27,7 +27,7 @@ def _warn_goals(program: ir.Program, bases: list[type[Protocol]]) -> Iterator[st
     original = {cls for base in bases for cls in base.__mro__}
     own = [cls for cls in program.cls.__mro__ if cls not in original and not is_bundled_class(cls)]
     for goal in (goal for base in bases for goal in recovery_goals(base)):
-        for name in dict.fromkeys(each.__name__ for base in bases for each in goal_functions(goal, base)):
+        for name in dict.fromkeys(function.__name__ for base in bases for function in goal_functions(goal, base)):
             for cls in (cls for cls in own if name in vars(cls) and any(hasattr(base, name) for base in bases)):
                 place = place_of(vars(cls)[name])
                 yield f"{cls.__name__}.{name} changes the meaning of the recovery goal {goal.name}, at {place}"
@@ -36,28 +36,30 @@ def _warn_goals(program: ir.Program, bases: list[type[Protocol]]) -> Iterator[st
 def _warn_dropped(program: ir.Program, bases: list[type[Protocol]]) -> Iterator[str]:
     checked = {*program.cls.invariants, *program.cls.step_invariants}
     for base in bases:
-        if names := [each.__name__ for each in (*base.invariants, *base.step_invariants) if each not in checked]:
+        if names := [
+            invariant.__name__ for invariant in (*base.invariants, *base.step_invariants) if invariant not in checked
+        ]:
             yield f"{program.name} drops or replaces these properties of {base.__name__}: {', '.join(names)}"
 
 
 def _warn_overridden(program: ir.Program, bases: list[type[Protocol]]) -> Iterator[str]:
-    original = {cls for base in bases for each in (base, *cluster_classes(base).values()) for cls in each.__mro__}
+    original = {cls for base in bases for owner in (base, *cluster_classes(base).values()) for cls in owner.__mro__}
     own = dict(_own_methods(program, original))
     # A helper that inherited steps call, such as a quorum rule, is protocol logic and meant to be overridden.
-    steps = [each for each in reachable_functions(program, *program.steps) if each.name not in own]
-    logic = {name for each in steps for name in direct_callees(*each.body)}
+    steps = [reached for reached in reachable_functions(program, *program.steps) if reached.name not in own]
+    logic = {name for step in steps for name in direct_callees(*step.body)}
     overrides = {name: label for name, label in own.items() if label and name not in logic}
     if not overrides:
         return
     predicates = (*program.properties, *program.assumptions, *program.temporal)
     roots = {p.name: (p.function, p.witness or p.function) for p in predicates}
     roots |= {name.rpartition(".")[2]: (name, name) for name in (*program.constraints, *program.histories)}
-    uses = {root: {each.name for each in reachable_functions(program, *names)} for root, names in roots.items()}
+    uses = {root: {reached.name for reached in reachable_functions(program, *names)} for root, names in roots.items()}
     for name, label in overrides.items():
         function = program.functions[name]
         affected = [root for root, used in uses.items() if name in used]
         extends_history = name in program.histories and any(
-            f"{name}@" in each for each in direct_callees(*function.body)
+            f"{name}@" in callee for callee in direct_callees(*function.body)
         )
         if affected and not extends_history:
             yield f"{label}, which changes the meaning of {', '.join(affected)}, at {function.place}"
@@ -70,7 +72,11 @@ def _own_methods(program: ir.Program, original: set[type]) -> Iterator[tuple[str
             owners = [base for base in cls.__mro__ if name in vars(base)]
             method = vars(owners[0])[name]
             if isinstance(method, FunctionType) and owners[0] not in original and not is_bundled_class(owners[0]):
-                base = next((each for each in owners if each in original), None)
+                base = next((owner for owner in owners if owner in original), None)
                 label = f"{owners[0].__name__}.{name} overrides {base.__name__}.{name}" if base else ""
                 compiled = f"{cls.__name__}.{method.__name__}"
-                yield from ((each, label) for each in program.functions if each.partition("[")[0] == compiled)
+                yield from (
+                    (function_name, label)
+                    for function_name in program.functions
+                    if function_name.partition("[")[0] == compiled
+                )

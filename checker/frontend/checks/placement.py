@@ -25,12 +25,12 @@ def _other_roots(program: ir.Program) -> Iterator[tuple[str, str]]:
     """Yield each entry point that is not an action or handler of a process, and what it is."""
     predicates = (*program.properties, *program.assumptions, *program.temporal)
     roles = {
-        "a property": [name for each in predicates for name in (each.function, each.witness) if name],
+        "a property": [name for predicate in predicates for name in (predicate.function, predicate.witness) if name],
         "a @history method": program.histories,
         "a constraint": (*program.constraints, *program.rules),
         "a step of the protocol": (*program.initial, *program.actions),
-        "a @restart method": [each.restart for each in program.processes if each.restart],
-        "the condition of a fault": [each.function for each in program.fault_conditions],
+        "a @restart method": [process.restart for process in program.processes if process.restart],
+        "the condition of a fault": [condition.function for condition in program.fault_conditions],
     }
     return ((name, role) for role, names in roles.items() for name in names)
 

@@ -27,10 +27,10 @@ def check_proof_histories(program: ir.Program) -> Iterator[ModelError]:
 def check_premises(program: ir.Program) -> Iterator[ModelError]:
     """Report premises that are not lemmas declared earlier. This order excludes circular reasoning."""
     methods = list(dict.fromkeys(name for base in reversed(program.cls.__mro__) for name in vars(base)))
-    listed = {each.__name__ for each in (*program.cls.invariants, *program.cls.lemmas)}
-    lemmas = [*(each for each in program.invariants if each.helps), *program.lemmas]
-    lemmas.sort(key=lambda each: -1 if each.name in listed else methods.index(each.name))
-    names = [each.name for each in lemmas]
+    listed = {invariant.__name__ for invariant in (*program.cls.invariants, *program.cls.lemmas)}
+    lemmas = [*(invariant for invariant in program.invariants if invariant.helps), *program.lemmas]
+    lemmas.sort(key=lambda lemma: -1 if lemma.name in listed else methods.index(lemma.name))
+    names = [lemma.name for lemma in lemmas]
     broken = set(methods_with_role(program.cls, MethodRole.LEMMA)).difference(names)  # these have their own errors
     for prop in (*program.properties, *program.assumptions):
         earlier = names[: names.index(prop.name)] if prop.name in names else names * (prop in program.invariants)

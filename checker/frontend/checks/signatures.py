@@ -14,7 +14,7 @@ from ..errors import make_error
 
 def check_messages(program: ir.Program) -> Iterator[ModelError]:
     """Report the uses of messages for which a search would miss some behaviour, or invent one."""
-    uses: list[tuple[ir.RecordT, ir.Node]] = [(h.message, h) for each in program.processes for h in each.handlers]
+    uses: list[tuple[ir.RecordT, ir.Node]] = [(h.message, h) for process in program.processes for h in process.handlers]
     for node in ir.walk(*program.functions.values()):
         if isinstance(node, HEARD):
             uses.append((heard_class(node), node))
@@ -25,8 +25,10 @@ def check_messages(program: ir.Program) -> Iterator[ModelError]:
         for name, type_ in zip(record.names, record.items, strict=True):
             if inner := next(_signed_parts(type_), None):
                 yield make_error("nested-signature", node.place, message=str(record), field=name, signed=str(inner))
-    for record, node in (each for each in uses if isinstance(each[1], ir.HeardWhere)):
-        if other := next((each for each in first if each != record and issubclass(each.cls, record.cls)), None):
+    for record, node in (use for use in uses if isinstance(use[1], ir.HeardWhere)):
+        if other := next(
+            (earlier for earlier in first if earlier != record and issubclass(earlier.cls, record.cls)), None
+        ):
             yield make_error("heard-subclass", node.place, message=str(record), subclass=str(other))
     if any(isinstance(fault, Byzantine) for fault in program.faults):
         yield from _check_forwarding(program)
@@ -35,7 +37,7 @@ def check_messages(program: ir.Program) -> Iterator[ModelError]:
 def _signed_parts(type_: ir.Type) -> Iterator[ir.RecordT]:
     if isinstance(type_, ir.RecordT) and is_signed(type_.cls):
         yield type_
-    yield from (each for part in ir.parts(type_) for each in _signed_parts(part))
+    yield from (signed for part in ir.parts(type_) for signed in _signed_parts(part))
 
 
 def _check_forwarding(program: ir.Program) -> Iterator[ModelError]:
@@ -44,7 +46,7 @@ def _check_forwarding(program: ir.Program) -> Iterator[ModelError]:
         for node in walk_reachable(program, *(program.functions[name] for name in sender.steps)):
             if isinstance(node, ir.Send | ir.Broadcast) and is_signed(ir.variants(node.message.type)[0].cls):
                 for receiver in program.processes:
-                    handles = any(each.message == node.message.type for each in receiver.handlers)
+                    handles = any(handler.message == node.message.type for handler in receiver.handlers)
                     if handles and not (isinstance(program.network, MessageSet) and _covers(node, sender, receiver)):
                         details = {"message": str(node.message.type), "receiver": receiver.name}
                         yield make_error("forwarded-signature", node.place, **details)

@@ -33,7 +33,9 @@ def _find_asymmetries(program: ir.Program) -> Iterator[ir.Asymmetry]:
             names = inference.names(source)
             if isinstance(source.type, ir.BagT):  # values come in the order of their keys
                 names |= {name for key in _key_types(program, source) for name in symmetric_names(program, key)}
-            yield from (each.replaced(hides_failure=True) for each in _notices(skip.iterable.place, names, why))
+            yield from (
+                asymmetry.replaced(hides_failure=True) for asymmetry in _notices(skip.iterable.place, names, why)
+            )
 
 
 def _find_distinctions(program: ir.Program) -> Iterator[ir.Asymmetry]:
@@ -66,12 +68,12 @@ def find_hiding_skips(program: ir.Program) -> Iterator[tuple[Skip, bool]]:
     The others hide it only in some states. But the engines have different orders, and would disagree about which.
     """
     analyses: dict[str, OrderAnalysis] = {}
-    distinguished = cache(lambda: {each.name for each in _find_distinctions(program)})
+    distinguished = cache(lambda: {asymmetry.name for asymmetry in _find_distinctions(program)})
     iterations: dict[int, int] = {}
     for skip in find_skips(program, trusts_parameters=True):
         analysis = analyse_function(program, skip.function, analyses)
         for source in filter(is_unordered, analysis.iterated[id(skip.iterable)]):
-            if any(each.collection is source for each in analysis.found):
+            if any(dependence.collection is source for dependence in analysis.found):
                 continue  # `check_order_free` reports it
             # A search without symmetry has a state for each order of interchangeable members, so it finds the failure.
             # Two iterations would need different orders in one state.

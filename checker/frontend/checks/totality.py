@@ -34,8 +34,8 @@ class Totality:
                 | ir.MapItem(value=table, key=index)
                 | ir.Unwrap(value=ir.MapItem(value=ir.Expr(type=ir.DictT()) as table, key=index))
             ):
-                size = min(_size(each) for _, each in self._sources(function, table))
-                return all(self._is_below(*each, size, clusters) for each in self._sources(function, index))
+                size = min(_size(source) for _, source in self._sources(function, table))
+                return all(self._is_below(*source, size, clusters) for source in self._sources(function, index))
         return False
 
     def _sources(self, function: ir.Function, value: ir.Expr) -> Iterator[tuple[ir.Function, ir.Expr]]:
@@ -49,38 +49,38 @@ class Totality:
                 nodes = ((functions[name], node) for name in names for node in ir.walk(functions[name]))
                 found = [(callee, node.value) for callee, node in nodes if isinstance(node, ir.Return) and node.value]
             case ir.Local(name=name) if name in assigned_once(function):
-                assigned = (each for node in ir.walk(function) for each in assigned_values(node, ir.ToLocal, name))
-                found = [(function, each) for each in assigned] or self._arguments(function, name)
+                assigned = (stored for node in ir.walk(function) for stored in assigned_values(node, ir.ToLocal, name))
+                found = [(function, stored) for stored in assigned] or self._arguments(function, name)
         if not found or (key := (function.name, id(value))) in self._active:
             yield function, value
             return
         self._active.add(key)
-        sources = [source for each in found for source in self._sources(*each)]
+        sources = [source for origin in found for source in self._sources(*origin)]
         self._active.remove(key)
         yield from sources
 
     def _arguments(self, function: ir.Function, name: str) -> list[tuple[ir.Function, ir.Expr]]:
         """Return every argument for a parameter of a helper. Those of a step are not known."""
-        position = [each.name for each in function.parameters].index(name)
+        position = [parameter.name for parameter in function.parameters].index(name)
         callers = () if function.name in self._program.steps else self._program.functions.values()
-        calls = ((each, node) for each in callers for node in ir.walk(each) if isinstance(node, ir.Call))
+        calls = ((caller, node) for caller in callers for node in ir.walk(caller) if isinstance(node, ir.Call))
         return [(caller, call.arguments[position]) for caller, call in calls if function.name in call.functions]
 
     def _is_positive(self, function: ir.Function, value: ir.Expr) -> bool:
-        return all(self._is_positive_source(*each) for each in self._sources(function, value))
+        return all(self._is_positive_source(*source) for source in self._sources(function, value))
 
     def _is_positive_source(self, function: ir.Function, value: ir.Expr) -> bool:
         match value:
             case ir.Literal(value=int(number)):
                 return number > 0
             case ir.Parameter(name=name):
-                if any(each.name == name for each in self._program.parameters):  # a cluster is never empty
+                if any(parameter.name == name for parameter in self._program.parameters):  # a cluster is never empty
                     self.limits.append(Limit(name, 1, None, value.place, "a guard with heard divides by it"))
                 return True
             case ir.Length(value=ir.Members(type=members)):
                 return bool(symmetric_names(self._program, members))
             case ir.Length(value=table):
-                return all(_size(each) for _, each in self._sources(function, table))
+                return all(_size(source) for _, source in self._sources(function, table))
             case ir.Arithmetic(op=ir.ArithmeticOp.ADD, left=left, right=right):
                 pairs = (left, right), (right, left)
                 return any(
@@ -97,8 +97,8 @@ class Totality:
                 return 0 < number <= size
             case ir.Arithmetic(op=ir.ArithmeticOp.REMAINDER, right=ir.Length(value=table)):
                 return all(
-                    isinstance(each.type, ir.SeqT | ir.TupleT) and 0 < _size(each) <= size
-                    for _, each in self._sources(function, table)
+                    isinstance(source.type, ir.SeqT | ir.TupleT) and 0 < _size(source) <= size
+                    for _, source in self._sources(function, table)
                 )
             case ir.Rank(ref=ref) if size:
                 reason = f"a guard with heard looks up each rank among {size} items"
@@ -117,5 +117,5 @@ def _size(table: ir.Expr) -> int:
         case ir.Literal(value=Map() as constant) if not isinstance(table.type, ir.DictT):
             keys = list(constant)
         case ir.MakeMap(keys=given) | ir.MapUpdate(value=ir.Every(), entries=ir.MakeMap(keys=given)):
-            keys = [each.value for each in given if isinstance(each, ir.Literal)]
+            keys = [key.value for key in given if isinstance(key, ir.Literal)]
     return next(index for index in count() if index not in keys)

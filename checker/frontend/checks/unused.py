@@ -92,14 +92,14 @@ class _UnusedFinder:
         module = self._written.__module__
         classes = [v for v in vars(sys.modules[module]).values() if isinstance(v, type) and v.__module__ == module]
         used = {base for process in self._program.processes for cls in process.type.classes for base in cls.__mro__}
-        for protocol in (each for each in classes if issubclass(each, Protocol)):
+        for protocol in (cls for cls in classes if issubclass(cls, Protocol)):
             with suppress(ModelError, NameError):  # another model of the file may be unfinished
                 used.update(base for process in cluster_classes(protocol).values() for base in process.__mro__)
-        used.update([each for base in used for each in _classes_in_subclass_hook(base)])
-        for each in classes:
-            if issubclass(each, Process) and each not in used and not self._sources.cls(each).decorator_list:
-                yield self._without_cluster(each)
-        yield from (self._without_cluster(each) for each in self._imported() if each not in used)
+        used.update([hooked for base in used for hooked in _classes_in_subclass_hook(base)])
+        for cls in classes:
+            if issubclass(cls, Process) and cls not in used and not self._sources.cls(cls).decorator_list:
+                yield self._without_cluster(cls)
+        yield from (self._without_cluster(imported) for imported in self._imported() if imported not in used)
 
     def _imported(self) -> Iterator[type[Process]]:
         """Yield the non-bundled process classes that the module imports but never refers to."""
@@ -151,8 +151,8 @@ class _UnusedFinder:
 
     def _used_by_overridden(self, cls: type, name: str) -> bool:
         """Return whether a helper is used by a method that a subclass overrides."""
-        for below in (each for each in self._classes if issubclass(each, cls)):
-            for other in dict.fromkeys(each for base in cls.__mro__ for each in vars(base)):
+        for below in (subclass for subclass in self._classes if issubclass(subclass, cls)):
+            for other in dict.fromkeys(attribute for base in cls.__mro__ for attribute in vars(base)):
                 inherited, now = find_method(cls, other), find_method(below, other)
                 if inherited and now and now[1] not in cls.__mro__ and self._refers_to(inherited[0], name):
                     return True
@@ -170,7 +170,7 @@ class _UnusedFinder:
 
     def _diagnose(self, cls: type, name: str) -> _UnusedDefinition:
         is_method = find_method(cls, name) is not None
-        known = [each for base in cls.__mro__[1:] for each in vars(base) if not each.startswith("_")]
+        known = [attribute for base in cls.__mro__[1:] for attribute in vars(base) if not attribute.startswith("_")]
         meant = difflib.get_close_matches(name, known, n=1, cutoff=_TYPO_SIMILARITY)
         changes = self._is_candidate(cls) and (
             is_method or isinstance(vars(cls)[name], FieldDeclaration | ParameterDescriptor)
@@ -180,7 +180,7 @@ class _UnusedFinder:
         advice = f"did you mean {meant[0]}?" if meant else _default_advice(cls)
         warns = is_method and cls.__module__ in self._own
         warning = f"{cls.__name__}.{name} is never called: {advice}" if warns else ""
-        is_error = (changes or any(self._may_be_typo(cls, name, each) for each in meant)) and not elsewhere
+        is_error = (changes or any(self._may_be_typo(cls, name, similar) for similar in meant)) and not elsewhere
         return _UnusedDefinition(
             self._sources.attribute(cls, name), what, f"{advice} {_EXPORT_ADVICE}", is_error, warning
         )
@@ -188,7 +188,7 @@ class _UnusedFinder:
     def _is_candidate(self, cls: type) -> bool:
         """Return whether a class is a candidate change itself, as opposed to a base that several of them share."""
         changed = any(issubclass(base, _ROOTS) and base not in _ROOTS for base in cls.__mro__[1:])
-        return changed and cls.__module__ in {each.__module__ for each in self._classes}
+        return changed and cls.__module__ in {own.__module__ for own in self._classes}
 
     def _may_be_typo(self, cls: type, name: str, meant: str) -> bool:
         """Return whether `name` may be a misspelling of `meant`. A cluster of unrelated processes is not."""
@@ -214,7 +214,7 @@ class _UnusedFinder:
         """The members of structural interfaces. A class may define them for a property that is not listed now."""
         prefixes = (_INVARIANTS, *self._own)
         modules = [sys.modules[name] for name in list(sys.modules) if name.startswith(prefixes)]
-        return {name for module in modules for each in vars(module).values() for name in _members(each)}
+        return {name for module in modules for value in vars(module).values() for name in _members(value)}
 
     def _is_mentioned(self, cls: type, name: str) -> bool:
         """Return whether the module of `cls` refers to the name, in code or in a string."""
@@ -238,8 +238,8 @@ def _default_advice(cls: type) -> str:
     return f"override an existing method, decorate {marks}, or remove it"
 
 
-def _members(each: object) -> tuple[str, ...]:
-    return interface(each) if isinstance(each, type) and getattr(each, "_is_protocol", False) else ()
+def _members(value: object) -> tuple[str, ...]:
+    return interface(value) if isinstance(value, type) and getattr(value, "_is_protocol", False) else ()
 
 
 def _is_in_a_base(cls: type, name: str) -> bool:

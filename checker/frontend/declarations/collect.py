@@ -30,7 +30,8 @@ _EQUALITY = ("__eq__", "__ne__", "__hash__", "__bool__", "__len__", "__setattr__
 _ARITHMETIC = ("add", "sub", "mul", "floordiv", "mod", "divmod")
 _OTHER_OPERATORS = ("neg", "pos", "abs", "int", "index", "getitem", "iter", "reversed", "contains")
 _OPERATORS = tuple(
-    f"__{name}__" for name in (*(side + each for side in ("", "r", "i") for each in _ARITHMETIC), *_OTHER_OPERATORS)
+    f"__{name}__"
+    for name in (*(side + operator for side in ("", "r", "i") for operator in _ARITHMETIC), *_OTHER_OPERATORS)
 )
 _SENDING = ("send", "broadcast", "disconnect")
 _CONSTRUCTION = ("__new__", "__init__", "__post_init__", "__getattribute__", "__getattr__")
@@ -79,8 +80,8 @@ class DeclarationCollector:
         for base in (base for base in cls.__mro__ if not base.__module__.startswith(_LANGUAGE) and base is not object):
             for node in self.sources.cls(base).body:
                 named = ast.walk(node.annotation) if isinstance(node, ast.AnnAssign) else ()
-                if any(isinstance(each, ast.Name) and each.id == name for each in named):
-                    known = [each for each in vars(sys.modules[base.__module__]) if not each.startswith("_")]
+                if any(isinstance(part, ast.Name) and part.id == name for part in named):
+                    known = [defined for defined in vars(sys.modules[base.__module__]) if not defined.startswith("_")]
                     return make_error(
                         "unknown-name",
                         place_of(self.sources.file(base), node),
@@ -304,7 +305,7 @@ def handled_messages(cls: type, name: str) -> tuple[type, ...]:
     code = methods[-1].__code__
     parameters = code.co_varnames[1 : code.co_argcount]
     hints: dict[str, Any] = {}
-    for each in methods:
-        hints |= type_hints(each)
+    for method in methods:
+        hints |= type_hints(method)
     kind = hints.get(parameters[0]) if 1 <= len(parameters) <= 2 else None
     return message_classes(kind)

@@ -50,7 +50,7 @@ def _overrides_builtin(value: object) -> bool:
     base = next((base for base in (int, tuple, frozenset, Map) if isinstance(value, base)), None)
     if base is None or type(value) is base:
         return False
-    methods = {name for cls in user_classes(type(value)) for name, each in vars(cls).items() if callable(each)}
+    methods = {name for cls in user_classes(type(value)) for name, member in vars(cls).items() if callable(member)}
     return any(name.startswith("__") or hasattr(base, name) for name in methods - _HARMLESS)
 
 
@@ -114,18 +114,23 @@ class DefaultTranslator:
             case (list() | tuple(), ir.SeqT(item=item)) | (set(), ir.SetT(item=item)):
                 make = ir.MakeSet if isinstance(wanted, ir.SetT) else ir.MakeSeq
                 members = sorted(value, key=repr) if isinstance(value, set) else value
-                return make(place, wanted, tuple(self.lower(each, item, items) for each in members))
+                return make(place, wanted, tuple(self.lower(member, item, items) for member in members))
             case dict() | Map(), ir.MapT():
                 keys = tuple(self.lower(key, wanted.key, PLAIN) for key in value)
-                values = tuple(self.lower(each, ir.map_item(wanted), items) for each in value.values())
+                values = tuple(self.lower(entry, ir.map_item(wanted), items) for entry in value.values())
                 return ir.MakeMap(place, ir.MapT(wanted.key, ir.map_item(wanted)), keys, values)
             case tuple(), ir.TupleT(items=types) if len(types) == len(value):
                 return ir.MakeTuple(
-                    place, wanted, tuple(self.lower(value[i], each, part(form, i)) for i, each in enumerate(types))
+                    place,
+                    wanted,
+                    tuple(self.lower(value[i], item_type, part(form, i)) for i, item_type in enumerate(types)),
                 )
-        for record in (each for each in ir.variants(wanted) if each.cls is type(value)):
+        for record in (variant for variant in ir.variants(wanted) if variant.cls is type(value)):
             fields = zip(record.names, record.items, strict=True)
-            parts = (self.lower(getattr(value, name), each, part(form, (record.cls, name))) for name, each in fields)
+            parts = (
+                self.lower(getattr(value, name), field_type, part(form, (record.cls, name)))
+                for name, field_type in fields
+            )
             return ir.MakeRecord(place, record, tuple(parts))
         return None
 

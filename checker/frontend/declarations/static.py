@@ -113,7 +113,7 @@ def bound_to_dict(scope: LocalScope, name: str) -> bool:
     """Return whether a function assigns a new dict, or a new list that may contain some, to a local variable."""
     for node in ast.walk(scope.unit.definition):
         if isinstance(node, ast.Assign) and any(
-            isinstance(each, ast.Name) and each.id == name for each in node.targets
+            isinstance(target, ast.Name) and target.id == name for target in node.targets
         ):
             called = resolve_static(scope, node.value.func) if isinstance(node.value, ast.Call) else None
             is_display = isinstance(node.value, ast.Dict | ast.DictComp | ast.List | ast.ListComp)
@@ -169,7 +169,7 @@ def lower_global(scope: LocalScope, node: ast.expr, value: object, hint: ir.Type
 
 def _display(node: ast.expr, value: Any) -> ast.expr:
     """Return the source of a copy of a list, set or dict."""
-    items: list[ast.expr] = [ast.Constant(each) for each in (sorted(value, key=repr) if type(value) is set else value)]
+    items: list[ast.expr] = [ast.Constant(item) for item in (sorted(value, key=repr) if type(value) is set else value)]
     if isinstance(value, dict):
         return ast.Dict([*items], list(map(ast.Constant, value.values())))
     if isinstance(value, list):
@@ -183,7 +183,7 @@ def _is_literal(value: Any, seen: set[int]) -> bool:
         return False
     seen.add(id(value))
     items = value.values() if isinstance(value, dict) else value
-    return all(_is_literal(each, seen) for each in items if isinstance(each, _MUTABLE))
+    return all(_is_literal(item, seen) for item in items if isinstance(item, _MUTABLE))
 
 
 def _suggest_instance(name: str, cls: type) -> str:

@@ -116,4 +116,4 @@ def user_classes(cls: type) -> list[type]:
 def subclasses(cls: type) -> list[type]:
     """Return a class and all that derive from it."""
     direct: list[type] = cls.__subclasses__()
-    return [cls, *(each for child in direct for each in subclasses(child))]
+    return [cls, *(below for child in direct for below in subclasses(child))]

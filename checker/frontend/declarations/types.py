@@ -47,7 +47,9 @@ class Annotations:
         """Replace each process class that is in no cluster by its subclasses that are, as in a candidate change."""
         match type_:
             case ir.ProcessT(classes=classes) if set(classes).isdisjoint(self.processes):
-                return ir.ProcessT(tuple(each for each in self.processes if issubclass(each, classes)) or classes)
+                return ir.ProcessT(
+                    tuple(process for process in self.processes if issubclass(process, classes)) or classes
+                )
             case ir.SeqT(item=item) | ir.OptionalT(item=item):
                 return type_.replaced(item=self.concrete(item))
             case ir.TupleT(items=items):
@@ -172,7 +174,9 @@ def _united_refs(hint: Hint) -> list[str]:
     """Return the classes in a union such as `Ref[A] | Ref[B]`, wherever an annotation has one."""
     arguments = typing.get_args(hint)
     if origin_of(hint) in (typing.Union, types.UnionType):
-        classes = [format_annotation(typing.get_args(each)[0]) for each in arguments if origin_of(each) is Ref]
+        classes = [
+            format_annotation(typing.get_args(argument)[0]) for argument in arguments if origin_of(argument) is Ref
+        ]
         if len(classes) > 1:
             return classes
     return next(filter(None, map(_united_refs, arguments)), [])
@@ -183,8 +187,8 @@ def ref_arguments(hint: Hint) -> Iterator[Hint]:
     if origin_of(hint) is Ref:
         yield from typing.get_args(hint)
     else:
-        for each in typing.get_args(hint):
-            yield from ref_arguments(each)
+        for argument in typing.get_args(hint):
+            yield from ref_arguments(argument)
 
 
 def _set(annotations: Annotations, arguments: tuple[Hint, ...]) -> ir.Type | None:
@@ -224,7 +228,7 @@ def _bounded(type_: ir.Type, highest: int | None) -> ir.Type:
         case ir.OptionalT(item=item):
             return ir.OptionalT(_bounded(item, highest))
         case ir.TupleT(items=items):
-            return ir.TupleT(tuple(_bounded(each, highest and 7) for each in items))
+            return ir.TupleT(tuple(_bounded(item_type, highest and 7) for item_type in items))
         case ir.SetT(item=item):
             return ir.SetT(_bounded(item, 15))
         case ir.SeqT(item=item, most=most):

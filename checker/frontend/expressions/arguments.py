@@ -61,7 +61,7 @@ def _apply_getter(scope: LocalScope, function: ast.expr, item: ast.expr) -> ast.
     elif isinstance(function, ast.Call) and not function.keywords:
         kind = resolve_static(scope, function.func)
         try:
-            names = [ast.literal_eval(each) for each in function.args]
+            names = [ast.literal_eval(argument) for argument in function.args]
         except ValueError:
             return None
     else:
@@ -82,22 +82,26 @@ def _attribute(owner: ast.expr, name: str) -> ast.expr:
 
 def expand_starred(scope: LocalScope, node: ast.Call) -> ast.Call:
     """Replace each `*items` in a call by its items, if it is a tuple of fixed length."""
-    if not any(isinstance(each, ast.Starred) for each in node.args):
+    if not any(isinstance(argument, ast.Starred) for argument in node.args):
         return node
     expanded = copy.copy(node)
     expanded.args = []
-    for each in node.args:
-        value = each.value if isinstance(each, ast.Starred) and not isinstance(each.value, ast.GeneratorExp) else None
+    for argument in node.args:
+        value = (
+            argument.value
+            if isinstance(argument, ast.Starred) and not isinstance(argument.value, ast.GeneratorExp)
+            else None
+        )
         type_ = value and as_tuple(scope.non_optional(value)).type
         if value is not None and isinstance(type_, ir.TupleT) and type_.items:
-            expanded.args += [build.subscript(value, index, each) for index in range(len(type_.items))]
+            expanded.args += [build.subscript(value, index, argument) for index in range(len(type_.items))]
         else:
-            expanded.args.append(each)
+            expanded.args.append(argument)
     return expanded
 
 
 def check_not_starred(scope: LocalScope, node: ast.Call) -> None:
     """Raise `outside-subset` if a call still has a starred argument."""
-    for each in node.args:
-        if isinstance(each, ast.Starred):
-            raise unsupported_error(scope, each, "* before this argument")
+    for argument in node.args:
+        if isinstance(argument, ast.Starred):
+            raise unsupported_error(scope, argument, "* before this argument")

@@ -80,7 +80,7 @@ def lower_member(scope: LocalScope, node: ast.Attribute, owner: ir.Expr, name: s
     if (classes := value_classes(owner.type)) and all(is_property(cls, name) for cls in classes):
         return call_value_method(scope, node, owner, name, lambda function: ())
     match owner.type:
-        case ir.EnumT(cls=cls) if name == "value" and all(type(each.value) is int for each in cls):
+        case ir.EnumT(cls=cls) if name == "value" and all(type(member.value) is int for member in cls):
             return enum_table(owner, ir.Int())
         case ir.RecordT(cls=record) if record is RunningTimer and name != "slot":
             raise scope.error("timer-read", node)
@@ -114,7 +114,7 @@ def lower_member(scope: LocalScope, node: ast.Attribute, owner: ir.Expr, name: s
 
 def value_classes(type_: ir.Type) -> list[type]:
     """Return the classes of a record, union or enum type, which may define methods."""
-    return [type_.cls] if isinstance(type_, ir.EnumT) else [each.cls for each in ir.variants(type_)]
+    return [type_.cls] if isinstance(type_, ir.EnumT) else [variant.cls for variant in ir.variants(type_)]
 
 
 def call_value_method(
@@ -127,7 +127,9 @@ def call_value_method(
         method = find_method(cls, name)
         assert method is not None
         arguments = (owner if type_ == owner.type else ir.Recast(owner.place, type_, owner), *bind(method[0]))
-        lowered = scope.compiler.function(method[0], None, tuple(each.type for each in arguments), scope.place(node))
+        lowered = scope.compiler.function(
+            method[0], None, tuple(argument.type for argument in arguments), scope.place(node)
+        )
         calls.append((cls, ir.Call(scope.place(node), lowered.returns, (lowered.name,), None, arguments)))
     joined = ir.unite(*(call.type for _, call in calls))
     if joined is None:
@@ -227,7 +229,7 @@ def _lower_field(
     joined = ir.join_all(list(types))
     if len(types) == len(classes) and joined is not None:
         return ir.ReadField(scope.place(node), types[0] if len(types) == 1 else joined, owner, name)
-    added = [each[name].type for each in map(symbols.disk_fields, classes) if name in each]
+    added = [on_disk[name].type for on_disk in map(symbols.disk_fields, classes) if name in on_disk]
     if len(added) == len(classes) and (joined := ir.join_all(added)) is not None:
         scope.compiler.notes.lost_writes.append((scope.unit.name, scope.place(node)))
         return ir.ReadField(scope.place(node), added[0] if len(added) == 1 else joined, owner, name)
@@ -261,19 +263,19 @@ def _lower_class_constant(
 ) -> ir.Expr:
     """Translate a read of a class attribute through a process, protocol or record."""
     values = [lower_global(scope, node, getattr(cls, name), None) for cls in classes]
-    if len(classes) == 1 and not any(isinstance(each, ir.Call) or may_fail((each,)) for each in ir.walk(owner)):
+    if len(classes) == 1 and not any(isinstance(part, ir.Call) or may_fail((part,)) for part in ir.walk(owner)):
         return values[0]
-    joined, place = ir.unite(*(each.type for each in values)), scope.place(node)
+    joined, place = ir.unite(*(constant.type for constant in values)), scope.place(node)
     if joined is None:
         raise scope.error("no-common-type", node, left=ir.describe(values[0].type), right=ir.describe(values[-1].type))
-    *others, result = results = [convert(each, joined) or each for each in values]
+    *others, result = results = [convert(constant, joined) or constant for constant in values]
     if ir.variants(owner.type):
         for cls, value in zip(classes, others or results, strict=False):
             result = ir.Conditional(place, joined, ir.IsInstance(place, ir.Bool(), owner, (cls,)), value, result)
         return result
     types = [ir.ProcessT((cls,)) if issubclass(cls, Process) else owner.type for cls in classes]
     methods = [wrap_method(scope, name, type_, result) for type_, result in zip(types, results, strict=True)]
-    return ir.Call(place, joined, tuple(each.name for each in methods), owner, ())
+    return ir.Call(place, joined, tuple(method.name for method in methods), owner, ())
 
 
 def call_methods(

@@ -80,7 +80,7 @@ def _quantified(quantifier: ir.Quantifier) -> Builtin:
         generators, _ = free_clauses(scope, body, generators)
         lowered = ir.Quantified(scope.place(node), ir.Bool(), quantifier, body, generators)
         flat = flatten_generator(node.args[0]) if isinstance(node.args[0], ast.GeneratorExp) else None
-        if flat and may_fail(with_callees(scope.compiler.functions, *(each.iterable for each in generators))):
+        if flat and may_fail(with_callees(scope.compiler.functions, *(generator.iterable for generator in generators))):
             # Python stops an inner generator at the deciding item, before a later one can fail.
             return lower(scope, ast.copy_location(ast.Call(node.func, [flat], []), node), hint)
         is_list = isinstance(node.args[0], ast.ListComp)
@@ -358,7 +358,7 @@ def _rank(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
 
 def _replace(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
     lowered = lower_replace(scope, node)
-    if any(is_named_tuple(each.cls) for each in ir.variants(lowered.type)):
+    if any(is_named_tuple(variant.cls) for variant in ir.variants(lowered.type)):
         raise scope.error("unknown-call", node, name="replace of a named tuple", advice="use its method _replace(...)")
     return lowered
 
@@ -415,7 +415,7 @@ def _next(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
 
 def _divmod(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
     check_arguments(scope, node, 2, 2)
-    left, right = (scope.of(each, ir.Int(), "divmod") for each in node.args)
+    left, right = (scope.of(argument, ir.Int(), "divmod") for argument in node.args)
     operators = ir.ArithmeticOp.DIVIDE, ir.ArithmeticOp.REMAINDER
     return build.make_tuple(
         scope.place(node), *(ir.Arithmetic(scope.place(node), ir.Int(), op, left, right) for op in operators)

@@ -129,13 +129,15 @@ def _static_call(scope: LocalScope, node: ast.Call, target: object, hint: ir.Typ
     if isinstance(target, type) and module == scope.unit.function.__module__:
         details = {"record": target.__name__, "problem": "is not decorated with @record or @message"}
         raise scope.error("not-a-record", node, **details)
-    advice = next((text for each, text in _CALL_ADVICE.items() if each == target), _MODULE_ADVICE.get(module, _ADVICE))
+    advice = next(
+        (text for builtin, text in _CALL_ADVICE.items() if builtin == target), _MODULE_ADVICE.get(module, _ADVICE)
+    )
     raise scope.error("unknown-call", node, name=ast.unparse(node.func), advice=advice)
 
 
 def _has_numbers(cls: type[Enum]) -> bool:
     """Return whether calling an enum class only looks up a member by its integer value."""
-    return all(type(each.value) is int for each in cls) and defining_class(cls, "_missing_") is Enum
+    return all(type(member.value) is int for member in cls) and defining_class(cls, "_missing_") is Enum
 
 
 def _is_model_function(function: FunctionType) -> bool:
@@ -258,7 +260,7 @@ def _lower_static_method(
     scope: LocalScope, node: ast.Call, owner: ir.Expr, classes: tuple[type, ...], name: str
 ) -> ir.Expr:
     targets = {getattr(cls, name, None) for cls in classes}
-    if len(targets) > 1 or may_fail(ir.walk(owner)) or any(isinstance(each, ir.Call) for each in ir.walk(owner)):
+    if len(targets) > 1 or may_fail(ir.walk(owner)) or any(isinstance(part, ir.Call) for part in ir.walk(owner)):
         advice = f"call it through its class: {classes[0].__name__}.{name}(...)"
         raise scope.error("unknown-call", node, name=ast.unparse(node.func), advice=advice)
     return _static_call(scope, node, targets.pop(), None)
@@ -315,8 +317,11 @@ def _lower_process_builtin(scope: LocalScope, node: ast.Call, owner: ir.Expr, na
         if isinstance(owner, ir.Self | ir.Local):
             return members
         # The result does not depend on the receiver, but evaluating the receiver may fail.
-        lowered = [wrap_method(scope, name, ir.ProcessT((each,)), members) for each in ir.owner_classes(owner.type)]
-        return ir.Call(members.place, members.type, tuple(each.name for each in lowered), owner, ())
+        lowered = [
+            wrap_method(scope, name, ir.ProcessT((owner_class,)), members)
+            for owner_class in ir.owner_classes(owner.type)
+        ]
+        return ir.Call(members.place, members.type, tuple(method.name for method in lowered), owner, ())
     if name != "is_quorum":
         raise scope.error("unknown-call", node, name=name, advice=_ADVICE)
     signature = Signature(name, ("members",), (ir.SetT(ir.RefT(Process)),), {})
@@ -343,14 +348,14 @@ def _lower_protocol_builtin(scope: LocalScope, node: ast.Call, owner: ir.Expr, n
 
 def _without_acknowledgement(scope: LocalScope, node: ast.Call, name: str) -> ast.Call:
     """Remove `correct_only` from a query of the network. Raise `forged-messages` if it is needed and missing."""
-    given = next((each.value for each in node.keywords if each.arg == "correct_only"), None)
+    given = next((keyword.value for keyword in node.keywords if keyword.arg == "correct_only"), None)
     if given is not None and not (isinstance(given, ast.Constant) and isinstance(given.value, bool)):
         details = {"wanted": "a literal bool for correct_only", "actual": ast.unparse(given)}
         raise scope.error("wrong-arguments", given, function=name, **details)
     has_lies = any(isinstance(fault, Byzantine) for fault in scope.compiler.symbols.protocol.faults)
     if has_lies and name in _NETWORK_QUERIES and not getattr(given, "value", False):
         raise scope.error("forged-messages", node, function=name)
-    others = [each for each in node.keywords if each.arg != "correct_only"]
+    others = [keyword for keyword in node.keywords if keyword.arg != "correct_only"]
     return node if given is None else ast.copy_location(ast.Call(node.func, node.args, others), node)
 
 

@@ -28,7 +28,7 @@ _MUTATORS = frozenset(
     name
     for kind in (list, set, dict)
     for name in dir(kind)
-    if not any(hasattr(each, name) for each in (tuple, frozenset, Mapping))
+    if not any(hasattr(kind, name) for kind in (tuple, frozenset, Mapping))
 ) - {"copy", "fromkeys"}
 _SET_OPERATIONS: MappingProxyType[str, ir.SetOp] = MappingProxyType(
     {
@@ -117,9 +117,11 @@ def _set_operation(scope: LocalScope, node: ast.Call, owner: ir.Expr) -> ir.Expr
 
 def _members_of_all(sets: ast.Starred, lacking: ast.expr | None) -> ast.expr:
     """Return the union of several collections or, with `lacking`, the members of that set which one of them lacks."""
-    each, member = (build.name(build.temporary(sets, purpose), sets) for purpose in ("collection", "member"))
-    members = each if lacking is None else ast.Call(ast.Attribute(lacking, "difference", ast.Load()), [each], [])
-    clauses = [ast.comprehension(each, sets.value, [], 0), ast.comprehension(member, members, [], 0)]
+    collection, member = (build.name(build.temporary(sets, purpose), sets) for purpose in ("collection", "member"))
+    members = (
+        collection if lacking is None else ast.Call(ast.Attribute(lacking, "difference", ast.Load()), [collection], [])
+    )
+    clauses = [ast.comprehension(collection, sets.value, [], 0), ast.comprehension(member, members, [], 0)]
     return build.at(ast.SetComp(member, clauses), sets)
 
 
@@ -129,7 +131,7 @@ def _as_quantifier(scope: LocalScope, node: ast.Call, owner: ir.Expr, test: ast.
     if not (isinstance(given, ast.GeneratorExp) and isinstance(node.func, ast.Attribute)):
         return None
     items = lower_generator(scope, given)
-    is_ordered = not any(isinstance(each, ir.Generator) and is_unordered(each.iterable) for each in ir.walk(items))
+    is_ordered = not any(isinstance(part, ir.Generator) and is_unordered(part.iterable) for part in ir.walk(items))
     is_nested = isinstance(given.generators[0].iter, ast.GeneratorExp)  # its items are computed one by one too
     if is_ordered or not may_fail(with_callees(functions, *([items] if is_nested else deferred_parts(items)))):
         return None
@@ -191,7 +193,7 @@ def find_index(scope: LocalScope, node: ast.Call, owner: ir.Expr) -> ir.Expr:
     pairs = ir.SeqT(ir.TupleT((ir.Int(), *ir.parts(count.value.type))))
     numbered = ir.Enumerate(build.fresh(place), pairs, count.value, build.integer(place, 0))
     clause, (index, item) = build.each_item(place, numbered, "position$", "candidate$")
-    bounds = [scope.of(each, ir.Int(), "an index") for each in node.args[1:]]
+    bounds = [scope.of(argument, ir.Int(), "an index") for argument in node.args[1:]]
     within = (
         ir.Order(build.fresh(place), ir.Bool(), op, index, _from_start(bound, count.value))
         for op, bound in zip((ir.OrderOp.GREATER_EQUAL, ir.OrderOp.LESS), bounds, strict=False)

@@ -49,7 +49,7 @@ def _negate_if(scope: LocalScope, node: ast.expr, value: ir.Expr, negated: bool)
 
 def _is_identity_equality(left: ir.Expr, right: ir.Expr) -> bool:
     """Return whether `is` means the same as `==`. A string or an `IntEnum` can equal another object."""
-    one, other = (each.item if isinstance(each, ir.OptionalT) else each for each in (left.type, right.type))
+    one, other = (type_.item if isinstance(type_, ir.OptionalT) else type_ for type_ in (left.type, right.type))
     if ir.NoneT() not in (one, other) and (ir.strings(one) or (ir.is_int_enum(one) != ir.is_int_enum(other))):
         return False
     if _comparison_type(one, other) is None and may_be_equal(one, other):

@@ -79,13 +79,13 @@ def lower_clauses(
 ) -> tuple[LocalScope, tuple[ir.Generator, ...]]:
     """Translate the clauses of a comprehension. Return the scope of its body, and the generators."""
     inner = scope.inner()
-    generators, clauses = [], [each for clause in clauses for each in _split_at_assignments(scope, clause)]
+    generators, clauses = [], [part for clause in clauses for part in _split_at_assignments(scope, clause)]
     for number, clause in enumerate(clauses):
         if clause.is_async:
             raise unsupported_error(scope, clause.iter, "await")
         source, item = lower_loop_source(inner, clause.iter)
         # The targets of later clauses already hide outer variables here.
-        later = (node for each in clauses[number + 1 :] for node in ast.walk(each.target))
+        later = (node for later_clause in clauses[number + 1 :] for node in ast.walk(later_clause.target))
         inner.locals |= {node.id: Ambiguous((UNBOUND,)) for node in later if isinstance(node, ast.Name)}
         target = bind_pattern(inner, clause.target, item)
         tests = []
@@ -110,7 +110,7 @@ def _split_at_assignments(scope: LocalScope, clause: ast.comprehension) -> list[
             tests[:0] = test.values
             continue
         while isinstance(first, ast.Compare | ast.BinOp | ast.UnaryOp | ast.Attribute):
-            first = next(each for each in ast.iter_child_nodes(first) if isinstance(each, ast.expr))
+            first = next(child for child in ast.iter_child_nodes(first) if isinstance(child, ast.expr))
         if isinstance(first, ast.NamedExpr) and _is_bound_once(scope, first.target.id):
             pieces.append(ast.comprehension(first.target, build.at(ast.Tuple([first.value], ast.Load()), first), [], 0))
             test = copy.deepcopy(test, {id(first): build.name(first.target.id, first)})
@@ -120,7 +120,7 @@ def _split_at_assignments(scope: LocalScope, clause: ast.comprehension) -> list[
 
 def _is_bound_once(scope: LocalScope, name: str) -> bool:
     nodes = ast.walk(scope.unit.definition)
-    count = sum(isinstance(each, ast.Name) and each.id == name and isinstance(each.ctx, ast.Store) for each in nodes)
+    count = sum(isinstance(node, ast.Name) and node.id == name and isinstance(node.ctx, ast.Store) for node in nodes)
     return count <= 1 and name not in scope.locals
 
 

@@ -35,8 +35,8 @@ def convert(value: ir.Expr, wanted: ir.Type) -> ir.Expr | None:
 
 
 def _convert_all(values: Sequence[ir.Expr], wanted: ir.Type) -> tuple[ir.Expr, ...] | None:
-    items = [convert(each, wanted) for each in values]
-    known = tuple(each for each in items if each is not None)
+    items = [convert(value, wanted) for value in values]
+    known = tuple(item for item in items if item is not None)
     return known if len(known) == len(items) else None
 
 
@@ -68,15 +68,17 @@ def _recast(value: ir.Expr, wanted: ir.Type) -> ir.Expr:
         case ir.MakeSeq(items=items) | ir.MakeSet(items=items), ir.SeqT(item=item) | ir.SetT(item=item) if (
             not ir.variants(item)
         ):
-            return value.replaced(type=wanted, items=tuple(_recast(each, item) for each in items))
+            return value.replaced(type=wanted, items=tuple(_recast(element, item) for element in items))
         case ir.MakeMap() | ir.MapOf(), ir.MapT() if not any(map(ir.variants, ir.parts(wanted))):
             return dict_entries(value, wanted)
         case ir.MakeTuple(items=items), ir.TupleT(items=types):
             return ir.MakeTuple(place, wanted, tuple(map(_recast, items, types)))
         case ir.MakeTuple(items=items), ir.SeqT(item=item):
-            return ir.MakeSeq(place, wanted, tuple(_recast(each, item) for each in items))
+            return ir.MakeSeq(place, wanted, tuple(_recast(element, item) for element in items))
         case ir.Expr(type=ir.TupleT(items=types)), _ if not any(map(ir.variants, types)):
-            parts = tuple(ir.TupleItem(build.fresh(place), each, value, index) for index, each in enumerate(types))
+            parts = tuple(
+                ir.TupleItem(build.fresh(place), item_type, value, index) for index, item_type in enumerate(types)
+            )
             return _recast(ir.MakeTuple(place, value.type, parts), wanted)
     return _recast_items(value, wanted)
 
@@ -99,12 +101,12 @@ def _canonical(value: Any, type_: ir.Type) -> object:
         case ir.OptionalT(item=item):
             return _canonical(value, item)
         case ir.SeqT(item=item) | ir.SetT(item=item):
-            return (tuple if isinstance(type_, ir.SeqT) else frozenset)(_canonical(each, item) for each in value)
+            return (tuple if isinstance(type_, ir.SeqT) else frozenset)(_canonical(part, item) for part in value)
         case ir.MapT():
-            return Map({_canonical(key, type_.key): _canonical(each, type_.value) for key, each in value.items()})
+            return Map({_canonical(key, type_.key): _canonical(part, type_.value) for key, part in value.items()})
         case ir.TupleT(items=items):
             return tuple(map(_canonical, value, items))
-    (record,) = (each for each in ir.variants(type_) if each.cls is type(value))
+    (record,) = (variant for variant in ir.variants(type_) if variant.cls is type(value))
     return record.cls(*map(_canonical, (getattr(value, name) for name in record.names), record.items))
 
 
@@ -115,9 +117,9 @@ def _has_strings(type_: ir.Type) -> bool:
 def enum_table(value: ir.Expr, wanted: ir.Type) -> ir.Expr:
     """Convert an enum member to its integer value, or a string to a larger `Literal` type."""
     assert isinstance(value.type, ir.EnumT)
-    table: dict[Any, Any] = {each: each.value for each in enum_members(value.type.cls)}
+    table: dict[Any, Any] = {member: member.value for member in enum_members(value.type.cls)}
     if isinstance(wanted, ir.EnumT):
-        table = {each: wanted.cls(each) for each in table}
+        table = {member: wanted.cls(member) for member in table}
     result = wanted if isinstance(wanted, ir.EnumT) else ir.Int(min(table.values()), max(table.values()))
     place = build.fresh(value.place)
     return ir.MapItem(place, result, ir.Literal(place, ir.MapT(value.type, result), Map(table)), value)
@@ -160,7 +162,7 @@ def dict_entries(value: ir.Expr, wanted: ir.MapT) -> ir.Expr:
             return entries
         case ir.MakeMap(keys=keys, values=values):
             return ir.MakeMap(
-                value.place, type_, tuple(map(key_of, keys)), tuple(dict_entry(wanted, each) for each in values)
+                value.place, type_, tuple(map(key_of, keys)), tuple(dict_entry(wanted, entry) for entry in values)
             )
         case ir.MapOf():
             return value.replaced(type=type_, key=key_of(value.key), value=dict_entry(wanted, value.value))
@@ -172,10 +174,10 @@ def _recast_items(value: ir.Expr, wanted: ir.Type) -> ir.Expr:
     place = value.place
     if not isinstance(value.type, ir.SetT | ir.SeqT):
         raise make_error("union-inside", place, wanted=ir.describe(wanted), actual=ir.describe(value.type))
-    each = ir.Local(place, value.type.item, "item$")
-    generator = ir.Generator(place, ir.Pattern(place, each.type, each.name), value, ())
+    variable = ir.Local(place, value.type.item, "item$")
+    generator = ir.Generator(place, ir.Pattern(place, variable.type, variable.name), value, ())
     lowered = ir.SetOf if isinstance(wanted, ir.SetT) else ir.SeqOf
-    return lowered(place, wanted, _recast(each, *ir.parts(wanted)), (generator,))
+    return lowered(place, wanted, _recast(variable, *ir.parts(wanted)), (generator,))
 
 
 def _widen(value: ir.Expr, wanted: ir.Type) -> ir.Expr:

@@ -37,7 +37,7 @@ def content_type(type_: ir.Type) -> ir.Type:
 def _contents(cls: type[Enum]) -> dict[Enum, Any]:
     """Return the integer or string that each member is, which need not be its `value`."""
     plain: Any = int.__int__ if issubclass(cls, int) else str.__str__
-    return {each: plain(each) for each in enum_members(cls)}
+    return {member: plain(member) for member in enum_members(cls)}
 
 
 def _is_tuple(type_: ir.Type) -> bool:
@@ -54,7 +54,7 @@ def content_of(value: ir.Expr) -> ir.Expr:
             return (to_integer(value) or value).replaced(type=wanted)
         case ir.Expr(type=ir.EnumT(cls=cls)), _:
             make = wanted.cls if isinstance(wanted, ir.EnumT) else int
-            table = Map({each: make(content) for each, content in _contents(cls).items()})
+            table = Map({enum_member: make(content) for enum_member, content in _contents(cls).items()})
             return ir.MapItem(place, wanted, ir.Literal(place, ir.MapT(value.type, wanted), table), value)
         case _, ir.TupleT():
             return ir.MakeTuple(place, wanted, tuple(map(content_of, fields_of(value))))
@@ -80,11 +80,11 @@ def may_be_equal(one: ir.Type, other: ir.Type) -> bool:
         case ir.TupleT(items=left), ir.TupleT(items=right):
             return len(left) == len(right) and all(map(may_be_equal, left, right))
         case (ir.TupleT(items=items), ir.SeqT(item=item)) | (ir.SeqT(item=item), ir.TupleT(items=items)):
-            return all(may_be_equal(each, item) for each in items)
+            return all(may_be_equal(own_item, item) for own_item in items)
         case (ir.SeqT(), ir.SeqT()) | (ir.SetT(), ir.SetT()) | (ir.MapT(), ir.MapT()) | (ir.Int(), ir.Int()):
             return True  # collections may be empty
         case ir.EnumT(cls=left), ir.EnumT(cls=right):
-            return any(each in enum_members(right) for each in enum_members(left))
+            return any(member in enum_members(right) for member in enum_members(left))
         case ir.RefT(cls=left), ir.RefT(cls=right):
-            return any(issubclass(each, right) for each in subclasses(left))
+            return any(issubclass(subclass, right) for subclass in subclasses(left))
     return bool(set(ir.variants(one)) & set(ir.variants(other))) or ir.join(one, other) is not None

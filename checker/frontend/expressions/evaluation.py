@@ -21,7 +21,7 @@ def with_callees(functions: Mapping[str, ir.Function], *nodes: ir.Node) -> Itera
 
 def read_names(functions: Mapping[str, ir.Function], *nodes: ir.Node) -> set[str]:
     """Return the local variables that some expressions read, and the fields that they or their callees read."""
-    fields = {each.name for each in with_callees(functions, *nodes) if isinstance(each, ir.ReadField)}
+    fields = {node.name for node in with_callees(functions, *nodes) if isinstance(node, ir.ReadField)}
     return fields.union(*map(free_variables, nodes))
 
 

@@ -35,9 +35,11 @@ def lower_heard(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.E
     type_ = message.type if message else scope.compiler.annotations.find(cls)
     records = ir.variants(type_) if type_ else ()
     is_pattern = where is not None and not (isinstance(where, ast.Constant) and where.value is None)
-    if not records or not all(each.is_message for each in records) or (message and is_pattern):
+    if not records or not all(variant.is_message for variant in records) or (message and is_pattern):
         raise scope.error("heard-argument", node, actual=ast.unparse(node)[len(ast.unparse(node.func)) :])
-    scope.compiler.notes.heard |= {(each, record.cls) for each in ir.owner_classes(owner.type) for record in records}
+    scope.compiler.notes.heard |= {
+        (listener, record.cls) for listener in ir.owner_classes(owner.type) for record in records
+    }
     place, senders = scope.place(node), ir.SetT(ir.RefT(_common_base(scope.compiler.symbols.processes)))
     if message is None:
         return ir.HeardWhere(place, senders, owner, *_pattern(scope, node, records[0], where if is_pattern else None))
@@ -110,7 +112,7 @@ def _pattern(
 
 def _common_base(classes: tuple[type[Process], ...]) -> type[Process]:
     bases = (base for base in classes[0].__mro__ if issubclass(base, Process))
-    return next(base for base in bases if all(issubclass(each, base) for each in classes))
+    return next(base for base in bases if all(issubclass(cls, base) for cls in classes))
 
 
 def lower_sync(scope: LocalScope, node: ast.Call) -> ir.Stmt:

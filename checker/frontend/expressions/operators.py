@@ -94,9 +94,14 @@ def _apply_operator(
     if isinstance(left, ir.Processes) or isinstance(right, ir.Processes):
         # A cluster is iterable but has no tuple operators.
         return None
-    left, right = (convert(each, ir.Int()) or each if ir.is_int_enum(each.type) else each for each in (left, right))
+    left, right = (
+        convert(operand, ir.Int()) or operand if ir.is_int_enum(operand.type) else operand for operand in (left, right)
+    )
     if type(op) in ARITHMETIC:
-        left, right = (to_integer(each) or each if isinstance(each.type, ir.Bool) else each for each in (left, right))
+        left, right = (
+            to_integer(operand) or operand if isinstance(operand.type, ir.Bool) else operand
+            for operand in (left, right)
+        )
     match left.type, right.type:
         case ir.Bool(), ir.Bool() if type(op) in SETS:
             return _combine_bools(scope, place, left, op, right)
@@ -125,17 +130,17 @@ def _combine_bools(scope: LocalScope, place: ir.Place, left: ir.Expr, op: ast.op
     is_or = isinstance(op, ast.BitOr)
     if not (scope.has_effects(right) or may_fail(with_callees(scope.compiler.functions, right))):
         return ir.Logic(place, ir.Bool(), ir.LogicOp.OR if is_or else ir.LogicOp.AND, (left, right))
-    counts = (to_integer(each) or each for each in (left, right))
+    counts = (to_integer(operand) or operand for operand in (left, right))
     total = ir.Arithmetic(build.fresh(place), ir.Int(), ir.ArithmeticOp.ADD, *counts)
     return ir.Order(place, ir.Bool(), ir.OrderOp.GREATER_EQUAL, total, build.integer(place, 1 if is_or else 2))
 
 
 def _without_none(right: ir.Expr, item: ir.Type) -> ir.Expr:
-    place, each = right.place, ir.Local(right.place, ir.OptionalT(item), "item$")
-    none = ir.Equal(place, ir.Bool(), each, ir.Literal(place, each.type, None))
+    place, variable = right.place, ir.Local(right.place, ir.OptionalT(item), "item$")
+    none = ir.Equal(place, ir.Bool(), variable, ir.Literal(place, variable.type, None))
     is_present = ir.Not(place, ir.Bool(), none)
-    generator = ir.Generator(place, ir.Pattern(place, each.type, each.name), right, (is_present,))
-    return ir.SetOf(place, ir.SetT(item), ir.Unwrap(place, item, each), (generator,))
+    generator = ir.Generator(place, ir.Pattern(place, variable.type, variable.name), right, (is_present,))
+    return ir.SetOf(place, ir.SetT(item), ir.Unwrap(place, item, variable), (generator,))
 
 
 def combine_sets(scope: LocalScope, node: ast.expr | ast.stmt, left: ir.Expr, op: ir.SetOp, right: ir.Expr) -> ir.Expr:
@@ -207,7 +212,7 @@ def lower_boolean(scope: LocalScope, node: ast.BoolOp, hint: ir.Type | None) -> 
             scope = scope.narrow(infer_narrowing(scope, operand, conjunction), items[-1])
             if not conjunction and not isinstance(items[-1].type, ir.Bool | ir.NoneT):
                 hint = hint or _unwrapped(items[-1]).type
-    if all(isinstance(each.type, ir.Bool) for each in items):
+    if all(isinstance(term.type, ir.Bool) for term in items):
         return ir.Logic(scope.place(node), ir.Bool(), ir.LogicOp.AND if conjunction else ir.LogicOp.OR, tuple(items))
     result = items[-1]
     for item, test in reversed(list(zip(items, tests, strict=False))):

@@ -115,8 +115,10 @@ def free_clauses(
 ) -> tuple[tuple[ir.Generator, ...], int]:
     """Free a comprehension from the order within its combinations, and return how often it then yields each item."""
     remaining = [
-        _in_any_order(scope, each, (ir.Logic(each.place, ir.Bool(), ir.LogicOp.AND, each.conditions), *later, body))
-        for each, later in ((each, clauses[number + 1 :]) for number, each in enumerate(clauses))
+        _in_any_order(
+            scope, clause, (ir.Logic(clause.place, ir.Bool(), ir.LogicOp.AND, clause.conditions), *later, body)
+        )
+        for clause, later in ((numbered, clauses[number + 1 :]) for number, numbered in enumerate(clauses))
     ]
     return tuple(clause for clause, _ in remaining), math.prod(times for _, times in remaining)
 

@@ -45,7 +45,7 @@ def _in_some_order(scope: LocalScope, node: ast.Call, items: ir.Expr, variable: 
     if isinstance(items.type, ir.SeqT):
         return items
     if not may_tie(
-        key, variable, lambda each: set(symbols.clusters_of((each.cls,)) if isinstance(each, ir.RefT) else ())
+        key, variable, lambda ranked: set(symbols.clusters_of((ranked.cls,)) if isinstance(ranked, ir.RefT) else ())
     ):
         if isinstance(variable.type, ir.RefT) and isinstance(items.type, ir.SetT):
             has_others = len(symbols.clusters_of((variable.type.cls,))) < len(symbols.clusters)

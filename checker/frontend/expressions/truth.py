@@ -66,7 +66,7 @@ def _test(scope: LocalScope, node: ast.expr, value: ir.Expr) -> ir.Expr:
             return _differs(value, 0)
         case _ if _is_always_true(value.type):
             return _regardless(value, True)
-        case ir.EnumT(cls=cls) if len(false := {each for each in cls.__members__.values() if not each}) == 1:
+        case ir.EnumT(cls=cls) if len(false := {member for member in cls.__members__.values() if not member}) == 1:
             return _differs(value, *false)
         case ir.NoneT() | ir.Never() | ir.TupleT():
             return _regardless(value, False)
@@ -108,7 +108,7 @@ def _differs(value: ir.Expr, constant: object) -> ir.Expr:
 def _regardless(value: ir.Expr, outcome: bool) -> ir.Expr:
     """Return a known outcome, after evaluating the value if that may fail or have a side effect."""
     known = ir.Literal(build.fresh(value.place), ir.Bool(), outcome)
-    if not may_fail(ir.walk(value)) and not any(isinstance(each, ir.Call) for each in ir.walk(value)):
+    if not may_fail(ir.walk(value)) and not any(isinstance(node, ir.Call) for node in ir.walk(value)):
         return known
     return ir.TupleItem(known.place, ir.Bool(), build.make_tuple(known.place, known, value), 0)
 

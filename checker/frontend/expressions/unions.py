@@ -37,7 +37,7 @@ def _resolve_classes(scope: LocalScope, node: ast.expr) -> tuple[ir.RecordT, ...
 
 
 def _is_among(record: ir.RecordT, named: Sequence[ir.RecordT]) -> bool:
-    return any(issubclass(record.cls, each.cls) for each in named)
+    return any(issubclass(record.cls, variant.cls) for variant in named)
 
 
 def narrow_class(scope: LocalScope, node: ast.expr, value: ir.Expr) -> ir.Expr:
@@ -45,7 +45,7 @@ def narrow_class(scope: LocalScope, node: ast.expr, value: ir.Expr) -> ir.Expr:
     records = left = ir.variants(value.type)
     for named, answer in _known_tests(scope, node) if records else ():
         # If no class remains, the code is unreachable. Type-check it with the class that was tested.
-        left = tuple(each for each in left if _is_among(each, named) == answer) or (named if answer else left)
+        left = tuple(variant for variant in left if _is_among(variant, named) == answer) or (named if answer else left)
     if left == records:
         return value
     type_ = ir.union_of(left)

@@ -143,7 +143,9 @@ class OrderAnalysis:
                 name in self.inference.locals
             ):
                 *_, last = (
-                    each for each in walk_statements(self.source.body) if name in assigned_locals(_targets(each))
+                    statement
+                    for statement in walk_statements(self.source.body)
+                    if name in assigned_locals(_targets(statement))
                 )
                 if (
                     last is stmt
@@ -155,7 +157,7 @@ class OrderAnalysis:
     def _loop(self, loop: ir.For, known: set[str]) -> None:
         already = len(self.found)
         self._iterable(loop.iterable)
-        reported = [each.collection for each in self.found[already:]]
+        reported = [dependence.collection for dependence in self.found[already:]]
         sources = [source for source in self.inference.ordering(loop.iterable).sources if source not in reported]
         places = find_order_hazards(self.program, self.source, self._resolved(loop), known) if sources else ()
         for place, advice in places:
@@ -171,7 +173,7 @@ class OrderAnalysis:
         """Replace a loop's variable iterable by its only value, which may show that the items differ."""
         if isinstance(loop.iterable, ir.Local) and loop.iterable.name in assigned_once(self.source):
             for stmt in walk_statements(self.source.body):
-                if isinstance(stmt, ir.Assign) and [each.name for each in stmt.targets] == [loop.iterable.name]:
+                if isinstance(stmt, ir.Assign) and [target.name for target in stmt.targets] == [loop.iterable.name]:
                     return loop.replaced(iterable=stmt.values[0]) if isinstance(stmt.targets[0], ir.ToLocal) else loop
         return loop
 

@@ -80,7 +80,7 @@ def find_order_hazards(
     if processes.are_assigned:
         yield from ((end.node.place, "choose the process by an argument") for end in find_exits(loop.body))
     points = (node for node in walk_reachable(program, *loop.body) if isinstance(node, ir.Sync))
-    yield from ((each.place, "sync after the loop, since a crash shows which items came first") for each in points)
+    yield from ((point.place, "sync after the loop, since a crash shows which items came first") for point in points)
     if isinstance(program.network, Fifo):
         queued = [
             *_find_ordered_sends(nodes, unique),

@@ -89,7 +89,7 @@ class OrderingInference:
                 return self.ordering(value)
             case ir.Concat(left=left, right=right):
                 return Ordering(
-                    merge_orderings(each for each in map(self.ordering, (left, right)) if each.is_arbitrary).sources
+                    merge_orderings(side for side in map(self.ordering, (left, right)) if side.is_arbitrary).sources
                 )
             case ir.Zip(items=items):
                 return merge_orderings(map(self.ordering, items))

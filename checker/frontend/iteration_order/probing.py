@@ -30,7 +30,7 @@ def probe_skipped_items(
         else:
             reorderings[Reordering(iterable.place, level)] = None
             loops.add(function)
-    functions: Mapping[str, ir.Node] = {name: _probe(each, marked) for name, each in program.functions.items()}
+    functions: Mapping[str, ir.Node] = {name: _probe(original, marked) for name, original in program.functions.items()}
     program = program.replaced(functions=MappingProxyType(functions))
     return program.replaced(reorderings=tuple(reorderings), loops=frozenset(loops)), errors
 

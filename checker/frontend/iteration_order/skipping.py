@@ -41,11 +41,13 @@ def find_skips(program: ir.Program, *, trusts_parameters: bool = False) -> list[
     With `trusts_parameters`, a division by a parameter does not count.
     """
     analysis = _SkipAnalysis(program, trusts_parameters=trusts_parameters)
-    conditions = [each.function for each in program.assumptions] + [each.function for each in program.fault_conditions]
+    conditions = [assumption.function for assumption in program.assumptions] + [
+        condition.function for condition in program.fault_conditions
+    ]
     for name in (*program.steps, *program.histories, *program.constraints, *conditions):
         analysis.function(name, None)
-    for each in (*program.invariants, *program.step_invariants):
-        analysis.function(each.function, False)
+    for invariant in (*program.invariants, *program.step_invariants):
+        analysis.function(invariant.function, False)
     return analysis.found
 
 
@@ -138,14 +140,14 @@ class _SkipAnalysis:
         for operand in operands:
             if self._has_guard(operand):
                 break
-            failures += [each for part in _constant_parts(operand, varying) for each in self._expr(part, facts)]
+            failures += [failure for part in _constant_parts(operand, varying) for failure in self._expr(part, facts)]
         del self.found[noted:]  # they were noted with their context
         return failures
 
     def _note(self, iterable: ir.Expr, failures: Sequence[ir.Node], settled: Sequence[ir.Node] = ()) -> None:
         """Record the first of the failures that an iteration can skip. A helper's is listed once for each call."""
         skipped = Counter(map(id, failures)) - Counter(map(id, settled))
-        self.found += [Skip(self._current, iterable, each) for each in failures if skipped[id(each)]][:1]
+        self.found += [Skip(self._current, iterable, failure) for failure in failures if skipped[id(failure)]][:1]
 
     def _unchanged(self, facts: Facts, *nodes: ir.Node) -> Facts:
         """Return the facts that still hold after these nodes."""
@@ -157,7 +159,7 @@ class _SkipAnalysis:
 
     def _operands(self, node: ir.Node, facts: Facts, fatal: Fatal = None) -> list[ir.Node]:
         operands = (child for child in ir.children(node) if isinstance(child, ir.Expr))
-        return [failure for each in operands for failure in self._expr(each, facts, fatal)]
+        return [failure for operand in operands for failure in self._expr(operand, facts, fatal)]
 
     def _expr(self, expr: ir.Expr, facts: Facts, fatal: Fatal = None) -> list[ir.Node]:
         failures: list[ir.Node] = []
@@ -223,7 +225,7 @@ class _SkipAnalysis:
         failures += self._operands(expr, facts)
         for number, (clause, (start, known)) in enumerate(zip(clauses, starts, strict=True)):
             if failures[start:]:
-                first, *_ = *clause.conditions, *(each.iterable for each in clauses[number + 1 :]), expr.body
+                first, *_ = *clause.conditions, *(later.iterable for later in clauses[number + 1 :]), expr.body
                 settled = self._settled([first], frozenset(pattern_names(clause.target)), known)
                 self._note(clause.iterable, failures[start:], settled)
         return failures
@@ -249,7 +251,9 @@ def _constant_parts(expr: ir.Expr, varying: frozenset[str]) -> Iterator[ir.Expr]
         operands = operands[:1]
     elif clauses := getattr(expr, "generators", ()):
         operands = [clauses[0].iterable]
-    yield from (part for each in operands if isinstance(each, ir.Expr) for part in _constant_parts(each, varying))
+    yield from (
+        part for operand in operands if isinstance(operand, ir.Expr) for part in _constant_parts(operand, varying)
+    )
 
 
 def _independent(facts: Facts, names: frozenset[str], drops_calls: bool) -> Facts:
@@ -386,7 +390,7 @@ def _is_index(index: ir.Expr, length: ir.Expr, facts: Facts) -> bool:
             return False
     if term is None and offset < 0:
         offset = -offset - 1
-    for low, high, gap in (each for test, outcome in facts for each in _inequalities(test, outcome)):
+    for low, high, gap in (inequality for test, outcome in facts for inequality in _inequalities(test, outcome)):
         (lower, below), (upper, above) = _linear(low), _linear(high)
         if is_same(lower, term) and is_same(upper, length) and below + gap - above > offset:
             return True
@@ -398,7 +402,7 @@ def _has_lower_limit(index: ir.Expr, length: ir.Expr, facts: Facts, is_natural: 
     term, offset = _linear(index)
     if term is None or is_same(term, length):
         return True
-    for low, high, gap in (each for test, outcome in facts for each in _inequalities(test, outcome)):
+    for low, high, gap in (inequality for test, outcome in facts for inequality in _inequalities(test, outcome)):
         (lower, below), (upper, above) = _linear(low), _linear(high)
         if lower is None and is_same(upper, term) and below + gap - above + offset >= 0:
             return True
@@ -414,14 +418,14 @@ def _inequalities(test: ir.Expr, outcome: bool) -> Iterator[tuple[ir.Expr, ir.Ex
             rises = op in (ir.OrderOp.LESS, ir.OrderOp.LESS_EQUAL)
             is_strict = op in (ir.OrderOp.LESS, ir.OrderOp.GREATER)
             low, high = (left, right) if rises == outcome else (right, left)
-            yield from ((low, each, int(is_strict == outcome)) for each in _upper_bounds(high))
+            yield from ((low, bound, int(is_strict == outcome)) for bound in _upper_bounds(high))
         case ir.Equal(left=left, right=right) if outcome:
             yield from ((left, right, 0), (right, left, 0))
         case ir.Equal(left=ir.Length() as length, right=ir.Literal(value=0) as zero):
             yield zero, length, 1
         case ir.Contains(item=item, collection=ir.Range(lo=lo, hi=hi, step=ir.Literal(value=1))) if outcome:
             yield lo, item, 0
-            yield from ((item, each, 1) for each in _upper_bounds(hi))
+            yield from ((item, bound, 1) for bound in _upper_bounds(hi))
 
 
 def _upper_bounds(value: ir.Expr) -> Iterator[ir.Expr]:

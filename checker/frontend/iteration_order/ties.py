@@ -23,7 +23,7 @@ def _determined_paths(key: ir.Expr, clusters: Clusters) -> Iterator[AccessPath]:
     """Yield the components that the key determines."""
     match key:
         case ir.MakeTuple(items=items):
-            yield from (part for each in items for part in _determined_paths(each, clusters))
+            yield from (part for item in items for part in _determined_paths(item, clusters))
         case ir.Arithmetic(op=ir.ArithmeticOp.SUBTRACT, left=ir.Literal(), right=value):
             yield from _determined_paths(value, clusters)
         case ir.MapItem(value=ir.Literal(value=Map() as table), key=value) if len({*table.values()}) == len(table):

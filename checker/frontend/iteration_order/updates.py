@@ -95,7 +95,7 @@ def _without(body: Sequence[ir.Stmt], removed: Sequence[ir.Stmt]) -> tuple[ir.St
     return tuple(
         stmt.replaced(**{name: _without(getattr(stmt, name), removed) for name in _BLOCKS if hasattr(stmt, name)})
         for stmt in body
-        if not any(stmt is each for each in removed)
+        if not any(stmt is other for other in removed)
     )
 
 
@@ -109,16 +109,16 @@ def _rewrite(stmt: ir.Stmt, has_effects: HasEffects) -> ir.Stmt:
             return _merge_branches(stmt, has_effects) or stmt
         case ir.Assign() if (update := _as_update(stmt)) and isinstance(choice := update.value, ir.Conditional):
             then, other = (
-                () if is_same(strip(each), update.cell) else (update.rebuild(each),)
-                for each in (choice.then, choice.other)
+                () if is_same(strip(branch), update.cell) else (update.rebuild(branch),)
+                for branch in (choice.then, choice.other)
             )
             return _merge_branches(ir.If(stmt.place, choice.test, then, other), has_effects) or stmt
     return stmt
 
 
 def _merge_branches(stmt: ir.If, has_effects: HasEffects) -> ir.Stmt | None:
-    updates = [_as_update(each) for each in (*stmt.then, *stmt.other)]
-    if len(stmt.then) != 1 or len(stmt.other) > 1 or any(not each or has_effects(each.value) for each in updates):
+    updates = [_as_update(statement) for statement in (*stmt.then, *stmt.other)]
+    if len(stmt.then) != 1 or len(stmt.other) > 1 or any(not update or has_effects(update.value) for update in updates):
         return None
     first, *rest = filter(None, updates)
     if rest:
@@ -139,7 +139,7 @@ def _merge_first(start: _Update, later: _Update) -> ir.Stmt | None:
     value = later.value
     is_binary = isinstance(value, ir.Arithmetic | ir.SetOperation) and value.op in COMMUTATIVE
     operands = ir.children(value) if is_binary else extreme_arguments(value)
-    cells = [strip(each) for each in operands if isinstance(each, ir.Expr)]
+    cells = [strip(operand) for operand in operands if isinstance(operand, ir.Expr)]
     if any(
         is_same(tuple(cells), pair) for pair in ((start.cell, strip(start.value)), (strip(start.value), start.cell))
     ):
@@ -170,7 +170,7 @@ def _compared_value(key: ir.Expr) -> ir.Expr:
     """Return the record or enum member whose `order_key` an operand is. Equal keys mean equal values."""
     match key := strip(key):
         case ir.MapItem(value=ir.Literal(type=ir.MapT(key=enum), value=Map() as table), key=member):
-            is_value = ir.is_int_enum(enum) and all(each == number for each, number in table.items())
+            is_value = ir.is_int_enum(enum) and all(enum_member == number for enum_member, number in table.items())
             return strip(member) if is_value else key
         case ir.MakeTuple(items=[first, *_] as items) if isinstance(part := _compared_value(first), ir.RecordItem):
             record = part.value.type
@@ -279,9 +279,9 @@ def _substitute(node: ir.Expr, cell: ir.Expr, new: ir.Expr) -> ir.Expr:
 def extreme_arguments(value: ir.Expr) -> tuple[ir.Expr, ...]:
     """Return `a` and `b` of `max(a, b)` or `min(a, b)`, or nothing for other expressions."""
     match value:
-        case ir.ExtremeOf(body=ir.Local() as item, generators=[ir.Generator(_, each, ir.MakeSeq() as both, [])]):
+        case ir.ExtremeOf(body=ir.Local() as item, generators=[ir.Generator(_, variable, ir.MakeSeq() as both, [])]):
             has_ties = value.key is not None and not is_same(_compared_value(value.key), item)
-            return both.items if item.name == each.name and not has_ties else ()
+            return both.items if item.name == variable.name and not has_ties else ()
     return ()
 
 
@@ -301,5 +301,5 @@ def shape(value: object) -> object:
     """Return a hashable form of an expression without its source locations, types and conversions."""
     if isinstance(value, ir.Node):
         value = strip(value) if isinstance(value, ir.Expr) else value
-        return type(value), *(shape(each) for name, each in vars(value).items() if name not in ("place", "type"))
+        return type(value), *(shape(part) for name, part in vars(value).items() if name not in ("place", "type"))
     return tuple(map(shape, value)) if type(value) is tuple else value

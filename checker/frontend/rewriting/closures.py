@@ -17,7 +17,7 @@ from .generators import rename_variables
 def define_function(scope: LocalScope, node: ast.FunctionDef) -> tuple[ir.Stmt, ...]:
     """Record a nested function. It is compiled where it is called."""
     arguments = node.args
-    defaults = [each for each in (*arguments.defaults, *arguments.kw_defaults) if each is not None]
+    defaults = [default for default in (*arguments.defaults, *arguments.kw_defaults) if default is not None]
     if (
         node.decorator_list
         or arguments.vararg
@@ -50,9 +50,9 @@ def closure_signature(scope: LocalScope, definition: ast.FunctionDef) -> Signatu
         *zip(positional[::-1], given.defaults[::-1], strict=False),
         *zip(given.kwonlyargs, given.kw_defaults, strict=True),
     )
-    defaults = {each.arg: value.value for each, value in pairs if isinstance(value, ast.Constant)}
-    types = tuple(_annotated_type(scope, each.annotation) for each in nodes)
-    names = tuple(each.arg for each in nodes)
+    defaults = {parameter.arg: value.value for parameter, value in pairs if isinstance(value, ast.Constant)}
+    types = tuple(_annotated_type(scope, parameter.annotation) for parameter in nodes)
+    names = tuple(parameter.arg for parameter in nodes)
     return Signature(definition.name, names, types, defaults, True, len(given.posonlyargs), len(given.kwonlyargs))
 
 
@@ -122,7 +122,7 @@ def _free_names(nodes: list[ast.stmt] | list[ast.AST]) -> set[str]:
     for node in nodes:
         inner = _free_names(list(ast.iter_child_nodes(node)))
         if clauses := getattr(node, "generators", ()):
-            inner = (inner - _free_names([each.target for each in clauses])) | _free_names([clauses[0].iter])
+            inner = (inner - _free_names([clause.target for clause in clauses])) | _free_names([clauses[0].iter])
         elif isinstance(node, ast.Lambda | ast.FunctionDef):
             inner -= bound_names(node)
         free |= {node.id} if isinstance(node, ast.Name) else inner
@@ -133,9 +133,9 @@ def _comprehension_variables(function: ast.FunctionDef, call: ast.Call) -> set[s
     """Return the variables of the comprehensions and lambdas around a call."""
     variables: set[str] = set()
     position = call.lineno, call.col_offset
-    for node in (each for each in ast.walk(function) if isinstance(each, ast.expr)):
+    for node in (part for part in ast.walk(function) if isinstance(part, ast.expr)):
         if (node.lineno, node.col_offset) <= position < (node.end_lineno or 0, node.end_col_offset or 0):
-            variables |= _free_names([each.target for each in getattr(node, "generators", ())])
+            variables |= _free_names([clause.target for clause in getattr(node, "generators", ())])
             variables |= bound_names(node) if isinstance(node, ast.Lambda) else set()
     return variables
 

@@ -77,8 +77,8 @@ def _annotation(scope: LocalScope, node: ast.expr, cls: type) -> ast.expr:
         raise unsupported_error(scope, node, f"this use of a {cls.__name__}")
     item = ast.unparse(node.slice)
     parsed = ast.parse(f"dict[{item}, int]" if cls is Counter else f"list[{item}]", mode="eval").body
-    for each in ast.walk(parsed):
-        ast.copy_location(each, node)
+    for part in ast.walk(parsed):
+        ast.copy_location(part, node)
     return parsed
 
 
@@ -127,7 +127,7 @@ def _count_edits(item: ast.Subscript, statement: ast.AST) -> Edits | None:
     if not isinstance(statement, ast.AugAssign):
         return {} if isinstance(item.ctx, ast.Store) else None
     key, saved = item.slice, []
-    if not isinstance(key, ast.Name) or any(isinstance(each, ast.NamedExpr) for each in ast.walk(statement)):
+    if not isinstance(key, ast.Name) or any(isinstance(node, ast.NamedExpr) for node in ast.walk(statement)):
         saved, key = [build.assign(build.temporary(key, "key"), key, key)], build.name(build.temporary(key, "key"), key)
     count = ast.BinOp(_method(item.value, "get", key, ast.Constant(0)), statement.op, statement.value)
     return {statement: [*saved, build.assign(build.subscript(item.value, key, item), count, statement)]}

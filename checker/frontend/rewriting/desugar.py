@@ -22,7 +22,7 @@ _CONSUMERS = (all, any, sum, min, max, sorted, next, set, frozenset, list, tuple
 def desugar(scope: LocalScope) -> ast.FunctionDef:
     """Return the definition of the function that `scope` belongs to, without these idioms."""
     definition = scope.unit.definition
-    if not any(_may_be_idiom(scope, each) for each in nodes_of(definition)):
+    if not any(_may_be_idiom(scope, node) for node in nodes_of(definition)):
         return definition
     if edits := _container_edits(scope, definition):
         definition = _apply(definition, edits)
@@ -42,8 +42,8 @@ def _apply(node: Any, edits: Edits) -> Any:
     """Return a copy of a tree with the edits. The original stays as it is, because it is cached."""
     node = edits.get(node, node) if isinstance(node, ast.AST) else node
     if isinstance(node, list):
-        parts = (_apply(each, edits) for each in node)
-        return [each for part in parts for each in (part if isinstance(part, list) else [part])]
+        parts = (_apply(item, edits) for item in node)
+        return [item for part in parts for item in (part if isinstance(part, list) else [part])]
     if not isinstance(node, ast.AST):
         return node
     new = copy.copy(node)
@@ -65,8 +65,8 @@ def _container_edits(scope: LocalScope, definition: ast.FunctionDef) -> Edits:
 
 def _occurrences(name: str, *nodes: ast.AST) -> int:
     """Count the reads and bindings of a name."""
-    nested = (each for node in nodes for each in ast.walk(node) if not isinstance(each, ast.keyword))
-    return sum(name in (getattr(each, part, None) for part in ("id", "arg", "name")) for each in nested)
+    nested = (inner for node in nodes for inner in ast.walk(node) if not isinstance(inner, ast.keyword))
+    return sum(name in (getattr(inner, part, None) for part in ("id", "arg", "name")) for inner in nested)
 
 
 def _leading(node: ast.AST | None) -> Iterator[ast.AST]:
@@ -85,7 +85,7 @@ def _leading(node: ast.AST | None) -> Iterator[ast.AST]:
             case ast.For():
                 node = node.iter
             case ast.Compare() | ast.BinOp() | ast.UnaryOp() | ast.BoolOp() | ast.Tuple():
-                node = next((each for each in ast.iter_child_nodes(node) if isinstance(each, ast.expr)), None)
+                node = next((child for child in ast.iter_child_nodes(node) if isinstance(child, ast.expr)), None)
             case _:
                 node = None
 
@@ -93,7 +93,7 @@ def _leading(node: ast.AST | None) -> Iterator[ast.AST]:
 def _generator_edits(scope: LocalScope, definition: ast.FunctionDef) -> Edits:
     """Move a generator from its variable to its only use, if that is the next thing to be evaluated."""
     blocks = (getattr(node, part, None) for node in ast.walk(definition) for part in ("body", "orelse"))
-    for block in (each for each in blocks if isinstance(each, list)):
+    for block in (value for value in blocks if isinstance(value, list)):
         for statement, following in pairwise(block):
             match statement:
                 case ast.Assign(targets=[ast.Name(id=name)], value=ast.GeneratorExp() as generator):
@@ -112,7 +112,7 @@ def _assignment_edits(scope: LocalScope, definition: ast.FunctionDef) -> Edits:
             return {node: loop}
         if isinstance(node, ast.GeneratorExp | ast.ListComp | ast.SetComp):
             *path, first = _leading(node.elt)
-            if isinstance(first, ast.NamedExpr) and not any(hasattr(each, "generators") for each in path):
+            if isinstance(first, ast.NamedExpr) and not any(hasattr(ancestor, "generators") for ancestor in path):
                 name, new = first.target.id, copy.copy(node)
                 if _occurrences(name, definition) == _occurrences(name, node.elt) - _occurrences(name, first.value):
                     values = build.at(ast.Tuple([first.value], ast.Load()), first)
@@ -126,14 +126,14 @@ def _as_search(scope: LocalScope, node: ast.If, definition: ast.FunctionDef) -> 
     is_negated = isinstance(node.test, ast.UnaryOp) and isinstance(node.test.op, ast.Not)
     match node.test.operand if is_negated and isinstance(node.test, ast.UnaryOp) else node.test:
         case ast.Call(func=func, args=[ast.GeneratorExp(generators=[_]) as generator], keywords=[]):
-            names = {each.target.id for each in ast.walk(generator) if isinstance(each, ast.NamedExpr)}
+            names = {part.target.id for part in ast.walk(generator) if isinstance(part, ast.NamedExpr)}
             function = resolve_static(scope, func) if names else None
         case _:
             return None
     hit, missing = (node.body, node.orelse) if (function is any) != is_negated else (node.orelse, node.body)
     if function not in (any, all) or not any(_occurrences(name, *hit) for name in names):
         return None
-    jumps = any(isinstance(each, ast.Break | ast.Continue) for part in hit for each in ast.walk(part))
+    jumps = any(isinstance(inner, ast.Break | ast.Continue) for part in hit for inner in ast.walk(part))
     if jumps or any(_occurrences(name, definition) > _occurrences(name, generator, *hit) for name in names):
         return None
     renamed = rename_variables(generator)

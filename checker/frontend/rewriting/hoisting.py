@@ -39,7 +39,9 @@ def split_condition(scope: LocalScope, node: ast.stmt) -> list[ast.stmt] | None:
     match node:
         case ast.If(test=ast.UnaryOp(op=ast.Not(), operand=test)) if has_assignment(scope, test):
             return [build.at(ast.If(test, node.orelse, node.body), node)]
-        case ast.If(test=ast.BoolOp(op=op, values=[first, *rest])) if any(has_assignment(scope, each) for each in rest):
+        case ast.If(test=ast.BoolOp(op=op, values=[first, *rest])) if any(
+            has_assignment(scope, operand) for operand in rest
+        ):
             inner = build.at(
                 ast.If(build.at(ast.BoolOp(op, rest), rest[0]) if rest[1:] else rest[0], node.body, node.orelse), node
             )
@@ -113,7 +115,7 @@ class Hoister:
             case ast.Attribute() if resolve_static(self._scope, node) is not MISSING:
                 return node
             case ast.Slice():
-                bounds = (each and self._saved(each) for each in (node.lower, node.upper, node.step))
+                bounds = (bound and self._saved(bound) for bound in (node.lower, node.upper, node.step))
                 return build.at(ast.Slice(*bounds), node)
             case ast.Starred(value=value):
                 return build.at(ast.Starred(self._saved(build.call("tuple", node, value)), ast.Load()), node)
@@ -123,9 +125,9 @@ class Hoister:
         return build.name(build.temporary(node), node)
 
     def _in_order(self, nodes: Sequence[ast.expr], save_all: bool = False) -> list[ast.expr]:
-        last = len(nodes) if save_all else max((i for i, each in enumerate(nodes) if self._needs(each)), default=0)
+        last = len(nodes) if save_all else max((i for i, node in enumerate(nodes) if self._needs(node)), default=0)
         return [
-            self._saved(self._expression(each)) if i < last else self._expression(each) for i, each in enumerate(nodes)
+            self._saved(self._expression(node)) if i < last else self._expression(node) for i, node in enumerate(nodes)
         ]
 
     def _target(self, node: ast.expr, save: bool) -> ast.expr:
@@ -152,11 +154,12 @@ class Hoister:
 
     def _mutator(self, node: ast.Call, save: bool = False) -> ast.Call:
         assert isinstance(node.func, ast.Attribute)
-        operands = [*node.args, *(each.value for each in node.keywords)]
+        operands = [*node.args, *(keyword.value for keyword in node.keywords)]
         owner = self._target(node.func.value, save or self._force or any(map(self._needs, operands)))
         operands = self._after(owner, operands)
         keywords = [
-            ast.keyword(each.arg, value) for each, value in zip(node.keywords, operands[len(node.args) :], strict=True)
+            ast.keyword(keyword.arg, value)
+            for keyword, value in zip(node.keywords, operands[len(node.args) :], strict=True)
         ]
         return build.at(
             ast.Call(ast.Attribute(owner, node.func.attr, ast.Load()), operands[: len(node.args)], keywords), node
@@ -169,7 +172,7 @@ class Hoister:
             details = {"wanted": "a key and a default", "actual": f"{len(call.args)} arguments"}
             raise self._scope.error("wrong-arguments", node, function=ast.unparse(node.func), **details)
         owner, (key, default, *_) = call.func.value, [*call.args, build.at(ast.Constant(None), node)]
-        calls = (each for part in (key, default) for each in ast.walk(part) if isinstance(each, ast.Call))
+        calls = (inner for part in (key, default) for inner in ast.walk(part) if isinstance(inner, ast.Call))
         if not all(map(_is_empty, calls)) or self._has_effects(key, default):  # a call may consume an iterator
             key, default = self._after(owner, [key, default], True)
         elif save or self._depends_on(key, owner):
@@ -241,8 +244,8 @@ def _operands(node: ast.expr) -> Iterator[ast.expr]:
     match node:
         case ast.Call(func=func, args=arguments, keywords=keywords):
             yield from [func.value] if isinstance(func, ast.Attribute) else []
-            yield from (*arguments, *(each.value for each in keywords))
+            yield from (*arguments, *(keyword.value for keyword in keywords))
         case ast.Dict(keys=keys, values=values):
-            yield from (each for pair in zip(keys, values, strict=True) for each in pair if each is not None)
+            yield from (operand for pair in zip(keys, values, strict=True) for operand in pair if operand is not None)
         case _:
             yield from (child for child in ast.iter_child_nodes(node) if isinstance(child, ast.expr))

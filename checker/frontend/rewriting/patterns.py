@@ -31,7 +31,7 @@ class _Match:
 def split_subject(scope: LocalScope, node: ast.Match) -> tuple[list[ast.stmt], ast.expr]:
     """Return statements that evaluate the subject once, and an expression that refers to it."""
     captured = {name for case in node.cases for name in _captures(case.pattern)}
-    guards = [each for case in node.cases if case.guard for each in ast.walk(case.guard)]
+    guards = [part for case in node.cases if case.guard for part in ast.walk(case.guard)]
     texts = (ast.unparse(case.guard) for case in node.cases if case.guard)
     is_stable = not any(
         ":=" in text or reads_fields(text, set(), scope.compiler.symbols) for text in texts
@@ -53,10 +53,12 @@ def split_subject(scope: LocalScope, node: ast.Match) -> tuple[list[ast.stmt], a
         prelude.append(build.assign(build.temporary(value), value, value))
         return build.name(build.temporary(value), value)
 
-    if isinstance(node.subject, ast.Tuple) and not any(isinstance(each, ast.Starred) for each in node.subject.elts):
-        is_simple = all(_is_path(each, captured) for each in node.subject.elts)
+    if isinstance(node.subject, ast.Tuple) and not any(
+        isinstance(element, ast.Starred) for element in node.subject.elts
+    ):
+        is_simple = all(_is_path(element, captured) for element in node.subject.elts)
         return prelude, build.at(
-            ast.Tuple([once(each, is_simple) for each in node.subject.elts], ast.Load()), node.subject
+            ast.Tuple([once(element, is_simple) for element in node.subject.elts], ast.Load()), node.subject
         )
     return prelude, once(node.subject, True)
 
@@ -68,7 +70,7 @@ def _is_path(node: ast.expr, captured: set[str]) -> bool:
 
 
 def _captures(pattern: ast.pattern) -> list[str]:
-    names = (getattr(each, "name", None) or getattr(each, "rest", None) for each in ast.walk(pattern))
+    names = (getattr(node, "name", None) or getattr(node, "rest", None) for node in ast.walk(pattern))
     return [name for name in names if name]
 
 
@@ -81,7 +83,7 @@ def rewrite_cases(scope: LocalScope, subject: ast.expr, cases: Sequence[ast.matc
         tried.append((translation := _Match(), case))
         _match(scope, pattern, subject, translation)
         if remaining is not None and case.guard is None:
-            remaining = {each for each in remaining if not _covers(scope, pattern, each)}
+            remaining = {value for value in remaining if not _covers(scope, pattern, value)}
             if not remaining:
                 translation.tests.clear()
                 break
@@ -94,7 +96,11 @@ def rewrite_cases(scope: LocalScope, subject: ast.expr, cases: Sequence[ast.matc
 def _alternatives(pattern: ast.pattern) -> list[ast.pattern]:
     """Split `A(x) | B(x)`, whose alternatives bind their names differently."""
     is_split = isinstance(pattern, ast.MatchOr) and _captures(pattern)
-    return [each for own in getattr(pattern, "patterns", ()) for each in _alternatives(own)] if is_split else [pattern]
+    return (
+        [alternative for own in getattr(pattern, "patterns", ()) for alternative in _alternatives(own)]
+        if is_split
+        else [pattern]
+    )
 
 
 def _try_case(scope: LocalScope, found: _Match, case: ast.match_case, rest: list[ast.stmt]) -> list[ast.stmt]:
@@ -103,13 +109,13 @@ def _try_case(scope: LocalScope, found: _Match, case: ast.match_case, rest: list
         raise unsupported_error(scope, case.guard, "a guard after alternatives that bind names")
     body = [build.assign(name, value, source) for name, value in found.bindings.items()]
     guard = list(ast.walk(case.guard)) if case.guard else []
-    is_plain = not any(isinstance(each, ast.comprehension | ast.Lambda | ast.NamedExpr | ast.Call) for each in guard)
+    is_plain = not any(isinstance(part, ast.comprehension | ast.Lambda | ast.NamedExpr | ast.Call) for part in guard)
     if case.guard and (not found.bindings or (is_plain and found.bindings.keys().isdisjoint(scope.locals))):
         # No later code can see the names of a case whose guard fails, so the guard can join the tests.
         values = {
-            id(each): found.bindings[each.id]
-            for each in guard
-            if isinstance(each, ast.Name) and each.id in found.bindings
+            id(part): found.bindings[part.id]
+            for part in guard
+            if isinstance(part, ast.Name) and part.id in found.bindings
         }
         tests, body = [*tests, copy.deepcopy(case.guard, values)], [*body, *case.body]
     else:
@@ -132,7 +138,7 @@ def _possible_values(type_: ir.Type) -> set[object] | None:
             return set(itertools.product(*(_possible_values(item) or {MISSING} for item in items)))
         case ir.OptionalT(item=item):
             return {None, *(_possible_values(item) or {MISSING})}
-    return {each.cls for each in ir.variants(type_)} or None
+    return {variant.cls for variant in ir.variants(type_)} or None
 
 
 def _covers(scope: LocalScope, pattern: ast.pattern, value: object) -> bool:
@@ -140,9 +146,9 @@ def _covers(scope: LocalScope, pattern: ast.pattern, value: object) -> bool:
         case ast.MatchAs(pattern=inner):
             return inner is None or _covers(scope, inner, value)
         case ast.MatchOr(patterns=patterns):
-            return any(_covers(scope, each, value) for each in patterns)
+            return any(_covers(scope, subpattern, value) for subpattern in patterns)
         case ast.MatchSequence(patterns=patterns) if isinstance(value, tuple) and len(value) == len(patterns):
-            return all(_covers(scope, each, item) for each, item in zip(patterns, value, strict=True))
+            return all(_covers(scope, subpattern, item) for subpattern, item in zip(patterns, value, strict=True))
         case ast.MatchSingleton(value=constant):
             return value is constant
         case ast.MatchValue(value=node):
@@ -152,7 +158,9 @@ def _covers(scope: LocalScope, pattern: ast.pattern, value: object) -> bool:
             )
         case ast.MatchClass(cls=node, patterns=patterns, kwd_patterns=named):
             cls = resolve_static(scope, node)
-            is_total = all(isinstance(each, ast.MatchAs) and each.pattern is None for each in (*patterns, *named))
+            is_total = all(
+                isinstance(subpattern, ast.MatchAs) and subpattern.pattern is None for subpattern in (*patterns, *named)
+            )
             return is_total and isinstance(cls, type) and isinstance(value, type) and issubclass(value, cls)
     return False
 
@@ -177,8 +185,8 @@ def _match(scope: LocalScope, pattern: ast.pattern, subject: ast.expr, found: _M
             if _captures(pattern):
                 raise unsupported_error(scope, subject, "nested alternatives that bind names")
             options = [_Match(list(found.tests)) for _ in patterns]
-            for each, option in zip(patterns, options, strict=True):
-                _match(scope, each, subject, option)
+            for subpattern, option in zip(patterns, options, strict=True):
+                _match(scope, subpattern, subject, option)
             tests = [_joined(ast.And(), option.tests[len(found.tests) :], pattern) for option in options]
             found.tests.append(_joined(ast.Or(), tests, pattern))
         case ast.MatchClass():
@@ -188,9 +196,9 @@ def _match(scope: LocalScope, pattern: ast.pattern, subject: ast.expr, found: _M
         case ast.MatchMapping(keys=keys, patterns=patterns, rest=None):
             if not isinstance(_not_none(scope, pattern, subject, found), ir.MapT):
                 raise _mismatch(scope, subject, "a dict", found)
-            for key, each in zip(keys, patterns, strict=True):
+            for key, subpattern in zip(keys, patterns, strict=True):
                 found.tests.append(build.compare(key, ast.In(), subject, pattern))
-                _match(scope, each, build.subscript(subject, key, each), found)
+                _match(scope, subpattern, build.subscript(subject, key, subpattern), found)
         case _:
             raise unsupported_error(scope, build.name("_", pattern), "this pattern")
 
@@ -211,8 +219,8 @@ def _match_class(scope: LocalScope, pattern: ast.MatchClass, subject: ast.expr, 
     if cls in (int, bool) and len(pattern.patterns) <= 1 and not pattern.kwd_attrs:
         if not isinstance(_not_none(scope, pattern, subject, found), ir.Int if cls is int else ir.Bool):
             raise _mismatch(scope, subject, ast.unparse(pattern.cls), found)
-        for each in pattern.patterns:
-            _match(scope, each, subject, found)
+        for subpattern in pattern.patterns:
+            _match(scope, subpattern, subject, found)
         return
     positional = list(getattr(cls, "__match_args__", ()))[: len(pattern.patterns)]
     names = [*positional, *pattern.kwd_attrs]
@@ -220,16 +228,16 @@ def _match_class(scope: LocalScope, pattern: ast.MatchClass, subject: ast.expr, 
         details = {"wanted": "a record or message class, and each field at most once", "actual": ast.unparse(pattern)}
         raise scope.error("wrong-arguments", pattern.cls, function="a class pattern", **details)
     found.tests.append(build.call("isinstance", pattern, subject, pattern.cls))
-    for name, each in zip(names, (*pattern.patterns, *pattern.kwd_patterns), strict=True):
-        value = build.at(ast.Attribute(subject, name, ast.Load()), each)
+    for name, subpattern in zip(names, (*pattern.patterns, *pattern.kwd_patterns), strict=True):
+        value = build.at(ast.Attribute(subject, name, ast.Load()), subpattern)
         _type_of(scope, value, found)
-        _match(scope, each, value, found)
+        _match(scope, subpattern, value, found)
 
 
 def _match_sequence(
     scope: LocalScope, pattern: ast.pattern, patterns: list[ast.pattern], subject: ast.expr, found: _Match
 ) -> None:
-    star = next((i for i, each in enumerate(patterns) if isinstance(each, ast.MatchStar)), None)
+    star = next((i for i, subpattern in enumerate(patterns) if isinstance(subpattern, ast.MatchStar)), None)
     type_, least = _not_none(scope, pattern, subject, found), len(patterns) - (star is not None)
     size = _fixed_size(type_)
     if size is None and isinstance(type_, ir.SeqT) and not isinstance(type_.item, ir.ProcessT):
@@ -239,15 +247,19 @@ def _match_sequence(
         raise _mismatch(scope, subject, "a list or tuple", found)
     elif size < least or (star is None and size > least):
         raise _mismatch(scope, subject, f"a tuple of {least}", found)
-    for index, each in enumerate(patterns):
+    for index, subpattern in enumerate(patterns):
         position = index if star is None or index < star else index - len(patterns)
-        if isinstance(each, ast.MatchStar):
-            found.bindings |= {each.name: build.rest_of(subject, index, -position - 1, each)} if each.name else {}
+        if isinstance(subpattern, ast.MatchStar):
+            found.bindings |= (
+                {subpattern.name: build.rest_of(subject, index, -position - 1, subpattern)} if subpattern.name else {}
+            )
         else:
             item = (
-                subject.elts[position] if isinstance(subject, ast.Tuple) else build.subscript(subject, position, each)
+                subject.elts[position]
+                if isinstance(subject, ast.Tuple)
+                else build.subscript(subject, position, subpattern)
             )
-            _match(scope, each, item, found)
+            _match(scope, subpattern, item, found)
 
 
 def _fixed_size(type_: ir.Type) -> int | None:
@@ -258,13 +270,13 @@ def _fixed_size(type_: ir.Type) -> int | None:
 def rewrite_unpacking(scope: LocalScope, node: ast.Assign, target: ast.Tuple | ast.List) -> list[ast.stmt]:
     """Rewrite an assignment to starred, nested or indexed targets, or from a sequence of any length."""
     targets, source = target.elts, node.value
-    star = next((i for i, each in enumerate(targets) if isinstance(each, ast.Starred)), None)
-    is_plain = isinstance(source, ast.Tuple) and not any(isinstance(each, ast.Starred) for each in source.elts)
+    star = next((i for i, part in enumerate(targets) if isinstance(part, ast.Starred)), None)
+    is_plain = isinstance(source, ast.Tuple) and not any(isinstance(element, ast.Starred) for element in source.elts)
     if star is None and is_plain and isinstance(source, ast.Tuple) and len(source.elts) == len(targets):
-        names = [build.temporary(each, "item") for each in targets]
+        names = [build.temporary(part, "item") for part in targets]
         saved = [build.assign(name, value, node) for name, value in zip(names, source.elts, strict=True)]
         return saved + [
-            build.assign(each, build.name(name, each), node) for each, name in zip(targets, names, strict=True)
+            build.assign(part, build.name(name, part), node) for part, name in zip(targets, names, strict=True)
         ]
     type_, least = scope.non_optional(source).type, len(targets) - (star is not None)
     size, whole = _fixed_size(type_), build.name(build.temporary(target, "whole"), source)
@@ -277,10 +289,10 @@ def rewrite_unpacking(scope: LocalScope, node: ast.Assign, target: ast.Tuple | a
     if size is None:
         is_wrong = build.compare(build.call("len", node, whole), ast.NotEq() if star is None else ast.Lt(), least, node)
         lowered.append(build.at(ast.If(is_wrong, [build.Fail()], []), node))
-    for index, each in enumerate(targets):
+    for index, part in enumerate(targets):
         position = index if star is None or index < star else index - len(targets)
-        if isinstance(each, ast.Starred):
-            lowered.append(build.assign(each.value, build.rest_of(whole, index, -position - 1, each), node))
+        if isinstance(part, ast.Starred):
+            lowered.append(build.assign(part.value, build.rest_of(whole, index, -position - 1, part), node))
         else:
-            lowered.append(build.assign(each, build.subscript(whole, position, each), node))
+            lowered.append(build.assign(part, build.subscript(whole, position, part), node))
     return lowered

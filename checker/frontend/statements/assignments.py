@@ -75,10 +75,12 @@ def _expected_type(scope: LocalScope, target: ast.expr) -> ir.Type | None:
 
 def is_simple_unpacking(scope: LocalScope, target: ast.Tuple | ast.List, value: ast.expr) -> bool:
     """Return whether a tuple of fixed length is assigned to names and fields, which needs no rewriting."""
-    if not (isinstance(target, ast.Tuple) and all(isinstance(each, ast.Name | ast.Attribute) for each in target.elts)):
+    if not (
+        isinstance(target, ast.Tuple) and all(isinstance(element, ast.Name | ast.Attribute) for element in target.elts)
+    ):
         return False
     if isinstance(value, ast.Tuple):
-        return not any(isinstance(each, ast.Starred) for each in value.elts)
+        return not any(isinstance(element, ast.Starred) for element in value.elts)
     return isinstance(scope.non_optional(value).type, ir.TupleT | ir.SentT)
 
 
@@ -86,8 +88,8 @@ def _lower_chained(scope: LocalScope, node: ast.Assign) -> Block:
     place, value = scope.place(node), scope.expr(node.value)
     name = f"value${node.lineno}"
     lowered: list[ir.Stmt] = [ir.Assign(place, (ir.ToLocal(place, value.type, name),), (value,))]
-    for each in node.targets:
-        target, converted = lower_target(scope, each, ir.Local(place, value.type, name))
+    for written in node.targets:
+        target, converted = lower_target(scope, written, ir.Local(place, value.type, name))
         lowered.append(ir.Assign(place, (target,), (converted,)))
     return tuple(lowered)
 

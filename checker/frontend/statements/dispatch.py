@@ -69,19 +69,19 @@ def lower_block(scope: LocalScope, nodes: Sequence[ast.stmt]) -> Block:
 
 def _recover(scope: LocalScope, node: ast.stmt) -> Block:
     """Check the blocks inside a statement that has an error, without errors that only follow from it."""
-    header = [each for each in ast.iter_child_nodes(node) if isinstance(each, ast.expr | ast.withitem)]
+    header = [child for child in ast.iter_child_nodes(node) if isinstance(child, ast.expr | ast.withitem)]
     header += [part for case in getattr(node, "cases", ()) for part in (case.pattern, case.guard) if part]
-    names = [each for part in header for each in ast.walk(part)]
+    names = [inside for part in header for inside in ast.walk(part)]
     blocks = [getattr(node, name, []) for name in ("body", "orelse")] + [
-        each.body for each in getattr(node, "cases", ())
+        case.body for case in getattr(node, "cases", ())
     ]
-    invalid = {each.id for each in names if isinstance(each, ast.Name) and isinstance(each.ctx, ast.Store)}
-    invalid |= {name for each in (node, *names) if isinstance(name := getattr(each, "name", None), str)}
-    invalid |= {each.asname or each.name for each in getattr(node, "names", ()) if isinstance(each, ast.alias)}
+    invalid = {part.id for part in names if isinstance(part, ast.Name) and isinstance(part.ctx, ast.Store)}
+    invalid |= {name for part in (node, *names) if isinstance(name := getattr(part, "name", None), str)}
+    invalid |= {alias.asname or alias.name for alias in getattr(node, "names", ()) if isinstance(alias, ast.alias)}
     invalid |= set(node.names) if isinstance(node, ast.Global | ast.Nonlocal) else set()
-    if isinstance(node, ast.Match) or any(ast.unparse(each).startswith("isinstance(") for each in names):
+    if isinstance(node, ast.Match) or any(ast.unparse(part).startswith("isinstance(") for part in names):
         # The statement may have narrowed a union.
-        invalid |= {each.id for each in names if isinstance(each, ast.Name) and each.id in scope.locals} - {
+        invalid |= {part.id for part in names if isinstance(part, ast.Name) and part.id in scope.locals} - {
             scope.self_name
         }
     scope.locals |= dict.fromkeys(invalid, Invalid())
@@ -103,7 +103,7 @@ def lower_statement(scope: LocalScope, node: ast.stmt) -> Block:
     if rewritten := split_condition(scope, node) or _split_targets(scope, node):
         return lower_block(scope, rewritten)
     operands = () if isinstance(node, _NOT_HOISTED) else ast.iter_child_nodes(node)
-    if any(isinstance(each, ast.expr) and has_assignment(scope, each) for each in operands):
+    if any(isinstance(operand, ast.expr) and has_assignment(scope, operand) for operand in operands):
         return _lower_hoisted(scope, node, False)
     return _lower_simple(scope, node, False)
 
@@ -112,14 +112,14 @@ def _split_targets(scope: LocalScope, node: ast.stmt) -> list[ast.stmt] | None:
     """Rewrite a statement with several targets that are not all plain names and fields."""
     match node:
         case ast.Delete(targets=[_, _, *_]):
-            return [build.at(ast.Delete([each]), node) for each in node.targets]
+            return [build.at(ast.Delete([written]), node) for written in node.targets]
         case ast.Assign(targets=[_, _, *_]) if not all(
-            isinstance(each, ast.Name | ast.Attribute) for each in node.targets
+            isinstance(written, ast.Name | ast.Attribute) for written in node.targets
         ):
             name = build.temporary(node)
             return [
                 build.assign(name, node.value, node),
-                *(build.assign(each, build.name(name, node.value), node) for each in node.targets),
+                *(build.assign(written, build.name(name, node.value), node) for written in node.targets),
             ]
         case ast.Assign(targets=[ast.Tuple() | ast.List() as target]) if has_assignment(scope, target):
             raise unsupported_error(scope, target, "a change of a collection inside an expression")
@@ -129,10 +129,13 @@ def _split_targets(scope: LocalScope, node: ast.stmt) -> list[ast.stmt] | None:
 def _lower_hoisted(scope: LocalScope, node: ast.stmt, force: bool) -> Block:
     hoister = Hoister(scope, node, force)
     rest = hoister.rewrite(node)
-    prelude = [lower_statement(scope, each) for each in hoister.prelude]
+    prelude = [lower_statement(scope, statement) for statement in hoister.prelude]
     for target, start, end in hoister.kept:
-        _check_unchanged(scope, node, target, [each for block in prelude[start:end] for each in block])
-    return (*(each for block in prelude for each in block), *(_lower_simple(scope, rest, force) if rest else ()))
+        _check_unchanged(scope, node, target, [statement for block in prelude[start:end] for statement in block])
+    return (
+        *(statement for block in prelude for statement in block),
+        *(_lower_simple(scope, rest, force) if rest else ()),
+    )
 
 
 def _check_unchanged(scope: LocalScope, node: ast.stmt, target: ast.expr, between: list[ir.Stmt]) -> None:
@@ -140,11 +143,11 @@ def _check_unchanged(scope: LocalScope, node: ast.stmt, target: ast.expr, betwee
     read = scope.expr(target)
     is_receiver = isinstance(read, ir.Local | ir.ReadField) and not isinstance(node, ast.AugAssign)
     # A change in place leaves a variable with the same object.
-    rest = [each for each in between if not (is_receiver and scope.compiler.origins.meaning(each))]
+    rest = [statement for statement in between if not (is_receiver and scope.compiler.origins.meaning(statement))]
     written = scope.compiler.written_fields(*rest) | {
-        each.name for each in ir.walk(*rest) if isinstance(each, ir.ToLocal)
+        part.name for part in ir.walk(*rest) if isinstance(part, ir.ToLocal)
     }
-    if any(isinstance(each, ir.Local | ir.ReadField) and each.name in written for each in ir.walk(read)):
+    if any(isinstance(part, ir.Local | ir.ReadField) and part.name in written for part in ir.walk(read)):
         helper, does = "an operand", f"changes {ast.unparse(target)}"
         raise scope.error("effect-out-of-order", node, helper=helper, does=does)
 
@@ -155,7 +158,7 @@ def _lower_simple(scope: LocalScope, node: ast.stmt, is_saved: bool) -> Block:
     lowered = _lower_change(scope, node)
     if lowered is None:
         lowered = TRANSLATORS[type(node)](scope, node)
-    elif not is_saved and scope.has_effects(*(each for each in ir.walk(*lowered) if isinstance(each, ir.Call))):
+    elif not is_saved and scope.has_effects(*(part for part in ir.walk(*lowered) if isinstance(part, ir.Call))):
         scope.narrowed, scope.locals = before.narrowed, before.locals
         return _lower_hoisted(scope, node, True)
     if redirected := redirect_change(before, node, lowered) or inline_helper(before, node, lowered):
@@ -163,7 +166,7 @@ def _lower_simple(scope: LocalScope, node: ast.stmt, is_saved: bool) -> Block:
         return lower_block(scope, redirected)
     if scope.widened and isinstance(node, ast.Assign | ast.AnnAssign) and node.value:
         lowered += tuple(
-            s for each in ir.walk(*lowered) if isinstance(each, ir.ToLocal) for s in set_bound_flag(scope, each)
+            s for part in ir.walk(*lowered) if isinstance(part, ir.ToLocal) for s in set_bound_flag(scope, part)
         )
     if not isinstance(node, ast.If | ast.Match):  # assignments in a branch count only if it falls through
         scope.forget_written(*lowered)
@@ -192,14 +195,16 @@ def _assign(scope: LocalScope, node: ast.Assign) -> Block:
             scope, target, node.value
         ):
             return tuple(
-                each for part in rewrite_unpacking(scope, node, target) for each in lower_statement(scope, part)
+                statement
+                for part in rewrite_unpacking(scope, node, target)
+                for statement in lower_statement(scope, part)
             )
     return lower_assign(scope, node)
 
 
 def _match(scope: LocalScope, node: ast.Match) -> Block:
     prelude, subject = split_subject(scope, node)
-    lowered = tuple(each for part in prelude for each in lower_statement(scope, part))
+    lowered = tuple(statement for part in prelude for statement in lower_statement(scope, part))
     return lowered + lower_block(scope, rewrite_cases(scope, subject, node.cases))
 
 
@@ -275,11 +280,11 @@ def _for(scope: LocalScope, node: ast.For) -> Block:
 
 def _hoist_declarations(scope: LocalScope, loop: ir.For) -> Block:
     """Move bare annotations out of an ordered loop, since they do not unbind the previous iteration's value."""
-    hoisted = [each for each in loop.body if scope.compiler.origins.get(each) == "declaration"]
-    sources = (each for each in ir.walk(loop.iterable) if isinstance(each, ir.Expr))
-    if not hoisted or any(is_unordered(each) or isinstance(each, ir.Processes | ir.Domain) for each in sources):
+    hoisted = [statement for statement in loop.body if scope.compiler.origins.get(statement) == "declaration"]
+    sources = (part for part in ir.walk(loop.iterable) if isinstance(part, ir.Expr))
+    if not hoisted or any(is_unordered(source) or isinstance(source, ir.Processes | ir.Domain) for source in sources):
         return (loop,)
-    return *hoisted, loop.replaced(body=tuple(each for each in loop.body if each not in hoisted))
+    return *hoisted, loop.replaced(body=tuple(statement for statement in loop.body if statement not in hoisted))
 
 
 def _forget_assigned(scope: LocalScope, loop: ir.For) -> None:
@@ -287,7 +292,7 @@ def _forget_assigned(scope: LocalScope, loop: ir.For) -> None:
     for node in ir.walk(loop):
         if isinstance(node, ir.ToLocal | ir.Pattern):
             scope.forget(node.name)
-    targets = (node for each in walk_statements((loop,)) for node in ir.children(each))
+    targets = (node for statement in walk_statements((loop,)) for node in ir.children(statement))
     for node in ir.walk(*(node for node in targets if isinstance(node, ir.ToLocal | ir.Pattern))):
         if isinstance(node, ir.ToLocal | ir.Pattern) and node.name in scope.locals:
             scope.locals[node.name] = merge_types((scope.locals[node.name], node.type))
@@ -304,25 +309,29 @@ def _while(scope: LocalScope, node: ast.While) -> Block:
     counts = build.call("range", node, ast.Constant(MAX_ITERATIONS + 1))
     loop = build.at(ast.For(count, counts, body, []), node)
     lowered = _declare_results(scope, loop) + _for(scope, loop)
-    breaks = (end for each in lowered if isinstance(each, ir.For) for end in find_exits(each.body))
+    breaks = (end for statement in lowered if isinstance(statement, ir.For) for end in find_exits(statement.body))
     return lowered if any(isinstance(end.node, ir.Break) for end in breaks) else (*lowered, *_fail(scope, node))
 
 
 def _declare_results(scope: LocalScope, loop: ast.For) -> Block:
     """Declare the variables that a loop introduces and the code after it reads."""
-    names = [each for each in ast.walk(scope.unit.definition) if isinstance(each, ast.Name)]
-    end = max(getattr(each, "end_lineno", None) or 0 for each in ast.walk(loop.body[-1]))
-    later = {each.id for each in names if isinstance(each.ctx, ast.Load) and each.lineno > end}
-    own = {each.id for each in ast.walk(loop) if isinstance(each, ast.Name) and isinstance(each.ctx, ast.Store)}
-    rebound = {each.id for each in names if isinstance(each.ctx, ast.Store) and each.lineno > (loop.end_lineno or 0)}
+    names = [use for use in ast.walk(scope.unit.definition) if isinstance(use, ast.Name)]
+    end = max(getattr(part, "end_lineno", None) or 0 for part in ast.walk(loop.body[-1]))
+    later = {use.id for use in names if isinstance(use.ctx, ast.Load) and use.lineno > end}
+    own = {use.id for use in ast.walk(loop) if isinstance(use, ast.Name) and isinstance(use.ctx, ast.Store)}
+    rebound = {use.id for use in names if isinstance(use.ctx, ast.Store) and use.lineno > (loop.end_lineno or 0)}
     wanted = (later & own) - rebound - scope.locals.keys()
     trial = _for(scope.trial(), loop) if wanted else ()
-    targets = ir.walk(*(each.target for each in trial if isinstance(each, ir.For)))
-    bound = (*targets, *(each for each in ir.walk(*trial) if isinstance(each, ir.ToLocal)))
+    targets = ir.walk(*(statement.target for statement in trial if isinstance(statement, ir.For)))
+    bound = (*targets, *(binding for binding in ir.walk(*trial) if isinstance(binding, ir.ToLocal)))
     types = {
-        each.name: each.type for each in bound if isinstance(each, ir.ToLocal | ir.Pattern) and each.name in wanted
+        binding.name: binding.type
+        for binding in bound
+        if isinstance(binding, ir.ToLocal | ir.Pattern) and binding.name in wanted
     }
-    return tuple(each for name, type_ in types.items() for each in declare(scope, scope.place(loop), name, type_))
+    return tuple(
+        statement for name, type_ in types.items() for statement in declare(scope, scope.place(loop), name, type_)
+    )
 
 
 def _loop_with_else(scope: LocalScope, node: ast.For | ast.While) -> Block:
@@ -330,14 +339,18 @@ def _loop_with_else(scope: LocalScope, node: ast.For | ast.While) -> Block:
 
     def note_breaks(body: list[ast.stmt]) -> list[ast.stmt]:
         statements = []
-        for each in map(copy.copy, body):
-            statements += [build.assign(flag, ast.Constant(False), each)] if isinstance(each, ast.Break) else []
-            if isinstance(each, ast.If | ast.For | ast.While):
-                each.orelse = note_breaks(each.orelse)
-                each.body = note_breaks(each.body) if isinstance(each, ast.If) else each.body
-            if isinstance(each, ast.Match):
-                each.cases = [ast.match_case(case.pattern, case.guard, note_breaks(case.body)) for case in each.cases]
-            statements.append(each)
+        for statement in map(copy.copy, body):
+            statements += (
+                [build.assign(flag, ast.Constant(False), statement)] if isinstance(statement, ast.Break) else []
+            )
+            if isinstance(statement, ast.If | ast.For | ast.While):
+                statement.orelse = note_breaks(statement.orelse)
+                statement.body = note_breaks(statement.body) if isinstance(statement, ast.If) else statement.body
+            if isinstance(statement, ast.Match):
+                statement.cases = [
+                    ast.match_case(case.pattern, case.guard, note_breaks(case.body)) for case in statement.cases
+                ]
+            statements.append(statement)
         return statements
 
     loop.body, loop.orelse = note_breaks(node.body), []

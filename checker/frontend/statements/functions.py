@@ -64,11 +64,11 @@ class FunctionCompiler:
         name = function.__name__
         below = [vars(b).get(name) for b in reversed(owner.__mro__)] if owner else []
         hints: dict[str, Hint] = {}
-        for each in [*(f for f in below if isinstance(f, FunctionType)), function]:
+        for definition in [*(f for f in below if isinstance(f, FunctionType)), function]:
             try:
-                hints |= _annotations(each)
+                hints |= _annotations(definition)
             except NameError as error:
-                raise self._not_defined(each, str(error.name)) from error
+                raise self._not_defined(definition, str(error.name)) from error
         return hints
 
     def _not_defined(self, function: FunctionType, name: str) -> ModelError:
@@ -77,7 +77,7 @@ class FunctionCompiler:
         named = (a for a in ast.walk(definition.args) if isinstance(a, ast.arg) and a.annotation)
         candidates = [a for a in named if any(isinstance(n, ast.Name) and n.id == name for n in ast.walk(a))]
         place = place_of(file, candidates[0]) if candidates else name_place(file, definition)
-        known = suggest_name(name, [each for each in function.__globals__ if not each.startswith("_")])
+        known = suggest_name(name, [defined for defined in function.__globals__ if not defined.startswith("_")])
         return make_error("unknown-name", place, name=name, near=known)
 
     def signature(self, function: FunctionType, is_method: bool) -> Signature:
@@ -179,7 +179,7 @@ class FunctionCompiler:
         name = f"{scope.unit.name}.{definition.name}"
         unit = replace(scope.unit, name=name, definition=definition, names=names, returns=returns, defined_in=None)
         facts = frozenset(
-            f for f in scope.narrowed if not any(reads_local(f, each) for each in bound_names(definition))
+            f for f in scope.narrowed if not any(reads_local(f, bound) for bound in bound_names(definition))
         )
         return self.add_generated(self._compile_with_widening(unit, parameters, closures, facts).replaced(quorum=None))
 
@@ -323,7 +323,7 @@ class FunctionCompiler:
         parameters = tuple(parameter for parameter, _ in bindings)
         body = tuple(s for _, conversions in bindings for s in conversions) + lower_block(scope, unit.definition.body)
         if scope.failures:
-            self.errors += [each for each in scope.failures if isinstance(each, ModelError)]
+            self.errors += [failure for failure in scope.failures if isinstance(failure, ModelError)]
             raise CompilationAborted
         result = unit.returns or ir.join_all(scope.returned or [ir.NoneT()]) or ir.unite(*scope.returned)
         if result is None:

@@ -144,7 +144,9 @@ class _MethodCall:
 
     def lazy_arguments(self) -> tuple[ir.Expr, ...]:
         """Translate the arguments as they are, without the conversion that hides an iterator."""
-        return tuple(lower_iterable(self.scope, each)[0] for each in self.node.args if not isinstance(each, ast.Dict))
+        return tuple(
+            lower_iterable(self.scope, argument)[0] for argument in self.node.args if not isinstance(argument, ast.Dict)
+        )
 
     def commit(self, new: ir.Expr, change: Change, taken: ir.Expr | None = None) -> Block:
         name = self.node.func.attr if isinstance(self.node.func, ast.Attribute) else ""
@@ -239,9 +241,9 @@ def _sort(call: _MethodCall) -> Block:
     )
     meaning = call.scope.compiler.origins.meaning(new)
     keys = meaning.operands[1:] if isinstance(meaning, Operation) else ()
-    parts = with_callees(call.scope.compiler.functions, *(part for each in keys for part in deferred_parts(each)))
-    changed = {each.name for each in ir.walk(call.whole) if isinstance(each, ir.Local | ir.ReadField)}
-    if any(isinstance(each, ir.Local | ir.ReadField) and each.name in changed for each in parts):
+    parts = with_callees(call.scope.compiler.functions, *(part for key in keys for part in deferred_parts(key)))
+    changed = {part.name for part in ir.walk(call.whole) if isinstance(part, ir.Local | ir.ReadField)}
+    if any(isinstance(part, ir.Local | ir.ReadField) and part.name in changed for part in parts):
         raise unsupported_error(call.scope, call.node, "a sort key that reads the list")
     return call.commit(new, Change((), _LIST, (new,), lazy=keys))
 

@@ -108,12 +108,12 @@ def locate_item(scope: LocalScope, outer: Location, node: ast.expr, place: ir.Pl
         return replace(inner, path=(*outer.path, ITEMS), indices=(*outer.indices, index))
     if not (isinstance(type_, ir.TupleT) and isinstance(index, ir.Literal) and index.value in range(len(type_.items))):
         raise scope.error("no-index", node, actual=ir.describe(type_), advice="")
-    items = [ir.TupleItem(build.fresh(place), each, whole, number) for number, each in enumerate(type_.items)]
-    chosen = next(each for each in items if each.index == index.value)
+    items = [ir.TupleItem(build.fresh(place), item_type, whole, number) for number, item_type in enumerate(type_.items)]
+    chosen = next(item for item in items if item.index == index.value)
     inner = outer.inside(
         chosen,
-        lambda new: ir.MakeTuple(place, type_, tuple(new if each is chosen else each for each in items)),
-        lambda new: ir.TupleT(tuple(new if each is chosen else each.type for each in items)),
+        lambda new: ir.MakeTuple(place, type_, tuple(new if item is chosen else item for item in items)),
+        lambda new: ir.TupleT(tuple(new if item is chosen else item.type for item in items)),
     )
     return replace(inner, path=(*outer.path, chosen.index))
 

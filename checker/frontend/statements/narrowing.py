@@ -18,7 +18,7 @@ def reads_local(text: str, name: str, variables: Mapping[str, ir.Type] = Mapping
     new = {node.id for node in _nodes(text) if isinstance(node, ast.Name)}
     while new:
         read |= new
-        new = {used for each in new for used in getattr(variables.get(each), "uses", ())} - read
+        new = {used for name_used in new for used in getattr(variables.get(name_used), "uses", ())} - read
     return name in read
 
 

@@ -29,8 +29,10 @@ def lower_raise(scope: LocalScope, node: ast.Raise) -> tuple[ir.Stmt, ...]:
     has_cause = node.cause is not None and ast.unparse(node.cause) != "None"
     if has_cause or not (isinstance(cls, type) and issubclass(cls, Exception)) or issubclass(cls, _INTERCEPTED):
         raise unsupported_error(scope, node, "this raise")
-    arguments = [*call.args, *(each.value for each in call.keywords)] if call else []
-    checks = scope.block([build.at(build.Evaluate(part), part) for each in arguments for part in _values(scope, each)])
+    arguments = [*call.args, *(keyword.value for keyword in call.keywords)] if call else []
+    checks = scope.block(
+        [build.at(build.Evaluate(part), part) for argument in arguments for part in _values(scope, argument)]
+    )
     place = scope.place(node)
     return *checks, ir.Assert(place, ir.Literal(place, ir.Bool(), False), ast.unparse(node))
 
@@ -50,10 +52,10 @@ def _values(scope: LocalScope, node: ast.expr) -> Iterator[ast.expr]:
         case ast.Attribute(value=value, attr="name" | "__name__"):
             parts = [value]
         case ast.Call(func=ast.Attribute(value=ast.Constant(value=str()))):
-            parts = [*node.args, *(each.value for each in node.keywords)]
+            parts = [*node.args, *(keyword.value for keyword in node.keywords)]
         case ast.Call(func=func, args=parts, keywords=[]) if resolve_static(scope, func) in (str, repr, type):
             pass
         case _:
             yield node
             return
-    yield from (each for part in parts for each in _values(scope, part))
+    yield from (evaluated for part in parts for evaluated in _values(scope, part))

@@ -23,7 +23,7 @@ def lower_send(scope: LocalScope, node: ast.Call) -> ir.Stmt:
     signature = Signature("send", ("to", "m"), (ir.RefT(Process), None), {})
     to, message = bind_arguments(scope, node, signature)
     receivers = to.type.cls if isinstance(to.type, ir.RefT) else Process
-    return _send_each_class(scope, node, message, receivers, lambda each: ir.Send(scope.place(node), to, each))
+    return _send_each_class(scope, node, message, receivers, lambda typed: ir.Send(scope.place(node), to, typed))
 
 
 def lower_broadcast(scope: LocalScope, node: ast.Call) -> ir.Stmt:
@@ -41,7 +41,7 @@ def lower_broadcast(scope: LocalScope, node: ast.Call) -> ir.Stmt:
     receivers = _peers(scope, node) if to is None else _members(scope, node, to)
     inside = ir.item_of(receivers.type)
     cls = inside.cls if isinstance(inside, ir.RefT) else Process
-    return _send_each_class(scope, node, message, cls, lambda each: ir.Broadcast(scope.place(node), receivers, each))
+    return _send_each_class(scope, node, message, cls, lambda typed: ir.Broadcast(scope.place(node), receivers, typed))
 
 
 def _send_each_class(

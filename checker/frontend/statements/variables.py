@@ -41,7 +41,7 @@ class Invalid(ir.Type):
 def merge_types(types: Iterable[ir.Type]) -> ir.Type:
     """Return the type of a variable that has one of these types."""
     items: list[ir.Type] = []
-    for type_ in (item for each in types for item in (each.items if isinstance(each, Ambiguous) else (each,))):
+    for type_ in (item for merged in types for item in (merged.items if isinstance(merged, Ambiguous) else (merged,))):
         if not any(ir.fits(type_, item) and ir.fits(item, type_) for item in items):
             items.append(type_)
     if Invalid() in items:
@@ -78,7 +78,9 @@ def read_variable(scope: LocalScope, node: ast.Name) -> ir.Expr:
     name, type_ = node.id, scope.locals[node.id]
     if isinstance(type_, Invalid):
         raise CompilationAborted
-    if any(isinstance(each, Closure) for each in (type_.items if isinstance(type_, Ambiguous) else (type_,))):
+    if any(
+        isinstance(alternative, Closure) for alternative in (type_.items if isinstance(type_, Ambiguous) else (type_,))
+    ):
         details = {"reason": "", "advice": f"define it once, and call it: {name}(...)"}
         raise scope.error("outside-subset", node, construct="a function as a value", **details)
     if not isinstance(type_, Ambiguous):
@@ -118,7 +120,7 @@ def set_bound_flag(scope: LocalScope, target: ir.ToLocal | ir.Pattern | ir.Varia
 def declare_unbound(scope: LocalScope, place: ir.Place, name: str) -> tuple[ir.Stmt, ...]:
     """Return the statements that initialise a variable and its flag, if it has one."""
     flag = f"{name}$bound"
-    return tuple(_assign_constant(scope, place, each, None) for each in (name, flag) if flag in scope.widened)
+    return tuple(_assign_constant(scope, place, variable, None) for variable in (name, flag) if flag in scope.widened)
 
 
 def _assign_constant(scope: LocalScope, place: ir.Place, name: str, value: object) -> ir.Stmt:

@@ -13,7 +13,7 @@ from ..scope import LocalScope
 
 def _placeholder(scope: LocalScope, name: str, owner: ir.Expr | None, result: ir.Expr, *given: ir.Expr) -> ir.Call:
     place = result.place
-    parameters = tuple(ir.Variable(place, f"given{n}", ir.plain(each.type)) for n, each in enumerate(given))
+    parameters = tuple(ir.Variable(place, f"given{n}", ir.plain(argument.type)) for n, argument in enumerate(given))
     function = ir.Function(
         place, name, owner.type if owner else None, parameters, result.type, (ir.Return(place, result),)
     )
@@ -22,7 +22,7 @@ def _placeholder(scope: LocalScope, name: str, owner: ir.Expr | None, result: ir
 
 def lower_timer(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
     """Translate `Timer(duration)`."""
-    if [each.arg for each in node.keywords] == ["duration"]:
+    if [keyword.arg for keyword in node.keywords] == ["duration"]:
         node = ast.copy_location(ast.Call(node.func, [*node.args, node.keywords[0].value], []), node)
     check_arguments(scope, node, 1, 1)
     place, owner = scope.place(node), scope.unit.owner
@@ -41,7 +41,7 @@ def lower_outlasts(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> i
     place, owner = scope.place(node), scope.unit.owner
     if not isinstance(owner, ir.ProtocolT):
         raise scope.error("outlasts-place", node)
-    first, second = (_timer_field(scope, each) for each in node.args)
+    first, second = (_timer_field(scope, argument) for argument in node.args)
     state, unknown = ir.Self(place, owner), ir.Literal(place, ir.Bool(), False)
     call = _placeholder(scope, f"outlasts${first.name}${second.name}", None, unknown, state, first.owner, second.owner)
     scope.compiler.notes.outlasts[call.functions[0]] = first, second

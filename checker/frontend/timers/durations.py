@@ -33,7 +33,7 @@ def find_timing(program: ir.Program, starts: Collection[str]) -> Timing:
         fields=tuple(field for cluster in program.clusters for field in analysis.fields(cluster)),
         durations=analysis.summarise(analysis.durations),
         clocks=clocks,
-        clusters=tuple(each.name for each in program.clusters),
+        clusters=tuple(cluster.name for cluster in program.clusters),
         failure=_free_name("clock_fails", dir(model)) if clocks.faulty else "",
         parameters=source_parameters(model, parameters),
         is_exact=hasattr(model, EXACT),
@@ -61,8 +61,8 @@ class _Analysis:
     def fields(self, cluster: ir.ClusterOf) -> Iterator[TimerField]:
         """Yield the timer fields of a cluster."""
         owner = cluster.process
-        (process,) = (each for each in self._program.processes if each.type == owner)
-        names = [each.name for each in process.fields if is_timer(each.type)]
+        (process,) = (declared for declared in self._program.processes if declared.type == owner)
+        names = [field.name for field in process.fields if is_timer(field.type)]
         copied: dict[str, set[str]] = {name: set() for name in names}
         started: dict[str, set[Value]] = {name: set() for name in names}
         for name in names:
@@ -85,7 +85,7 @@ class _Analysis:
 
     def summarise(self, starts: Iterable[Value]) -> Durations:
         """Return the durations of these starts."""
-        arguments = [self.durations[each] for each in starts]
+        arguments = [self.durations[start] for start in starts]
         known = self._expressions(arguments, is_exact=True)
         if known is not None:
             return Durations(tuple(known) or ("1",))
@@ -120,6 +120,6 @@ class _Analysis:
                     found.add(f"({expr.type.hi})")
                 case _:
                     return None
-        if len(found) > MAX_KNOWN or any(len(each) > MAX_LENGTH for each in found):
+        if len(found) > MAX_KNOWN or any(len(expression) > MAX_LENGTH for expression in found):
             return None
         return sorted(found)

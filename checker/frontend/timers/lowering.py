@@ -45,12 +45,12 @@ def lower_timers(program: ir.Program, compiler: FunctionCompiler) -> ir.Program:
 
 def define_outlasts(program: ir.Program, compiler: FunctionCompiler, timing: Timing) -> None:
     """Give the new calls of `outlasts` their code. A class may be in several clusters, each with its own margins."""
-    classes = {each.name: each.process for each in program.clusters}
-    fields = [(classes[each.cluster], each.name) for each in timing.fields]
+    classes = {cluster.name: cluster.process for cluster in program.clusters}
+    fields = [(classes[field.cluster], field.name) for field in timing.fields]
     while compiler.notes.outlasts:
         name, (first, second) = compiler.notes.outlasts.popitem()
         placeholder = compiler.functions[name]
-        place, types = placeholder.place, tuple(each.type for each in placeholder.parameters)
+        place, types = placeholder.place, tuple(parameter.type for parameter in placeholder.parameters)
         calls: list[ir.Expr] = [ir.Literal(place, ir.Bool(), False)]
         for (n, one), (m, other) in product(enumerate(fields), repeat=2):
             if one == (first.owner.type, first.name) and other == (second.owner.type, second.name):
@@ -63,7 +63,9 @@ def define_outlasts(program: ir.Program, compiler: FunctionCompiler, timing: Tim
 def _call(callee: ir.Function, caller: ir.Function) -> ir.Call:
     """Return a call that passes on the caller's receiver and, if the callee takes any, its arguments."""
     place = caller.place
-    given = tuple(ir.Local(place, each.type, each.name) for each in caller.parameters[: len(callee.parameters)])
+    given = tuple(
+        ir.Local(place, parameter.type, parameter.name) for parameter in caller.parameters[: len(callee.parameters)]
+    )
     receiver = ir.Self(place, callee.owner) if callee.owner else None
     return ir.Call(place, callee.returns, (callee.name,), receiver, given)
 
@@ -96,7 +98,7 @@ class _Lowering:
 
     def process(self, process: ir.ProcessClass) -> ir.ProcessClass:
         """Return a class with its expiries, in which each step that may change a timer ends by settling them."""
-        cluster = next(each.name for each in self._program.clusters if each.process == process.type)
+        cluster = next(declared.name for declared in self._program.clusters if declared.process == process.type)
         timers, functions, (cls,) = self._timing.of(cluster), self._compiler.functions, process.type.classes
         if not timers:
             return process
@@ -109,23 +111,23 @@ class _Lowering:
 
         def settled(name: str) -> str:
             step = functions[name]
-            body = tuple(ir.Perform(step.place, _call(each, step)) for each in (step, settle))
+            body = tuple(ir.Perform(step.place, _call(function, step)) for function in (step, settle))
             return self._compiler.add_generated(step.replaced(name=f"timed${name}", body=body)).name
 
         # A crash without a restart settles nothing, and the analysis of local states tries steps even after one.
-        may_stay_down = any(isinstance(each, Crash) and each.stays_down for each in self._program.faults)
+        may_stay_down = any(isinstance(fault, Crash) and fault.stays_down for fault in self._program.faults)
 
         def wrap(name: str) -> str:
             written = fields_written(self._program, functions[name])
-            if may_stay_down or written.intersection([STARTED, *(each.name for each in timers)]):
+            if may_stay_down or written.intersection([STARTED, *(timer.name for timer in timers)]):
                 return settled(name)
             return name
 
-        expiries = [self.compile(each.expiry, process.type, cluster).name for each in timers]
+        expiries = [self.compile(timer.expiry, process.type, cluster).name for timer in timers]
         return process.replaced(
             fields=(*process.fields[:own], *ghosts, *process.fields[own:]),
             actions=(*map(wrap, process.actions), *(map(settled, expiries) if may_stay_down else expiries)),
-            handlers=tuple(each.replaced(function=wrap(each.function)) for each in process.handlers),
+            handlers=tuple(handler.replaced(function=wrap(handler.function)) for handler in process.handlers),
             restart=settled(process.restart or self.compile(RESTART, process.type, cluster).name),
             epilogue=settle.name,
         )

@@ -52,16 +52,22 @@ def _misplaced(program: ir.Program, compiler: FunctionCompiler) -> Iterator[tupl
                 yield place, "a message", _IN_MESSAGE
             else:
                 yield place, "a record", own_field
-    for name in (*program.steps, *(each.function for each in program.temporal)):
-        for each in program.functions[name].parameters:
-            if _holds_timer(each.type):
-                yield each.place, "an argument that the checker chooses", "choose a duration, and start Timer(duration)"
+    for name in (*program.steps, *(formula.function for formula in program.temporal)):
+        for parameter in program.functions[name].parameters:
+            if _holds_timer(parameter.type):
+                yield (
+                    parameter.place,
+                    "an argument that the checker chooses",
+                    "choose a duration, and start Timer(duration)",
+                )
     yield from (
-        (each.place, "a field of the protocol", own_field) for each in program.shared if _holds_timer(each.type)
+        (declared.place, "a field of the protocol", own_field)
+        for declared in program.shared
+        if _holds_timer(declared.type)
     )
     for process in program.processes:
-        timers = [each for each in process.fields if _holds_timer(each.type)]
-        backups = (each.of for each in program.faults if isinstance(each, RestoredDisk))
+        timers = [declared for declared in process.fields if _holds_timer(declared.type)]
+        backups = (fault.of for fault in program.faults if isinstance(fault, RestoredDisk))
         has_backups = issubclass(process.type.classes[0], tuple(backups))
         for field in timers:
             if not is_timer(field.type):
@@ -92,7 +98,7 @@ def _is_none(expr: ir.Expr) -> bool:
 
 def _check_calls(program: ir.Program, notes: Notes) -> Iterator[ModelError]:
     def calls(*roots: ir.Node) -> list[ir.Call]:
-        return [each for each in walk_reachable(program, *roots) if isinstance(each, ir.Call)]
+        return [node for node in walk_reachable(program, *roots) if isinstance(node, ir.Call)]
 
     functions = program.functions
     roots = set(entry_points(program))
@@ -102,7 +108,7 @@ def _check_calls(program: ir.Program, notes: Notes) -> Iterator[ModelError]:
     for call in calls(*pure):
         if call.functions[0] in notes.timer_starts:
             yield make_error("timer-start", call.place, where="in a comprehension, or outside the steps of its process")
-    on_states = {each.function for each in (*program.invariants, *program.lemmas)}
+    on_states = {invariant.function for invariant in (*program.invariants, *program.lemmas)}
     for call in calls(*(functions[name] for name in sorted(roots - on_states))):
         if call.functions[0] in notes.outlasts:
             yield make_error("outlasts-place", call.place)

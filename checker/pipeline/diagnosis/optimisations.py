@@ -42,7 +42,7 @@ def lost_symmetry(compiled: CompiledProblem) -> Iterator[DisabledOptimisation]:
         if notice.name in (*everything.names, *everything.dropped):  # a single process has no symmetry to lose
             yield DisabledOptimisation("symmetry", f"off for {notice.name}: {notice.why}", notice.place)
     for name in symmetry_of(system, program.asymmetric).dropped:
-        place = next((each.place for each in program.clusters if each.name == name), None)
+        place = next((cluster.place for cluster in program.clusters if cluster.name == name), None)
         yield DisabledOptimisation(
             "symmetry", f"off for {name}: it has too many members to try every permutation", place
         )
@@ -73,7 +73,7 @@ def _network_reduction(compiled: CompiledProblem, result: Result) -> Iterator[Di
         yield lost_network_reduction(compiled, result.bounded)
     elif not result.any_messages and has_messages(compiled.program):
         yield from (
-            DisabledOptimisation("network_reduction", *each) for each in islice(_network_obstacles(compiled), 1)
+            DisabledOptimisation("network_reduction", *obstacle) for obstacle in islice(_network_obstacles(compiled), 1)
         )
 
 
@@ -85,9 +85,9 @@ def _network_obstacles(compiled: CompiledProblem) -> Iterator[tuple[str, Place |
             reason = "the network delivers messages in FIFO order"
         yield reason, _locate_network(type(system.protocol))
     if reason := find_network_reads(program, ()).why_not:
-        assumptions = (each.function for each in program.assumptions)
+        assumptions = (assumption.function for assumption in program.assumptions)
         yield reason, _locate_read(program, (*program.steps, *program.histories, *program.constraints, *assumptions))
-    checked = {each.name for each in evaluator.properties}
+    checked = {declared.name for declared in evaluator.properties}
     for prop in program.properties:
         if prop.name in checked and (reason := find_network_reads(program, [prop.name]).why_not):
             yield reason, _locate_read(program, filter(None, (prop.function, prop.witness)))

@@ -55,7 +55,7 @@ def _walk_forever(system: System, random: Random) -> Iterator[State | None]:
                     yield None
             if not successors:
                 break
-            [title] = random.choices(list(successors), [weights[each] for each in successors])
+            [title] = random.choices(list(successors), [weights[offered] for offered in successors])
             state = random.choice(successors[title])
         yield None
 
@@ -101,4 +101,4 @@ class _ValueCounter:
 
 
 def _ranked(counts: Iterable[ValueCount]) -> tuple[ValueCount, ...]:
-    return tuple(sorted(counts, key=lambda each: (-each.values, each.name)))
+    return tuple(sorted(counts, key=lambda count: (-count.values, count.name)))

@@ -59,7 +59,7 @@ def check_above_bounds(
         if isinstance(evidence := search.thorough, Violation):
             return _refuted(proof, evidence)
         raise
-    searched = sum(len(each.parents) for _, each in surveys)
+    searched = sum(len(survey.parents) for _, survey in surveys)
     checks = UnboundedChecks(len(surveys), searched, counts["states"], counts["transitions"], counts["undecided"])
     return replace(proof, unbounded_check=checks)
 
@@ -85,9 +85,9 @@ def _beyond_search(supplied: Sequence[Sample], searched: Collection[CoverageTarg
         return []
     targets, needed, others = CoverageTargets(supplied[0].system), list[Sample](), list[Sample]()
     covered = set(searched)
-    for each in supplied:
-        met = targets.covered_by(each.before, each.step)
-        (others if met <= covered else needed).append(each)
+    for sample in supplied:
+        met = targets.covered_by(sample.before, sample.step)
+        (others if met <= covered else needed).append(sample)
         covered |= met
     return [*needed, *_draw(others, optional)]
 
@@ -99,11 +99,13 @@ def _draw(items: Sequence[T], most: int) -> list[T]:
 def _reached(surveys: Sequence[tuple[System, Survey]], model: type[Protocol], optional: int) -> Iterator[Sample]:
     """Yield the transitions that cover the steps and branches, and some random ones, as transitions of `model`."""
     chosen = list(_least_cover([sample for _, sample in surveys]))
-    chosen += _draw([(n, each) for n, (_, sample) in enumerate(surveys) for each in sample.drawn.values()], optional)
+    chosen += _draw(
+        [(n, transition) for n, (_, sample) in enumerate(surveys) for transition in sample.drawn.values()], optional
+    )
     for number, (system, sample) in enumerate(surveys):
-        own = list(dict.fromkeys(each for source, each in chosen if source == number))
+        own = list(dict.fromkeys(transition for source, transition in chosen if source == number))
         if type(system.protocol) is model:
-            yield from (Sample(system, *each) for each in own)
+            yield from (Sample(system, *transition) for transition in own)
         elif own:
             yield from _with_ghosts(System(model(**system.protocol.parameters)), sample, own)
 
@@ -114,9 +116,9 @@ def _least_cover(surveys: Sequence[Survey]) -> Iterator[tuple[int, tuple[State |
         (n, *pair) for n, sample in enumerate(surveys) for pair in zip(sample.transitions, sample.targets, strict=True)
     ]
     while left:
-        number, transition, met = max(reversed(left), key=lambda each: len(each[2]))
+        number, transition, met = max(reversed(left), key=lambda candidate: len(candidate[2]))
         yield number, transition
-        left = [(n, each, targets - met) for n, each, targets in left if targets - met]
+        left = [(n, other, targets - met) for n, other, targets in left if targets - met]
 
 
 def _with_ghosts(

@@ -153,9 +153,9 @@ class ProofDriver:
             except KeyboardInterrupt:
                 proof = replace(proof, interrupted=True)
                 break
-            first = next(each.obligation for each in proof.outcomes if each.answer is not Answer.PROVED)
+            first = next(outcome.obligation for outcome in proof.outcomes if outcome.answer is not Answer.PROVED)
             reasons.append(f"the lemmas do not show that {first}")
-            scopes = [each for each in scopes if each in self._scopes.fallbacks]
+            scopes = [candidate for candidate in scopes if candidate in self._scopes.fallbacks]
         kept = ", ".join(name for name in self._scopes.widest if name not in scope)
         notes = [f"bound kept on {kept}; without it, {why}" for why in reasons[:1]]
         notes += [f"the update of the proof's ghost field {name} may fail; widen its type" for name in ghosts]
@@ -291,15 +291,15 @@ class ProofDriver:
     def _with_remainder(self, failed: _Result, remainders: Sequence[Inferred]) -> Proof:
         """Add the best that the failed inferences left: proved invariants, or else lemmas, and where they stopped."""
         proof, program = failed.proof, failed.model.program
-        for each in sorted(remainders, key=lambda each: len(each.invariants), reverse=True):
-            lemmas = replace(proof, inferred=each.source, established=each.lemmas)
-            some = self._prove_some(each, failed.scope) if each.invariants else None
+        for remainder in sorted(remainders, key=lambda inferred: len(inferred.invariants), reverse=True):
+            lemmas = replace(proof, inferred=remainder.source, established=remainder.lemmas)
+            some = self._prove_some(remainder, failed.scope) if remainder.invariants else None
             if some is not None and some.violation:
                 return replace(proof, violation=some.violation)
             if some:
-                return with_stops(with_partial_proof(lemmas, some), each.stops, program)
-            if each.lemmas and not each.invariants and self._are_proved(each, failed.scope):
-                return with_stops(lemmas, each.stops, program)
+                return with_stops(with_partial_proof(lemmas, some), remainder.stops, program)
+            if remainder.lemmas and not remainder.invariants and self._are_proved(remainder, failed.scope):
+                return with_stops(lemmas, remainder.stops, program)
         return with_stops(proof, remainders[0].stops, program) if remainders else proof
 
     def _prove_some(self, found: Inferred, scope: Scope) -> Proof | None:
@@ -450,13 +450,13 @@ def _uses(model: ProofModel, *kinds: type) -> bool:
 
 def _is_inductive(proof: Proof) -> bool:
     """Return whether the induction succeeded, so that at most the obligations that no step fails are open."""
-    unproved = (each.obligation.part for each in proof.outcomes if each.answer is not Answer.PROVED)
+    unproved = (outcome.obligation.part for outcome in proof.outcomes if outcome.answer is not Answer.PROVED)
     return bool(proof.outcomes) and not proof.interrupted and set(unproved) <= {"execution"}
 
 
 def _real_failure(proof: Proof) -> Violation | None:
     """Return a counterexample of the solver that starts in an initial state and is not about a lemma."""
-    for trace in (each.trace for each in proof.failures if each.trace and not each.trace.from_anywhere):
+    for trace in (failure.trace for failure in proof.failures if failure.trace and not failure.trace.from_anywhere):
         if trace.kind == "assertion" or (
             trace.kind in ("invariant", "step invariant") and trace.violated in proof.invariants
         ):

@@ -37,14 +37,14 @@ def explain_gap(trace: Trace) -> InductionGap:
     state = trace.moments[max(trace.length - 1, 0)].state
     assert state is not None
     relevant = list(_relevant_facts(system, state, step, trace.violated))
-    samples = [set(_facts(system, each)) for each in Sampler(system.protocol, Random(0)).states(SAMPLE_STEPS)]
-    where = {fact: {i for i, each in enumerate(samples) if fact in each} for fact in relevant[:MAX_CANDIDATES]}
+    samples = [set(_facts(system, sample)) for sample in Sampler(system.protocol, Random(0)).states(SAMPLE_STEPS)]
+    where = {fact: {i for i, sample in enumerate(samples) if fact in sample} for fact in relevant[:MAX_CANDIDATES]}
     groups = (some for size in range(1, MAX_FACTS + 1) for some in combinations(where, size))
     unreached = next((some for some in groups if not reduce(and_, map(where.__getitem__, some))), ())
     fields: dict[str, list[str]] = {}
     for owner, name, value in relevant:
         fields.setdefault(owner, []).append(_describe(system, (owner, name, value), with_owner=False))
-    return InductionGap(fields, tuple(_describe(system, each, with_owner=True) for each in unreached), len(samples))
+    return InductionGap(fields, tuple(_describe(system, fact, with_owner=True) for fact in unreached), len(samples))
 
 
 def _facts(system: System, state: State) -> Iterator[Fact]:
@@ -61,7 +61,7 @@ def _facts(system: System, state: State) -> Iterator[Fact]:
 def _relevant_facts(system: System, state: State, step: Step, violated: str) -> Iterator[Fact]:
     """Yield what the property reads of any process, and what the step reads of its own."""
     program = compile_model(system.protocol)
-    claims = [program.functions[each.function] for each in program.properties if each.name == violated]
+    claims = [program.functions[declared.function] for declared in program.properties if declared.name == violated]
     methods = [program.functions[name] for name in program.steps if name.rpartition(".")[2] == step.name]
     everywhere, own = fields_read(program, *claims), fields_read(program, *methods)
     nodes = walk_reachable(program, *claims, *methods)
@@ -83,6 +83,6 @@ def _describe(system: System, fact: Fact, *, with_owner: bool) -> str:
         return f"{text} {owner}" if with_owner else text
     shapes = {repr(ref): system.shape.shapes[ref.cluster] for ref in system.refs}
     fields = shapes[owner].fields if owner else system.shape.fields
-    domain = next(each.domain for each in fields if each.name == name)
+    domain = next(field.domain for field in fields if field.name == name)
     text = f"{name}={format_encoded(encode(domain, value))}"
     return f"{owner}.{text}" if with_owner and owner else text

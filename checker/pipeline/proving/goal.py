@@ -103,7 +103,7 @@ def _own_invariants(model: ProofModel) -> Iterator[str]:
     """Yield the invariants that are new or overridden since the class that declares the default proof."""
     cls, program = type(model.protocol), model.program
     author = next(base for base in reversed(cls.__mro__) if declared_proof(base) is declared_proof(cls))
-    for name in (each.name for each in (*program.invariants, *program.step_invariants)):
+    for name in (invariant.name for invariant in (*program.invariants, *program.step_invariants)):
         if _definitions(cls, name) != _definitions(author, name):
             yield name
 
@@ -111,17 +111,17 @@ def _own_invariants(model: ProofModel) -> Iterator[str]:
 def _definitions(cls: type, name: str) -> tuple[object, ...]:
     """Return a class's method of this name, and the functions of this name that it lists as invariants."""
     listed = (*getattr(cls, "invariants", ()), *getattr(cls, "step_invariants", ()))
-    return getattr(cls, name, None), *(each for each in listed if getattr(each, "__name__", "") == name)
+    return getattr(cls, name, None), *(function for function in listed if getattr(function, "__name__", "") == name)
 
 
 def left_out(goal: ProofGoal, proved: Collection[str]) -> Iterator[LeftOut]:
     """Yield the model's properties other than the `proved` ones. Lemmas are no claims of the model."""
     program, cls = goal.plain.program, type(goal.plain.protocol)
-    for each in (*program.invariants, *program.step_invariants):
-        if each.name not in proved:
-            on_step = each in program.step_invariants
-            yield LeftOut(each.name, "step invariant" if on_step else "invariant", each.name in goal.added)
-    yield from (LeftOut(each.name, "recovery goal") for each in recovery_goals(cls))
+    for invariant in (*program.invariants, *program.step_invariants):
+        if invariant.name not in proved:
+            on_step = invariant in program.step_invariants
+            yield LeftOut(invariant.name, "step invariant" if on_step else "invariant", invariant.name in goal.added)
+    yield from (LeftOut(recovery.name, "recovery goal") for recovery in recovery_goals(cls))
     yield from (LeftOut(name, "temporal property") for name in temporal_declarations(cls))
 
 
@@ -129,7 +129,7 @@ def _default_invariants(model: ProofModel) -> tuple[Sequence[str], tuple[str, ..
     """Return those of the default proof that the model still has, or else all; and a note about missing ones."""
     program, declared = model.program, declared_proof(type(model.protocol))
     wanted = declared.invariants if declared else [p.name for p in (*program.invariants, *program.step_invariants)]
-    known = {each.name for each in program.properties}
+    known = {compiled.name for compiled in program.properties}
     kept, gone = [name for name in wanted if name in known], [name for name in wanted if name not in known]
     if not kept:
         what = f"{program.name} has no invariant to prove"

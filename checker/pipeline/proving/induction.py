@@ -73,7 +73,7 @@ class ProofAttempt:
 
     def _drop_optional_lemmas(self, proof: Proof) -> Proof:
         """Repeat the induction without the optional lemmas if nothing else failed."""
-        bundled = {each.__name__ for each in self.model.protocol.lemmas if is_bundled(each)}
+        bundled = {lemma.__name__ for lemma in self.model.protocol.lemmas if is_bundled(lemma)}
         optional = (bundled & OPTIONAL_LEMMAS) - set(proof.invariants)
         failed = drop_reasons(proof)
         if proof.interrupted or not failed or not failed.keys() <= optional:

@@ -85,8 +85,8 @@ def infer_lemmas(
     work = partial(_drafts, protocol, invariants, seeds, unbounded, seed, history, deadline)
     drafts = [_Draft("", {}, ())]
     try:
-        for each in run_forked(work, heartbeat, seconds):
-            drafts.append(each)
+        for draft in run_forked(work, heartbeat, seconds):
+            drafts.append(draft)
     except TimeoutError:  # the last draft stands
         drafts.append(drafts[-1]._replace(is_late=True))
     source, names, goals, stops, is_late = drafts[-1]
@@ -147,7 +147,7 @@ def _drafts(
             text,
             source.globals_used(text, names),
             tuple(goals),
-            tuple(_on_model(each, model) for each in stops),
+            tuple(_on_model(stop, model) for stop in stops),
             is_late,
         )
 

@@ -77,7 +77,7 @@ def _require_bounded_timers(model: ProofModel, request: ProofRequest) -> None:
     timing, cls = model.program.timing, type(model.protocol)
     if timing is None:
         return
-    fixed = {*timing.bindings().values(), *(each.cluster for each in timing.fields)}
+    fixed = {*timing.bindings().values(), *(field.cluster for field in timing.fields)}
     for name in sorted(fixed.intersection((*request.unbounded, *request.any))):
         raise ModelError(
             "no-symbolic-meaning",
@@ -114,9 +114,9 @@ def fixed_limits(program: Program, free: Collection[str]) -> Iterator[str]:
     network = program.network
     # Unlimited duplicates can take the place of every dropped copy.
     has_any_copies = isinstance(network, Bag) and not set(free).isdisjoint(names_in(network.duplicates))
-    for each in literal_bounds(program):
-        if not (each.keyword == "copies" and has_any_copies):
-            yield str(each)
+    for bound in literal_bounds(program):
+        if not (bound.keyword == "copies" and has_any_copies):
+            yield str(bound)
     yield from (f"@constraint {name.rpartition('.')[2]}" for name in program.constraints)
 
 

@@ -188,7 +188,10 @@ class ViolationSearch:
     def _bounds(self) -> Bounds:
         """The model's bounds, with those that the proof keeps treated as constants."""
         model = self.goal.plain
-        bounds, clusters = Bounds.of(model.program, model.protocol), {each.name for each in model.program.clusters}
+        bounds, clusters = (
+            Bounds.of(model.program, model.protocol),
+            {cluster.name for cluster in model.program.clusters},
+        )
 
         def role(name: str) -> ParameterRole:
             if name not in self.free:

@@ -18,10 +18,10 @@ from ...engines.symbolic.inference.search import Stop
 
 def with_partial_proof(failed: Proof, partial: Proof) -> Proof:
     """List the invariants that another proof covers, and take their obligations from it."""
-    others = [each for each in failed.outcomes if each.obligation.property not in partial.invariants]
-    if all(each.answer is Answer.PROVED for each in others):  # it must not turn into a proof without its checks
+    others = [outcome for outcome in failed.outcomes if outcome.obligation.property not in partial.invariants]
+    if all(other.answer is Answer.PROVED for other in others):  # it must not turn into a proof without its checks
         return replace(failed, proved=partial.invariants)
-    own = [each for each in partial.outcomes if each.obligation.property in partial.invariants]
+    own = [outcome for outcome in partial.outcomes if outcome.obligation.property in partial.invariants]
     return replace(failed, proved=partial.invariants, outcomes=(*others, *own))
 
 
@@ -34,7 +34,7 @@ def with_stops(failed: Proof, stops: Sequence[Stop], program: ir.Program) -> Pro
     for trace in traces:
         obligation = Obligation("consecution", trace.violated, trace.moments[-1].step.title)
         first[obligation] = ObligationResult(obligation, Answer.NOT_INDUCTIVE, 0.0, trace=trace)
-    outcomes = (*first.values(), *(each for each in failed.outcomes if each.obligation not in first))
+    outcomes = (*first.values(), *(outcome for outcome in failed.outcomes if outcome.obligation not in first))
     limits = describe_limits(program, traces[0].violated, traces[0].moments[-1].step.name)
     return replace(failed, outcomes=outcomes, inexpressible=tuple(limits))
 

@@ -55,7 +55,7 @@ def repository_path(file: str) -> str:
     Files of the installed library are named from their package.
     """
     path, folder = Path(file).resolve(), Path.cwd()
-    root = next((each for each in (folder, *folder.parents) if (each / ".git").exists()), folder)
+    root = next((candidate for candidate in (folder, *folder.parents) if (candidate / ".git").exists()), folder)
     bases = [(root, ""), (PACKAGE_ROOT, "quorate/")]
     for base, prefix in reversed(bases) if "site-packages" in path.parts else bases:
         if path.is_relative_to(base):
@@ -139,7 +139,7 @@ def _overrides(cls: type) -> Iterator[tuple[FunctionType, FunctionType]]:
     """Yield (override, library method) pairs for helpers. Steps are excluded, since they are blamed directly."""
     for name, method in inspect.getmembers(cls, inspect.isfunction):
         written = [vars(base)[name] for base in cls.__mro__ if inspect.isfunction(vars(base).get(name))]
-        below = [each for each in written if not _is_user_method(each)]
+        below = [definition for definition in written if not _is_user_method(definition)]
         if below and _is_user_method(method) and not any(map(method_role, written)):
             yield method, below[0]
 

@@ -99,7 +99,7 @@ class ReportCase:
         violations = self.found.violations if isinstance(self.found, Result) else ()
         if isinstance(self.found, Proof) and self.found.violation:
             violations = (self.found.violation,)
-        return [(each.name, each.found) for each in violations if each.found]
+        return [(violation.name, violation.found) for violation in violations if violation.found]
 
     @property
     def outcome(self) -> CaseOutcome:

@@ -105,9 +105,9 @@ def _result_entries(result: Result) -> Iterator[ReportEntry]:
                 printable(name), CaseOutcome.of(verdict), _describe_unviolated(result, printable(name), verdict)
             )
     yield from map(_violation_entry, violations.values())
-    for each in result.recovery:
-        if each.goal not in result.properties and not result.violations:
-            yield ReportEntry(printable(each.goal), CaseOutcome.PASSED, printable(str(each)))
+    for goal in result.recovery:
+        if goal.goal not in result.properties and not result.violations:
+            yield ReportEntry(printable(goal.goal), CaseOutcome.PASSED, printable(str(goal)))
     if not (result.properties or result.violations):  # it looked for deadlocks only
         yield ReportEntry(
             "deadlock", CaseOutcome.of(result.verdict), f"no deadlock was found: {printable(result.reason)}"
@@ -125,7 +125,7 @@ def _proof_entries(proof: Proof) -> Iterator[ReportEntry]:
     if proof.violation:
         yield _violation_entry(proof.violation)
         return
-    trace = next((each.trace for each in proof.failures if each.trace), None)
+    trace = next((failure.trace for failure in proof.failures if failure.trace), None)
     for name in map(printable, proof.invariants or ("proof",)):
         if proof:
             yield ReportEntry(name, CaseOutcome.PASSED, f"{name} is proved ({printable(describe_scope(proof))})")
@@ -165,7 +165,7 @@ def _describe_unviolated(result: Result, name: str, verdict: Verdict) -> str:
 
 def _apply_expectation(case: ReportCase, entries: tuple[ReportEntry, ...]) -> tuple[ReportEntry, ...]:
     """Mark the expected violation as passed, or its absence as an error."""
-    known = next((each for each in entries if each.name == printable(case.known)), None)
+    known = next((entry for entry in entries if entry.name == printable(case.known)), None)
     if known is None and case.outcome is CaseOutcome.VIOLATED:  # the search stopped at another violation
         return entries
     if known is None:
@@ -177,4 +177,4 @@ def _apply_expectation(case: ReportCase, entries: tuple[ReportEntry, ...]) -> tu
         updated = replace(known, outcome=CaseOutcome.ERROR, message=f"{known.message}, but a violation is expected")
     else:
         updated = known
-    return tuple(updated if each is known else each for each in entries)
+    return tuple(updated if entry is known else entry for entry in entries)

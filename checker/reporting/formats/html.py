@@ -22,7 +22,7 @@ _LABELS = {
 def html(cases: Sequence[ReportCase]) -> str:
     """Render a self-contained page with a summary table that links to the counterexamples."""
     rows = sorted(
-        ((case, report_entries(case)) for case in cases), key=lambda each: list(_LABELS).index(each[0].outcome)
+        ((case, report_entries(case)) for case in cases), key=lambda pair: list(_LABELS).index(pair[0].outcome)
     )
     traces = [(entry.trace, case.command) for case, entries in rows for entry in entries if entry.trace]
     counted = [(label, sum(case.outcome is outcome for case in cases)) for outcome, label in _LABELS.items()]

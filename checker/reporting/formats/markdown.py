@@ -60,7 +60,7 @@ def _title(cases: Sequence[ReportCase]) -> str:
 
 
 def _table(results: Sequence[tuple[ReportCase, Sequence[ReportEntry]]], limit: int) -> list[str]:
-    worst_first = sorted(results, key=lambda each: list(_LABELS).index(each[0].outcome))
+    worst_first = sorted(results, key=lambda pair: list(_LABELS).index(pair[0].outcome))
     rows = [_row(case, entries) for case, entries in worst_first]
     head = ["| verdict | check | result | bounds | time |", "|---|---|---|---|---|"]
     return [*head, *elide_middle(rows, limit, "| … | {} more | | | |")] if rows else []

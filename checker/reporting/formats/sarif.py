@@ -69,7 +69,7 @@ def _invocation(case: ReportCase, entries: Sequence[ReportEntry]) -> dict[str, A
         "commandLine": case.command,
         "executionSuccessful": case.outcome in (CaseOutcome.PASSED, CaseOutcome.VIOLATED),
         "toolExecutionNotifications": [
-            {"level": "warning", "message": _message(each.message)} for each in inconclusive
+            {"level": "warning", "message": _message(entry.message)} for entry in inconclusive
         ],
     }
 

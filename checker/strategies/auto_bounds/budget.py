@@ -78,8 +78,8 @@ def within(seconds: float, series: Series, built: Mapping[str, float] | None = N
             received = yield _allow(step, seconds)
             seconds -= _pay([received], paid)
         else:
-            total = sum(each.weight for each in step) or 1
-            received = yield [within(seconds * each.weight / total, each.series, paid) for each in step]
+            total = sum(part.weight for part in step) or 1
+            received = yield [within(seconds * part.weight / total, part.series, paid) for part in step]
             seconds -= _pay(received, paid)
 
 

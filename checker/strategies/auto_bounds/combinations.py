@@ -21,9 +21,9 @@ def search_affordable(attempts: Sequence[Run], bounds: Bounds, known: Known) -> 
     earlier, spent = list(known.outcomes), 0
     for run in attempts:
         assert isinstance(run, Search)
-        for each in earlier:
-            if is_within(each.run.parameters, run.parameters):
-                run = on_network_of(each, run)
+        for previous in earlier:
+            if is_within(previous.run.parameters, run.parameters):
+                run = on_network_of(previous, run)
         if known.answer(run) or spent + predict_states(run, bounds, earlier) >= run.limit:
             continue
         outcome: Outcome = yield from search(replace(run, limit=run.limit - spent))

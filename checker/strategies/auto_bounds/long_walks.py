@@ -66,7 +66,7 @@ class LongWalks:
         if (checked := self._query.properties) is None:
             return ()
         declared = properties(System(self._query.protocol).shape)
-        return tuple(each.name for each in declared if each.is_rule and not each.lemma and each.name not in checked)
+        return tuple(rule.name for rule in declared if rule.is_rule and not rule.lemma and rule.name not in checked)
 
     def focus(self, missing: Sequence[object] = ()) -> Focus:
         """Return the focus of all runs for the query."""
@@ -97,7 +97,9 @@ class LongWalks:
     def pursue(self, earlier: Sequence[Outcome]) -> Series:
         """Look for what the `earlier` runs left open: a handover, the harm of a broken rule, and changed code."""
         bounds = self._bounds
-        searched = [each.result.parameters for each in earlier if each.result is not None and each.is_exhaustive]
+        searched = [
+            outcome.result.parameters for outcome in earlier if outcome.result is not None and outcome.is_exhaustive
+        ]
         handovers = [self.handovers[faults] for faults in HANDOVER_FAULTS if self.handovers]
         for parameters in searched:
             handovers = [run for run in handovers if not covers(parameters, run.parameters, bounds.only_pruning)]
@@ -121,7 +123,7 @@ class LongWalks:
 
     def doubts(self, outcomes: Iterable[Outcome]) -> Iterator[Doubt]:
         """Yield a doubt if no run took a step that the change adds. One that needs a smaller cluster is a warning."""
-        if steps := [each for each in self._missing(reached_by(outcomes)) if isinstance(each, str)]:
+        if steps := [goal for goal in self._missing(reached_by(outcomes)) if isinstance(goal, str)]:
             yield Doubt(
                 f"the change adds {', '.join(steps)}, but no search took {'it' if len(steps) == 1 else 'them'}, "
                 "even at raised bounds; look for a guard that is never true, or start from higher bounds with -p "
@@ -218,7 +220,7 @@ class LongWalks:
     def _missing(self, reached: Mapping[object, Parameters]) -> list[object]:
         if self._query.without:  # the omitted steps may be the only way to others
             return []
-        return [each for each in (*self._change.added_steps, *sorted(self._change.branches)) if each not in reached]
+        return [goal for goal in (*self._change.added_steps, *sorted(self._change.branches)) if goal not in reached]
 
     def _with_larger_clusters(self) -> Parameters:
         bounds, larger = self._bounds, self._bounds.given

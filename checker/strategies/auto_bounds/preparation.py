@@ -45,7 +45,7 @@ def prepare_for_runs(query: SearchQuery) -> None:
         next(find_routes(Instance(query.program, query.protocol.parameters)), None)
         if query.any_messages and has_messages(query.program) and (protocol := abstract_network(query.protocol)):
             system = System(protocol)
-            names = [each.name for each in PropertyEvaluator(system, query.properties).properties]
+            names = [declared.name for declared in PropertyEvaluator(system, query.properties).properties]
             kernel_source(None, features_of(system))
             message_only_bounds(query.program)
             unlimited_crash_bounds(query.program)

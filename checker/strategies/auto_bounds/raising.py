@@ -133,7 +133,7 @@ def keeps_majorities(bounds: Bounds, lower: Parameters, higher: Parameters) -> b
 def highest_outcome(outcomes: Collection[Outcome]) -> Outcome:
     """Return the outcome of the main search."""
     main = main_search(outcomes)
-    return next(each for each in outcomes if each.result is main)
+    return next(outcome for outcome in outcomes if outcome.result is main)
 
 
 def random_walks(bounds: Bounds, seed: int) -> Iterator[Walks]:

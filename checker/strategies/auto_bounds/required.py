@@ -216,7 +216,7 @@ def lowest_walks(bounds: Bounds, seed: int, turns: Iterable[int]) -> Iterator[Wa
     Most steps of such a model do not lead to its bug, so the walks are long and have as few choices as possible. Only
     bounds that merely prune are lowered, so the walks find nothing that the initial search would not.
     """
-    lowest = {tuple(each.values()): each for each in (bounds.lowest(0), bounds.lowest(1), bounds.given)}
+    lowest = {tuple(corner.values()): corner for corner in (bounds.lowest(0), bounds.lowest(1), bounds.given)}
     seeds = count((seed << 32) + 2**15)
     for turn in turns:
         for parameters in lowest.values():

@@ -35,7 +35,7 @@ class Known(NamedTuple):
                 continue
             if (done.any_messages, done.capacity) != (run.any_messages, run.capacity):
                 continue
-            own_crashes, wanted_crashes = (each.any_crashes and each.any_messages for each in (done, run))
+            own_crashes, wanted_crashes = (search.any_crashes and search.any_messages for search in (done, run))
             if result.exhaustive and not result.doubts:
                 if own_crashes >= wanted_crashes and covers(result.parameters, run.parameters, self.only_pruning):
                     return outcome
@@ -55,8 +55,10 @@ class Known(NamedTuple):
             return False
         # Another value of a parameter that does not only prune may show a bug within the first states.
         unbounded = filter(_is_unbounded, self.outcomes)
-        parts = (each.result for each in unbounded if covers(run.parameters, each.run.parameters, self.only_pruning))
-        return any(each is not None and each.exhaustive and each.generated_states > 2 * run.limit for each in parts)
+        parts = (
+            outcome.result for outcome in unbounded if covers(run.parameters, outcome.run.parameters, self.only_pruning)
+        )
+        return any(part is not None and part.exhaustive and part.generated_states > 2 * run.limit for part in parts)
 
 
 NOTHING_KNOWN = Known()
@@ -99,13 +101,14 @@ def confirming(run: Search) -> Search:
 
 def follow(runs: Sequence[Run], bounds: Bounds, earlier: Outcome | None = None, known: Known = NOTHING_KNOWN) -> Series:
     """Do the runs of a series in order, except those that an earlier search covers or shows to be too large."""
-    only_pruning, rest = bounds.only_pruning, [each for each in runs if not known.rules_out(each)]
-    while rest := [each for each in rest if earlier is None or _is_open(each, earlier, only_pruning)]:
+    only_pruning, rest = bounds.only_pruning, [later for later in runs if not known.rules_out(later)]
+    while rest := [later for later in rest if earlier is None or _is_open(later, earlier, only_pruning)]:
         run = rest.pop(0)
         earlier = (yield from search(run, known)) if isinstance(run, Search) else (yield run)
         if isinstance(run, Search) and run.any_messages and not _is_unbounded(earlier):
             rest = [
-                on_network_of(earlier, each) if is_within(run.parameters, each.parameters) else each for each in rest
+                on_network_of(earlier, later) if is_within(run.parameters, later.parameters) else later
+                for later in rest
             ]
 
 

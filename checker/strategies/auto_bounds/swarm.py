@@ -38,7 +38,7 @@ def run_swarm(query: SearchQuery, walks: Iterable[Walks], end: float) -> Iterato
     from ...engines.distributed.cluster import package_sources, ray_connection
 
     assert query.cluster is not None
-    runs = (replace(each, on_cluster=True) for each in walks)
+    runs = (replace(walk, on_cluster=True) for walk in walks)
     with package_sources() as sources, ray_connection(query.cluster, sources):
         from ...engines.distributed.cluster.workers import map_on_cluster
 
@@ -84,6 +84,7 @@ def _verify_locally(outcome: Outcome) -> Outcome:
     if outcome.result is None:
         return outcome
     violations = tuple(
-        replace(each, found=each.found and verify_and_explain(each.found)) for each in outcome.result.violations
+        replace(violation, found=violation.found and verify_and_explain(violation.found))
+        for violation in outcome.result.violations
     )
     return replace(outcome, result=replace(outcome.result, violations=violations))

@@ -42,9 +42,11 @@ class Resilience(NamedTuple):
             if self.is_declared:
                 sizes += range(size + 1, size + MAX_GROWTH + 1)
             tried = (_with(model, current, {self.cluster: n, self.budget: current[self.budget] + 1}) for n in sizes)
-            return next((each for each in tried if each and self.faulty(each) > faulty), current)
-        valid = {n: each for n in range(1, size + MAX_GROWTH + 1) if (each := _with(model, current, {self.cluster: n}))}
-        least = {self.faulty(each): n for n, each in reversed(valid.items())}
+            return next((candidate for candidate in tried if candidate and self.faulty(candidate) > faulty), current)
+        valid = {
+            n: resized for n in range(1, size + MAX_GROWTH + 1) if (resized := _with(model, current, {self.cluster: n}))
+        }
+        least = {self.faulty(valid_bounds): n for n, valid_bounds in reversed(valid.items())}
         spare = size - least[faulty] if faulty > 0 else 0
         return valid.get(least.get(faulty + 1, -size) + spare, current)
 
@@ -63,12 +65,12 @@ def find_resilience(
 ) -> dict[str, Resilience | None]:
     """Return how each cluster that has Byzantine members or determines their number can grow. None means not at all."""
     model, found = type(protocol), dict[str, Resilience | None]()
-    faults = [each for each in program.faults if isinstance(each, Byzantine)]
-    sources = [source_parameters(model, names_in(each.at_most)) for each in faults]
+    faults = [byzantine for byzantine in program.faults if isinstance(byzantine, Byzantine)]
+    sources = [source_parameters(model, names_in(byzantine.at_most)) for byzantine in faults]
     for fault, own in zip(faults, sources, strict=True):
         targets = [c.name for c in program.clusters if any(issubclass(cls, fault.of) for cls in c.process.classes)]
         # Growth must not add faulty processes to a cluster that keeps its size.
-        is_shared = sum(not own.isdisjoint(each) for each in sources) > 1
+        is_shared = sum(not own.isdisjoint(source) for source in sources) > 1
         growth = None if is_shared or len(targets) != 1 else _growth(program, protocol, roles, targets[0], fault)
         for name in (*targets, *sorted(own.intersection(model._clusters).difference(targets))):
             found[name] = growth if name in targets and name not in found else None
@@ -82,12 +84,12 @@ def _growth(
     own = without_derived(model, given).keys() - model._clusters.keys()
     names = source_parameters(model, names_in(fault.at_most))
     counts = names.difference(model._clusters)
-    is_limited = any(each.parameter == cluster and each.most is not None for each in program.limits)
+    is_limited = any(limit.parameter == cluster and limit.most is not None for limit in program.limits)
     if is_limited or explicit_parameters(protocol) & {*counts, *names_in(fault.at_most)}:
         return None
     related, sizes = dependent_parameters(model, counts) if counts else names, dependent_parameters(model, [cluster])
     in_each_fits = [_parameters_in(program, (name,)) for name in program.rules]
-    is_declared = any(related & each and sizes & each for each in in_each_fits)
+    is_declared = any(related & related_sizes and sizes & related_sizes for related_sizes in in_each_fits)
     resilience, budgets = Resilience(cluster, str(fault.at_most), None, is_declared), counts & own
     if not budgets:
         return resilience if cluster in names and roles[cluster] is ParameterRole.CLUSTER else None

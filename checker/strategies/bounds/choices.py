@@ -91,7 +91,7 @@ class Bounds:
         voters = (name for name in majorities if roles.get(name) is ParameterRole.SYMBOLS or name in numbered)
         roles |= dict.fromkeys(voters, ParameterRole.CLUSTER)
         found = find_resilience(program, protocol, roles)
-        byzantine = {name: each for name, each in found.items() if each}
+        byzantine = {name: resilience for name, resilience in found.items() if resilience}
         roles |= dict.fromkeys(found, ParameterRole.RULE) | dict.fromkeys(byzantine, ParameterRole.CLUSTER)
         rounds = round_bound(program, [name for name, role in roles.items() if role is ParameterRole.BOUND])
         sources = [name for name in indirect if roles[name] is ParameterRole.BOUND]
@@ -120,8 +120,10 @@ class Bounds:
     @cached_property
     def fixed(self) -> tuple[str, ...]:
         """The protocol constants, which are never raised because the model's logic reads them."""
-        growing = (each for name, each in self.byzantine.items() if name in self.order)
-        raised = source_parameters(type(self.protocol), (name for each in growing for name in names_in(each.at_most)))
+        growing = (resilience for name, resilience in self.byzantine.items() if name in self.order)
+        raised = source_parameters(
+            type(self.protocol), (name for resilience in growing for name in names_in(resilience.at_most))
+        )
         return tuple(name for name in self.names_with_role(ParameterRole.RULE) if name not in raised)
 
     @cached_property
@@ -145,7 +147,11 @@ class Bounds:
     @property
     def all_correct(self) -> list[str]:
         """The Byzantine clusters that have no faulty member until they grow."""
-        return [name for name, each in self.byzantine.items() if name in self.order and each.faulty(self.given) <= 0]
+        return [
+            name
+            for name, resilience in self.byzantine.items()
+            if name in self.order and resilience.faulty(self.given) <= 0
+        ]
 
     @property
     def raisable_lengths(self) -> list[str]:
@@ -177,7 +183,7 @@ class Bounds:
 
     @cached_property
     def _in_steps(self) -> frozenset[str]:
-        return frozenset(each.parameter for each in self.uses.all if each.use in IN_STEPS and not each.widens)
+        return frozenset(use.parameter for use in self.uses.all if use.use in IN_STEPS and not use.widens)
 
     @cached_property
     def only_pruning(self) -> frozenset[str]:
@@ -227,7 +233,7 @@ class Bounds:
         if name in self.byzantine:
             size, current = current[name], self.byzantine[name].larger(type(self.protocol), current)
             capacities = self.names_with_role(ParameterRole.CAPACITY)
-            return self.update(current, {each: current[each] + current[name] - size for each in capacities})
+            return self.update(current, {capacity: current[capacity] + current[name] - size for capacity in capacities})
         others = {name: value}
         if self.roles[name] is ParameterRole.CLUSTER:
             # a broadcast needs capacity for one more message per added process
@@ -243,7 +249,7 @@ class Bounds:
 
     def with_sizes(self, current: Parameters, sizes: Mapping[str, int]) -> Parameters:
         """Return `current` with these cluster sizes, each on its own or, if the model ties them together, at once."""
-        resized = reduce(lambda each, name: self._set_one(each, name, sizes[name]), sizes, current)
+        resized = reduce(lambda so_far, name: self._set_one(so_far, name, sizes[name]), sizes, current)
         if all(resized[name] == size for name, size in sizes.items()):
             return resized
         return self.update(resized, sizes)
@@ -279,11 +285,11 @@ class Bounds:
     def _limiting_literals(self, search: Result) -> tuple[str, ...]:
         """Return the literal bounds of which a higher value could add states to an exhaustive search."""
         limiting = []
-        for each in self.literals:
-            is_ignored = each.is_on_messages and search.any_messages
-            is_roomy = each.keyword == "capacity" and not search.cut.get("capacity")
+        for literal in self.literals:
+            is_ignored = literal.is_on_messages and search.any_messages
+            is_roomy = literal.keyword == "capacity" and not search.cut.get("capacity")
             if not (is_ignored or is_roomy):
-                limiting.append(str(each))
+                limiting.append(str(literal))
         return tuple(limiting)
 
     def frontier(self, search: Result, rejected: Collection[str] = ()) -> Frontier:
@@ -293,7 +299,7 @@ class Bounds:
         unlimited = [name for name, value in search.parameters.items() if value is ANY]
         names = (name for name in bounds.order if name not in (*unlimited, *rejected) and self.can_be_raised(name, cut))
         raised = {name: bounds.increase(current, name) for name in names}
-        higher = {name: each[name] for name, each in raised.items() if each != current}
+        higher = {name: parameters[name] for name, parameters in raised.items() if parameters != current}
         return Frontier(higher, bounds.left_unraised(cut, [*higher, *unlimited]))
 
     def of_search(self, search: Result) -> Parameters:
@@ -344,7 +350,7 @@ class Bounds:
         if (together := self.update(current, wanted)) != current:
             return together
         # a parameter constraint may allow one value only after another has changed
-        return reduce(lambda each, name: self._set_one(each, name, wanted[name]), (*wanted, *wanted), current)
+        return reduce(lambda so_far, name: self._set_one(so_far, name, wanted[name]), (*wanted, *wanted), current)
 
     def lowest(self, rounds: int) -> Parameters:
         """Return the initial bounds with at most that round number, and lengths and budgets of at most 1."""
@@ -402,6 +408,7 @@ def _widens(protocol: Protocol, name: str) -> bool:
         if (larger := try_parameters(protocol, {name: protocol.parameters[name] + by})) is not None:
             raised = larger.parameters
             return all(
-                raised[each] >= protocol.parameters[each] for each in dependent_parameters(type(protocol), [name])
+                raised[dependent] >= protocol.parameters[dependent]
+                for dependent in dependent_parameters(type(protocol), [name])
             )
     return False

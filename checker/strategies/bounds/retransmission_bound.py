@@ -46,7 +46,7 @@ def explore_with_limit(
         return run
     plain = _with_system(compiled, _without_retransmissions(compiled.problem.system))
     rest = explore(plain, replace(options, deadlock=False))
-    is_new = {each.name for each in rest.findings} - {each.name for each in run.findings}
+    is_new = {finding.name for finding in rest.findings} - {finding.name for finding in run.findings}
     return replace(rest, problem=compiled.problem) if is_new or rest.ended else run
 
 
@@ -65,7 +65,7 @@ def limit_network(compiled: CompiledProblem, drops: bool) -> tuple[CompiledProbl
         if counts_copies:
             return max(Counter(held).values(), default=0)
         if isinstance(network, Fifo):
-            return max(Counter((each.source, each.target) for each in held).values(), default=0)
+            return max(Counter((envelope.source, envelope.target) for envelope in held).values(), default=0)
         return len(held)
 
     def limited(limit: int) -> System:

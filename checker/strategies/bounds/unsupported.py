@@ -139,13 +139,13 @@ def list_remainders(query: SearchQuery, run: Run, invalid: InvalidBounds) -> Ite
     """Yield the runs that check the other properties at unsupported bounds, wherever the steps succeed."""
     if not invalid.traces:
         return
-    failed_steps = {each.moments[-1].step.title for each in invalid.traces if each.moments[-1].state is None}
-    failed_properties = {each.violated for each in invalid.traces if each.moments[-1].state is not None}
+    failed_steps = {trace.moments[-1].step.title for trace in invalid.traces if trace.moments[-1].state is None}
+    failed_properties = {trace.violated for trace in invalid.traces if trace.moments[-1].state is not None}
     # A step that is skipped could resolve a deadlock.
     query = replace(query, options=replace(query.options, deadlock=False))
     system, checked = invalid.traces[0].system, query.properties
     if checked is None:
-        checked = tuple(each.name for each in properties(system.shape) if not each.lemma)
+        checked = tuple(declared.name for declared in properties(system.shape) if not declared.lemma)
     others = tuple(name for name in checked if name not in failed_properties)
     steps = tuple(title for title in system.titles() if title in failed_steps and title not in query.without)
     if steps or others != checked:

@@ -22,6 +22,6 @@ def as_released(program: Program) -> Program:
     if not earlier:
         return program
     released_equivalent = import_module(earlier[0]).released_equivalent
-    servers = tuple(cls for each in program.clusters for cls in each.process.classes)
+    servers = tuple(cls for cluster in program.clusters for cls in cluster.process.classes)
     released = released_equivalent(program.cls, servers)
     return program if released is None else compile_model(released)

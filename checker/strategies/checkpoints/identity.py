@@ -29,10 +29,12 @@ def has_revised_semantics(program: Program) -> bool:
     """Return whether a program has sync points, forged messages or `Ref[Any]`, whose steps differ between releases."""
     if syncing_functions(program) or any(isinstance(fault, Byzantine) for fault in program.faults):
         return True
-    handlers = {each.function for process in program.processes for each in process.handlers}
-    types = [each.type for name in set(program.steps) - handlers for each in program.functions[name].parameters]
-    types += [each.type for each in program.shared]
-    types += [each.type for process in program.processes for each in process.fields]
+    handlers = {handler.function for process in program.processes for handler in process.handlers}
+    types = [
+        parameter.type for name in set(program.steps) - handlers for parameter in program.functions[name].parameters
+    ]
+    types += [field.type for field in program.shared]
+    types += [field.type for process in program.processes for field in process.fields]
     return any(map(_has_any_ref, types))
 
 
@@ -47,7 +49,7 @@ def installed_release() -> str:
 
 def search_identity(program: Program, problem: Problem, options: Options, any_messages: bool) -> dict[str, str]:
     """Return the identity of a search. The keys and values are part of the checkpoint format."""
-    checked = [each.name for each in problem.evaluator.properties]
+    checked = [declared.name for declared in problem.evaluator.properties]
     identity = {
         "properties": ", ".join(checked),
         "model": semantic_digest(as_released(program), checked),
@@ -65,7 +67,7 @@ def search_identity(program: Program, problem: Problem, options: Options, any_me
         identity["semantics"] = str(SEMANTICS_REVISION)
     if any(isinstance(fault, LostDisk | RestoredDisk) for fault in program.faults):
         # The entry is kept if it is empty: a checkpoint without one may have had rules that exempt these faults.
-        rules = [each.name for each in problem.evaluator.properties if each.is_rule and each.on_step]
+        rules = [declared.name for declared in problem.evaluator.properties if declared.is_rule and declared.on_step]
         identity["design rules"] = ", ".join(rules)
     if program.hears and not heard_classes(program):
         identity["unhandled messages"] = "allowed"
@@ -78,8 +80,8 @@ def layout_identity(program: Program, model: NativeModel) -> str:
     envelopes = code.packing.layout.envelopes
     # The fields are named, because stored checkpoints must still match when a class gains one.
     positions = [
-        *((each.word, each.shift, each.bits, each.lo) for each in code.packing.places),
-        *((each.source, each.target, each.kind, each.offset, each.size) for each in envelopes.blocks),
+        *((place.word, place.shift, place.bits, place.lo) for place in code.packing.places),
+        *((block.source, block.target, block.kind, block.offset, block.size) for block in envelopes.blocks),
     ]
     return value_digest(
         program, (ENCODING_VERSION, sys.byteorder, code.words, code.messages_at, positions, envelopes.listed)

@@ -41,7 +41,7 @@ def judge_stored(program: Program, current: Mapping[str, str], stored: Manifest)
             identity["model"] = current["model"]
     if identity.get("messages") == "any" and not stored.bounded:  # this search uses symmetry with or without the flag
         identity["symmetry"] = current["symmetry"]
-        if stored.release != installed_release() and any(each.hides_failure for each in program.notices):
+        if stored.release != installed_release() and any(notice.hides_failure for notice in program.notices):
             trusted, may_be_outdated = False, True  # that release may have used a symmetry that hides a failure
     if not may_be_outdated or identity == current:
         return StoredSearch(identity, trusted, may_be_outdated)
@@ -59,7 +59,7 @@ def _with_current_meaning(program: Program, old: Mapping[str, str], current: Map
                 identity[key] = current[key]
     # An upgrade can add or rename properties. Only an option leaves out one that the model still has.
     omitted = set(old["properties"].split(", ")) - set(current["properties"].split(", "))
-    if not any(each.name in omitted for each in program.properties):
+    if not any(declared.name in omitted for declared in program.properties):
         identity["properties"] = current["properties"]
     return identity
 
@@ -69,7 +69,7 @@ def _upgrade_may_matter(program: Program, stored: Manifest) -> bool:
     if stored.release:
         return stored.release != installed_release()
     # The releases that did not record themselves translate a user's own code as this one does, with these exceptions.
-    files = {Path(each.place.file).resolve() for each in program.functions.values()}
+    files = {Path(function.place.file).resolve() for function in program.functions.values()}
     return (
         any(file.is_relative_to(PACKAGE_ROOT / package) for file in files for package in ("models", "invariants"))
         or bool(declared_retransmissions(program.cls))
@@ -98,6 +98,6 @@ def _translate(old: Mapping[str, str]) -> dict[str, str]:
 
 def _text_digest(program: Program) -> str:
     """Return the hash that format 1 has for a program."""
-    notices = (each for each in program.notices if not each.hides_failure)
-    released = tuple(each.replaced(why=each.why.replace("may depend", "depends")) for each in notices)
+    notices = (notice for notice in program.notices if not notice.hides_failure)
+    released = tuple(notice.replaced(why=notice.why.replace("may depend", "depends")) for notice in notices)
     return hashlib.sha256(show(program.replaced(notices=released)).encode()).hexdigest()[:16]

@@ -19,9 +19,11 @@ from ...engines.external.activity import usage
 def bound_names(protocol: Protocol) -> list[str]:
     """Return the parameters that limit a field, an argument, a fault or the network, in order of declaration."""
     model, shape = type(protocol), Shape(protocol)
-    named = [*shape.fields, *(field for each in shape.shapes.values() for field in each.fields)]
-    named += [argument for each in shape.shapes.values() for action in each.actions for argument in action.parameters]
-    limits = {name for each in named for name in _limits(each.domain)}
+    named = [*shape.fields, *(field for process in shape.shapes.values() for field in process.fields)]
+    named += [
+        argument for process in shape.shapes.values() for action in process.actions for argument in action.parameters
+    ]
+    limits = {name for field in named for name in _limits(field.domain)}
     counts = (*astuple(model.network), *(fault.times for fault in model.faults if isinstance(fault, Crash)))
     limits.update(name for count in counts if isinstance(count, str) for name in names_in(count))
     free = without_derived(model, protocol.parameters)

@@ -119,7 +119,10 @@ class _Check:
             deadline = Deadline.after(0)
         elif deadline:
             deadline = deadline.with_at_least(scheduler.TRACE_SECONDS)
-        findings = [build_finding(evidence.protocol, query.selection, each, deadline) for each in self._found.values()]
+        findings = [
+            build_finding(evidence.protocol, query.selection, counterexample, deadline)
+            for counterexample in self._found.values()
+        ]
         result = evidence.result(findings, stop)
         if not (deadline and deadline.is_over):
             result = shrink_result(result, evidence.protocol.parameters, replace(query.options, limits=Limits()))
@@ -133,7 +136,7 @@ class _Check:
 
         def perform(run: Run, end: float) -> Iterator[Report | Outcome]:
             try:
-                yield from next(job for each, job in jobs if each is run)()
+                yield from next(job for planned, job in jobs if planned is run)()
             except LimitExceeded as reached:
                 yield Outcome(run, stop=reached.stop)
             else:
@@ -144,7 +147,7 @@ class _Check:
             if query.options.workers == 2 and query.is_automatic and not (query.seconds or query.walks):
                 # Rounds reach the deepest bugs, so the second series of walks waits for them.
                 walks, rounds, more_walks, search = runs
-                yield [alone(walks), (each for each in (rounds, more_walks)), alone(search)]
+                yield [alone(walks), (job_run for job_run in (rounds, more_walks)), alone(search)]
             else:
                 yield [alone(run) for run in runs]
 
@@ -152,7 +155,7 @@ class _Check:
         work = Work(schedule(), perform, self._is_decisive, Deadline.after(math.inf), has_children=True)
         with Scheduler(len(jobs) if query.options.workers > 1 else 0) as workers:
             log = workers.finish(work, lambda _: self._heartbeat())
-        lost = (each.stop for each in log.outcomes if each.stop.reason in _FATAL)
+        lost = (outcome.stop for outcome in log.outcomes if outcome.stop.reason in _FATAL)
         if stop := log.stop or next(lost, log.stop):
             raise LimitExceeded(stop)
 
@@ -178,9 +181,9 @@ class _Check:
             return True
         walks = self._evidence.walks
         is_covered = search.is_done and not self._free and len(walks) == self._evidence.series
-        if is_covered and all(each.is_done or each.statistics.generated >= AUDIT_STEPS for each in walks):
-            for each in walks:
-                each.is_done = True
+        if is_covered and all(walk.is_done or walk.statistics.generated >= AUDIT_STEPS for walk in walks):
+            for walk in walks:
+                walk.is_done = True
             return True
         return False
 
@@ -199,7 +202,7 @@ class _Check:
             yield Run(walks.protocol.parameters, "wider bounds"), job
         if not query.walks:
             larger = {name: raise_bounds(protocol, {name: 1}) for name in self._free if query.is_automatic}
-            larger = {name: each for name, each in larger.items() if each is not protocol}
+            larger = {name: variant for name, variant in larger.items() if variant is not protocol}
             usual = FIRST_STATES * (1 if isinstance(type(protocol).network, MessageSet) else PLAIN_FACTOR)
             states = self._limits.states or (usual if query.is_automatic and not query.seconds else None)
             limits = Limits(depth=self._limits.depth, states=states, memory=memory)

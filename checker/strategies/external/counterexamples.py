@@ -62,13 +62,13 @@ def _run_again(problem: Problem, name: str, steps: Sequence[Step]) -> Finding:
         moments.append(Moment.of(step, tried))
         findings = list(check_transition(system, problem.evaluator, before, step, tried.state))
     try:
-        for each in findings:
-            if each.name == name:
-                trace = verify_and_explain(Trace(system, tuple(moments), each.kind, each.name))
-                return Finding(each.kind, each.name, None, cause=each.cause, shortest=False, trace=trace)
+        for finding in findings:
+            if finding.name == name:
+                trace = verify_and_explain(Trace(system, tuple(moments), finding.kind, finding.name))
+                return Finding(finding.kind, finding.name, None, cause=finding.cause, shortest=False, trace=trace)
     except SelfCheckFailed:
         pass
-    process, state = next((each.step.process, each.state) for each in reversed(moments) if each.state)
+    process, state = next((moment.step.process, moment.state) for moment in reversed(moments) if moment.state)
     assert system.nodes is not None
     number = system.number(process) if process else 0
     raise _NotRepeated(format_request(system.nodes.history_of(number, state.processes[number]) or ()))

@@ -254,7 +254,7 @@ def _begin(tables: Tables) -> Iterator[Counterexample]:
     found = take_alarms(tables, None)
     if not found and not tables.can_leave_start:
         raise tables.no_initial_state()
-    return (confirmed for each in found for confirmed in _confirm(tables, each))
+    return (confirmed for candidate in found for confirmed in _confirm(tables, candidate))
 
 
 def _audit(tables: Tables, random: Random, count: int) -> None:
@@ -280,7 +280,9 @@ def _confirm(tables: Tables, found: Found) -> Iterator[Counterexample]:
 
 def _make_room(tables: Tables, found: Counterexample) -> Iterator[Counterexample]:
     """Raise the bounds that prune a violation. Yield nothing if it was false only for the old ones."""
-    selection = Selection(tuple(each.name for each in tables.problem.evaluator.properties), tables.system.without)
+    selection = Selection(
+        tuple(declared.name for declared in tables.problem.evaluator.properties), tables.system.without
+    )
     protocol, problem = tables.system.protocol, tables.problem
     for _ in range(MAX_RAISES):
         outcome = _retake(problem, found)
@@ -291,7 +293,7 @@ def _make_room(tables: Tables, found: Counterexample) -> Iterator[Counterexample
         found, value = found._replace(obstacle=outcome.bound), protocol.parameters.get(outcome.bound)
         if type(value) is not int:
             break
-        higher = (try_parameters(protocol, {outcome.bound: each}) for each in (max(value + 1, value**2), value + 1))
+        higher = (try_parameters(protocol, {outcome.bound: raised}) for raised in (max(value + 1, value**2), value + 1))
         protocol = next(filter(None, higher), protocol)
         try:
             problem = selection.problem(protocol)
@@ -315,4 +317,6 @@ def _retake(problem: Problem, found: Counterexample) -> Cut | bool:
             return tried or False
         before, state = state, tried.state
     assert state is not None
-    return any(each.name == found.name for each in check_transition(system, problem.evaluator, before, step, state))
+    return any(
+        finding.name == found.name for finding in check_transition(system, problem.evaluator, before, step, state)
+    )

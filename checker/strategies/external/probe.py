@@ -57,7 +57,7 @@ class _Probe:
         self._changing = _list_changed_fields(system, recording)
         self._used = used_at_start(system)
         self._protocol = self._with_room()
-        self._required = [each.name for each in properties(system.shape) if each.required]
+        self._required = [declared.name for declared in properties(system.shape) if declared.required]
         self._activity = Activity()
 
     def _with_room(self) -> Protocol:
@@ -70,7 +70,11 @@ class _Probe:
         return protocol
 
     def run(self) -> str:
-        names = (each.name for each in properties(self._system.shape) if each.required or each.name == self._violated)
+        names = (
+            declared.name
+            for declared in properties(self._system.shape)
+            if declared.required or declared.name == self._violated
+        )
         with Selection(tuple(names), ()).tables(self._protocol, self._activity) as tables:
             if tables.first is None or tables.first.observation == PRUNED:
                 return tables.no_initial_state().what
@@ -99,7 +103,7 @@ class _Probe:
     def _gaps(self) -> Iterator[str]:
         system, activity = self._system, self._activity
         missed = list_missed_milestones(system, activity, [self._protocol.parameters], self._used)
-        yield from (each.text for each in (*list_idle_inputs(system, activity, ()), *missed) if each.is_fatal)
+        yield from (gap.text for gap in (*list_idle_inputs(system, activity, ()), *missed) if gap.is_fatal)
         yield from (f"no state exercises {name}" for name in self._required if name not in activity.reached)
         if activity.changed.isdisjoint(self._changing):  # some may record only the bug, but not all
             yield from self.list_constant_fields()

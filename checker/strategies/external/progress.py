@@ -32,7 +32,7 @@ def list_idle_inputs(system: System, activity: Activity, free: Container[str]) -
         yield Gap(f"{text}, so nothing after that step is checked; look for an overflow or a sentinel value", True)
     classes = list(dict.fromkeys(descriptions_of(system.shape)))
     is_strict = bool(free) or (not blocks_progress(system) and len(system.refs) > 1)
-    has_received = any(each.name == RECEIVE for each in activity.effective)
+    has_received = any(node_input.name == RECEIVE for node_input in activity.effective)
 
     def describe(cls: type[External], name: str) -> Iterator[Gap]:
         given, required = Input(cls.__name__, name), dict(cls.required_effects)
@@ -58,11 +58,11 @@ def list_idle_inputs(system: System, activity: Activity, free: Container[str]) -
     for cls, name in leading:
         yield from describe(cls, name)
     needs_messages = len(system.refs) > 1 and not any(RECEIVE in cls.idle_inputs for cls in classes)
-    if needs_messages and all(each.name != RECEIVE for each in activity.given):
+    if needs_messages and all(node_input.name != RECEIVE for node_input in activity.given):
         advice = 'report them in `sent`, or list "receive" in idle_inputs if the nodes have none'
         delivers = all(system.takes(f"{cluster}.deliver") for cluster in system.shape.classes)
         yield Gap(f"no message was delivered; {advice}", delivers)
-    for name in dict.fromkeys([RECEIVE, *sorted(each.name for each in activity.given)]):
+    for name in dict.fromkeys([RECEIVE, *sorted(node_input.name for node_input in activity.given)]):
         for cls in classes:
             if (cls, name) not in leading:
                 yield from describe(cls, name)
@@ -79,7 +79,7 @@ def list_missed_milestones(
     """Yield the progress that the nodes did not make, although one of the `bounds` has room for it."""
     for milestone in milestones_of(system.shape):
         needs = {name: room + used.get(name, 0) for name, room in milestone.room.items()}
-        is_due = any(all(each[name] >= least for name, least in needs.items()) for each in bounds)
+        is_due = any(all(parameters[name] >= least for name, least in needs.items()) for parameters in bounds)
         if is_due and milestone.missing not in activity.reached:
             yield Gap(milestone.missing, not blocks_progress(system) and len(system.refs) > 1)
 

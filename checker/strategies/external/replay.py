@@ -76,8 +76,8 @@ def _has_recorded_fields(system: System, state: State, recorded: RecordedStep) -
 
 def _by_channel(messages: list[Any]) -> dict[Channel, list[Any]]:
     grouped: dict[Channel, list[Any]] = {}
-    for each in messages:
-        grouped.setdefault((each["src"], each["dst"]), []).append(each)
+    for message in messages:
+        grouped.setdefault((message["src"], message["dst"]), []).append(message)
     return grouped
 
 
@@ -96,13 +96,13 @@ def _match_by_position(system: System, steps: list[RecordedStep]) -> tuple[list[
         if not isinstance(tried := _take(system, state, step), Outcome):
             break
         state, sent = tried.state, _by_channel(encode_sent(system, tried.sent))
-        types.update(each["type"] for messages in sent.values() for each in messages)
+        types.update(message["type"] for messages in sent.values() for message in messages)
         for channel, old in _by_channel(step["sent"]).items():
             new = sent.get(channel, [])
             stand_ins += zip(old, new, strict=False)
             if new and _has_recorded_fields(system, state, step):
                 changed += old
-    known = {each["type"] for step in steps for each in step["sent"]}
-    lost = next((each for each in changed if each["type"] not in types), None) if types - known else None
+    known = {message["type"] for step in steps for message in step["sent"]}
+    lost = next((message for message in changed if message["type"] not in types), None) if types - known else None
     doubt = lost and f"the nodes send other types of message in place of {format_envelope(lost)}; save the trace again"
     return [*matched, *steps[len(matched) :]], doubt or ""

@@ -75,7 +75,7 @@ class Evidence:
         assert system.nodes is not None
         self.used = used_at_start(system)
         self.protocol = raise_bounds(self.protocol, {name: self.used.get(name, 0) for name in self.free})
-        self.reported = sorted({each.name for n in range(len(system.refs)) for _, each in system.nodes.reported(n)})
+        self.reported = sorted({field.name for n in range(len(system.refs)) for _, field in system.nodes.reported(n)})
         self.declined = list(dict.fromkeys(name for n in range(len(system.refs)) for name in system.nodes.declined(n)))
 
     @property
@@ -86,15 +86,15 @@ class Evidence:
     @property
     def walks(self) -> list[Status]:
         """The series of walks that have begun."""
-        return [each for each in self.statuses.values() if not each.is_search]
+        return [status for status in self.statuses.values() if not status.is_search]
 
     @property
     def _walked(self) -> int:
-        return sum(each.statistics.generated for each in self.walks)
+        return sum(walk.statistics.generated for walk in self.walks)
 
     def progress(self, since: float) -> Statistics:
         """Return the statistics for the progress display."""
-        searches = [each for _, each in sorted(self.statuses.items()) if each.is_search]
+        searches = [status for _, status in sorted(self.statuses.items()) if status.is_search]
         bounds = format_bounds(searches[-1].parameters if searches else self.protocol.parameters)
         return Statistics(started=since, within=bounds)
 
@@ -103,18 +103,18 @@ class Evidence:
         search, walks = self.search, self.walks
         if stop.reason in (StopReason.INTERRUPTED, StopReason.WORKER_LOST):
             return stop
-        own = next((each.stop for each in (search, *walks) if each and each.stop), stop)
+        own = next((status.stop for status in (search, *walks) if status and status.stop), stop)
         if self.simulation:
             return own or self.simulation.found_nothing
-        if not all(each.has_keys for each in self.statuses.values()):
+        if not all(status.has_keys for status in self.statuses.values()):
             return NO_KEY
         if search is None or not search.is_done:
             reason = own or Stop("the search stopped", StopReason.VIOLATION)
             return Stop(f"{reason} before the search finished{self._describe_partial(own)}", reason.reason)
-        if len(walks) < self.series or not all(each.is_done for each in walks):
+        if len(walks) < self.series or not all(walk.is_done for walk in walks):
             reason = own or Stop("the search stopped", StopReason.VIOLATION)
             done = (
-                f"after {self._walked:,} steps, with {sum(each.is_done for each in walks)} of {self.series} series done"
+                f"after {self._walked:,} steps, with {sum(walk.is_done for walk in walks)} of {self.series} series done"
             )
             return Stop(f"{reason} before the walks that a pass needs had finished, {done}", reason.reason)
         return COMPLETED
@@ -124,7 +124,7 @@ class Evidence:
         text = ""
         if self.search and self.search.statistics.depth > 1:
             text += f"; it reached depth {self.search.statistics.depth}"
-        if self.walks and not self.untraced and all(each.is_done for each in self.walks):
+        if self.walks and not self.untraced and all(walk.is_done for walk in self.walks):
             text += "; all the walks and rounds found no violation"
         if stop.reason is StopReason.STATES and self.is_automatic:
             text += "; check that neither `hidden` nor a message has a counter that grows without end"
@@ -139,36 +139,40 @@ class Evidence:
         for _, status in sorted(self.statuses.items()):
             activity.update(status.activity)
         exception = ", except after an unsynced message" if activity.has_unsynced else ""
-        assumed = [each.format(exception) for each in ASSUMPTIONS]
+        assumed = [assumption.format(exception) for assumption in ASSUMPTIONS]
         if self.declined:
             assumed.append(f"no input {' or '.join(self.declined)}")
         result = replace(result, assumptions=(*assumed, *result.assumptions))
         result = replace(result, warnings=(*result.warnings, *list(activity.unrepeated.values())[:MAX_SHOWN_REPLIES]))
         if findings:
-            widest = [each.trace.system.protocol.parameters for each in findings if each.trace]
+            widest = [finding.trace.system.protocol.parameters for finding in findings if finding.trace]
             result = replace(result, parameters=highest(widest))
-        is_wider = self.is_automatic or any(each.parameters != self.protocol.parameters for each in self.walks)
+        is_wider = self.is_automatic or any(walk.parameters != self.protocol.parameters for walk in self.walks)
         log, scope = None, None
         if is_wider:
             log, scope = self._log(problem, shortfall), self._scope()
         if shortfall:
             return decide(result, (), log, scope)
-        finished = [each for each in self.statuses.values() if each.is_search and each.is_done]
-        searched = {name for each in finished for name in each.activity.reached}
-        vacuous = [each.name for each in problem.evaluator.properties if each.witness and each.name not in searched]
+        finished = [search for search in self.statuses.values() if search.is_search and search.is_done]
+        searched = {name for search in finished for name in search.activity.reached}
+        vacuous = [
+            declared.name
+            for declared in problem.evaluator.properties
+            if declared.witness and declared.name not in searched
+        ]
         gaps = list(self._gaps(problem.system, activity, result))
-        objection = next((each.text for each in gaps if each.is_fatal), "") or self._objection(problem, result, vacuous)
+        objection = next((gap.text for gap in gaps if gap.is_fatal), "") or self._objection(problem, result, vacuous)
         verdicts = {
             name: Verdict.INCONCLUSIVE if objection or name in vacuous else Verdict.HOLDS for name in result.properties
         }
-        verdicts |= {each.name: Verdict.VIOLATED for each in findings}
-        result = replace(as_finished(result, [each.statistics for each in finished]), properties=verdicts)
+        verdicts |= {finding.name: Verdict.VIOLATED for finding in findings}
+        result = replace(as_finished(result, [search.statistics for search in finished]), properties=verdicts)
         if findings:
             return decide(replace(result, reason=f"{findings[0].name} is violated"), (), log, scope)
         if objection:
             return decide(result, [Doubt(objection, is_vacuity=objection.startswith(ALL_VACUOUS))], log, scope)
         result = decide(result, (), log, scope)
-        warnings = [*result.warnings, *(each.text for each in gaps), *map(describe_vacuous, vacuous)]
+        warnings = [*result.warnings, *(gap.text for gap in gaps), *map(describe_vacuous, vacuous)]
         if result.coverage is None:
             warnings.append("no walks went beyond these bounds, so this result covers less than a default check")
         return replace(result, reason=f"explored {result.covered}", warnings=tuple(warnings))
@@ -176,9 +180,11 @@ class Evidence:
     def _objection(self, problem: Problem, result: Result, vacuous: Sequence[str]) -> str:
         """Return the reason that finished searches checked too little, if they did."""
         advice = "check the adapter's inputs and fields, or raise the bounds"
-        if all(each.statistics.depth < 2 for each in self.statuses.values() if each.is_search and each.is_done):
+        if all(status.statistics.depth < 2 for status in self.statuses.values() if status.is_search and status.is_done):
             return f"no input changes the state of a node within the bounds; {advice}"
-        missed = [each.name for each in problem.evaluator.properties if each.required and each.name in vacuous]
+        missed = [
+            declared.name for declared in problem.evaluator.properties if declared.required and declared.name in vacuous
+        ]
         if missed and not blocks_progress(problem.system):
             return f"the nodes make no progress: no state of the search exercises {', '.join(missed)}; {advice}"
         if result.properties and set(vacuous) >= set(result.properties):
@@ -194,14 +200,14 @@ class Evidence:
             yield Gap(f"{found.name} fails in {step}, which exceeds {found.obstacle}; raise that limit", True)
         yield from list_idle_inputs(system, activity, self.free)
         if self.needs_progress:
-            bounds = [each.parameters for each in self.statuses.values() if each.is_done]
+            bounds = [status.parameters for status in self.statuses.values() if status.is_done]
             yield from list_missed_milestones(system, activity, bounds, self.used)
         if self.free:  # at fixed bounds, the user may have meant a step or a field to stay idle
             yield from self._idle_steps_and_fields(system, activity, result)
         yield from list_equal_values(activity)
 
     def _idle_steps_and_fields(self, system: System, activity: Activity, result: Result) -> Iterator[Gap]:
-        taken = sum((each.statistics.actions for each in self.statuses.values()), Counter[str]())
+        taken = sum((status.statistics.actions for status in self.statuses.values()), Counter[str]())
         excused = {name for cls in descriptions_of(system.shape) for name in cls.idle_inputs} | {"deliver"}
         required = {name for cls in descriptions_of(system.shape) for name in cls.required_effects}
         is_unrestricted = not system.without and list(self.free) == bound_names(self.protocol)
@@ -223,13 +229,13 @@ class Evidence:
     def _statistics(self) -> Statistics:
         if self.search and not self.simulation:
             return self.search.statistics
-        parts = [each.statistics for each in self.walks]
+        parts = [walk.statistics for walk in self.walks]
         return Statistics(
-            distinct=max((each.distinct for each in parts), default=0),
+            distinct=max((part.distinct for part in parts), default=0),
             generated=self._walked,
-            depth=max((each.depth for each in parts), default=0),
-            cut=sum((each.cut for each in parts), Counter[str]()),
-            actions=sum((each.actions for each in parts), Counter[str]()),
+            depth=max((part.depth for part in parts), default=0),
+            cut=sum((part.cut for part in parts), Counter[str]()),
+            actions=sum((part.actions for part in parts), Counter[str]()),
         )
 
     def _log(self, problem: Problem, shortfall: Stop) -> Log:

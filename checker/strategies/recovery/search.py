@@ -74,11 +74,15 @@ class StuckSearch:
 
     def _summarise(self, initial: Result, outcomes: Sequence[Outcome]) -> Result:
         """Return the initial result with the coverage of all runs, and no verdict."""
-        best = next((each for each in reversed(outcomes) if each.is_exhaustive), outcomes[0])
-        others = [each for each in outcomes if each.result is not None and not each.is_exhaustive and each is not best]
+        best = next((outcome for outcome in reversed(outcomes) if outcome.is_exhaustive), outcomes[0])
+        others = [
+            outcome
+            for outcome in outcomes
+            if outcome.result is not None and not outcome.is_exhaustive and outcome is not best
+        ]
         undecided = sum(_checked(outcome).undecided for outcome in outcomes)
         is_exhaustive = best.is_exhaustive and not _checked(best).undecided
-        sampled = [each.run.parameters for each in others if _checked(each).states]
+        sampled = [outcome.run.parameters for outcome in others if _checked(outcome).states]
         report = RecoveryResult(
             self._name,
             (best.result or initial).parameters,
@@ -150,7 +154,7 @@ class StuckSearch:
                 f"{name} was checked in only the first {initial.states:,} states within the initial bounds; "
                 "to check all, add --exactly --symmetry --recovery, or give a longer --time"
             )
-        for outcome in [each for each in outcomes if _checked(each).has_overflow][:1]:
+        for outcome in [candidate for candidate in outcomes if _checked(candidate).has_overflow][:1]:
             changed = self._runner.query.describe_changes(outcome.run.parameters)
             yield (
                 f"skipped these bounds: {name} is unreachable because a step would exceed a literal range{changed}; "

@@ -104,7 +104,7 @@ class BeyondBounds:
 
     def read_by(self, goal: Atom) -> frozenset[str]:
         """Return the fields that a predicate reads."""
-        return self._read_by([each.function for each in self._program.temporal if each.name == goal.method])
+        return self._read_by([formula.function for formula in self._program.temporal if formula.name == goal.method])
 
     def _read_by(self, functions: Iterable[str]) -> frozenset[str]:
         return fields_read(self._program, *(self._program.functions[name] for name in functions))

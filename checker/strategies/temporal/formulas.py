@@ -154,18 +154,22 @@ class FormulaChecker:
     def _blocked(self, names: Collection[str], lasso: LassoPath) -> list[Step]:
         """Return the fair steps that higher values would enable in a loop, and that it does not take."""
         conditions = self._graph.specification.conditions
-        taken = {each for label in lasso.labels[lasso.loop :] for each in conditions(self._graph.steps[label])}
+        taken = {
+            condition for label in lasso.labels[lasso.loop :] for condition in conditions(self._graph.steps[label])
+        }
         steps = (step for node in lasso.nodes[lasso.loop :] if names for step in self._view(names).blocked(node))
         return [step for step in steps if not taken.issuperset(conditions(step))]
 
     def _was_fair(self, step: Step) -> bool:
         """Return whether a step belongs to a fairness condition that is not just that of a new argument."""
         conditions = self._graph.specification.conditions(step)
-        return any(not each.declaration.per or each in self._conditions for each in conditions)
+        return any(not condition.declaration.per or condition in self._conditions for condition in conditions)
 
     @cached_property
     def _conditions(self) -> set[object]:
-        return {each for step in self._graph.steps.values() for each in self._graph.specification.conditions(step)}
+        return {
+            condition for step in self._graph.steps.values() for condition in self._graph.specification.conditions(step)
+        }
 
     def _describe(self, names: frozenset[str], steps: Collection[Step], effect: str = "disables the fair step") -> str:
         methods, given = {step.name for step in steps}, self._graph.system.protocol.parameters

@@ -24,11 +24,11 @@ class Outlines:
 
     def __init__(self, narrow: Shape, wide: Shape, constrained: Collection[str]) -> None:
         self._counters = _counters(_domains(wide)) - _counters(_domains(narrow))
-        self._counters |= _counters(each.domain for each in _fields(wide) if each.name in constrained)
+        self._counters |= _counters(domain.domain for domain in _fields(wide) if domain.name in constrained)
         self._network = type(wide.protocol).network
         owners = [wide.fields, *(wide.shapes[ref.cluster].fields for ref in wide.refs)]
-        self._fields = [[(each.name, cache(self._eraser(each.domain))) for each in fields] for fields in owners]
-        self._messages = {each.cls: cache(self._eraser(each)) for each in wide.messages}
+        self._fields = [[(field.name, cache(self._eraser(field.domain))) for field in fields] for fields in owners]
+        self._messages = {message.cls: cache(self._eraser(message)) for message in wide.messages}
 
     def of(self, state: State, in_flight: Iterable[Envelope], kept: Collection[str], counts_copies: bool) -> Hashable:
         """Return an outline in which the `kept` fields are whole. Equal messages merge unless it `counts_copies`."""
@@ -73,7 +73,7 @@ class Outlines:
 
 
 def _fields(shape: Shape) -> Iterator[d.NamedDomain]:
-    return chain(shape.fields, *(each.fields for each in shape.shapes.values()))
+    return chain(shape.fields, *(process.fields for process in shape.shapes.values()))
 
 
 def _domains(shape: Shape) -> list[d.Domain]:

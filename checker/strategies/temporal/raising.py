@@ -56,10 +56,11 @@ class TemporalSearch:
         faults = [name for name in bounds.frontier(best).next if bounds.roles[name] is ParameterRole.FAULTS]
         unchecked = [name for name in faults if best and not best.parameters[name]]
         warnings = (f"temporal properties were checked only with {name}=0; add -p {name}=1" for name in unchecked)
-        seconds = sum(each.elapsed_seconds for each in log.results)
+        seconds = sum(result.elapsed_seconds for result in log.results)
         best = replace(best, warnings=(*best.warnings, *warnings), elapsed_seconds=seconds)
         outcomes = [
-            _as_main(each) if any(each.result is one for one in self._adopted) else each for each in log.outcomes
+            _as_main(outcome) if any(outcome.result is one for one in self._adopted) else outcome
+            for outcome in log.outcomes
         ]
         # A higher bound allows more steps, which fairness can then force, so it covers no lower one.
         return decide(best, (), replace(log, outcomes=outcomes), replace(bounds.scope(), only_pruning=()))
@@ -106,7 +107,7 @@ class TemporalSearch:
         best = self._best
         if best is None or not best.violations:
             return self._names
-        return [each for each in self._names if self._keep_going and best.properties[each] is not Verdict.VIOLATED]
+        return [name for name in self._names if self._keep_going and best.properties[name] is not Verdict.VIOLATED]
 
     def _consider(self, result: Result, *, may_be_main: bool) -> None:
         best = self._best

@@ -127,7 +127,7 @@ class _TemporalSearch:
 
     def atoms(self) -> list[Atom]:
         """Return the predicates to evaluate, grouped by method."""
-        formulas = [formula for each in self._formulas.values() for formula in each]
+        formulas = [formula for own in self._formulas.values() for formula in own]
         atoms = [*map(Atom, self._problem.system.shape.constraints)]
         atoms += [atom for formula in formulas for atom in (formula.goal, formula.premise) if atom]
         return sorted(dict.fromkeys(atoms), key=lambda atom: atom.method)
@@ -185,7 +185,9 @@ class _TemporalSearch:
                 judgements.append(checker.decide(formula.goal, pattern))
                 if judgements[-1].lasso:
                     break
-        worst = max(judgements, key=lambda each: tuple(map(bool, each)), default=FormulaVerdict(undecided=VACUOUS))
+        worst = max(
+            judgements, key=lambda judgement: tuple(map(bool, judgement)), default=FormulaVerdict(undecided=VACUOUS)
+        )
         if worst.warning:
             self.warnings.append(f"{name} {worst.warning}")
         if worst.lasso:

@@ -22,5 +22,5 @@ def replay_with_sizes(trace: Trace, sizes: Parameters) -> Trace | None:
         return PartialReplayer(system, trace).follow(trace)
 
     # They get broadcasts too, and nothing takes those messages out of the network.
-    roomy = replay(sum(len(each.sent) + 1 for each in trace.moments) * len(System(protocol).refs))
+    roomy = replay(sum(len(moment.sent) + 1 for moment in trace.moments) * len(System(protocol).refs))
     return roomy and replay(peak_in_flight(roomy))

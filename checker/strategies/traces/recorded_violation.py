@@ -20,7 +20,7 @@ from ...ir.roles import protocol_constants
 
 def forbids_last_step(recording: Recording, program: Program, system: System, name: str) -> bool | None:
     """Return whether a property first fails in the last recorded step, or None if the states do not suit the model."""
-    declared = next(each for each in program.properties if each.name == name)
+    declared = next(recorded for recorded in program.properties if recorded.name == name)
     needed = fields_read(program, program.functions[declared.function])
     expected = ExpectedViolation(system, recording.header.kind, name)
     try:
@@ -42,8 +42,10 @@ def is_fixed_through_shared_code(recording: Recording, program: Program) -> bool
 
     A fix of a quorum rule can make such a property true without changing a single state.
     """
-    declared = [each for each in (*program.properties, *program.temporal) if each.name == recording.header.violated]
-    own = list(reachable_functions(program, *(each.function for each in declared)))
+    declared = [
+        recorded for recorded in (*program.properties, *program.temporal) if recorded.name == recording.header.violated
+    ]
+    own = list(reachable_functions(program, *(recorded.function for recorded in declared)))
     steps = list(reachable_functions(program, *program.steps))
     constants = protocol_constants(program)
 

@@ -83,7 +83,7 @@ def shrink_result(result: Result, lowest: Parameters, options: Options, begin: T
     started, is_single = time.monotonic(), len(result.violations) == 1
     violations = tuple(
         shrink(
-            each,
+            violation,
             lowest=lowest if is_single else result.parameters,
             without=result.without,
             begin=begin.recording if begin else None,
@@ -92,7 +92,7 @@ def shrink_result(result: Result, lowest: Parameters, options: Options, begin: T
             cached=options.cached,
             progress=options.progress,
         )
-        for each in result.violations
+        for violation in result.violations
     )
     protocol = violations[0].trace.system.protocol
     first = begin.on(protocol).state if begin else None
@@ -118,9 +118,9 @@ def _list_weaker_faults(steps: Sequence[Step]) -> Iterator[list[Step]]:
         if step.crash:
             weaker += [step._replace(crash=None), Step(Kind.CRASH, Crash.title, step.process, step.crash.arguments)]
             for kept in step.crash.unsent:
-                unsent = tuple(each for each in step.crash.unsent if each != kept)
+                unsent = tuple(number_unsent for number_unsent in step.crash.unsent if number_unsent != kept)
                 weaker.append(step._replace(crash=step.crash._replace(unsent=unsent)))
-        yield from ([*steps[:number], each, *steps[number + 1 :]] for each in weaker)
+        yield from ([*steps[:number], variant, *steps[number + 1 :]] for variant in weaker)
 
 
 class _Shrinker:
@@ -207,7 +207,7 @@ class _Shrinker:
         """Make processes correct and interrupted steps whole, wherever the violation remains."""
         while True:
             best, steps = self._best, [moment.step for moment in self._best.moments]
-            variants = (PartialReplayer(best.system, best).take(best, each) for each in _list_weaker_faults(steps))
+            variants = (PartialReplayer(best.system, best).take(best, weaker) for weaker in _list_weaker_faults(steps))
             if not any(map(self._consider, variants)):
                 return
 

@@ -94,7 +94,7 @@ class _TourBuilder:
         """Return the traces, except those whose targets the others cover."""
         findings = list(self._found)
         for one in self._found:
-            others = [met for each, met in findings if each is not one[0]]
+            others = [met for trace, met in findings if trace is not one[0]]
             if one[1] <= frozenset[CoverageTarget]().union(*others):
                 findings.remove(one)
         met = frozenset[CoverageTarget]().union(*(met for _, met in findings))

@@ -67,7 +67,7 @@ def find_masking(protocol: Protocol, without: Collection[str] = ()) -> list[Mask
         known = {*base._clusters, *base._defaults}
         with suppress(ModelError):  # the unchanged protocol need not accept the parameters
             unchanged = System(base(**{name: value for name, value in protocol.parameters.items() if name in known}))
-            found += (Masking(*each, base) for each in _only_in(changed, unchanged, names))
+            found += (Masking(*masked, base) for masked in _only_in(changed, unchanged, names))
     return found
 
 
@@ -100,8 +100,8 @@ def _disabled_on_walks(system: System, walks: int) -> Iterator[tuple[tuple[str, 
             if moment.state is not None and moment.state not in seen:
                 seen.add(moment.state)
                 deliveries = (
-                    system.moves.delivery_step(system.number(each.target), each)
-                    for each in system.network_semantics.deliverable(moment.state.network)
+                    system.moves.delivery_step(system.number(envelope.target), envelope)
+                    for envelope in system.network_semantics.deliverable(moment.state.network)
                 )
                 for step in candidate_steps(system, moment.state, deliveries):
                     if not system.takes(step.title):

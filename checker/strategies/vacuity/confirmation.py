@@ -65,7 +65,7 @@ def confirm_witnesses(result: Result, compiled: CompiledProblem, options: Option
 def confirm_precondition(result: Result, compiled: CompiledProblem, goal: RecoveryGoal, options: Options) -> Result:
     """Return a goal's result, made inconclusive if only states of the unbounded network met its precondition."""
     # Sampled states come from the protocol's own network.
-    is_abstract = result.any_messages and not any(each.sampled for each in result.recovery)
+    is_abstract = result.any_messages and not any(checked.sampled for checked in result.recovery)
     concrete = _concrete_problem(compiled) if result and is_abstract and goal.when else None
     if concrete is None:
         return result

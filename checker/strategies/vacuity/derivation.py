@@ -79,7 +79,9 @@ def derive_witnesses(program: ir.Program, system: System, declared: ir.Property)
     nodes = list(walk_reachable(program, *program.functions[declared.function].body))
     constants = fields_written(program, *(program.functions[name] for name in program.initial))
     literals = [node.value for node in nodes if isinstance(node, ir.Literal)]
-    literals += [tuple(each) for each in literals if isinstance(each, Map)]  # the keys of a table, as for `role.value`
+    literals += [
+        tuple(literal) for literal in literals if isinstance(literal, Map)
+    ]  # the keys of a table, as for `role.value`
     cases, changes = [], []
     for changed in dict.fromkeys(_fields_read(program, nodes)):
         slots = changed.slots(system)
@@ -102,7 +104,9 @@ def _fields_read(program: ir.Program, nodes: list[ir.Node]) -> Iterator[DerivedW
             continue
         if isinstance(node.owner.type, ir.ProcessT):
             classes = {cls for cls in node.owner.type.classes if hasattr(cls, node.name)}
-            clusters = tuple(each.name for each in program.clusters if classes.intersection(each.process.classes))
+            clusters = tuple(
+                cluster.name for cluster in program.clusters if classes.intersection(cluster.process.classes)
+            )
             if clusters:
                 yield DerivedWitness(clusters, node.name)
         elif hasattr(program.cls, node.name):
@@ -149,31 +153,31 @@ class Assignments:
         self._flow = ValueFlow(program, ())
         unused, used = set[str](), set[str]()
         for cluster in program.clusters:
-            for process in (each for each in program.processes if each.type == cluster.process):
+            for process in (declared for declared in program.processes if declared.type == cluster.process):
                 for name in process.steps:
                     title = f"{cluster.name}.{name.rpartition('.')[2]}"
                     (unused if title in idle else used).add(name)
         unused -= used
-        others = program.functions.keys() - {each.name for each in reachable_functions(program, *unused)}
-        self._running = {each.name for each in reachable_functions(program, *others, *used)}
+        others = program.functions.keys() - {function.name for function in reachable_functions(program, *unused)}
+        self._running = {function.name for function in reachable_functions(program, *others, *used)}
 
     def setters(self, witness: DerivedWitness) -> list[Value]:
         """Return the assigned values that may satisfy a witness. Those that name its case come first."""
         named, others = [], []
         for value in self._stored(witness):
-            origins = [each.expr for each in self._flow.origins([value])]
+            origins = [origin.expr for origin in self._flow.origins([value])]
             if witness.case is None:
                 if not origins or not all(self._is_default(witness, origin) for origin in origins):
                     others.append(value)
             elif any(_names(node, witness.case) for node in ir.walk(*origins)):
                 named.append(value)
-            elif not all(isinstance(each, ir.Literal) for each in origins):
+            elif not all(isinstance(origin, ir.Literal) for origin in origins):
                 others.append(value)
         return [*named, *others]
 
     def may_have_run(self, witness: DerivedWitness) -> bool:
         """Return whether a step that was taken has such an assignment."""
-        return any(each.function in self._running for each in self.setters(witness))
+        return any(value.function in self._running for value in self.setters(witness))
 
     def declaration(self, witness: DerivedWitness) -> Place:
         """Return the line that declares the field."""
@@ -186,8 +190,8 @@ class Assignments:
         return all(isinstance(default, ir.Literal) and default.value == value.value for default in defaults)
 
     def _classes(self, witness: DerivedWitness) -> set[type]:
-        chosen = (each for each in self._program.clusters if each.name in witness.clusters)
-        return {cls for each in chosen for cls in each.process.classes}
+        chosen = (cluster for cluster in self._program.clusters if cluster.name in witness.clusters)
+        return {cls for cluster in chosen for cls in cluster.process.classes}
 
     def _stored(self, witness: DerivedWitness) -> Iterator[Value]:
         classes = self._classes(witness)

@@ -31,7 +31,7 @@ class NeverWitnessed(NeverInvariant):
 def never_any(system: System, witnesses: Iterable[DerivedWitness]) -> NeverWitnessed:
     """Return the invariant that no state satisfies any of the witnesses."""
     writer = _Writer()
-    expression = " or ".join(writer.witness(system, each) for each in witnesses)
+    expression = " or ".join(writer.witness(system, witness) for witness in witnesses)
     return NeverWitnessed(expression, tuple(writer.constants.items()))
 
 
@@ -93,9 +93,9 @@ class _Writer:
                 return f"any({self._contains(item, inner, case)} for {item} in {source}.values())"
             case d.UnionDomain(items=classes):
                 tests = [
-                    f"(isinstance({source}, {self._constant(each.cls)}) and {self._contains(source, each, case)})"
-                    for each in classes
-                    if case in cases_of(each)
+                    f"(isinstance({source}, {self._constant(record.cls)}) and {self._contains(source, record, case)})"
+                    for record in classes
+                    if case in cases_of(record)
                 ]
                 return f"({' or '.join(tests)})"
             case d.RecordDomain(field_names=names):

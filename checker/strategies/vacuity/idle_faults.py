@@ -39,7 +39,9 @@ def _never_raised(result: Result, protocol: Protocol) -> Iterator[str]:
     """Yield a warning for each Byzantine fault whose default of no faulty process automatic bounds could not raise."""
     if result.coverage is None or byzantine_parameters(type(protocol)) & explicit_parameters(protocol):
         return
-    for fault in (each for each in type(protocol).faults if isinstance(each, Byzantine) and names_in(each.at_most)):
+    for fault in (
+        declared for declared in type(protocol).faults if isinstance(declared, Byzantine) and names_in(declared.at_most)
+    ):
         if not any(is_allowed(fault, run.parameters) for run in result.coverage.runs):
             yield (
                 f"no process was Byzantine: {fault.at_most} is 0, and no cluster size is known to suit more; "
@@ -50,9 +52,9 @@ def _never_raised(result: Result, protocol: Protocol) -> Iterator[str]:
 def _never_seen(result: Result, program: Program, protocol: Protocol) -> list[str]:
     """Return a warning for each fault that has a budget, but that no walk shows."""
     faults = program.faults
-    titles = [each.title for each in faults]
-    reported = {each.subject for each in select_warnings(result.warnings, WarningKind.IDLE_STEP)}
-    hidden = [n for n, each in enumerate(faults) if isinstance(each, Byzantine) or titles.count(each.title) > 1]
+    titles = [fault.title for fault in faults]
+    reported = {warning.subject for warning in select_warnings(result.warnings, WarningKind.IDLE_STEP)}
+    hidden = [n for n, fault in enumerate(faults) if isinstance(fault, Byzantine) or titles.count(fault.title) > 1]
     if not hidden:
         return []
     bounds = Bounds.of(program, protocol)

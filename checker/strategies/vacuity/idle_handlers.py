@@ -46,7 +46,7 @@ def count_idle_handlers(result: Result, unbounded: CompiledProblem, options: Opt
     small, large = exhaustive_probes(result.engine)
     probes = [large] if reduction.sampled else [small, large]
     seconds = BRIEF_SECONDS if options.brief else PROBE_SECONDS
-    probes = [each._replace(seconds=min(each.seconds, seconds)) for each in probes]
+    probes = [probe._replace(seconds=min(probe.seconds, seconds)) for probe in probes]
     stop = pursue(targets, unbounded._replace(problem=problem), probes, options, ())
     taken = {name: targets.taken[name] for name in masks if targets.taken[name]}
     unknown = [] if targets.is_exhausted else targets.steps
@@ -63,7 +63,7 @@ def _may_accept_dead(system: System, reduction: Reduction, mask: int) -> bool:
     if mask and reduction.sampled:  # `dead` lists only a sample of the local states.
         return True
     deliveries = _dead_deliveries(system, reduction, mask)
-    accepts = any(system.moves.attempt(*each) is not None for each in islice(deliveries, MAX_DELIVERIES))
+    accepts = any(system.moves.attempt(*delivery) is not None for delivery in islice(deliveries, MAX_DELIVERIES))
     return accepts or next(deliveries, None) is not None
 
 

@@ -81,7 +81,7 @@ def pursue(
         if not targets or targets.is_exhausted:
             break
         run = _run(probe, targets, compiled, options)
-        if missed := [each.name for each in run.findings if each.name not in violated]:
+        if missed := [finding.name for finding in run.findings if finding.name not in violated]:
             run.result()  # raises if the finding is a model error
             raise UnsoundReduction(f"the search on the unbounded network missed a violation of {missed[0]}")
         targets.taken += _by_step(run.statistics)

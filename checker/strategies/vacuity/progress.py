@@ -24,8 +24,8 @@ MAX_STATES = 300_000
 def require_progress(result: Result, protocol: Protocol, search: BoundedSearch, expected: str = "") -> Result:
     """Turn *holds* into *inconclusive* if a required property is vacuous and the bounds do not explain it."""
     model = type(protocol)
-    has_failed = any(each.name != expected for each in result.violations)
-    is_open = has_failed or not result.exhaustive or not all(each.is_vacuity for each in result.doubts)
+    has_failed = any(violation.name != expected for violation in result.violations)
+    is_open = has_failed or not result.exhaustive or not all(doubt.is_vacuity for doubt in result.doubts)
     # A bundled protocol is its own baseline, which explains whatever it leaves vacuous.
     if is_open or result.beginning or result.without or is_bundled_protocol(model):
         return result
@@ -41,7 +41,7 @@ def require_progress(result: Result, protocol: Protocol, search: BoundedSearch, 
         # Bounds below the model's defaults may be meant to isolate one phase, such as elections.
         if vacuous != required and _is_scaled_down(protocol):
             return result
-    elif shared := [each.name for each in properties(System(baseline).shape) if each.name in vacuous]:
+    elif shared := [declared.name for declared in properties(System(baseline).shape) if declared.name in vacuous]:
         with suppress(ModelError):  # A baseline that fails at run time explains nothing.
             excused = _vacuous(search(baseline, shared, max(MAX_STATES, 4 * result.distinct_states)), shared)
             vacuous = [name for name in vacuous if name not in excused]
@@ -76,9 +76,9 @@ def _baseline(protocol: Protocol) -> Protocol | None:
 
 def _required(protocol: Protocol, *, is_candidate: bool) -> list[str]:
     """Return the properties that must not be vacuous: the marked ones, else all for a candidate change."""
-    witnessed = [each for each in properties(System(protocol).shape) if each.witness and not each.lemma]
-    marked = [each.name for each in witnessed if each.required]
-    return marked or [each.name for each in witnessed if is_candidate]
+    witnessed = [declared for declared in properties(System(protocol).shape) if declared.witness and not declared.lemma]
+    marked = [declared.name for declared in witnessed if declared.required]
+    return marked or [declared.name for declared in witnessed if is_candidate]
 
 
 def _vacuous(result: Result, names: Sequence[str]) -> list[str]:
@@ -87,7 +87,7 @@ def _vacuous(result: Result, names: Sequence[str]) -> list[str]:
     if not result.exhaustive:
         return []
     # A waived rule may be violated, and still have a witness that nothing reaches.
-    broken = {each.name for each in result.violations}.intersection(result.unexercised)
+    broken = {violation.name for violation in result.violations}.intersection(result.unexercised)
     if result.doubts:  # No property holds, whether or not its own witness was reached.
         return [name for name in names if name in result.unexercised]
     return [name for name in names if name in broken or result.properties.get(name) is Verdict.INCONCLUSIVE]

@@ -24,7 +24,7 @@ def explain_pruned_steps(result: Result, compiled: CompiledProblem) -> Result:
 
     A search counts pruned steps only by bound, so seeded walks find out which steps they were.
     """
-    idle = {each.subject: each for each in select_warnings(result.warnings, WarningKind.IDLE_STEP)}
+    idle = {warning.subject: warning for warning in select_warnings(result.warnings, WarningKind.IDLE_STEP)}
     values = {name: value for name, value in result.parameters.items() if value is not ANY}
     bounds = {name for name, times in result.cut.items() if times and name in values}
     if not idle or not bounds:
@@ -35,7 +35,7 @@ def explain_pruned_steps(result: Result, compiled: CompiledProblem) -> Result:
         idle[step]: describe_idle(step, f"was never taken: it was enabled, but exceeds {bound}={values[bound]}")
         for step, bound in _find_pruned(system, idle, bounds).items()
     }
-    return replace(result, warnings=tuple(explained.get(each, each) for each in result.warnings))
+    return replace(result, warnings=tuple(explained.get(warning, warning) for warning in result.warnings))
 
 
 def _find_pruned(system: System, steps: Collection[str], bounds: Collection[str]) -> dict[str, str]:

@@ -49,7 +49,7 @@ class Relevance:
     ) -> None:
         self._program, self._system, self._declared = program, system, declared
         self._evaluator = PropertyEvaluator(system, [declared.name])
-        self._slots = {each: each.slots(system) for each in witnesses}
+        self._slots = {witness: witness.slots(system) for witness in witnesses}
         self._random = Random(0)
         self._failing: set[frozenset[DerivedWitness]] = set()
         self._tolerated: set[DerivedWitness] = set()
@@ -58,10 +58,10 @@ class Relevance:
 
     def sample(self, reached: Reached, unseen: Collection[DerivedWitness]) -> None:
         """Evaluate the property in variations of reached states, until it fails without any unseen witness."""
-        own = [each for each in self._slots if each in unseen]
+        own = [candidate for candidate in self._slots if candidate in unseen]
         for number in range(SAMPLES):
             # Half of the samples avoid all unseen witnesses, and the others about half of them.
-            avoided = [each for each in own if number % 2 == 0 or self._random.random() < 0.5]
+            avoided = [candidate for candidate in own if number % 2 == 0 or self._random.random() < 0.5]
             step, state = self._random.choice(reached)
             present, holds = self._try(step, self._vary(state, avoided), avoided)
             if holds:
@@ -198,14 +198,14 @@ class Relevance:
     def needed(self, unseen: Collection[DerivedWitness]) -> list[DerivedWitness]:
         """Return unseen witnesses of which the property needs one in order to fail, or none if it is not vacuous."""
         # A property may name a case only to forbid it, and then fails whenever that case is present.
-        missing = [each for each in self._slots if each in unseen and each in self._tolerated]
+        missing = [witness for witness in self._slots if witness in unseen and witness in self._tolerated]
         if not self._failing or any(present.isdisjoint(missing) for present in self._failing):
             return []
-        for each in missing:
-            if all(each in present for present in self._failing):
-                return [each]
-        for each in reversed(list(missing)):
-            rest = [other for other in missing if other != each]
+        for witness in missing:
+            if all(witness in present for present in self._failing):
+                return [witness]
+        for witness in reversed(list(missing)):
+            rest = [other for other in missing if other != witness]
             if not any(present.isdisjoint(rest) for present in self._failing):
                 missing = rest
         return missing
@@ -220,7 +220,7 @@ class Relevance:
             broken = self._evaluator.of_step(state, step, states[1])
         else:
             broken = self._evaluator.broken(state)
-        present = frozenset(each for each in self._slots if any(self._shows(each, one) for one in states))
+        present = frozenset(witness for witness in self._slots if any(self._shows(witness, one) for one in states))
         try:
             return present, not list(broken)
         except PropertyFailed:
@@ -238,7 +238,7 @@ class Relevance:
                 value = draw_value(slot.domain, self._random)
             except IndexError:  # a part of the field has no values, as the symbols of a class of size 0
                 continue
-            if not any(slot in self._slots[each] and each.is_shown_by(slot, value) for each in avoided):
+            if not any(slot in self._slots[witness] and witness.is_shown_by(slot, value) for witness in avoided):
                 state = slot.write(state, value)
         return state
 
@@ -258,9 +258,9 @@ def draw_value(domain: d.Domain, random: Random) -> object:
         case d.OptionalDomain(item=item):
             return None if random.random() < 0.3 else draw_value(item, random)
         case d.TupleDomain(items=items):
-            return tuple(draw_value(each, random) for each in items)
+            return tuple(draw_value(item_domain, random) for item_domain in items)
         case d.RecordDomain(cls=cls, items=items):
-            return cls(*(draw_value(each, random) for each in items))
+            return cls(*(draw_value(item_domain, random) for item_domain in items))
         case d.UnionDomain(items=classes):
             return draw_value(random.choice(classes), random)
         case d.SequenceDomain(item=item, most=most):

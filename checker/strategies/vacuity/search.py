@@ -52,12 +52,12 @@ class WitnessSearch:
     def __init__(self, program: Program, system: System, names: Sequence[str], idle: Collection[str] = ()) -> None:
         self._idle = idle
         self._program, self._given, self._random = program, system, Random(0)
-        self._properties = {each.name: each for each in program.properties}
+        self._properties = {declared.name: declared for declared in program.properties}
         self._witnesses: dict[str, list[DerivedWitness]] = {}
-        for each in (*program.invariants, *program.step_invariants):
-            if each.name in names and each.witness is None:
-                self._witnesses[each.name] = derive_witnesses(program, system, each)
-        self._unseen = {each for own in self._witnesses.values() for each in own}
+        for declared in (*program.invariants, *program.step_invariants):
+            if declared.name in names and declared.witness is None:
+                self._witnesses[declared.name] = derive_witnesses(program, system, declared)
+        self._unseen = {witness for own in self._witnesses.values() for witness in own}
         self._slots: dict[tuple[System, DerivedWitness], list[Slot]] = {}
         self._reached: dict[System, list[tuple[Step, State]]] = {}
         self._relevance: dict[str, Relevance] = {}
@@ -133,8 +133,8 @@ class WitnessSearch:
 
     def _open(self) -> list[DerivedWitness]:
         """Return the needed witnesses that some line may still satisfy."""
-        needed = dict.fromkeys(each for _, own in self._needs() for each in own)
-        return [each for each in needed if self._assignments.may_have_run(each)]
+        needed = dict.fromkeys(witness for _, own in self._needs() for witness in own)
+        return [witness for witness in needed if self._assignments.may_have_run(witness)]
 
     def _search(self, seek: Seek) -> bool:
         """Search for the open witnesses until none is found. Return whether that search finished."""
@@ -148,7 +148,7 @@ class WitnessSearch:
                 return False
             if result.interrupted:
                 raise KeyboardInterrupt
-            if any(each.name != str(never) for each in result.violations):
+            if any(violation.name != str(never) for violation in result.violations):
                 raise OtherViolation(result)
             if not result.violations:
                 return result.exhaustive and (result.coverage is None or result.coverage.minimum_met)
@@ -161,7 +161,7 @@ class WitnessSearch:
 
     def _describe(self, name: str, needed: Sequence[DerivedWitness], *, is_decided: bool) -> str:
         events = " or ".join(map(_describe_event, needed))
-        setters = [value.expr.place for each in needed for value in self._assignments.setters(each)]
+        setters = [value.expr.place for witness in needed for value in self._assignments.setters(witness)]
         if not setters:
             declared = _describe_place(self._assignments.declaration(needed[0]))
             cause = f"no step makes that assignment ({needed[0].field} is declared at {declared})"

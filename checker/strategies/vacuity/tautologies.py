@@ -88,7 +88,7 @@ def _cannot_fail(program: ir.Program, protocol: Protocol, declared: ir.Property)
             context = EncodingContext(program, dict(protocol.parameters))
             variables = VariableFactory(context)
             prefixes = ("before.", "after.") if declared in program.step_invariants else ("",)
-            encoded = encode_property(declared, *(arbitrary_state(context, variables, each) for each in prefixes))
+            encoded = encode_property(declared, *(arbitrary_state(context, variables, prefix) for prefix in prefixes))
     except (ModelError, EncodingTimeout):  # the solver does not support every model
         return False
     formulas = [*variables.known, *encoded.facts, neg(encoded.holds)]

@@ -58,8 +58,8 @@ def take_walk(system: System, initial: Moment, random: Random) -> list[Moment]:
         if moment is None:
             break
         moments.append(moment)
-        sent = (each for each in moment.sent if random.random() < rate)
-        prompt += [_delivery(system, each) for each in sent]
+        sent = (envelope for envelope in moment.sent if random.random() < rate)
+        prompt += [_delivery(system, envelope) for envelope in sent]
     return moments
 
 
@@ -69,7 +69,7 @@ def _delivery(system: System, envelope: Envelope) -> Step:
 
 def list_steps(system: System, state: State) -> Iterator[Step]:
     """Yield the steps that may be possible in a state, without taking them."""
-    deliveries = (_delivery(system, each) for each in system.deliverable(state))
+    deliveries = (_delivery(system, envelope) for envelope in system.deliverable(state))
     return candidate_steps(system, state, deliveries)
 
 

@@ -40,8 +40,8 @@ def load_configuration(folder: Path) -> Configuration:
     """
     folder = folder.resolve()
     root = find_repository(folder)
-    for each in (each for each in (folder, *folder.parents) if each.is_relative_to(root)):
-        documents = find_documents(each)
+    for ancestor in (parent for parent in (folder, *folder.parents) if parent.is_relative_to(root)):
+        documents = find_documents(ancestor)
         if len(documents) > 1:
             raise ModelError(
                 "two-configurations",
@@ -59,7 +59,7 @@ def load_configuration(folder: Path) -> Configuration:
 
 def find_repository(folder: Path) -> Path:
     """Return the root of the enclosing Git repository, or `folder` if there is none."""
-    return next((each for each in (folder, *folder.parents) if (each / ".git").exists()), folder)
+    return next((ancestor for ancestor in (folder, *folder.parents) if (ancestor / ".git").exists()), folder)
 
 
 def find_documents(folder: Path) -> list[TomlDocument]:
@@ -107,7 +107,7 @@ def _parse_entry(document: TomlDocument, number: int, table: Mapping[str, object
             raise _error(document, number, "", f"a check needs a {key}")
     proof = _parse_proof(values, places)
     folder = document.file.parent
-    candidates = tuple(_rebase_path(folder, each) for each in values.get("with", ()))
+    candidates = tuple(_rebase_path(folder, candidate) for candidate in values.get("with", ()))
     model = _rebase_path(folder, values["model"])
     values |= {key: os.path.relpath(folder / values[key]) for key in ("from", "checkpoint", "disk") if key in values}
     request = CheckRequest(**{field: values[key] for key, field in FIELDS.items() if key in values})

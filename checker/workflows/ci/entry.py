@@ -69,7 +69,7 @@ class ConfiguredCheck:
             "quorate",
             "prove" if self.proof else "check",
             asked.model,
-            *(argument for each in asked.candidates for argument in ("--with", each)),
+            *(argument for candidate in asked.candidates for argument in ("--with", candidate)),
         ]
         arguments += asked.node.arguments if asked.node else []
         arguments += ["--size", asked.size] if asked.size else []
@@ -106,6 +106,6 @@ class ConfiguredCheck:
         key = _KEY_BY_ERROR_CODE.get(error.code, "model")
         if self.proof:
             named = (key for key in PROOF_KEYS if error.code == "unknown-parameter" and "unbounded" in error.what)
-            key = "prove" if key == "properties" else next((each for each in named if each in self.places), key)
+            key = "prove" if key == "properties" else next((given for given in named if given in self.places), key)
         error.place = error.place or self.places.get(key) or self.places["name"]
         return error

@@ -92,7 +92,7 @@ def _replay_folder(entry: ConfiguredCheck, models: ModelResolver) -> Iterator[Re
             node = entry.asked.node.arguments if entry.asked.node else ()
             command = shlex.join(["quorate", "replay", str(file.path), *options_for(str(entry.asked)), *node])
             if isinstance(case, Replayed):
-                command += "".join(f" -p {shlex.quote(each)}" for each in _list_overrides(case, file.path))
+                command += "".join(f" -p {shlex.quote(override)}" for override in _list_overrides(case, file.path))
             yield ReportCase(str(file.path), command, case, time.monotonic() - started, entry.known, entry.is_strict)
 
 

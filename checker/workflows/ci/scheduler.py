@@ -135,7 +135,7 @@ def _lost_case(task: CheckTask) -> ReportCase:
             str(entry.asked), dict(task.protocol.parameters), (), (), (), 0.0, interrupted=True, warnings=warnings
         )
         return ReportCase(entry.name, entry.command, lost, 0.0)
-    safety, selected = [each.name for each in properties(System(task.protocol).shape)], entry.request.properties
+    safety, selected = [declared.name for declared in properties(System(task.protocol).shape)], entry.request.properties
     names = selected and tuple(name for name in selected if name in safety)
     protocol, names = add_never_property(task.protocol, names, entry.request.never)
     system = System(protocol)  # not compiled, since external nodes cannot be

@@ -42,14 +42,14 @@ def _name(value: object) -> str:
 
 def _strings(value: object) -> tuple[str, ...]:
     if isinstance(value, list) and value:
-        return tuple(_string(each) for each in value)
+        return tuple(_string(item) for item in value)
     if isinstance(value, str):
         return (_string(value),)
     raise InvalidConfigValue("a string or a list of strings")
 
 
 def _command(value: object) -> str | list[str]:
-    if isinstance(value, str) or (isinstance(value, list) and all(isinstance(each, str) for each in value)):
+    if isinstance(value, str) or (isinstance(value, list) and all(isinstance(item, str) for item in value)):
         return value
     raise InvalidConfigValue('a command, such as "python node.py" or ["python", "node.py"]')
 
@@ -97,8 +97,8 @@ def _engine(value: object) -> object:
 
 
 def _parameters(value: object) -> dict[str, str]:
-    if isinstance(value, Mapping) and all(isinstance(each, int | str) for each in value.values()):
-        return {name: str(each).lower() if isinstance(each, bool) else str(each) for name, each in value.items()}
+    if isinstance(value, Mapping) and all(isinstance(item, int | str) for item in value.values()):
+        return {name: str(item).lower() if isinstance(item, bool) else str(item) for name, item in value.items()}
     raise InvalidConfigValue("a table of integers, strings and booleans, such as { servers = 3, terms = 2 }")
 
 

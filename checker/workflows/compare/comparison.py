@@ -135,7 +135,7 @@ class Comparison:
         before, now = self.base.properties, self.candidate.properties
         fixed = [name for name in _violated(*self.base_results) if name not in _violated(*self.candidate_results)]
         groups = {
-            "changed steps": [each.title for each in self.differences if each.title not in one_sided],
+            "changed steps": [difference.title for difference in self.differences if difference.title not in one_sided],
             "no longer taken": list(self.dead),
             "newly taken": list(self.possible),
             "no longer violated": [name for name in fixed if now.get(name) is Verdict.HOLDS],
@@ -146,17 +146,20 @@ class Comparison:
         return (*lines, *self._definition_lines()) or (("different state counts",) if self._counts_differ else ())
 
     def _definition_lines(self) -> Iterator[str]:
-        for change, kind in dict.fromkeys((each.change, each.kind) for each in self.definitions):
-            group = [each for each in self.definitions if (each.change, each.kind) == (change, kind)]
-            helpers = ", ".join(sorted({name for each in group for name in each.helpers}))
+        for change, kind in dict.fromkeys((definition.change, definition.kind) for definition in self.definitions):
+            group = [
+                definition for definition in self.definitions if (definition.change, definition.kind) == (change, kind)
+            ]
+            helpers = ", ".join(sorted({name for definition in group for name in definition.helpers}))
             label = {"assertion": "method with assertions", "storage": "storage class"}.get(kind, kind)
-            yield f"{change} {label}: {', '.join(each.name for each in group)}{helpers and f' (through {helpers})'}"
+            names = ", ".join(definition.name for definition in group)
+            yield f"{change} {label}: {names}{helpers and f' (through {helpers})'}"
 
     @property
     def _counts_differ(self) -> bool:
         both = self.base, self.candidate
-        counts = {(each.distinct_states, each.generated_states, each.depth) for each in both}
-        return all(each.exhaustive for each in both) and len(counts) > 1
+        counts = {(result.distinct_states, result.generated_states, result.depth) for result in both}
+        return all(result.exhaustive for result in both) and len(counts) > 1
 
 
 def abbreviate(properties: Sequence[str]) -> Sequence[str]:

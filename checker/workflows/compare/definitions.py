@@ -71,15 +71,15 @@ class Definitions:
         kinds = {
             "property": (*program.invariants, *program.step_invariants),
             "lemma": program.lemmas,
-            "assumption": tuple(each for each in program.assumptions if each.name != ASSUMPTION),
+            "assumption": tuple(assumption for assumption in program.assumptions if assumption.name != ASSUMPTION),
         }
         if program.timing:
             yield ("assumption", program.timing.describe(self._parameters)), _Definition(())
         for kind, properties in kinds.items():
-            for each in properties:
-                names = (each.function, each.witness) if each.witness else (each.function,)
-                yield (kind, each.name), _Definition((each.between_crashes, *map(self._function, names)), names)
-        predicates = {each.name: each.function for each in program.temporal}
+            for compiled in properties:
+                names = (compiled.function, compiled.witness) if compiled.witness else (compiled.function,)
+                yield (kind, compiled.name), _Definition((compiled.between_crashes, *map(self._function, names)), names)
+        predicates = {formula.name: formula.function for formula in program.temporal}
         for name, declared in temporal_declarations(program.cls).items():
             parts = tuple(predicates[part] for part in (name, declared.premise) if part in predicates)
             yield ("property", name), _Definition((declared.operator, *map(self._function, parts)), parts)
@@ -90,7 +90,10 @@ class Definitions:
             yield ("constraint", _source_name(name)), _Definition(self._function(name), (name,))
         for goal in recovery_goals(program.cls):
             settings = goal.headroom, goal.probe, goal.down, goal.reliable
-            code = tuple(_normalise_code(each.__code__, each.__doc__) for each in goal_functions(goal, program.cls))
+            code = tuple(
+                _normalise_code(predicate.__code__, predicate.__doc__)
+                for predicate in goal_functions(goal, program.cls)
+            )
             yield ("recovery goal", goal.name), _Definition((settings, code))
         assertions: dict[str, set[Hashable]] = {}
         for function in reachable_functions(program, *program.steps, *program.histories):
@@ -107,7 +110,7 @@ class Definitions:
 
     def _helpers(self, definition: _Definition) -> set[tuple[str, Hashable]]:
         functions = reachable_functions(self._program, *definition.functions)
-        return {(_source_name(each.name), self._function(each.name)) for each in functions}
+        return {(_source_name(function.name), self._function(function.name)) for function in functions}
 
     def _function(self, name: str) -> Hashable:
         if name not in self._functions:
@@ -118,7 +121,7 @@ class Definitions:
     def _normalise(self, value: object, locals_: dict[str, int]) -> Hashable:
         match value:
             case tuple():
-                return tuple(self._normalise(each, locals_) for each in value)
+                return tuple(self._normalise(item, locals_) for item in value)
             case ir.Local() | ir.ToLocal() | ir.Variable() | ir.Pattern(items=()):
                 return "local", locals_.setdefault(value.name, len(locals_))
             case ir.Literal():
@@ -141,7 +144,9 @@ class Definitions:
                     parts.append(value.type if isinstance(value, ir.Members) else str(value.type))
                 return type(value).__name__, self._normalise(tuple(parts), locals_)
             case type() if issubclass(value, Process | Protocol):
-                return tuple(each.name for each in self._program.clusters if issubclass(each.process.classes[0], value))
+                return tuple(
+                    cluster.name for cluster in self._program.clusters if issubclass(cluster.process.classes[0], value)
+                )
             case type():
                 return value.__name__
         return repr(value)
@@ -149,8 +154,10 @@ class Definitions:
 
 def _normalise_code(code: CodeType, docstring: str | None = None) -> Hashable:
     """Return the bytecode of a function that has no IR, without its positions, docstring and local names."""
-    constants = (_normalise_code(each) if isinstance(each, CodeType) else each for each in code.co_consts)
-    return code.co_code, code.co_names, tuple(None if each == docstring else each for each in constants)
+    constants = (
+        _normalise_code(constant) if isinstance(constant, CodeType) else constant for constant in code.co_consts
+    )
+    return code.co_code, code.co_names, tuple(None if constant == docstring else constant for constant in constants)
 
 
 def _source_name(function: str) -> str:

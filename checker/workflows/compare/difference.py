@@ -51,7 +51,7 @@ def differences(lockstep: Lockstep, names: Sequence[str]) -> list[Difference]:
 def _difference(lockstep: Lockstep, divergence: Divergence, names: Sequence[str]) -> Difference:
     base, candidate = (_outcome(lockstep, divergence, version, name) for version, name in enumerate(names))
     attempts = zip(lockstep.systems, divergence.state, divergence.attempts, strict=True)
-    system, state, taken = next((system, state, each.step) for system, state, each in attempts if each)
+    system, state, taken = next((system, state, attempt.step) for system, state, attempt in attempts if attempt)
     step = encode_step_in(system, state, taken, find_evidence(system, state, taken))
     return Difference(divergence.title, step, len(lockstep.path_to(divergence.state)), base, candidate)
 

@@ -22,9 +22,9 @@ FieldNames = Mapping[str, frozenset[str]]
 def fields_of(system: System) -> FieldNames:
     """Return the fields of a version's states and messages."""
     shape, protocol = system.shape, type(system.protocol)
-    owners = {"": shape.fields, **{cluster: each.fields for cluster, each in shape.shapes.items()}}
+    owners = {"": shape.fields, **{cluster: process.fields for cluster, process in shape.shapes.items()}}
     stored = {owner: frozenset(named.name for named in declared) for owner, declared in owners.items()}
-    records = {each.cls.__name__: frozenset(each.field_names) for each in shape.resolver.records}
+    records = {record.cls.__name__: frozenset(record.field_names) for record in shape.resolver.records}
     faults, network = frozenset(f.title for f in protocol.faults), frozenset([type(protocol.network).__name__])
     return {**stored, **records, "faults": faults, "network": network}
 
@@ -56,15 +56,15 @@ class Encoder:
         """Encode a state. States of the two versions correspond if their encodings are equal."""
         shape = self._system.shape
         processes = zip(self._system.refs, state.processes, strict=True)
-        stored = [self._fields(ref.cluster, shape.shapes[ref.cluster].fields, each) for ref, each in processes]
+        stored = [self._fields(ref.cluster, shape.shapes[ref.cluster].fields, values) for ref, values in processes]
         shared = self._fields("", shape.fields, state.shared)
         return shared, *stored, self._network(state.network), self._faults(state), self._durations(state)
 
     def _durations(self, state: State) -> Any:
         """Encode the running timers. Their generated fields follow from the steps, and no report shows them."""
         timers = running_timers(self._system, state)
-        common = (each for each in timers if each.field.name in self._common.get(each.process.cluster, ()))
-        return frozenset((each.process, each.field.name, each.duration) for each in common)
+        common = (timer for timer in timers if timer.field.name in self._common.get(timer.process.cluster, ()))
+        return frozenset((timer.process, timer.field.name, timer.duration) for timer in common)
 
     def step(self, step: Step) -> Any:
         """Encode a step. A delivery is identified by its message, not by the name of the handler."""
@@ -79,7 +79,7 @@ class Encoder:
     def _fields(self, owner: str, names: Iterable[NamedDomain], values: Any) -> Any:
         cached = self._field_cache.get((owner, values))
         if cached is None:
-            encoded = {each.name: self._value(value) for each, value in zip(names, values, strict=True)}
+            encoded = {field.name: self._value(value) for field, value in zip(names, values, strict=True)}
             cached = self._field_cache[owner, values] = self._project(owner, declared_only(encoded))
         return cached
 
@@ -94,11 +94,11 @@ class Encoder:
         return cached
 
     def _in_flight(self, envelopes: Iterable[Envelope]) -> Any:
-        encoded = [self._envelope(each) for each in envelopes]
+        encoded = [self._envelope(envelope) for envelope in envelopes]
         if not self._in_order:
             return frozenset(Counter(encoded).items())
         return frozenset(
-            (ends, tuple(each for each in encoded if each[:2] == ends)) for ends in {t[:2] for t in encoded}
+            (ends, tuple(message for message in encoded if message[:2] == ends)) for ends in {t[:2] for t in encoded}
         )
 
     def _envelope(self, envelope: Envelope) -> Any:
@@ -110,7 +110,7 @@ class Encoder:
     def _faults(self, state: State) -> Any:
         faults = zip(self._system.faults, state.faults, strict=True)
         common = [(fault.title, stored) for fault, stored in faults if fault.title in self._common["faults"]]
-        return tuple(sorted(common, key=lambda each: each[0]))
+        return tuple(sorted(common, key=lambda fault: fault[0]))
 
     def _value(self, value: Any) -> Any:
         return encode_value(value, self._common)

@@ -52,12 +52,12 @@ class Divergence(NamedTuple):
     @property
     def title(self) -> str:
         """The action, handler or fault, as named by the first version that enables it."""
-        return next(each.title for each in self.attempts if each)
+        return next(attempt.title for attempt in self.attempts if attempt)
 
     @property
     def is_pruned(self) -> bool:
         """True if a bound prunes the step in either version."""
-        return any(isinstance(each.outcome, Cut) for each in self.attempts if each)
+        return any(isinstance(attempt.outcome, Cut) for attempt in self.attempts if attempt)
 
 
 class Lockstep:
@@ -129,9 +129,9 @@ class Lockstep:
 
     def _compare_step(self, here: Divergence) -> Iterator[StatePair]:
         """Record a divergence, or yield the successor if it is new."""
-        self.compared.update(each.title for each in here.attempts if each)
+        self.compared.update(attempt.title for attempt in here.attempts if attempt)
         base, candidate = here.attempts
-        if not self._agree(*(each and each.outcome for each in here.attempts)):
+        if not self._agree(*(attempt and attempt.outcome for attempt in here.attempts)):
             self._record(here)
         elif base and candidate and isinstance(base.outcome, Outcome):
             moments = base.moment, candidate.moment
@@ -148,7 +148,7 @@ class Lockstep:
 
     def _is_new(self, state: StatePair) -> bool:
         """Mark a state pair as visited, up to symmetry, and return whether it was new."""
-        base, candidate = (s.canonical(each) if each else None for s, each in zip(self._symmetries, state, strict=True))
+        base, candidate = (s.canonical(own) if own else None for s, own in zip(self._symmetries, state, strict=True))
         before = len(self._visited)
         self._visited.add((base, candidate))
         self.statistics.distinct = len(self._visited)
@@ -156,7 +156,7 @@ class Lockstep:
 
     def _within(self, state: StatePair) -> Iterator[StatePair]:
         """Yield the state pair unless a constraint excludes it."""
-        if all(system.within(each) for system, each in zip(self.systems, state, strict=True) if each):
+        if all(system.within(own) for system, own in zip(self.systems, state, strict=True) if own):
             yield state
 
     def _agree(self, base: Tried | StepFailed | None, candidate: Tried | StepFailed | None) -> bool:

@@ -98,9 +98,9 @@ class Versions:
         try:
             yield
         except ModelError as error:
-            for each in (error, *(error.others if isinstance(error, ModelErrors) else ())):
-                each.place = each.place and replace(each.place, file=self.seen(each.place.file))
-                each.what, each.instead = self.seen(each.what), self.seen(each.instead)
+            for reported in (error, *(error.others if isinstance(error, ModelErrors) else ())):
+                reported.place = reported.place and replace(reported.place, file=self.seen(reported.place.file))
+                reported.what, reported.instead = self.seen(reported.what), self.seen(reported.instead)
             raise
 
     def _load(self, model: str, candidates: tuple[str, ...], side: str) -> tuple[LoadedModel, ModuleScope]:

@@ -120,10 +120,10 @@ class _CostAnalysis:
     def measure(self, name: str, states: int | None) -> Cost | None:
         """Return all measurements, or None if no request is decided."""
         runs = self._runs
-        longest = next((each for each in ("everybody", "answer", "decision") if each in runs), None)
+        longest = next((milestone for milestone in ("everybody", "answer", "decision") if milestone in runs), None)
         if longest is None or (quorums := self._measure_quorums()) is None:
             return None
-        delays = {each: self._measure_delay(*run) for each, run in runs.items()}
+        delays = {milestone: self._measure_delay(*run) for milestone, run in runs.items()}
         sent = count_traffic(delays[longest].trace, delays[longest].since)
         return Cost(name, len(self._members), delays, sent, quorums, self._measure_tolerance(*runs[longest], states))
 

@@ -95,4 +95,4 @@ def _try_parameters(protocol: Protocol, parameters: Mapping[str, int]) -> Iterat
 def _find_semantic_parameters(program: Program) -> set[str]:
     """Return cluster sizes and parameters that steps read. Changing these changes the protocol."""
     nodes = walk(*reachable_functions(program, *program.steps))
-    return {node.name for node in nodes if isinstance(node, Parameter)} | {each.name for each in program.clusters}
+    return {node.name for node in nodes if isinstance(node, Parameter)} | {cluster.name for cluster in program.clusters}

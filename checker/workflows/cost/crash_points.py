@@ -46,7 +46,7 @@ class CrashPoints:
                 self._exhaustive = False
                 break
             self._take(before, moment)
-        return [each.wide for each in self._found if each.wide], self._exhaustive
+        return [found_pair.wide for found_pair in self._found if found_pair.wide], self._exhaustive
 
     def _expand_frontier(self) -> Iterator[tuple[_StatePair, Moment]]:
         """Yield steps to unvisited states, including from states added during iteration."""

@@ -102,7 +102,9 @@ class RoundSearch:
     def deliver_round(self, point: RunPrefix) -> RunPrefix:
         """Deliver all deliverable pending messages."""
         state, shapes = point.state, self._system.shape.shapes
-        left = [each for each in point.waiting if type(each.message) in shapes[each.target.cluster].handlers]
+        left = [
+            waiting for waiting in point.waiting if type(waiting.message) in shapes[waiting.target.cluster].handlers
+        ]
         moments, before = list[Moment](), -1
         while len(moments) > before:
             before = len(moments)
@@ -149,13 +151,13 @@ class RoundSearch:
     def _expand_actions(self, point: RunPrefix) -> Iterator[RunPrefix]:
         steps = [s for s in self._list_enabled_actions(point.state) if self._allows(point, s)]
         steps = [s for s in steps if self._passes_guards(point.state, s, point.unheard)]
-        for each in self._group_by_process(point, steps):
-            together = self._take_all(point, each)
-            yield from [together] if len(together.moments) > 1 else (self._take_all(point, [step]) for step in each)
+        for group in self._group_by_process(point, steps):
+            together = self._take_all(point, group)
+            yield from [together] if len(together.moments) > 1 else (self._take_all(point, [step]) for step in group)
         own = (step for step in steps if not self._parts.is_part(CostRole.REQUEST, step))
-        for each in _group_steps(own, lambda step: step.name):
-            if len({step.process for step in each}) > 1:
-                yield self._take_all(point, each)
+        for group in _group_steps(own, lambda step: step.name):
+            if len({step.process for step in group}) > 1:
+                yield self._take_all(point, group)
 
     def _allows(self, point: RunPrefix, step: Step) -> bool:
         return self._parts.allows(step, () if point.asked else self._parts.askable, self._failure_free)
@@ -167,7 +169,7 @@ class RoundSearch:
         return _group_steps(own, lambda step: (step.process, step.name))
 
     def _list_enabled_actions(self, state: State) -> Iterator[Step]:
-        own = takewhile(lambda each: each[0].kind is Kind.ACTION, self._system.attempts(state))
+        own = takewhile(lambda attempt: attempt[0].kind is Kind.ACTION, self._system.attempts(state))
         for step, tried in own:
             if isinstance(tried, Outcome) and step.process not in self._down and step.crash is None:
                 yield step

@@ -28,8 +28,8 @@ def count_delays(trace: Trace, since: int) -> int:
             last.get(process, 0), *(chains[sent] + 1 for sent in sent_in.get(number, ()) if sent > since), 0
         )
         if trace.evidence[number].heard:
-            sent = (each for each in flights if each.sent < number)
-            arrivals = [(each.envelope, chains[each.sent] + 1 if each.sent > since else 0) for each in sent]
+            sent = (message for message in flights if message.sent < number)
+            arrivals = [(message.envelope, chains[message.sent] + 1 if message.sent > since else 0) for message in sent]
             chains[number] = _count_until_heard(trace, number, arrivals, chains[number])
         last[process] = chains[number]
     return max(chains)

@@ -38,7 +38,7 @@ class RecoverySearch:
         self._system = stage.system
         self._working = [ref for ref in stage.system.refs if ref not in stage.down]
         self._usual, self._all = (
-            RoundSearch(each, stage.parts, stage.symmetry, stage.down, False) for each in (usual, stage.system)
+            RoundSearch(system, stage.parts, stage.symmetry, stage.down, False) for system in (usual, stage.system)
         )
         self._deciding: set[Hashable] = set()
 

@@ -84,7 +84,7 @@ class Stage:
 
     def _has_vote(self, point: RunPrefix) -> bool:
         return point.asked is not None and any(
-            get_declared_phase(self.system, each.step) == "vote" for each in point.moments
+            get_declared_phase(self.system, moment.step) == "vote" for moment in point.moments
         )
 
     def _restart_at(self, point: RunPrefix) -> Stage:

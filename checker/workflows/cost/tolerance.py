@@ -94,7 +94,7 @@ class Adversary:
     def _find_block(self, point: RunPrefix, count: int) -> CrashTrial | None:
         choices = self._first.symmetry.list_subsets(point.state, self._members, count) if count >= 0 else ()
         tried = (CrashTrial(point, crashed, self._classify(point, crashed)) for crashed in choices)
-        return next((each for each in tried if each.fate is not RecoveryOutcome.DECIDES), None)
+        return next((trial for trial in tried if trial.fate is not RecoveryOutcome.DECIDES), None)
 
     def _classify(self, point: RunPrefix, crashed: Sequence[Ref[Any]]) -> RecoveryOutcome:
         down = frozenset(crashed)

@@ -87,7 +87,7 @@ def _sample_steps(owner: Any, method: MethodShape) -> list[Step]:
 def _explain_action(system: System, state: State, tries: list[Step]) -> DisabledEntry:
     """Explain the attempt that gets furthest through its guards, which is the most informative."""
     reasons = [(explain_disabled(system, state, step), step) for step in tries]
-    reason, step = max(reasons, key=lambda each: _measure_progress(each[0]))
+    reason, step = max(reasons, key=lambda blocked: _measure_progress(blocked[0]))
     given = {
         named.name: show(value) for named, value in zip(get_step_parameters(system, step), step.arguments, strict=True)
     }
@@ -118,9 +118,10 @@ def _format_requirement(part: Reason, given: Mapping[str, str]) -> Iterator[str]
 def _list_undeliverable(system: System, state: State, deliverable: set[Envelope | None]) -> list[Envelope]:
     """Return the waiting messages, except those that can only be heard and those to a faulty process."""
     faulty, shapes = system.faulty(state), system.shape.shapes
-    waiting = (each for each in system.under_way(state) - deliverable if each.target not in faulty)
+    waiting = (envelope for envelope in system.under_way(state) - deliverable if envelope.target not in faulty)
     return sorted(
-        (each for each in waiting if type(each.message) in shapes[each.target.cluster].handlers), key=system.key
+        (envelope for envelope in waiting if type(envelope.message) in shapes[envelope.target.cluster].handlers),
+        key=system.key,
     )
 
 

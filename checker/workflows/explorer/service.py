@@ -196,7 +196,7 @@ def list_enabled_steps(walks: WalkNavigator, state: State | None) -> list[dict[s
     it, and `fails` describes an exception that it raises.
     """
     attempts = enumerate(walks.attempts(state))
-    return [{"number": number, **_describe_step(walks.system, state, *each)} for number, each in attempts]
+    return [{"number": number, **_describe_step(walks.system, state, *attempt)} for number, attempt in attempts]
 
 
 def _describe_step(system: System, state: State | None, step: Step, tried: Tried | StepFailed) -> dict[str, Any]:

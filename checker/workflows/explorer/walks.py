@@ -76,7 +76,7 @@ class WalkNavigator:
         numbers: list[int] = []
         before: State | None = None
         for position, moment in enumerate(trace.moments):
-            steps = (number for number, each in enumerate(self.attempts(before)) if _matches(moment, *each))
+            steps = (number for number, attempt in enumerate(self.attempts(before)) if _matches(moment, *attempt))
             number = next(steps, None)
             if number is None:
                 raise _make_walk_error(

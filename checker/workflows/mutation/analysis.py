@@ -83,7 +83,7 @@ class Analysis:
             raise ModelError("no-edits", what, instead="name a model or a candidate change whose steps have some")
         self._workers = divide_memory(None, Options(Limits(), threads=request.threads).workers, at_least=1)
         # Each check has its own clock, and its share of the memory.
-        self._full = replace(request, threads=1, since=None, memory_limit=self._workers.each, is_brief=True)
+        self._full = replace(request, threads=1, since=None, memory_limit=self._workers.per_worker, is_brief=True)
         self._short = replace(
             self._full, bounds=BoundsMode.FIXED, recovery=False, keep_going=True, state_limit=SHORT_STATES
         )
@@ -173,7 +173,7 @@ class Analysis:
         return False
 
     def _describe_progress(self) -> str:
-        verdicts = [each.verdict for each in self._trials.values()]
+        verdicts = [trial.verdict for trial in self._trials.values()]
         waiting = self._open()
         passed = len(self._searched.keys() & waiting)
         counts = f"{verdicts.count(Verdict.VIOLATED)} caught, {verdicts.count(Verdict.HOLDS)} survived"
@@ -185,7 +185,7 @@ class Analysis:
         known = self._first if original is None else original
         if known is None or (original is not None and not original):
             return result
-        names = [*known.properties, *(each.goal for each in known.recovery)]
+        names = [*known.properties, *(checked.goal for checked in known.recovery)]
         edits = tuple(self._judge_all(Trial.of(known).after(None if self._first is None else Trial.of(self._first))))
         skipped = tuple(self._edits[number] for number in sorted(self._invalid))
         return replace(result, edits=edits, properties=tuple(dict.fromkeys(names)), skipped=skipped)

@@ -117,7 +117,7 @@ class _Graph:
             for step, outcome in _steps(system, state):
                 run, after = (*runs[state], step), outcome.state
                 if after != state and after not in known:
-                    return Difference(tuple(format_whole_step(encode_step(system, each)) for each in run[1:] or run))
+                    return Difference(tuple(format_whole_step(encode_step(system, taken)) for taken in run[1:] or run))
                 reached.add(after)
                 if after in self._successors and after not in runs:
                     runs[after] = run

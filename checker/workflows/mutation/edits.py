@@ -57,11 +57,11 @@ def list_edits(program: ir.Program, bounds: Parameters | None = None) -> list[Ed
         edits = _edits_of(program, [cls for cls in everything if cls not in original], bounds)
     else:  # a subclass of a bundled protocol may change only its properties
         edits = _edits_of(program, changed_classes(model), bounds) or _edits_of(program, everything, bounds)
-    return sorted(edits, key=lambda each: (each.place.file, each.place.line, each.place.column))
+    return sorted(edits, key=lambda edit: (edit.place.file, edit.place.line, edit.place.column))
 
 
 def _classes_of(model: type[Protocol]) -> list[type]:
-    classes = dict.fromkeys(cls for each in (model, *cluster_classes(model).values()) for cls in each.__mro__)
+    classes = dict.fromkeys(cls for owner in (model, *cluster_classes(model).values()) for cls in owner.__mro__)
     return [cls for cls in classes if cls not in (*Process.__mro__, *Protocol.__mro__)]
 
 
@@ -76,14 +76,18 @@ def _edits_of(program: ir.Program, classes: Sequence[type], bounds: Parameters |
     edits = list(_lose_fields(program, classes, bounds))
     for function, definition in definitions.items():
         file = function.__code__.co_filename
-        compiled = [each for each in running if each.name in edited and _line_of(each) == (file, definition.lineno)]
+        compiled = [
+            variant for variant in running if variant.name in edited and _line_of(variant) == (file, definition.lineno)
+        ]
         if not compiled:
             continue
-        processes = [cls for each in compiled if isinstance(each.owner, ir.ProcessT) for cls in each.owner.classes]
+        processes = [
+            cls for variant in compiled if isinstance(variant.owner, ir.ProcessT) for cls in variant.owner.classes
+        ]
         finder = MistakeFinder(_ghosts(program), _named_classes(program, function), _counts(running, file))
         mistakes = [mistake for statement in definition.body for mistake in finder.find(statement)]
         # A test is edited where it decides something. If that is not in the edited code, its result is.
-        if any(each.name in called_elsewhere and isinstance(each.returns, ir.Bool) for each in compiled):
+        if any(variant.name in called_elsewhere and isinstance(variant.returns, ir.Bool) for variant in compiled):
             mistakes += fix_results(definition)
         for mistake in mistakes:
             edit = _edit(function, definition, mistake)
@@ -133,14 +137,16 @@ def _methods_of(cls: type) -> Iterator[FunctionType]:
 
 
 def _ghosts(program: ir.Program) -> set[str]:
-    fields = [*program.shared, *(each for process in program.processes for each in process.fields)]
-    return {each.name for each in fields} - {each.name for each in fields if each.keeping is not StorageClass.GHOST}
+    fields = [*program.shared, *(field for process in program.processes for field in process.fields)]
+    return {field.name for field in fields} - {
+        field.name for field in fields if field.keeping is not StorageClass.GHOST
+    }
 
 
 def _named_classes(program: ir.Program, function: FunctionType) -> list[str]:
     bases = {base for cls in cluster_classes(program.cls).values() for base in cls.__mro__ if base is not Process}
-    classes = {name: each for name, each in function.__globals__.items() if isinstance(each, type)}
-    return [name for name, each in classes.items() if each in bases and issubclass(each, Process)]
+    classes = {name: cls for name, cls in function.__globals__.items() if isinstance(cls, type)}
+    return [name for name, cls in classes.items() if cls in bases and issubclass(cls, Process)]
 
 
 def _counts(functions: Sequence[ir.Function], file: str) -> set[tuple[int, int]]:
@@ -167,7 +173,7 @@ def _may_crash(program: ir.Program, processes: Sequence[type], bounds: Parameter
 
 def _edit(function: FunctionType, definition: ast.FunctionDef, mistake: Mistake) -> Edit:
     node = mistake.node
-    ways = [partial(_rewrite, function, definition, node, each) for each in mistake.replacements]
+    ways = [partial(_rewrite, function, definition, node, replacement) for replacement in mistake.replacements]
     place = Place(function.__code__.co_filename, node.lineno, node.col_offset + 1)
     return Edit(mistake.kind, place, mistake.description, ways=ways)
 
@@ -214,7 +220,7 @@ def _lose_fields(program: ir.Program, classes: Sequence[type], bounds: Parameter
         for name, declared in vars(cls).items():
             if not isinstance(declared, FieldDeclaration) or declared.keeping is not StorageClass.DURABLE:
                 continue
-            owners = [each for each in processes if getattr(each, name, None) is declared]
+            owners = [process for process in processes if getattr(process, name, None) is declared]
             if not owners:
                 continue
             place, lines = _locate_field(cls, name, program.place)

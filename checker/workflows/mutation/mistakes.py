@@ -119,7 +119,7 @@ class MistakeFinder:
         """Accept a set that any one further process would make a quorum, which suits every quorum rule."""
         clusters = ["self.peers | {self.id}", *(f"self.members({name})" for name in self._classes)]
         template = "any(FUNCTION(frozenset(MEMBERS) | {{one_more}}) for one_more in {})"
-        replacements = [_fill(template.format(each), FUNCTION=call.func, MEMBERS=members) for each in clusters]
+        replacements = [_fill(template.format(cluster), FUNCTION=call.func, MEMBERS=members) for cluster in clusters]
         return Mistake(EditKind.QUORUM, call, replacements, f"`{ast.unparse(call)}` accepts one process too few")
 
     def _weaken_count(self, test: ast.Compare) -> Iterator[Mistake]:
@@ -286,5 +286,5 @@ def substitute(definition: ast.FunctionDef, old: ast.expr | ast.stmt, new: ast.A
             return self.generic_visit(node)
 
     definition.body = copy.deepcopy(definition.body)
-    assert any(locate(each) == locate(old) for each in ast.walk(definition)), "an edit must change its function"
+    assert any(locate(part) == locate(old) for part in ast.walk(definition)), "an edit must change its function"
     Substitution().generic_visit(definition)

@@ -69,8 +69,8 @@ class Mutation:
 
     def with_fate(self, *fates: Fate) -> list[EditResult]:
         """Return the edits with these fates, ordered by fate and then by kind."""
-        chosen = (each for each in self.edits if each.fate in fates)
-        return sorted(chosen, key=lambda each: (fates.index(each.fate), list(EditKind).index(each.edit.kind)))
+        chosen = (edit for edit in self.edits if edit.fate in fates)
+        return sorted(chosen, key=lambda edited: (fates.index(edited.fate), list(EditKind).index(edited.edit.kind)))
 
     @property
     def survivors(self) -> list[EditResult]:
@@ -80,7 +80,7 @@ class Mutation:
     @property
     def idle_properties(self) -> list[str]:
         """The properties that caught no edit."""
-        return [name for name in self.properties if not any(name in each.caught_by for each in self.edits)]
+        return [name for name in self.properties if not any(name in edit.caught_by for edit in self.edits)]
 
     @property
     def summary(self) -> str:

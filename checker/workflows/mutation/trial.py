@@ -41,10 +41,10 @@ class Trial:
         warnings = select_warnings(result.warnings, WarningKind.IDLE_STEP, WarningKind.VACUOUS_PROPERTY)
         return cls(
             result.verdict,
-            tuple(each.name for each in result.violations),
+            tuple(violation.name for violation in result.violations),
             result.reason,
-            any(each.lacks_progress for each in result.doubts),
-            {each.subject: str(each) for each in warnings},
+            any(doubt.lacks_progress for doubt in result.doubts),
+            {warning.subject: str(warning) for warning in warnings},
             {format_bounds(result.parameters): result.distinct_states} if result.exhaustive else {},
         )
 

@@ -46,10 +46,12 @@ class HeardSets:
     def mask(self, messages: Iterable[Pending]) -> int:
         """Return the set of these messages."""
         mask = 0
-        for each in messages:
-            source, target, message = each.envelope
+        for pending in messages:
+            source, target, message = pending.envelope
             is_public = is_signed(type(message))
-            bit = 1 << self._bits[each._replace(envelope=Envelope(source, source, message)) if is_public else each]
+            bit = (
+                1 << self._bits[pending._replace(envelope=Envelope(source, source, message)) if is_public else pending]
+            )
             for ref in self._audible if is_public else (target,):
                 self._audible[ref] |= bit
             mask |= bit
@@ -57,7 +59,7 @@ class HeardSets:
 
     def messages(self, mask: int) -> list[Pending]:
         """Return the messages of a set."""
-        return [each for bit, each in enumerate(self._bits.value[: mask.bit_length()]) if mask >> bit & 1]
+        return [pending for bit, pending in enumerate(self._bits.value[: mask.bit_length()]) if mask >> bit & 1]
 
     def _find_hearings(self, mask: int) -> tuple[Hearing, ...]:
         """Return the hearing of each process. Equal ones are identical, so they can be cache keys."""
@@ -65,5 +67,7 @@ class HeardSets:
 
     def _make_hearing(self, mask: int) -> Hearing:
         messages = self.messages(mask)
-        plain = [each.envelope for each in messages if not each.carries_request]
-        return Hearing(Inbox(each.envelope for each in messages), Inbox(plain) if len(plain) < len(messages) else None)
+        plain = [pending.envelope for pending in messages if not pending.carries_request]
+        return Hearing(
+            Inbox(pending.envelope for pending in messages), Inbox(plain) if len(plain) < len(messages) else None
+        )

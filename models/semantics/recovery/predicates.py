@@ -60,13 +60,13 @@ class GoalPredicates:
         assert self._goal.forwarded is not None
         try:
             messages = [*self._goal.forwarded(self.load(state, down).protocol)]
-            for each in (each for each in messages if not is_signed(type(each))):
-                what = f"forwarded=... returns {each!r}, which is not a signed message"
+            for unsigned in (message for message in messages if not is_signed(type(message))):
+                what = f"forwarded=... returns {unsigned!r}, which is not a signed message"
                 raise ModelError("recovery-goal", what, place=place_of(self._goal.forwarded))
         except Exception as cause:
             raise PropertyFailed(self._goal.name, cause) from cause
-        frozen = (freeze_value(self._shape.message_converter.freeze(each)) for each in messages)
-        return frozenset(each for each in frozen if self._shape.resolver.record(type(each)).contains(each))
+        frozen = (freeze_value(self._shape.message_converter.freeze(message)) for message in messages)
+        return frozenset(message for message in frozen if self._shape.resolver.record(type(message)).contains(message))
 
     def _evaluate(self, function: Callable[..., bool], *arguments: object) -> bool:
         return evaluate_predicate(self._goal.name, _call_strictly, function, *arguments)

@@ -111,9 +111,9 @@ class RecoverySearch:
         while stack and len(seen) < DIVE_STEPS:
             point, successors = stack[-1]
             if self._is_done(point):
-                self._recovering.update(each for each, _ in stack)
+                self._recovering.update(reached for reached, _ in stack)
                 return True
-            after = next((each for each in successors if each not in seen), None)
+            after = next((successor for successor in successors if successor not in seen), None)
             if after is None:
                 stack.pop()
             else:

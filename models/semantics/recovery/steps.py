@@ -31,9 +31,9 @@ def list_recovery_steps(system: System, goal: RecoveryGoal) -> list[list[Recover
     """
     shape = system.shape
     by_process = [list(_classify(shape.classes[ref.cluster], _process_steps(system, ref), goal)) for ref in system.refs]
-    shared = (each for each in system.protocol_steps if not shape.timing or each.name != shape.timing.failure)
+    shared = (step for step in system.protocol_steps if not shape.timing or step.name != shape.timing.failure)
     by_process.append(list(_classify(type(system.protocol), shared, goal)))
-    if goal.probe and not any(each.is_probe for steps in by_process for each in steps):
+    if goal.probe and not any(step.is_probe for steps in by_process for step in steps):
         raise ModelError(
             "recovery-goal",
             f"the goal {goal.name} has probe=True, but no action accepts requests",
@@ -43,16 +43,16 @@ def list_recovery_steps(system: System, goal: RecoveryGoal) -> list[list[Recover
     if shape.timing:
         expiries = shape.timing.expiries
         for steps in by_process:
-            steps[:] = [each._replace(is_timer=True) if each.step.title in expiries else each for each in steps]
-    return [[each for each in steps if system.takes(each.step.title)] for steps in by_process]
+            steps[:] = [step._replace(is_timer=True) if step.step.title in expiries else step for step in steps]
+    return [[step for step in steps if system.takes(step.step.title)] for steps in by_process]
 
 
 def _process_steps(system: System, ref: Ref[Any]) -> Iterator[Step]:
     cls, actions = system.shape.classes[ref.cluster], system.shape.shapes[ref.cluster].actions
     names = retransmissions_of(cls)  # an unchanged bundled protocol may omit them from its actions
     resends = [MethodShape(name, parameters_of(cls, name, system.shape.resolver)) for name in names]
-    for method in {each.name: each for each in (*actions, *resends)}.values():
-        for arguments in combinations([each.domain for each in method.parameters]):
+    for method in {action.name: action for action in (*actions, *resends)}.values():
+        for arguments in combinations([parameter.domain for parameter in method.parameters]):
             yield Step(Kind.ACTION, method.name, ref, arguments)
 
 

@@ -151,16 +151,18 @@ class RecoverySystem:
         blank = {self.system.number(ref) for ref in down}
         node = tuple(self._blank(i) if i in blank else n for i, n in enumerate(node))
         held = self.system.network_semantics.contents(state.network) if self.keeps_messages else ()
-        point = self._post(node, (), tuple(self.messages[Pending(each)] for each in held))
+        point = self._post(node, (), tuple(self.messages[Pending(envelope)] for envelope in held))
         if self.goal.forwarded:
-            signatures = tuple(self.messages[Pending(each)] for each in self._find_signatures(state, node, down))
+            signatures = tuple(
+                self.messages[Pending(envelope)] for envelope in self._find_signatures(state, node, down)
+            )
             point = (*point[0][:-1], self._add_heard(point[0][-1], signatures)), point[1]
         return point[0], self.normalise(point[1])
 
     def _find_signatures(self, state: State, node: Node, down: Down) -> Iterator[Envelope]:
         """Yield every signature, real or forged, of the messages that the goal says are forwarded."""
         forwarded = self.predicates.find_forwarded(self.decode(node), down)
-        yield from (each for each in self.system.under_way(state) if each.message in forwarded)
+        yield from (envelope for envelope in self.system.under_way(state) if envelope.message in forwarded)
         yield from (Envelope(ref, ref, message) for ref in self.system.faulty(state) for message in forwarded)
 
     def translate(self, point: Point, other: RecoverySystem) -> Point:
@@ -169,7 +171,7 @@ class RecoverySystem:
         heard = self.heard_sets.mask(other.heard_sets.messages(shared.heard))
         lifted = (self.lift(local.number, local.fields, local.status) for local in processes)
         node = (*lifted, self.lift_shared(shared.fields, shared.status, heard))
-        return node, self.normalise(tuple(self.messages[other.messages.value[each]] for each in point[1]))
+        return node, self.normalise(tuple(self.messages[other.messages.value[number]] for number in point[1]))
 
     def _lift_fields(self, number: int, fields: Locals, status: Status) -> int:
         return self.locals[Local(number, tuple(map(pad_maps, fields, self._initial[number])), status)]
@@ -270,9 +272,9 @@ class RecoverySystem:
     def _attempt_actions(self, local: int) -> list[tuple[RecoveryStep, Attempt]]:
         """Return the actions of a local state that some inbox may enable."""
         number, fields, status, _ = self.locals.value[local]
-        steps = (each for each in self.steps[number] if not (each.is_probe and status in _BUSY))
-        tried = ((each, self.system.moves.attempt(each.step, number, fields)) for each in steps)
-        return [] if status in _ABSENT else [(each, attempt) for each, attempt in tried if attempt is not None]
+        steps = (step for step in self.steps[number] if not (step.is_probe and status in _BUSY))
+        tried = ((step, self.system.moves.attempt(step.step, number, fields)) for step in steps)
+        return [] if status in _ABSENT else [(step, attempt) for step, attempt in tried if attempt is not None]
 
     def _run_actions(self, local: int, hearing: Hearing) -> Actions:
         self.system.moves.lookups += len(self._attempts(local))
@@ -342,11 +344,11 @@ class RecoverySystem:
         return Move(step, number, local, sent, tuple(map(self.system.number, effect.cut)))
 
     def _try_requests(self, number: int, fields: Locals, hearing: Hearing) -> bool:
-        probes = (each.step for each in self.steps[number] if each.is_probe)
+        probes = (step.step for step in self.steps[number] if step.is_probe)
         effects = (self.system.moves.execute(step, number, fields, inbox=hearing.inbox) for step in probes)
         return any(
-            each.sent or self.changes(number, fields, each) if isinstance(each, Effect) else each is not None
-            for each in effects
+            effect.sent or self.changes(number, fields, effect) if isinstance(effect, Effect) else effect is not None
+            for effect in effects
         )
 
     def _protocol_actions(self, node: Node) -> Actions:

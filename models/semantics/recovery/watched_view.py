@@ -32,9 +32,9 @@ class _Attributes(dict[str, Any]):
 
 def _reveal_first(method: str) -> Callable[..., Any]:
     def call(attributes: _Attributes, *arguments: object) -> object:
-        for each in (attributes, *arguments):
-            if isinstance(each, _Attributes):
-                each["_reveal"]()
+        for argument in (attributes, *arguments):
+            if isinstance(argument, _Attributes):
+                argument["_reveal"]()
         return getattr(dict, method)(attributes, *arguments)
 
     return call

@@ -32,9 +32,11 @@ def running_timers(system: System, state: State | None) -> Iterator[Running]:
     shape = system.shape
     if shape.timing is None or state is None:
         return
-    shared = {each.name: value for each, value in zip(shape.fields, state.shared, strict=True)}
+    shared = {declared.name: value for declared, value in zip(shape.fields, state.shared, strict=True)}
     for ref, stored in zip(system.refs, state.processes, strict=True):
-        values = {each.name: value for each, value in zip(shape.shapes[ref.cluster].fields, stored, strict=True)}
+        values = {
+            declared.name: value for declared, value in zip(shape.shapes[ref.cluster].fields, stored, strict=True)
+        }
         has_failed_clock = ref in shared.get(FAILED, ())
         keeps_time = not has_failed_clock and not system.is_down(state, ref)
         for field in shape.timing.of(ref.cluster):
@@ -49,6 +51,6 @@ def without_timers(system: System, state: State, timers: Iterable[Running]) -> S
     for timer in timers:
         number, fields = system.number(timer.process), system.shape.shapes[timer.process.cluster].fields
         values = list(processes[number])
-        values[[each.name for each in fields].index(timer.field.name)] = None
+        values[[field.name for field in fields].index(timer.field.name)] = None
         processes[number] = tuple(values)
     return state._replace(processes=tuple(processes))

@@ -53,7 +53,11 @@ def add_timers(timing: Timing, protocol: Protocol, processes: Sequence[Process])
 def settle(timers: Sequence[FieldTimer]) -> ModelError | None:
     """End a step of the process that has these timers. Return the error for an invalid duration, if there is one."""
     fields = vars(timers[0].process)
-    new = {each.field: fields[each.field.name] for each in timers if type(fields[each.field.name]) is Timer}
+    new = {
+        field_timer.field: fields[field_timer.field.name]
+        for field_timer in timers
+        if type(fields[field_timer.field.name]) is Timer
+    }
     started = {timer: fields[START](timer._duration) for timer in dict.fromkeys(new.values())}
     fields.update({field.name: started[timer] for field, timer in new.items()})
     fields[SETTLE]()

@@ -56,7 +56,7 @@ def generated_code(timing: Timing, cluster: str = "") -> Mapping[str, FunctionTy
     tree = parse_python(text, file)
     register_source(file, text, tree)
     used = Process, Protocol, Ref, RunningTimer, is_down, require
-    scope: dict[str, Any] = {each.__name__: each for each in used}
+    scope: dict[str, Any] = {function.__name__: function for function in used}
     scope |= {"__name__": "timing", "Key": timing.key_type(), "Time": Time}
     exec(compile(tree, file, "exec", dont_inherit=True), scope)
     return scope
@@ -72,7 +72,7 @@ def _read(bound: Bound, process: str = "p") -> str:
     def rename(text: str) -> str:
         return "(" + _NAME.sub(lambda name: f"{process}.{PREFIX}parameter_{name[0]}", text) + ")"
 
-    tests = [f"{rename(each)} != 0" for each in divisors_in(bound)]
+    tests = [f"{rename(divisor)} != 0" for divisor in divisors_in(bound)]
     if not tests:
         return rename(str(bound))
     return f"({rename(str(bound))} if {' and '.join(tests)} else 0)"
@@ -82,14 +82,14 @@ def _coding(name: object, durations: Durations) -> Iterator[str]:
     """Generate the conversions between durations and codes. The code -1 of an invalid duration fits no field."""
     yield f"def encode_{name}(p: Process, duration: int) -> int:"
     yield f"    if duration < 1 or duration > {MAX_DURATION}: return -1"
-    for code, each in enumerate(durations.known):
-        yield f"    if duration == {_read(each)}: return {code}"
+    for code, duration in enumerate(durations.known):
+        yield f"    if duration == {_read(duration)}: return {code}"
     if not durations.known:
         yield f"    if duration <= {_read(durations.longest)}: return duration - 1"
     yield "    return -1"
     yield f"def decode_{name}(p: Process, code: int) -> int:"
-    for code, each in enumerate(durations.known[:-1]):
-        yield f"    if code == {code}: return {_read(each)}"
+    for code, duration in enumerate(durations.known[:-1]):
+        yield f"    if code == {code}: return {_read(duration)}"
     yield f"    return {_read(durations.known[-1]) if durations.known else 'code + 1'}"
 
 
@@ -101,7 +101,9 @@ class _Writer:
         self._fields = list(enumerate(timing.fields))
 
     def _sources(self, field: TimerField) -> list[tuple[int, TimerField]]:
-        return [(n, each) for n, each in self._fields if each.cluster == field.cluster and each.name in field.sources]
+        return [
+            (n, timer) for n, timer in self._fields if timer.cluster == field.cluster and timer.name in field.sources
+        ]
 
     def accessors(self) -> Iterator[str]:
         """Generate the functions that read a timer. `tag` is 0 unless it runs on a clock that keeps time."""
@@ -133,7 +135,7 @@ class _Writer:
                 if not set(field.sources).isdisjoint(other.sources):
                     yield f"    if self.{other.tag} == tag:"
                     yield f"        self.{other.name}, self.{other.tag}, self.{other.code} = None, 0, 0"
-        yield from self._settle([(n, each) for n, each in self._fields if each in own])
+        yield from self._settle([(n, timer) for n, timer in self._fields if timer in own])
 
     def _settle(self, own: list[tuple[int, TimerField]]) -> Iterator[str]:
         """Generate the end of a step, which brings the ghost fields up to date. Until then they show its start."""
@@ -146,7 +148,9 @@ class _Writer:
         yield f"    if {' or '.join(f'slot{n} != ({field.slot} if tag{n} > 0 else -1)' for n, field in own)}:"
         yield from (f"        self.{field.tag} = max(tag{n}, 0)" for n, field in own)
         for n, field in own:
-            may_have_margin = " or ".join(f"100 * duration{n} >= rate(self) * {_read(each, 'self')}" for each in known)
+            may_have_margin = " or ".join(
+                f"100 * duration{n} >= rate(self) * {_read(duration, 'self')}" for duration in known
+            )
             if self._timing.is_exact:
                 may_have_margin = "True"
             yield f"    if slot{n} < 0:"
@@ -162,7 +166,7 @@ class _Writer:
             yield f"            if new{n} >= 0: code = encode_{n}(self, decode_any(self, new{n}))"
             # Each field has tags of its own, and takes the lowest that no timer had before the step.
             for tag in reversed(range(field.slot + 1, len(own) * (len(own) + 1) + 1, len(own))):
-                yield f"            if {' and '.join(f'tag{each} != {tag}' for each, _ in own)}: tag = {tag}"
+                yield f"            if {' and '.join(f'tag{number} != {tag}' for number, _ in own)}: tag = {tag}"
             for earlier, other in own[: field.slot]:
                 yield f"            if slot{n} == slot{earlier}: tag = self.{other.tag}"
             yield f"        self.{field.tag}, self.{field.code} = tag, code"
@@ -233,9 +237,9 @@ class _Writer:
     def _history(self) -> Iterator[str]:
         same, early = [], []
         for n, field in self._fields:
-            old, each = f"before.{field.cluster}[p.id]", f"for p in self.{field.cluster}"
-            same.append(f"all(tag_{n}(self, p) == tag_{n}(before, {old}) {each})")
-            early.append(f"any(p.{field.tag} == 0 < tag_{n}(before, {old}) and leads{n}[p.id] >= 0 {each})")
+            old, loop = f"before.{field.cluster}[p.id]", f"for p in self.{field.cluster}"
+            same.append(f"all(tag_{n}(self, p) == tag_{n}(before, {old}) {loop})")
+            early.append(f"any(p.{field.tag} == 0 < tag_{n}(before, {old}) and leads{n}[p.id] >= 0 {loop})")
         yield f"def {HISTORY}(self, before: Protocol) -> None:"
         yield f"    if {' and '.join(same)}: return"
         for n, field in self._fields:  # once, because the native engine inlines every call
@@ -273,5 +277,5 @@ class _Writer:
         clusters = dict.fromkeys(field.cluster for field in self._timing.fields)
         yield f"def {self._timing.failure}(self, process: Ref[Process]) -> None:"
         yield f"    require(len(self.{FAILED}) < {self._most_failures()} and process not in self.{FAILED})"
-        yield f"    require({' or '.join(f'any(p.id == process for p in self.{each})' for each in clusters)})"
+        yield f"    require({' or '.join(f'any(p.id == process for p in self.{cluster})' for cluster in clusters)})"
         yield f"    self.{FAILED} = self.{FAILED} | {{process}}"

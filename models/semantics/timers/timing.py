@@ -110,12 +110,12 @@ class Timing(NamedTuple):
 
     def of(self, cluster: str) -> list[TimerField]:
         """Return the timer fields of a cluster, by slot."""
-        return [each for each in self.fields if each.cluster == cluster]
+        return [field for field in self.fields if field.cluster == cluster]
 
     @property
     def expiries(self) -> frozenset[str]:
         """The titles of the steps in which timers expire."""
-        return frozenset(f"{each.cluster}.{each.expiry}" for each in self.fields)
+        return frozenset(f"{field.cluster}.{field.expiry}" for field in self.fields)
 
     def margins(self, first: TimerField, second: TimerField) -> str:
         """Return the ghost field that says by how much the timers in one field outlast those in another."""
@@ -124,8 +124,8 @@ class Timing(NamedTuple):
     def bindings(self) -> dict[str, str]:
         """Return the parameters that generated code reads, by the name of their attribute in a process."""
         bounds = [self.clocks.drift]
-        for each in (self.durations, *(field.durations for field in self.fields)):
-            bounds += [*each.known, each.longest]
+        for durations in (self.durations, *(field.durations for field in self.fields)):
+            bounds += [*durations.known, durations.longest]
         return {f"{PREFIX}parameter_{name}": name for bound in bounds for name in names_in(bound)}
 
     def process_ghosts(self, cluster: str) -> Iterator[Ghost]:
@@ -141,7 +141,7 @@ class Timing(NamedTuple):
     def protocol_ghosts(self, classes: Mapping[str, type[Process]]) -> Iterator[Ghost]:
         """Yield the generated fields of the protocol, given the class of each cluster."""
         for pair in product(self.fields, repeat=2):
-            owners = GenericAlias(tuple, tuple(GenericAlias(Ref, classes[each.cluster]) for each in pair))
+            owners = GenericAlias(tuple, tuple(GenericAlias(Ref, classes[field.cluster]) for field in pair))
             yield Ghost(self.margins(*pair), GenericAlias(dict, (owners, Annotated[int, Range(0, WHOLE)])), {})
         yield Ghost(EARLY, bool, False)
         if self.failure:
@@ -152,11 +152,11 @@ class Timing(NamedTuple):
 
     def key_type(self) -> Any:
         """Return the type that identifies a timer field of any process."""
-        return GenericAlias(tuple, (Ref[Process], Annotated[int, Range(0, max(each.slot for each in self.fields))]))
+        return GenericAlias(tuple, (Ref[Process], Annotated[int, Range(0, max(field.slot for field in self.fields))]))
 
     def describe(self, parameters: Mapping[str, Any]) -> str:
         """Describe what a result assumes of clocks."""
-        drift, faulty = (evaluate_bound(str(each), parameters) for each in (self.clocks.drift, self.clocks.faulty))
+        drift, faulty = (evaluate_bound(str(bound), parameters) for bound in (self.clocks.drift, self.clocks.faulty))
         failures = f"at most {faulty} faulty clock{'s' * (faulty > 1)}" if faulty else "no faulty clock"
         accuracy = f"a clock drift of at most {drift}%" if drift else "no clock drift"
         return f"{accuracy} and {failures}"

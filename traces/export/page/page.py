@@ -40,7 +40,7 @@ def render_trace_page(about: str, head: Sequence[Element], traces: Sequence[tupl
     if not traces:
         return render_document(about, body, [])
     body[0].extend(build_viewer([trace for trace, _ in traces]))
-    body.append(embed_json("traces", [_build_payload(*each) for each in traces]))
+    body.append(embed_json("traces", [_build_payload(*entry) for entry in traces]))
     return render_document(about, body, ["viewer.js", "report.js"], read_diagram_css())
 
 

@@ -64,7 +64,7 @@ def build_boxes(trace: TraceData, columns: Columns, briefly: bool) -> Iterator[S
 def place_forgeries(trace: TraceData, visible: Collection[int]) -> dict[Envelope, Row]:
     """Give each forged message a row above the first visible step that uses it."""
     forged = (flight for flight in track_messages(trace) if flight.forged)
-    firsts = [(each.envelope, next((step for step in each.used if step in visible), 0)) for each in forged]
+    firsts = [(flight.envelope, next((step for step in flight.used if step in visible), 0)) for flight in forged]
     return {envelope: Row(step, at - len(firsts)) for at, (envelope, step) in enumerate(firsts) if step}
 
 

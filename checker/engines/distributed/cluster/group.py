@@ -45,10 +45,12 @@ class RayShardGroup:
         actor: Any = ray.remote(max_restarts=0, max_task_retries=0)(ShardActor)
         self._actors = [actor.options(max_concurrency=2, **node.affinity).remote() for node in places]
         code = ray.put(compile_shard(config.code, placement.cached, self._poll))
-        self._wait([each.ping.remote() for each in self._actors], START_SECONDS)
+        self._wait([started.ping.remote() for started in self._actors], START_SECONDS)
         held_by = lock_holder(config.checkpoint) if config.checkpoint else ""
         shares = _shares(config, places, placement.threads)
-        self._wait([each.open.remote(share, code, held_by) for each, share in zip(self._actors, shares, strict=True)])
+        self._wait(
+            [started.open.remote(share, code, held_by) for started, share in zip(self._actors, shares, strict=True)]
+        )
 
     def each(self, method: Callable[Concatenate[Shard, P], T], /, *given: P.args, **named: P.kwargs) -> list[T]:
         with _translate_errors():

@@ -45,9 +45,9 @@ def usable_nodes(poll: Callable[[], None] = lambda: None) -> list[ClusterNode]:
 
 def _live_nodes() -> list[ClusterNode]:
     """Return the live nodes that have CPUs. The head node often has none."""
-    alive = (each for each in ray.nodes() if each["Alive"])  # type: ignore[no-untyped-call]  # Ray gives it no types
+    alive = (node for node in ray.nodes() if node["Alive"])  # type: ignore[no-untyped-call]  # Ray gives it no types
     live = (
-        ClusterNode(each["NodeID"], each["NodeManagerHostname"], int(each["Resources"].get("CPU", 0))) for each in alive
+        ClusterNode(node["NodeID"], node["NodeManagerHostname"], int(node["Resources"].get("CPU", 0))) for node in alive
     )
     return sorted(node for node in live if node.cores)
 

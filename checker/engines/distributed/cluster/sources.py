@@ -29,7 +29,9 @@ def package_sources() -> Iterator[Path]:
 
 def _files() -> dict[str, Path]:
     theirs = {
-        name: each for name, each in list(sys.modules.items()) if not name.startswith("__") and is_user_module(each)
+        name: module
+        for name, module in list(sys.modules.items())
+        if not name.startswith("__") and is_user_module(module)
     }
-    files = {name: Path(getattr(each, "__file__", None) or "") for name, each in theirs.items()}
+    files = {name: Path(getattr(module, "__file__", None) or "") for name, module in theirs.items()}
     return {name: file for name, file in files.items() if file.suffix == ".py" and file.is_file()}

@@ -96,10 +96,10 @@ def _invoke(b: FunctionBuilder, node: ast.Call) -> str:
         raise b.illegal(node, "expected an address")
     function = b.emit(f"inttoptr i64 {b.value(node.args[0])} to ptr")
     given = [
-        f"ptr {pointer(b, each)}"
-        if is_pointer(each) or getattr(each, "id", "") in b.pointers
-        else f"i64 {b.value(each)}"
-        for each in node.args[1:]
+        f"ptr {pointer(b, argument)}"
+        if is_pointer(argument) or getattr(argument, "id", "") in b.pointers
+        else f"i64 {b.value(argument)}"
+        for argument in node.args[1:]
     ]
     return b.emit(f"call i64 {function}({', '.join(given)}) nounwind")
 

@@ -52,7 +52,7 @@ def check_shift_count(b: FunctionBuilder, node: ast.AST, count: str) -> bool:
     if count[0] == "%" or 0 <= int(count) < BITS_OF_A_WORD:
         return True
     *_, written = ast.iter_child_nodes(node)
-    if not any(isinstance(each, ast.Name) for each in ast.walk(written)):
+    if not any(isinstance(part, ast.Name) for part in ast.walk(written)):
         raise b.illegal(node, f"invalid shift count {count}")
     return False
 

@@ -73,7 +73,7 @@ def pointer(address: Word) -> Words:
 def invoke(address: Word, *arguments: Word | Words) -> Word:
     """Call a kernel of another module by its machine address. In Python, pointers must lead into real memory."""
     function = ctypes.CFUNCTYPE(ctypes.c_int64, *[ctypes.c_void_p] * len(arguments))(address)
-    return int(function(*(_address(each) if isinstance(each, Words) else each for each in arguments)))
+    return int(function(*(_address(argument) if isinstance(argument, Words) else argument for argument in arguments)))
 
 
 def _address(p: Words) -> int:

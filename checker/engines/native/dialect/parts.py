@@ -15,15 +15,21 @@ _VARIABLE = re.compile(r"^(@\S+) = dso_local externally_initialized global (\[\d
 def split_module(module: str) -> list[str]:
     """Return modules that together define the functions of one. Each has its own copy of the inlined functions."""
     head, *functions = re.split(r"^(?=define )", module, flags=re.MULTILINE)
-    inlined = [each for each in functions if _signature(each).endswith(" alwaysinline")]
+    inlined = [function for function in functions if _signature(function).endswith(" alwaysinline")]
     # No pass looks across calls, so a function loses nothing by becoming visible to the other parts.
-    own = [re.sub(r"^define \w+ ", "define ", each) for each in functions if each not in inlined]
+    own = [re.sub(r"^define \w+ ", "define ", function) for function in functions if function not in inlined]
     groups = list(_groups(own))
     if len(groups) < 2:
         return [module]
     borrowed = _VARIABLE.sub(r"\1 = external global \2", head)
     return [
-        "".join([borrowed if number else head, *inlined, *(each if each in group else _declare(each) for each in own)])
+        "".join(
+            [
+                borrowed if number else head,
+                *inlined,
+                *(function if function in group else _declare(function) for function in own),
+            ]
+        )
         for number, group in enumerate(groups)
     ]
 
@@ -50,7 +56,7 @@ def bundle(objects: Sequence[bytes]) -> bytes:
     """Join object files into one value. A single one stays as it is."""
     if len(objects) == 1:
         return objects[0]
-    return _BUNDLE + b"".join(len(each).to_bytes(8) + each for each in objects)
+    return _BUNDLE + b"".join(len(code).to_bytes(8) + code for code in objects)
 
 
 def unbundle(data: bytes) -> Iterator[bytes]:

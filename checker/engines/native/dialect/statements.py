@@ -41,7 +41,7 @@ def _array(b: FunctionBuilder, call: ast.Call) -> str:
 
 
 def _size(b: FunctionBuilder, call: ast.Call) -> int:
-    names = (node.id for each in call.args for node in ast.walk(each) if isinstance(node, ast.Name))
+    names = (node.id for argument in call.args for node in ast.walk(argument) if isinstance(node, ast.Name))
     size = b.value(call.args[0]) if len(call.args) == 1 and all(name in b.names.constants for name in names) else ""
     if not size.isdigit():
         raise b.illegal(call, "the array size must be a non-negative constant")
@@ -164,10 +164,10 @@ def _meter_ahead(b: FunctionBuilder, s: ast.For, first: str, end: str) -> tuple[
 
 
 def _may_leave(statements: list[ast.stmt]) -> bool:
-    for each in statements:
-        if isinstance(each, ast.Break | ast.Return):
+    for statement in statements:
+        if isinstance(statement, ast.Break | ast.Return):
             return True
-        if isinstance(each, ast.If | ast.For | ast.While) and _may_leave([*each.body, *each.orelse]):
+        if isinstance(statement, ast.If | ast.For | ast.While) and _may_leave([*statement.body, *statement.orelse]):
             return True
     return False
 

@@ -57,7 +57,7 @@ class CycleSearch:
         self._graph, self._memory, self._program = graph, memory, program
         rows: dict[Condition, int] = {}
         self._rows_of = [
-            [rows.setdefault(each, TALLY_CELLS * len(rows)) for each in graph.specification.conditions(step)]
+            [rows.setdefault(fairness, TALLY_CELLS * len(rows)) for fairness in graph.specification.conditions(step)]
             for _, step in sorted(graph.steps.items())
         ]
         starts = accumulate(map(len, self._rows_of), initial=len(self._rows_of) + 1)
@@ -96,7 +96,7 @@ class CycleSearch:
         if self._program is not None and isinstance(graph, NativeGraph | ExtendedGraph):
             result = self._program[kernel.__name__](self._control, *graph.regions.values(), *arguments)
         else:
-            arrays = (each.cells if isinstance(each, Region) else each for each in arguments)
+            arrays = (argument.cells if isinstance(argument, Region) else argument for argument in arguments)
             result = kernel(self._control.cells, graph.offsets, graph.edges, graph.marks, *arrays)
         if self._cancellation is not None:
             raise self._cancellation
@@ -117,7 +117,7 @@ class CycleSearch:
         item = self._find_prefix(pattern, self._component)
         if item < 0:
             return None
-        prefix = [each >> 1 for each in self._predecessors(item)]
+        prefix = [predecessor >> 1 for predecessor in self._predecessors(item)]
         edges = [*self._edges_along(prefix), *self._find_cycle(prefix[-1])]
         return LassoPath([prefix[0], *(to for _, to in edges)], [label for label, _ in edges], len(prefix) - 1)
 

@@ -194,7 +194,7 @@ class LevelSearch(ABC):
 
     def _check_counts(self) -> None:
         if self._limits.generated is not None or self._limits.work is not None:
-            self._limits.check_counts(self._initial.generated + sum(each.generated() for each in self._workers))
+            self._limits.check_counts(self._initial.generated + sum(worker.generated() for worker in self._workers))
 
     def _handle_status(self, worker: SearchWorker, item: WorkItem, code: int) -> bool:
         """Handle a kernel status code. Return False if the work item must wait for the next round."""

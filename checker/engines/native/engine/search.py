@@ -94,7 +94,7 @@ class BreadthFirstSearch(LevelSearch):
     def _is_known_failure(self, worker: SearchWorker, words: list[int]) -> bool:
         """Return whether a worker's entry fails the known assertion, and that has been reported already."""
         known = self._findings.known_assertion
-        if known is None or all(each.name != "assertion" for each in self._findings.found):
+        if known is None or all(finding.name != "assertion" for finding in self._findings.found):
             return False
         if self._known_failures[0] != words:
             attempts = enumerate(self._model.system.attempts(self._model.code.decode(words)))

@@ -204,7 +204,7 @@ class _Comparison:
 
     def _has_few_images(self, state: State) -> bool:
         orders = (itertools.islice(orbit.orders(state), _MAX_IMAGES, None) for orbit in self._model.symmetry.orbits)
-        return all(next(each, None) is None for each in orders)
+        return all(next(tied, None) is None for tied in orders)
 
     def _compare_state(self, before: State, after: State) -> None:
         if is_for_walks(self._code):  # Walks merge no states, so their code has no canonical form.

@@ -71,4 +71,4 @@ class NativeWalker:
             if work.found is not None:
                 self._has_found = True
             if work.found is not None or not self._has_found:
-                self.findings = [each[1] for each in (work.known, work.found) if each]
+                self.findings = [record[1] for record in (work.known, work.found) if record]

@@ -34,7 +34,7 @@ class CeilingSystem(System):
     ) -> None:
         self.room = room
         self.spans = spans
-        self.rules = tuple(dict.fromkeys([*spans, *(each for each in limits if spans.keys() & set(names_in(each)))]))
+        self.rules = tuple(dict.fromkeys([*spans, *(rule for rule in limits if spans.keys() & set(names_in(rule)))]))
         super().__init__(_at_highest(like.protocol, spans), like.without)
 
     def _choices(self, kind: Kind, method: MethodShape) -> Iterator[Step]:
@@ -77,11 +77,15 @@ def _count_choices(shape: Shape, resolver: Resolver) -> int:
     """Count the argument tuples of all actions and restarts, and the forged messages, for the values of `resolver`."""
     model, processes = type(shape.protocol), shape.shapes.values()
     methods: list[tuple[type, str]] = [(model, action.name) for action in shape.actions]
-    methods += [(each.cls, action.name) for each in processes for action in each.actions]
-    methods += [(each.cls, each.restart) for each in processes if each.restart and each.restart_parameters]
+    methods += [(process.cls, action.name) for process in processes for action in process.actions]
+    methods += [
+        (process.cls, process.restart) for process in processes if process.restart and process.restart_parameters
+    ]
     # The generated steps of timers are no methods, and their arguments depend on no bound.
     declared = (parameters_of(cls, name, resolver) for cls, name in methods if hasattr(cls, name))
-    domains: list[Domain] = [TupleDomain(tuple(each.domain for each in parameters)) for parameters in declared]
+    domains: list[Domain] = [
+        TupleDomain(tuple(parameter.domain for parameter in parameters)) for parameters in declared
+    ]
     if any(isinstance(fault, Byzantine) for fault in model.faults):
-        domains += [resolver.record(cls) for each in processes for cls in each.handlers]
+        domains += [resolver.record(cls) for process in processes for cls in process.handlers]
     return sum(map(cardinality, domains))

@@ -86,7 +86,7 @@ def _with_spare_keys(domain: d.MapDomain, rep: MapRep, key: Rep) -> MapRep:
     has_mask, known = not isinstance(domain, d.DictDomain), set(rep.keys)
     if key.size is None or key.size > (len(known) + CELL_BITS if has_mask else MAX_SET_BITS) or not rep.value.cells:
         raise NoLayout(f"a Map has too many keys beyond {domain.index}", "each takes room during a step")
-    spare = [each for cells in enumerate_values(key) if (each := key.unflatten(cells)) not in known]
+    spare = [value for cells in enumerate_values(key) if (value := key.unflatten(cells)) not in known]
     return MapRep(key, (*rep.keys, *spare), rep.value, len(spare), has_mask)
 
 

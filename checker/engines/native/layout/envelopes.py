@@ -121,7 +121,7 @@ class EnvelopeCodec:
 
     def _find_broadcasts(self, instance: Instance) -> set[tuple[int, int]]:
         """Return the pairs of a sender and a class whose receivers all get the same messages."""
-        classes = {each.type: broadcast_classes(instance.program, each) for each in instance.program.processes}
+        classes = {process.type: broadcast_classes(instance.program, process) for process in instance.program.processes}
         own = (classes[instance.class_of(ref).type] & self._kinds.keys() for ref in self._refs)
         return {(source, self._kinds[cls]) for source, found in enumerate(own) for cls in found}
 
@@ -267,9 +267,9 @@ class EnvelopeCodec:
 
 
 def _forgers(system: System) -> tuple[int, ...]:
-    faults = (each for each in system.faults if isinstance(each, Byzantine))
-    possible = (each for each in faults if system.shape.resolver.count(each.at_most)[0])
-    return tuple(sorted({system.number(ref) for each in possible for ref in system.shape.members(each.of)}))
+    faults = (fault for fault in system.faults if isinstance(fault, Byzantine))
+    possible = (fault for fault in faults if system.shape.resolver.count(fault.at_most)[0])
+    return tuple(sorted({system.number(ref) for fault in possible for ref in system.shape.members(fault.of)}))
 
 
 def _payload(message: RecordDomain, reps: RepCache) -> Payload:

@@ -280,7 +280,7 @@ class ProductRep(Rep):
         return self.cls(*parts) if self.cls else parts
 
     def cell_ranges(self) -> list[CellRange]:
-        return [each for item in self.items for each in item.cell_ranges()]
+        return [limits for item in self.items for limits in item.cell_ranges()]
 
 
 @dataclass(frozen=True)

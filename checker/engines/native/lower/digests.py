@@ -40,7 +40,7 @@ def stale_digests(changed: Word) -> Word:
 def digest_kernel(context: Context, packing: Packing, fields: Sequence[tuple[str, str]]) -> str:
     """Generate `field_digest` and `stale_digests`. A field is a cluster, or "" if shared, and a name."""
     timing = context.program.timing
-    timers = [(each.cluster, each.name) for each in timing.fields] if timing else []
+    timers = [(timer.cluster, timer.name) for timer in timing.fields] if timing else []
     rows: list[tuple[int, ...]] = []
     starts = [0]
     for number in range(min(len(fields), FIELD_BITS)):
@@ -48,7 +48,7 @@ def digest_kernel(context: Context, packing: Packing, fields: Sequence[tuple[str
             rows += _rows(packing, field, timers)
         starts.append(len(rows))
     table = context.table([*(cell for row in rows for cell in row), 0])
-    mask = sum({1 << fields.index(each) % FIELD_BITS for each in timers})
+    mask = sum({1 << fields.index(timer) % FIELD_BITS for timer in timers})
     return _KERNEL.format(
         count=len(starts) - 1, starts=context.table(starts), rows=table, timers=mask, spread=0x2545F4914F6CDD1D
     )

@@ -57,7 +57,7 @@ class _LocalMoves:
     def _choose(self, parameters: Sequence[NamedDomain], choices: Sequence[tuple[Any, ...]], index: Cell) -> list[Cell]:
         """Build the cells of the arguments at an index."""
         rows = argument_rows(self._context, parameters, choices)
-        return [self._context.lookup(each, index) for each in zip(*rows, strict=True)]
+        return [self._context.lookup(column, index) for column in zip(*rows, strict=True)]
 
     def _cluster(self, cluster: str) -> None:
         context, writer = self._context, self._f.writer
@@ -78,7 +78,7 @@ class _LocalMoves:
     def _deliveries(self, cluster: str, process: ir.ProcessClass) -> None:
         context, writer = self._context, self._f.writer
         for kind, payload in enumerate(context.layout.envelopes.messages):
-            for handled in [each for each in process.handlers if each.message.cls is payload.cls][:1]:
+            for handled in [handler for handler in process.handlers if handler.message.cls is payload.cls][:1]:
                 with writer.nest(f"if {decode_kind(context, 'code')} == {kind}:"):
                     source, _ = decode_endpoints(self._f, "code")
                     lower = partial(lower_handler, context, cluster=cluster, handled=handled, kind=kind)

@@ -20,11 +20,11 @@ def predicate_kernels(atoms: Sequence[Atom], context: Context) -> Iterator[str]:
     The atoms of one method must be adjacent. They share a kernel, which reads their arguments from tables.
     """
     program, shape = context.program, context.system.shape
-    functions = {each.name: each.function for each in program.temporal}
+    functions = {declared.name: declared.function for declared in program.temporal}
     functions |= dict(zip(shape.constraints, program.constraints, strict=True))
     dispatch, first = ["def predicate(s: Words, m: Words, atom: Word) -> Word:", "    unpack(s, m)"], 0
     for number, (method, group) in enumerate(itertools.groupby(atoms, lambda atom: atom.method)):
-        reps = [context.reps.of(each.domain) for each in parameters_of(program.cls, method, shape.resolver)]
+        reps = [context.reps.of(parameter.domain) for parameter in parameters_of(program.cls, method, shape.resolver)]
         names = [tuple(f"a{i}_{cell}" for cell in range(rep.cells)) for i, rep in enumerate(reps)]
         kernel = new_kernel(context, writes=False)
         arguments = [Flat(rep, cells) for rep, cells in zip(reps, names, strict=True)]

@@ -80,8 +80,8 @@ def property_kernels(context: Context, packing: Packing, result: LoweredProperti
     both = (0, context.after)
     laws = [_predicate_kernel(context, f"law{n}", p.function, both) for n, p in enumerate(result.on_steps)]
     for name, predicates in (("stale_invariants", invariants), ("stale_laws", laws)):
-        yield from (line for each in predicates for line in each.lines)
-        groups = [(n, each.cells) for n, each in enumerate(predicates) if each.cells is not None]
+        yield from (line for predicate in predicates for line in predicate.lines)
+        groups = [(n, predicate.cells) for n, predicate in enumerate(predicates) if predicate.cells is not None]
         yield from change_kernel(packing, name, groups) if groups else ()
     for n, p in enumerate(result.witnesses):
         yield from _predicate_kernel(context, f"witness{n}", p.witness or "", (0,)).lines
@@ -97,7 +97,9 @@ def property_kernels(context: Context, packing: Packing, result: LoweredProperti
 
 def disk_faults(context: Context) -> list[CrashLayout]:
     """Return the faults that can lose or restore a disk."""
-    return [each for each in context.layout.faults if isinstance(each, CrashLayout) and each.loses_disk and each.times]
+    return [
+        fault for fault in context.layout.faults if isinstance(fault, CrashLayout) and fault.loses_disk and fault.times
+    ]
 
 
 def _predicate_kernel(context: Context, name: str, function: str, addresses: Sequence[int]) -> _Predicate:
@@ -127,7 +129,7 @@ def _lower_predicate(
 
 def _recall(predicates: Sequence[_Predicate], stale: str, memo: int, words: int) -> list[str]:
     """Generate code that moves the record at `memo` to state `s`, forgetting the properties that this may affect."""
-    if all(each.cells is None for each in predicates):
+    if all(predicate.cells is None for predicate in predicates):
         return []
     return [f"    m[{memo}] &= ~{stale}(s, at(m, {memo + 1}))", f"    copy(at(m, {memo + 1}), s, {words})"]
 
@@ -155,7 +157,7 @@ def _state_verdict(
     """
     yield "def state_verdict(s: Words, m: Words) -> Word:"
     yield from recall
-    if not bounds and recall and all(each.cells is not None for each in invariants):
+    if not bounds and recall and all(predicate.cells is not None for predicate in invariants):
         yield f"    if m[{memo}] == {(1 << len(invariants)) - 1}:"
         yield f"        return {WITHIN}"
     yield "    unpack(s, m)"

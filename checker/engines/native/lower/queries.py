@@ -60,5 +60,5 @@ def _everyone(context: Context, cls: type) -> Cell:
     """Build the mask of the processes from which the stepping one can hear a message of a class."""
     inboxes = fullest_inboxes(context.system, step_notes.routes_of(context.layout))
     return context.lookup(
-        [sum(1 << context.system.number(ref) for ref in each.possible(cls)) for each in inboxes], "me"
+        [sum(1 << context.system.number(ref) for ref in inbox.possible(cls)) for inbox in inboxes], "me"
     )

@@ -72,13 +72,15 @@ def _lower_steps(context: Context) -> Iterator[tuple[tuple[str, str | int], _Ste
         kernel = lower_protocol_action(context, f"own_{method.name}", function, reps)
         yield ("", method.name), (kernel, _given(sum(rep.cells for rep in reps)))
     for cluster in filter(context.numbers.get, context.numbers):
-        process = next(each for each in program.processes if each.type.classes == (context.class_of(cluster),))
+        process = next(
+            declared for declared in program.processes if declared.type.classes == (context.class_of(cluster),)
+        )
         for method, function in zip(system.shape.shapes[cluster].actions, process.actions, strict=True):
             reps = [context.reps.of(parameter.domain) for parameter in method.parameters]
             kernel = lower_process_action(context, f"act_{cluster}_{method.name}", function, cluster, reps)
             yield (cluster, method.name), (kernel, [context.after, "me", *_given(sum(rep.cells for rep in reps))])
         for kind, payload in enumerate(context.layout.envelopes.messages):
-            handler = next((each for each in process.handlers if each.message.cls is payload.cls), None)
+            handler = next((declared for declared in process.handlers if declared.message.cls is payload.cls), None)
             if handler is not None:
                 kernel = lower_handler(context, f"on{kind}_{cluster}", cluster, handler, kind)
                 yield (cluster, kind), (kernel, [context.after, "me", "sender", *_given(payload.rep.cells), 0, 0])

@@ -73,7 +73,7 @@ def lower_tables(
         raise NotNative(_TOO_DEEP, program.place) from None
     if any(line.startswith("    " * 99) for line in lines):  # Python's parser limits indentation depth.
         raise NotNative(_TOO_DEEP, program.place)
-    after_step = (*program.histories, *(each.function for each in (*program.assumptions, *asked.on_steps)))
+    after_step = (*program.histories, *(declared.function for declared in (*program.assumptions, *asked.on_steps)))
     addresses = {"after": context.after, "outbox": context.outbox, "sent": sent, "network": network}
     addresses |= {"probes": context.probes.fresh, "first_probe": context.probes._masks, "probes_end": sent}
     return TableCode(
@@ -99,7 +99,7 @@ def _shared_moves(context: Context) -> Iterator[str]:
         if rows and system.takes(method.name):
             kernel = lower_protocol_action(context, f"own_{method.name}", function, reps)
             yield from kernel.lines
-            arguments = [context.lookup(each, sub("move", first)) for each in zip(*rows, strict=True)]
+            arguments = [context.lookup(column, sub("move", first)) for column in zip(*rows, strict=True)]
             with w.nest(f"if move < {first + len(rows)}:"):
                 w.emit(f"return {call(kernel.name, 'm', *arguments)}")
         first += len(rows)
@@ -149,7 +149,7 @@ def _after_step(context: Context, asked: LoweredProperties) -> Iterator[str]:
         exempt = [AFTER_CRASH] * law.between_crashes + [AFTER_DISK_FAULT] * (
             law.between_crashes or law.name in asked.rules
         )
-        with w.nest(f"if {' and '.join(f'kind != {each}' for each in exempt) or 1}:"):
+        with w.nest(f"if {' and '.join(f'kind != {kind}' for kind in exempt) or 1}:"):
             _test(w, f"law{n}", str(FAILED), FALLBACK)
             w.emit(f"found |= (1 - a) << {STEPS_AT + n}")
     w.emit("return found")
@@ -179,7 +179,7 @@ def _in_state(context: Context, asked: LoweredProperties, network: int) -> Itera
             w.emit(f"found |= (1 - a) << {STATES_AT + n}")
             if is_constant:
                 w.emit(f"m[{context.memo}] |= a << {n}")
-    for n, function in enumerate(each.witness or "" for each in asked.witnesses):
+    for n, function in enumerate(witness.witness or "" for witness in asked.witnesses):
         yield from _predicate_kernel(context, f"witness{n}", function, (0,)).lines
         with w.nest(f"if which & {_reads(context.program, function)} and unseen & {1 << n}:"):
             _test(w, f"witness{n}", f"found | {ERROR}", UNSURE | len(asked.on_states) + n << STATES_AT)

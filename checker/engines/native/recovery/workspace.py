@@ -58,7 +58,7 @@ def compile_steps(program: ir.Program, system: System, options: Options) -> Comp
     """Compile a system's steps, or load them. Raises: `ModelError` if it has no machine code; `LimitExceeded`."""
     if len(system.refs) >= cells.PROCESS_MASK:
         raise NotNative(f"it has more than {cells.PROCESS_MASK - 1} processes", program.place)
-    code, wide, bounds = lowered(program, system, options, "recovery", lambda each: lower_recovery(program, each))
+    code, wide, bounds = lowered(program, system, options, "recovery", lambda target: lower_recovery(program, target))
     steps = load_code(code.text, {}, {**code.tables, **bounds}, ["recovery_step"], options)
     text, constants = _kernel_source()
     kernels = load_code(text, constants, {}, [kernel.__name__ for kernel in _EXPORTS], options)

@@ -69,8 +69,10 @@ def iterate_items(f: SymbolicFrame, value: Value, type_: t.Type) -> Iterator[v.G
             yield from (v.GuardedItem(guard, item) for guard, item in distinct(value))
         case _:
             members = list(set_items(value))
-            if isinstance(value, v.SymPredicateSet) and not any(each.variables for each in members):
-                yield from iterate_items(f, v.SymListSet(tuple((each.guard, each.item) for each in members)), type_)
+            if isinstance(value, v.SymPredicateSet) and not any(member.variables for member in members):
+                yield from iterate_items(
+                    f, v.SymListSet(tuple((member.guard, member.item) for member in members)), type_
+                )
             else:
                 yield from members
 
@@ -258,7 +260,10 @@ def _length(f: SymbolicFrame, e: ir.Length) -> Value:
 def _count(f: SymbolicFrame, e: ir.Count) -> Value:
     value, item = f.value(e.value), f.value(e.item)
     return count_true(
-        [conj(present, equal(each, item)) for present, each in sequence_items(_require_bounded(value, e))]
+        [
+            conj(present, equal(present_item, item))
+            for present, present_item in sequence_items(_require_bounded(value, e))
+        ]
     )
 
 
@@ -395,21 +400,23 @@ def _make_tuple(*items: Value) -> v.SymTuple | None:
 
 def _zip(f: SymbolicFrame, e: ir.Zip) -> Value:
     values = f.all(e.items)
-    if all(isinstance(each, v.SymGroup) and not each.zipped and each.clusters == values[0].clusters for each in values):
-        return v.SymGroup(tuple(each.states[0] for each in values), values[0].clusters, zipped=True)
-    is_unbounded = any(isinstance(each, v.SymArray | v.SymRange) for each in values)
+    if all(
+        isinstance(value, v.SymGroup) and not value.zipped and value.clusters == values[0].clusters for value in values
+    ):
+        return v.SymGroup(tuple(value.states[0] for value in values), values[0].clusters, zipped=True)
+    is_unbounded = any(isinstance(value, v.SymArray | v.SymRange) for value in values)
     items: list[Value] = [
-        each if isinstance(each, v.SymArray | v.SymRange) else _require_bounded(each, e) for each in values
+        value if isinstance(value, v.SymArray | v.SymRange) else _require_bounded(value, e) for value in values
     ]
-    first, *others = [as_array(each) for each in items] if is_unbounded else items
+    first, *others = [as_array(sequence) for sequence in items] if is_unbounded else items
     if e.strict:
         f.fail_unless(all_of(equal(first.length, other.length) for other in others))
     size = first.length
     for other in others:
         size = choose(int_less(other.length, size), other.length, size)
     if is_unbounded:
-        return v.SymArray(size, lambda i: _make_tuple(*(each.at(i) for each in (first, *others))))
-    return v.SymSequence(size, tuple(_make_tuple(*each) for each in zip(*(i.items for i in items), strict=False)))
+        return v.SymArray(size, lambda i: _make_tuple(*(array.at(i) for array in (first, *others))))
+    return v.SymSequence(size, tuple(_make_tuple(*row) for row in zip(*(i.items for i in items), strict=False)))
 
 
 def _reversed(f: SymbolicFrame, e: ir.Reversed) -> Value:

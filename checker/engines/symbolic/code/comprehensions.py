@@ -241,12 +241,12 @@ def _filter_predicate(f: SymbolicFrame, e: ir.SetOf, source: v.SymPredicateSet) 
 
 def _seq_of(f: SymbolicFrame, e: ir.SeqOf) -> Value:
     sequence, items = v.SymSequence(v.constant(0), ()), _items(f, e)
-    if any(each.variables for each in items):
+    if any(item.variables for item in items):
         if not isinstance(e.type, t.BagT):
             raise _unrolling_error(e)
         return from_items(partial(f.defer(_items), e))  # the values or items of a dict, which have no order
-    for each in items:
-        sequence = append_if(sequence, each.guard, each.item)
+    for item in items:
+        sequence = append_if(sequence, item.guard, item.item)
     return sequence
 
 
@@ -264,7 +264,7 @@ def _total_map(f: SymbolicFrame, e: ir.MapOf) -> v.SymTotalMap:
     whole, variable, item = first.iterable, first.target, None
     if isinstance(whole, ir.MapPairs) and variable.items:
         whole, (variable, item) = whole.value, variable.items
-    bound = [each.name for each in ir.walk(first.target) if isinstance(each, ir.Pattern)]
+    bound = [pattern.name for pattern in ir.walk(first.target) if isinstance(pattern, ir.Pattern)]
     keeps_keys = isinstance(e.key, ir.Local) and e.key.name == variable.name and bound.count(variable.name) == 1
     is_domain = isinstance(whole, ir.Domain | ir.Members)
     source = f.value(whole) if type(whole.type) is t.MapT else None

@@ -64,11 +64,11 @@ def check_domain(context: EncodingContext, type_: t.Type, value: Value) -> Domai
             return _total(context, type_, as_total(value))
         case t.SeqT(item=item), v.SymArray() | v.SymRange():
             whole, index = as_array(value), make_fresh(INTEGER, "index")
-            each = v.GuardedItem(conj(index >= 0, int_less(index, whole.length)), whole.at(index), (index,))
+            any_element = v.GuardedItem(conj(index >= 0, int_less(index, whole.length)), whole.at(index), (index,))
             size = _number(context, t.Int(None, type_.most), whole.length)
-            return _combine_in_order(value, [size, _any_item(context, item, each)])
+            return _combine_in_order(value, [size, _any_item(context, item, any_element)])
         case t.SetT(item=item), v.SymPredicateSet():
-            return _combine(value, [_any_item(context, item, each) for each in value.elements()])
+            return _combine(value, [_any_item(context, item, element) for element in value.elements()])
     return DomainCheck(value)
 
 
@@ -76,10 +76,10 @@ def _has_sort_of(context: EncodingContext, type_: t.RefT, ref: Value) -> bool:
     return context.is_unbounded(type_) and not isinstance(ref, v.Cases) and bool(ref.sort().eq(context.sort(type_)))
 
 
-def _any_item(context: EncodingContext, type_: t.Type, each: v.GuardedItem) -> DomainCheck:
+def _any_item(context: EncodingContext, type_: t.Type, element: v.GuardedItem) -> DomainCheck:
     """Return whether some item of an unbounded collection leaves its domain."""
-    _, *ways = check_domain(context, type_, each.item)
-    return DomainCheck(None, *(exists(each.variables, conj(each.guard, way)) for way in ways))
+    _, *ways = check_domain(context, type_, element.item)
+    return DomainCheck(None, *(exists(element.variables, conj(element.guard, way)) for way in ways))
 
 
 def _combine(value: Value, parts: list[DomainCheck]) -> DomainCheck:
@@ -187,7 +187,7 @@ def _total(context: EncodingContext, type_: t.MapT, value: v.SymTotalMap) -> Dom
     parts: list[DomainCheck] = []
     if value.keys is not keys and is_dict:
         used = (replace(r, guard=conj(r.guard, value.at(r.item).present)) for r in set_items(value.keys))
-        parts += [_any_item(context, type_.key, each) for each in used]
+        parts += [_any_item(context, type_.key, element) for element in used]
     elif value.keys is not keys:
         parts.append(DomainCheck(None, failed=neg(conj(subset(keys, value.keys), subset(value.keys, keys)))))
     if is_bounded:
@@ -212,7 +212,7 @@ def _bits(context: EncodingContext, item: t.Type, value: v.SymBitSet) -> DomainC
 
 
 def _listing(context: EncodingContext, item: t.Type, items: tuple[tuple[Formula, Value], ...]) -> DomainCheck:
-    parts = [(guard, check_domain(context, item, each)) for guard, each in items]
+    parts = [(guard, check_domain(context, item, member)) for guard, member in items]
     value = v.SymListSet(tuple((guard, part.value) for guard, part in parts))
     return DomainCheck(
         value,

@@ -173,7 +173,7 @@ class SymbolicFrame:
 
     def number_sort(self, like: Iterable[Value]) -> z3.SortRef:
         """Return the sort of some integers. Lengths and indices are exact even if the others are abstracted."""
-        return next((each.sort() for each in like if isinstance(each, z3.ExprRef)), self.context.numbers)
+        return next((operand.sort() for operand in like if isinstance(operand, z3.ExprRef)), self.context.numbers)
 
     def define(self, fact: Formula) -> None:
         """Add an axiom for a fresh term, universally quantified over the bound variables."""

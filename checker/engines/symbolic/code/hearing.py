@@ -31,7 +31,7 @@ def _heard(f: SymbolicFrame, e: ir.Heard) -> Value:
 
     def senders(route: Route) -> Iterator[v.GuardedItem]:
         if f.context.any_clusters.intersection(end.cluster for end in route.ends):
-            yield from _senders(f, route, process, lambda each: equal(each.item, message))
+            yield from _senders(f, route, process, lambda element: equal(element.item, message))
         else:
             yield v.GuardedItem(contains(f.state.network.messages(route), message), v.constant(route.source))
 
@@ -56,18 +56,18 @@ def _heard_where(f: SymbolicFrame, e: ir.HeardWhere) -> Value:
         if isinstance(e.condition, ir.Literal):
             return bool(e.condition.value) and f.context.is_inhabited(heard_class(e))
         every = enumerate_domain(f.context, heard_class(e))
-        return any_of(exists(each.variables, conj(each.guard, matches(each))) for each in every)
+        return any_of(exists(element.variables, conj(element.guard, matches(element))) for element in every)
 
     return _collect(f, e, process, lambda route: _senders(f, route, process, matches), is_forgeable)
 
 
 def _senders(f: SymbolicFrame, route: Route, process: v.SymProcess, matches: Matcher) -> Iterator[v.GuardedItem]:
     """Yield the sender of each matching message on a route that the process can hear."""
-    for each in set_items(f.state.network.messages(route)):
-        sender, receiver, message = groups.unpack(f.context, route, each.item)
-        audible = conj(each.guard, is_signed(route.message.cls) or equal(receiver, process.ref))
-        guard = conj(audible, matches(v.GuardedItem(audible, message, each.variables)))
-        yield v.GuardedItem(guard, sender, each.variables)
+    for element in set_items(f.state.network.messages(route)):
+        sender, receiver, message = groups.unpack(f.context, route, element.item)
+        audible = conj(element.guard, is_signed(route.message.cls) or equal(receiver, process.ref))
+        guard = conj(audible, matches(v.GuardedItem(audible, message, element.variables)))
+        yield v.GuardedItem(guard, sender, element.variables)
 
 
 def _collect(
@@ -82,7 +82,7 @@ def _collect(
     held = f.state.network.held
     routes = (route for route in held if route.message.cls is cls and (is_signed(cls) or route.target == own))
     distinct = {(route.source, id(held[route])): route for route in routes}  # see `first_copies`
-    found = [each for route in distinct.values() for each in senders(route)]
+    found = [element for route in distinct.values() for element in senders(route)]
     if liars := faults.faulty_processes(f.state.faults):
         forgeable = is_forgeable()
         found += [v.GuardedItem(conj(is_faulty, forgeable), v.constant(ref)) for ref, is_faulty in liars.items()]

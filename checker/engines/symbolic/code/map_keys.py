@@ -24,10 +24,10 @@ def key_ranges(program: ir.Program) -> list[t.Int]:
     """
     exempt = frozenset() if _collects_keys(program) else proof_ghosts(program.cls)
     shared = (field for field in program.shared if field.name not in exempt)
-    arguments = (each for name in program.steps for each in program.functions[name].parameters)
+    arguments = (parameter for name in program.steps for parameter in program.functions[name].parameters)
     fields = (*shared, *(field for process in program.processes for field in process.fields))
-    types = (*(each.type for each in fields), *(each.type for each in arguments), *heard_classes(program))
-    return [each for part in _nested(types) for each in _ranges_of_keys(part)]
+    types = (*(field.type for field in fields), *(argument.type for argument in arguments), *heard_classes(program))
+    return [key_range for part in _nested(types) for key_range in _ranges_of_keys(part)]
 
 
 def _collects_keys(program: ir.Program) -> bool:
@@ -39,7 +39,7 @@ def _collects_keys(program: ir.Program) -> bool:
     clauses = {id(clause): clause for node in nodes if isinstance(node, ir.Quantified) for clause in node.generators}
     harmless = clauses.keys() | {id(clause.iterable) for clause in clauses.values()}
     sources = (_source(node) for node in nodes if id(node) not in harmless)
-    return any(_ranges_of_keys(each.type) for each in sources if each is not None)
+    return any(_ranges_of_keys(source.type) for source in sources if source is not None)
 
 
 def _source(node: ir.Node) -> ir.Expr | None:
@@ -53,7 +53,7 @@ def _source(node: ir.Node) -> ir.Expr | None:
 def _ranges_of_keys(type_: t.Type) -> list[t.Int]:
     if not isinstance(type_, t.MapT) or isinstance(type_, t.DictT):
         return []
-    return [each for each in _nested([type_.key]) if isinstance(each, t.Int)]
+    return [part for part in _nested([type_.key]) if isinstance(part, t.Int)]
 
 
 def _nested(types: Iterable[t.Type]) -> Iterator[t.Type]:

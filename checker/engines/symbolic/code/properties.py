@@ -72,8 +72,8 @@ def needed_histories(program: ir.Program, properties: Iterable[ir.Property]) -> 
     read by the conditions of faults.
     """
     functions = program.functions
-    conditions = (each.function for each in program.fault_conditions)
-    readers = (*(each.function for each in properties), *program.actions, *conditions)
+    conditions = (condition.function for condition in program.fault_conditions)
+    readers = (*(declared.function for declared in properties), *program.actions, *conditions)
     wanted = fields_read(program, *(functions[name] for name in readers))
     needed: set[str] = set()
     for _ in program.histories:

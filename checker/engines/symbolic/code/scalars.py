@@ -111,8 +111,8 @@ def _process_at(f: SymbolicFrame, e: ir.ProcessAt) -> Value:
         f.fail_unless(False)
         return processes.items[0]
     present = [actor.ref.constant for actor in processes.items]
-    f.fail_unless(ref.where(lambda each: each in present))
-    kept = v.cases((each, guard) for each, guard in ref.of.items() if each in present)
+    f.fail_unless(ref.where(lambda candidate: candidate in present))
+    kept = v.cases((candidate, guard) for candidate, guard in ref.of.items() if candidate in present)
     # If no case remains, the step fails and the value is arbitrary.
     return v.SymProcess(processes.items[0].state, kept if kept.of else processes.items[0].ref)
 
@@ -237,9 +237,9 @@ def _require_arithmetic(*operands: Value) -> None:
 def _divisor(f: SymbolicFrame, divided: Value, value: Value, place: Place) -> Value:
     f.fail_unless(neg(equal(value, v.constant(0))))
     if isinstance(value, v.Cases):
-        kept = v.cases((each, guard) for each, guard in value.of.items() if each != 0)
+        kept = v.cases((number, guard) for number, guard in value.of.items() if number != 0)
         # Z3's division is Euclidean and Python's floors. They agree for a positive divisor.
-        if isinstance(divided, v.Cases) or all(each > 0 for each in kept.of):
+        if isinstance(divided, v.Cases) or all(number > 0 for number in kept.of):
             # If no case remains, the step fails and the value is arbitrary.
             return kept if kept.of else v.constant(1)
     raise unsupported_error(place, "division with an unbounded operand needs a bounded, positive divisor")
@@ -424,7 +424,7 @@ def _recast(f: SymbolicFrame, e: ir.Recast) -> Value:
 def _common_item(value: Value, union: t.UnionT, name: str) -> Value:
     pairs = zip(union.items, value.items, strict=True)
     return merge_values(
-        (each.item.items[record.names.index(name)], each.present) for record, each in pairs if each.item
+        (variant.item.items[record.names.index(name)], variant.present) for record, variant in pairs if variant.item
     )
 
 

@@ -102,9 +102,11 @@ def _send(f: SymbolicFrame, s: ir.Send) -> None:
 def _broadcast(f: SymbolicFrame, s: ir.Broadcast) -> None:
     to, message = f.value(s.to), f.value(s.message)
     assert isinstance(s.message.type, ir.RecordT)
-    for each in set_items(to):
-        variables = (*f.variables, *each.variables)
-        f.effects.sends.append(GuardedSend(conj(*f.path, each.guard), each.item, s.message.type, message, variables))
+    for receiver in set_items(to):
+        variables = (*f.variables, *receiver.variables)
+        f.effects.sends.append(
+            GuardedSend(conj(*f.path, receiver.guard), receiver.item, s.message.type, message, variables)
+        )
 
 
 def _disconnect(f: SymbolicFrame, s: ir.Disconnect) -> None:

@@ -65,7 +65,7 @@ class CrossCheck:
             if (taken := self._instance.encode_move(move)) is None:
                 continue
             # Real and forged deliveries share a title, as do the sync points of a step.
-            kind = move.title, *(each for each in move.about if not isinstance(each, Ref | Route))
+            kind = move.title, *(subject for subject in move.about if not isinstance(subject, Ref | Route))
             goals = [(kind, True), *taken.branches]
             while goals := [(key, reached) for key, reached in goals if key not in covered]:
                 wanted = z3.FreshBool()

@@ -80,7 +80,7 @@ class StateMatcher:
             **{context.sort(type_): self._symbols(type_) for type_ in _symbol_types(context)},
             **{belongs.domain(1): range(len(sets)) for belongs, _, sets in self._quorums},
         }
-        return {sort: [_member(sort, each) for each in members] for sort, members in concrete.items() if members}
+        return {sort: [_member(sort, member) for member in members] for sort, members in concrete.items() if members}
 
     @cached_property
     def universe(self) -> list[Formula]:
@@ -88,7 +88,7 @@ class StateMatcher:
         facts = list[Formula]()
         for sort, constants in self._members.items():
             other = z3.FreshConst(sort, "other")
-            facts += [z3.Distinct(*constants), z3.ForAll([other], z3.Or([other == each for each in constants]))]
+            facts += [z3.Distinct(*constants), z3.ForAll([other], z3.Or([other == constant for constant in constants]))]
         for belongs, members, sets in self._quorums:
             for (number, some), member in product(enumerate(sets), members):
                 is_in = belongs(_member(belongs.domain(0), member), _member(belongs.domain(1), number))
@@ -123,11 +123,11 @@ class StateMatcher:
     def state(self, symbolic: SymbolicState, state: State, ignored: Collection[str] = ()) -> list[Formula]:
         """Return the conditions for a match, apart from the shared fields named in `ignored`."""
         context, shape = self.context, self.system.shape
-        shared = dict(zip((each.name for each in shape.fields), state.shared, strict=True))
-        compared = (each for each in context.program.shared if each.name not in ignored)
-        matches = [self._cached(each.type, symbolic.shared[each.name], shared[each.name]) for each in compared]
+        shared = dict(zip((field.name for field in shape.fields), state.shared, strict=True))
+        compared = (field for field in context.program.shared if field.name not in ignored)
+        matches = [self._cached(field.type, symbolic.shared[field.name], shared[field.name]) for field in compared]
         for ref, values in zip(self.system.refs, state.processes, strict=True):
-            own = dict(zip((each.name for each in shape.shapes[ref.cluster].fields), values, strict=True))
+            own = dict(zip((field.name for field in shape.shapes[ref.cluster].fields), values, strict=True))
             is_any = ref.cluster in context.any_clusters
             process = v.SymProcess(symbolic, _member(z3.DeclareSort(ref.cluster), ref) if is_any else v.constant(ref))
             fields = context.class_of(ref).fields
@@ -155,7 +155,7 @@ class StateMatcher:
                 is_none = concrete is None
                 return neg(value.present) if is_none else conj(value.present, self.value(item, value.item, concrete))
             case t.TupleT(items=items):
-                return all_of(self.value(*each) for each in zip(items, value.items, concrete, strict=True))
+                return all_of(self.value(*parts) for parts in zip(items, value.items, concrete, strict=True))
             case t.RecordT(names=names, items=items):
                 return self.value(t.TupleT(items), value, [getattr(concrete, name) for name in names])
             case t.UnionT(items=records):
@@ -183,7 +183,7 @@ class StateMatcher:
     def _set(self, item: t.Type, value: v.Set, concrete: Collection[Any]) -> Formula:
         if isinstance(value, v.SymBitSet):
             same = (iff(guard, key in concrete) for key, guard in value.of.items())
-            return all(each in value.of for each in concrete) and all_of(same)
+            return all(member in value.of for member in concrete) and all_of(same)
         members = sorted(concrete, key=repr)  # the order of a set of strings differs between runs
         return _same_members([(r, [self.value(item, r.item, m) for m in members]) for r in set_items(value)], members)
 
@@ -197,9 +197,10 @@ class StateMatcher:
             if isinstance(type_, t.DictT):
                 cases.append((conj(key.guard, *(neg(is_key) for is_key, _ in cases)), None))
             same = (
-                implies(test, self._entry(type_, contains(value.keys, key.item), item, each)) for test, each in cases
+                implies(test, self._entry(type_, contains(value.keys, key.item), item, concrete_item))
+                for test, concrete_item in cases
             )
-            matches += [_bind(z3.ForAll, key.variables, each) for each in same]
+            matches += [_bind(z3.ForAll, key.variables, formula) for formula in same]
         return all_of(matches)
 
     def _entry(self, type_: t.MapT, has: Formula, item: Value, concrete: Any) -> Formula:
@@ -215,14 +216,14 @@ class StateMatcher:
             yield from self._routes(network, envelopes)
             return
         encoded = network.spans if isinstance(network, PositionEncoding) else network.held
-        for ends in dict.fromkeys((*encoded, *(each[:2] for each in envelopes))):
-            queue = [each.message for each in envelopes if each[:2] == ends]
+        for ends in dict.fromkeys((*encoded, *(envelope[:2] for envelope in envelopes))):
+            queue = [envelope.message for envelope in envelopes if envelope[:2] == ends]
             yield from (self._positions if isinstance(network, PositionEncoding) else self._queue)(network, ends, queue)
 
     def _routes(self, network: UnorderedEncoding, envelopes: Collection[Envelope]) -> Iterator[Formula]:
-        yield all(any(self.carries(route, each) for route in network.held) for each in envelopes)
+        yield all(any(self.carries(route, envelope) for route in network.held) for envelope in envelopes)
         for route in network.held:
-            yield self._unordered(network, route, [each for each in envelopes if self.carries(route, each)])
+            yield self._unordered(network, route, [envelope for envelope in envelopes if self.carries(route, envelope)])
 
     def slot(self, ref: Ref[Any]) -> Ref[Any]:
         """Return the process that stands for `ref` in moves and routes."""
@@ -237,7 +238,7 @@ class StateMatcher:
         """Return whether a step is one of those that a move encodes."""
         if move.title != title_in(self.context, step.title):
             return False
-        route = next((each for each in move.about if isinstance(each, Route)), None)
+        route = next((subject for subject in move.about if isinstance(subject, Route)), None)
         if route is None or step.envelope is None:
             return step.process is None or self.slot(step.process) in move.about
         if step.kind is Kind.LOSE:  # one route stands for a whole queue
@@ -246,19 +247,19 @@ class StateMatcher:
 
     def _unordered(self, network: UnorderedEncoding, route: Route, envelopes: list[Envelope]) -> Formula:
         if isinstance(network, MultisetEncoding):
-            copies, counts = Counter(each.message for each in envelopes), network.held[route]
+            copies, counts = Counter(envelope.message for envelope in envelopes), network.held[route]
             return copies.keys() <= counts.keys() and all_of(_scalar(n, copies[m]) for m, n in counts.items())
-        payloads = {groups.pack(self.context, route, *each) for each in envelopes}
-        concrete = frozenset(each.items if isinstance(each, v.SymTuple) else each for each in payloads)
+        payloads = {groups.pack(self.context, route, *envelope) for envelope in envelopes}
+        concrete = frozenset(payload.items if isinstance(payload, v.SymTuple) else payload for payload in payloads)
         return self._cached(t.SetT(groups.payload_type(self.context, route)), network.messages(route), concrete)
 
     def _positions(self, network: PositionEncoding, ends: Any, queue: list[Any]) -> Iterator[Formula]:
         head, tail = network.spans.get(ends, Span())
         yield same_term(v.to_term(tail), v.to_term(plus(head, len(queue))))
         routes = [route for route in network.held if route.ends == ends]
-        yield all(any(route.message.cls is type(each) for route in routes) for each in queue)
+        yield all(any(route.message.cls is type(queued) for route in routes) for queued in queue)
         for route in routes:
-            own = tuple((i, each) for i, each in enumerate(queue) if route.message.cls is type(each))
+            own = tuple((i, queued) for i, queued in enumerate(queue) if route.message.cls is type(queued))
             pairs = network.held[route]
             if (key := (id(pairs), (id(head), own))) not in self.known:
                 self.known[key] = (pairs, head), self._queued(route, pairs, head, own)
@@ -266,17 +267,20 @@ class StateMatcher:
 
     def _queued(self, route: Route, pairs: v.Set, head: Value, own: Sequence[tuple[int, Any]]) -> Formula:
         """Encode that a route holds exactly these messages, each at its distance from the head of the queue."""
-        places, rows = [(v.to_term(plus(head, i)), each) for i, each in own], []
+        places, rows = [(v.to_term(plus(head, i)), queued) for i, queued in own], []
         for r in set_items(pairs):
             position, message = v.to_term(r.item.items[0]), r.item.items[1]
             rows.append((r, [conj(same_term(position, at), self.value(route.message, message, m)) for at, m in places]))
         return _same_members(rows, own)
 
     def _queue(self, network: QueueEncoding, ends: Any, queue: list[Any]) -> Iterator[Formula]:
-        held, types = network.held.get(ends, EMPTY), [each.message for each in self.context.class_of(ends[1]).handlers]
+        held, types = (
+            network.held.get(ends, EMPTY),
+            [handler.message for handler in self.context.class_of(ends[1]).handlers],
+        )
         yield len(held.items) >= len(queue) and _scalar(held.length, len(queue))
         for item, message in zip(held.items, queue, strict=False):
-            number = [each.cls for each in types].index(type(message))
+            number = [record.cls for record in types].index(type(message))
             yield item is not None and _scalar(item.items[0], type(message))
             yield item is not None and self.value(types[number], item.items[1 + number], message)
 
@@ -318,11 +322,13 @@ def _member(sort: z3.SortRef, concrete: Any) -> z3.ExprRef:
 def _symbol_types(context: EncodingContext) -> list[t.SymbolT]:
     """Return the symbol types of any size in fields, messages and parameters."""
     program = context.program
-    fields = (*program.shared, *(each for process in program.processes for each in process.fields))
-    parameters = (each for function in program.functions.values() for each in function.parameters)
+    fields = (*program.shared, *(field for process in program.processes for field in process.fields))
+    parameters = (parameter for function in program.functions.values() for parameter in function.parameters)
     types = list(
-        dict.fromkeys([*(each.type for each in fields), *(each.type for each in parameters), *heard_classes(program)])
+        dict.fromkeys(
+            [*(field.type for field in fields), *(parameter.type for parameter in parameters), *heard_classes(program)]
+        )
     )
     for type_ in types:
         types += [part for part in dict.fromkeys(ir.parts(type_)) if part not in types]
-    return [each for each in types if isinstance(each, t.SymbolT) and context.is_unbounded_symbol(each)]
+    return [symbol for symbol in types if isinstance(symbol, t.SymbolT) and context.is_unbounded_symbol(symbol)]

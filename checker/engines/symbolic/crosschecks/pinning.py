@@ -41,7 +41,11 @@ class PinnedState:
         if (model := self.result.model) is None:
             return False
         pinned = set(map(id, self._pins))
-        new = [each for each in (*formulas, *self._matcher.parameters()) if each is False or id(each) not in pinned]
+        new = [
+            formula
+            for formula in (*formulas, *self._matcher.parameters())
+            if formula is False or id(formula) not in pinned
+        ]
         rest = [model.eval(as_term(all_of([*new, *self._order_axioms(new)]))), *_universes(model)]
         return solve_once(rest, RLIMIT, self._seconds).sat is Sat.SAT
 

@@ -73,7 +73,7 @@ class UnboundedCheck:
             with suppress(ModelError, EncodingTimeout), encoding_limit(self._seconds):
                 is_confirmed = compare()
             counts[unit if is_confirmed else "undecided"] += 1
-        for system, _, _, state, _ in (each for each in samples if each.reachable):
+        for system, _, _, state, _ in (sample for sample in samples if sample.reachable):
             for name in self._false_in(system, state) or ():
                 raise SelfCheckFailed(f"the solver proved {name}, which is false in {_describe(system, state)}")
         return counts
@@ -107,7 +107,7 @@ class UnboundedCheck:
     def _false_in(self, system: System, state: State) -> frozenset[str] | None:
         """Return the properties that a state violates, or None if one raises."""
         try:
-            return frozenset(each.name for each in self._evaluator(system).broken(state))
+            return frozenset(broken.name for broken in self._evaluator(system).broken(state))
         except PropertyFailed:
             return None
 
@@ -138,7 +138,7 @@ class UnboundedCheck:
         for sample in self._random.choices(samples, k=SPLICES) if samples else ():
             # A Byzantine process has its initial fields and no stored messages, so the placements must agree.
             faulty = sample.system.faulty
-            alike = [each for each in pools[sample.system] if faulty(each) == faulty(sample.after)]
+            alike = [pooled for pooled in pools[sample.system] if faulty(pooled) == faulty(sample.after)]
             state = _splice(sample.after, self._random.choice(alike), self._random)
             with suppress(PropertyFailed):
                 if (false := self._false_in(sample.system, state)) and not sample.system.broken_assumption(state):
@@ -146,7 +146,7 @@ class UnboundedCheck:
         while counterexamples := [
             (system, state, false & wanted) for system, state, false in counterexamples if false & wanted
         ]:
-            system, state, false = max(counterexamples, key=lambda each: len(each[2]))
+            system, state, false = max(counterexamples, key=lambda example: len(example[2]))
             wanted -= false
             yield system, state, sorted(false)
 
@@ -174,9 +174,13 @@ class UnboundedCheck:
             return pinned.admits([*facts, any_of([failed, all_of(taken)])])
 
         transitions = (self._taken(move) for move in self._moves if matcher.stands_for(move, step))
-        steps = [(each.enabled, each.failed, each.facts, each.state) for each in transitions if each]
+        steps = [
+            (transition.enabled, transition.failed, transition.facts, transition.state)
+            for transition in transitions
+            if transition
+        ]
         what = f"the unbounded encoding lacks the step {step.title} from {_describe(system, before)} to {after}"
-        is_confirmed = _require((answer(*each) for each in steps), what)
+        is_confirmed = _require((answer(*encoded) for encoded in steps), what)
         if self._k > 1:  # the earlier steps of a k-induction merge all moves
             is_confirmed &= _require([answer(*self._any_step)], what)
         return is_confirmed
@@ -196,32 +200,36 @@ class UnboundedCheck:
         program, kept = self._context.program, self._induction.moves.histories
         omitted = (program.functions[name] for name in program.histories if name not in kept)
         read = (program.functions[p.function] for p in (*self._induction.assumed, *self._induction.others))
-        return frozenset(name for each in omitted for name in fields_written(program, each)) - fields_read(
+        return frozenset(name for function in omitted for name in fields_written(program, function)) - fields_read(
             program, *read
         )
 
     @cached_property
     def _footprints(self) -> list[tuple[ir.Property, Footprint]]:
-        return [(each, Footprint.of(self._context.program, each)) for each in self._induction.assumed]
+        return [(assumed, Footprint.of(self._context.program, assumed)) for assumed in self._induction.assumed]
 
     def _values_after(self, sample: Sample, state: SymbolicState) -> Iterator[Formula]:
         """Yield the values of the step invariants, and of some properties that the step may change."""
         assert sample.before is not None
-        changed = [each for each, footprint in self._footprints if not footprint.is_same(self._start, state)]
+        changed = [assumed for assumed, footprint in self._footprints if not footprint.is_same(self._start, state)]
         yield from self._values(sample, state, self._random.sample(changed, min(len(changed), self._optional)))
         # The search has found every step invariant true on this step.
-        exempt = {each.name for each in properties(sample.system.shape) if each.on_step and each.exempts(sample.step)}
-        for each in self._induction.others:
-            if each.name not in exempt:
-                encoded = encode_property(each, self._start, state)
+        exempt = {
+            assumed.name
+            for assumed in properties(sample.system.shape)
+            if assumed.on_step and assumed.exempts(sample.step)
+        }
+        for other in self._induction.others:
+            if other.name not in exempt:
+                encoded = encode_property(other, self._start, state)
                 yield from (encoded.holds, *encoded.facts)
 
     def _values(self, sample: Sample, state: SymbolicState, claims: Sequence[ir.Property]) -> list[Formula]:
         """Encode that properties have the values that the reference engine gives them after a step."""
         if (false := self._false_in(sample.system, sample.after)) is None:
             return []
-        encoded = ((each.name not in false, encode_property(each, state)) for each in claims)
-        return [formula for value, each in encoded for formula in (iff(each.holds, value), *each.facts)]
+        encoded = ((claim.name not in false, encode_property(claim, state)) for claim in claims)
+        return [formula for value, encoding in encoded for formula in (iff(encoding.holds, value), *encoding.facts)]
 
 
 def _require(answers: Iterable[Sat], what: str) -> bool:

@@ -448,7 +448,7 @@ class Tally(v.Cases):
         return self._values[0] if len(set(self._values)) == 1 else None
 
     def where(self, holds: Callable[[Any], bool]) -> Formula:
-        first, *_ = truths = [bool(holds(each)) for each in self._values]
+        first, *_ = truths = [bool(holds(value)) for value in self._values]
         changes = [count for count in range(1, len(truths)) if truths[count] != truths[count - 1]]
         if len(changes) != 1:
             return super().where(holds) if changes else first
@@ -456,12 +456,15 @@ class Tally(v.Cases):
         return neg(reached) if first else reached
 
     def map(self, function: Callable[[Any], Any]) -> Tally:
-        return Tally(self._formulas, [function(each) for each in self._values])
+        return Tally(self._formulas, [function(value) for value in self._values])
 
 
 def count_true(formulas: Sequence[Formula]) -> v.Cases:
     """Encode the number of true formulas."""
-    sure, unsure = sum(each is True for each in formulas), [each for each in formulas if not isinstance(each, bool)]
+    sure, unsure = (
+        sum(formula is True for formula in formulas),
+        [formula for formula in formulas if not isinstance(formula, bool)],
+    )
     return Tally(unsure, range(sure, sure + len(unsure) + 1)) if unsure else v.constant(sure)
 
 

@@ -30,7 +30,7 @@ def is_count(value: Value) -> bool:
 
 def count_processes(context: EncodingContext, e: ir.Expr, some: v.Set) -> v.SymCount | v.SymCardinality | None:
     """Return the size of a set of processes, or None if none of them is in a cluster of any size."""
-    clusters = {"" if isinstance(each.item, v.Cases) else each.item.sort().name() for each in set_items(some)}
+    clusters = {"" if isinstance(item.item, v.Cases) else item.item.sort().name() for item in set_items(some)}
     if clusters == {""}:
         return None
     if len(clusters) > 1:
@@ -43,8 +43,8 @@ def count_processes(context: EncodingContext, e: ir.Expr, some: v.Set) -> v.SymC
 
 def operands(left: Value, right: Value, place: Place) -> tuple[z3.ArithRef, z3.ArithRef, v.SymCount]:
     """Return two operands as terms over `SIZE` and `TOTAL`, and a count that says what those stand for."""
-    one, other = (_as_count(each, place) for each in (left, right))
-    clusters = {each.cluster for each in (one, other)} - {""}
+    one, other = (_as_count(operand, place) for operand in (left, right))
+    clusters = {count.cluster for count in (one, other)} - {""}
     if len(clusters) > 1 or (one.of is not None and other.of is not None and one.of is not other.of):
         raise _not_a_majority(place)
     return one.term, other.term, v.SymCount(TOTAL, clusters.pop(), other.of if one.of is None else one.of)

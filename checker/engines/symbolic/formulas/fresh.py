@@ -195,7 +195,7 @@ def _variable(name: str, sort: z3.SortRef, at: Sequence[z3.ExprRef]) -> Any:
     if not at:
         return z3.Const(name, sort)
     sorts = [*map(sort_of_term, at), sort]
-    key = (name, *[each.ast.value for each in sorts])
+    key = (name, *[argument_sort.ast.value for argument_sort in sorts])
     if key not in _FUNCTIONS:
         _FUNCTIONS[key] = z3.Function(name, *sorts)
     return make_application(_FUNCTIONS[key], at)

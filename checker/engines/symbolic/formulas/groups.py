@@ -63,7 +63,7 @@ def identity(context: EncodingContext, ref: Ref[Any]) -> Value:
 def is_in(ref: Value, clusters: Collection[str]) -> Formula:
     """Encode that an identity is in one of these clusters."""
     if isinstance(ref, v.Cases):
-        return ref.where(lambda each: each.cluster in clusters)
+        return ref.where(lambda candidate: candidate.cluster in clusters)
     return ref.sort().name() in clusters
 
 
@@ -90,7 +90,7 @@ def read_field(process: v.SymProcess, name: str) -> Value:
 
 def actor_fields(context: EncodingContext, ref: Ref[Any], group: GroupFields) -> Fields:
     """Return the fields of a cluster's actor before the step."""
-    return {each.name: group.read(each.name, identity(context, ref)) for each in context.class_of(ref).fields}
+    return {field.name: group.read(field.name, identity(context, ref)) for field in context.class_of(ref).fields}
 
 
 def processes(group: v.SymGroup, apart: bool) -> Iterator[v.GuardedItem]:

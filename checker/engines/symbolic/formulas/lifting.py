@@ -82,9 +82,11 @@ def enumerate_concrete(type_: t.Type, value: Value) -> Iterator[tuple[Any, Formu
         case t.RecordT(cls=cls, items=items):
             yield from ((cls(*concrete), guard) for concrete, guard in _enumerate_product(items, value.items))
         case t.UnionT(items=records):
-            for record, each in zip(records, value.items, strict=True):
+            for record, variant in zip(records, value.items, strict=True):
                 yield from (
-                    (concrete, guard) for concrete, guard in _enumerate_optional(record, each) if concrete is not None
+                    (concrete, guard)
+                    for concrete, guard in _enumerate_optional(record, variant)
+                    if concrete is not None
                 )
         case t.SentT(message=message):
             ends = t.NoneT()
@@ -117,7 +119,7 @@ def _enumerate_product(types: Iterable[t.Type], items: tuple[Value, ...]) -> Ite
 def _enumerate_sequence(item: t.Type, value: v.SymSequence) -> Iterator[tuple[Any, Formula]]:
     for length, guard in value.length.of.items():
         items = value.items[:length]
-        if len(items) != length or any(each is None for each in items):
+        if len(items) != length or any(listed is None for listed in items):
             # This length is infeasible; see `sequence_items`.
             continue
         for concrete, own in _enumerate_product((item,) * length, items):
@@ -135,9 +137,9 @@ def _enumerate_set(value: v.SymBitSet) -> Iterator[tuple[Any, Formula]]:
 
 def _enumerate_map(type_: t.Type, value: v.SymTable) -> Iterator[tuple[Any, Formula]]:
     choices = [
-        [(item, conj(value.has(k), g)) for item, g in enumerate_concrete(type_, each)] for k, each in value.of.items()
+        [(item, conj(value.has(k), g)) for item, g in enumerate_concrete(type_, entry)] for k, entry in value.of.items()
     ]
-    ways = [(*each, (_MISSING, neg(value.has(key)))) for key, each in zip(value.of, choices, strict=True)]
+    ways = [(*present, (_MISSING, neg(value.has(key)))) for key, present in zip(value.of, choices, strict=True)]
     for combination in itertools.product(*ways):
         guard = all_of(guard for _, guard in combination)
         if guard is not False:

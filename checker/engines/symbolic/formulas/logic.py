@@ -165,7 +165,7 @@ def exists(variables: Sequence[z3.ExprRef], body: Formula) -> Formula:
     left, solved = list(variables), body
     while left and not isinstance(solved, bool) and (definition := _find_definition(left, solved)) is not None:
         variable, term = definition
-        left = [each for each in left if _id(each) != _id(variable)]
+        left = [other for other in left if _id(other) != _id(variable)]
         replaced = substitute(solved, [variable], [term])
         solved = all_of([term_at(part) for part in flatten(_id(replaced), z3.Z3_OP_AND) if not _is_reflexive(part)])
     if isinstance(solved, bool):
@@ -181,7 +181,7 @@ def _bind(variables: Sequence[z3.ExprRef], body: z3.BoolRef) -> z3.BoolRef:
     context, count = _CONTEXT.ref(), len(variables)
     named = z3.BoolRef(z3.Z3_mk_exists_const(context, 1, count, _array(variables), 0, None, body.ast), _CONTEXT)
     inside = z3.BoolRef(z3.Z3_get_quantifier_body(context, named.ast), _CONTEXT)
-    sorts = (z3.Sort * count)(*[z3.Z3_get_sort(context, each.ast) for each in variables])
+    sorts = (z3.Sort * count)(*[z3.Z3_get_sort(context, variable.ast) for variable in variables])
     names = (z3.Symbol * count)(*[z3.Z3_mk_string_symbol(context, f"bound{i}") for i in range(count)])
     return z3.BoolRef(z3.Z3_mk_exists(context, 1, 0, None, count, sorts, names, inside.ast), _CONTEXT)
 
@@ -198,7 +198,7 @@ def is_true_in(model: z3.ModelRef, formula: Formula) -> bool:
 
 def _find_definition(variables: Sequence[z3.ExprRef], body: z3.BoolRef) -> tuple[z3.ExprRef, z3.ExprRef] | None:
     """Find a conjunct `variable == term` and return its two sides."""
-    bound = {_id(each): each for each in variables}
+    bound = {_id(quantified): quantified for quantified in variables}
     for part in flatten(_id(body), z3.Z3_OP_AND):
         if operator_at(part) == z3.Z3_OP_EQ:
             for one, other in permutations(operands_at(part)):

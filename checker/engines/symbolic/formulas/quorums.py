@@ -57,7 +57,7 @@ def _intersection(belongs: z3.FuncDeclRef) -> Formula:
 
 def axioms(context: EncodingContext) -> list[Formula]:
     """Return the axiom that any two quorums intersect, for each abstracted `@quorum` method and cluster."""
-    methods = [membership(each.name, context.sort(member_type(each))) for each in quorum_methods(context)]
+    methods = [membership(function.name, context.sort(member_type(function))) for function in quorum_methods(context)]
     clusters = [membership(name, z3.DeclareSort(name)) for name in sorted(context.any_clusters)]
     return [_intersection(belongs) for belongs in (*methods, *clusters)]
 

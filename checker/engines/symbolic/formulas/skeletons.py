@@ -165,8 +165,8 @@ def key_set(context: EncodingContext, type_: t.Type) -> v.Set:
         return any_of(matches(skeleton, key) for skeleton in shapes)
 
     def elements() -> Iterator[v.GuardedItem]:
-        for skeleton, each in zip(shapes, enumerate_domain(context, type_), strict=True):
-            yield replace(each, guard=within(skeleton, each.variables))
+        for skeleton, element in zip(shapes, enumerate_domain(context, type_), strict=True):
+            yield replace(element, guard=within(skeleton, element.variables))
 
     if type_ not in context.key_sets:
         shapes = list(skeletons(context, type_))

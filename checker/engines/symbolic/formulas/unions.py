@@ -24,9 +24,10 @@ def split_variants(value: Value, type_: ir.Type, present: Formula = True) -> ByC
             return split_variants(value.item, item, conj(present, value.present))
         case ir.UnionT(items=records):
             variants = (
-                split_variants(each, ir.OptionalT(r), present) for r, each in zip(records, value.items, strict=True)
+                split_variants(optional, ir.OptionalT(r), present)
+                for r, optional in zip(records, value.items, strict=True)
             )
-            return {cls: record for each in variants for cls, record in each.items()}
+            return {cls: record for variant in variants for cls, record in variant.items()}
     assert isinstance(type_, ir.RecordT)
     return {type_.cls: v.SymOptional(present, value)}
 

@@ -218,8 +218,8 @@ def to_term(value: Value, sort: z3.SortRef | None = None) -> Any:
     known = order.literal if sort is not None and sort.ast.value == order.SORT.ast.value else _numeral
     (last, _), *rest = reversed(list(value.of.items()))
     result: Any = known(last)
-    for each, guard in rest:
-        result = make_conditional(as_term(guard), known(each), result)
+    for concrete, guard in rest:
+        result = make_conditional(as_term(guard), known(concrete), result)
     return result
 
 
@@ -258,5 +258,5 @@ def to_terms(one: Value, other: Value) -> tuple[Any, Any]:
 
 def guard_cases(value: Cases, guard: Formula) -> Iterator[tuple[Any, Formula]]:
     """Yield the cases of a value, with `guard` conjoined to each."""
-    for each, own in value.of.items():
-        yield each, conj(guard, own)
+    for concrete, own in value.of.items():
+        yield concrete, conj(guard, own)

@@ -51,7 +51,7 @@ class Candidates:
     ) -> None:
         context, names = grammar.context, grammar.names
         self.clauses: dict[str, Clause] = {}
-        self.compiled = {each.name: each for each in context.program.properties}
+        self.compiled = {declared.name: declared for declared in context.program.properties}
         self.dropped: set[str] = set()
         self.reads_history = grammar.history
         self._protocol = protocol
@@ -60,7 +60,7 @@ class Candidates:
         self._compile = compile_
         self._random = Random(seed)
         self._sampler = Sampler(protocol, self._random)
-        self._declared = {each.name: each for each in properties(self._sampler.system.shape)}
+        self._declared = {declared.name: declared for declared in properties(self._sampler.system.shape)}
         self._grammar = grammar
         invariants = context.program.invariants
         self._invariants = [p.name for p in invariants if not reads_any(context.program, p.function, grammar.hidden)]
@@ -74,30 +74,30 @@ class Candidates:
     @cached_property
     def _explorers(self) -> list[Sampler]:
         larger = (enlarged(self._protocol, self._context, more, EXTRA_CAPACITY) for more in (2, 1))
-        distinct = {tuple(each.parameters.items()): each for each in larger}
+        distinct = {tuple(protocol.parameters.items()): protocol for protocol in larger}
         logs = [field.name for field in self._lists]
         if self.reads_history:
             fields = (field for process in self._context.program.processes for field in process.fields)
             logs += [f.name for f in fields if isinstance(f.type, ir.MapT) and self._grammar.is_slot(f.type.key)]
-        return [Sampler(each, self._random, logs) for each in distinct.values()]
+        return [Sampler(protocol, self._random, logs) for protocol in distinct.values()]
 
     @cached_property
     def _derived(self) -> tuple[list[Template], list[Template]]:
         """The templates that follow the steps, and those that come only after them. Logs need the first samples."""
-        clusters = [Subjects(self._grammar, each) for each in self._context.program.clusters]
-        items = dict.fromkeys(ir.parts(each.type)[0] for each in self._lists)
+        clusters = [Subjects(self._grammar, cluster) for cluster in self._context.program.clusters]
+        items = dict.fromkeys(ir.parts(field.type)[0] for field in self._lists)
         logs = [LogTemplates(clusters, item, self._tables) for item in items]
         # Items come first: a looser fact that excludes the same state would lead the search astray.
-        first = [template for each in logs for template in each.whole()]
-        later = [template for each in logs for template in each.guarded()]
+        first = [template for templates in logs for template in templates.whole()]
+        later = [template for templates in logs for template in templates.guarded()]
         if self.reads_history:
             first += derive_templates(clusters)
-            later += [template for each in clusters for template in maxima(each)]
+            later += [template for subjects in clusters for template in maxima(subjects)]
         return first, later
 
     def explore(self) -> None:
         """Sample more reachable states."""
-        self._add([view for each in self._explorers for view in each.sample(SAMPLE_STEPS)])
+        self._add([view for explorer in self._explorers for view in explorer.sample(SAMPLE_STEPS)])
 
     def explore_from(self, states: Sequence[State]) -> None:
         """Treat states of the current instance, and some of their successors, as reachable."""
@@ -171,18 +171,22 @@ class Candidates:
             if cost == DECLARED_COST:
                 others = (name for name in self._invariants if name not in self.dropped)
                 yield from (name for name in others if not self._is_true(name, view) and self.holds_in_samples(name))
-            remaining = (each for each in self._clauses(view, cost, rows) if each.text not in self.dropped)
+            remaining = (
+                candidate for candidate in self._clauses(view, cost, rows) if candidate.text not in self.dropped
+            )
             rivals, postponed = postponed, []
             for clause in itertools.islice(remaining, RIVALS):
                 # A variable that no literal mentions is one more condition in disguise.
                 (rivals if clause.uses_all_variables else postponed).append(clause)
-            for clause in sorted(rivals, key=lambda each: each.size):
+            for clause in sorted(rivals, key=lambda candidate: candidate.size):
                 self.clauses[clause.text] = clause
                 yield clause.text
         # Unconnected clauses often hold by coincidence, and so come last.
         for cost in range(1, MAX_UNCONNECTED_LITERALS + 2):
-            remaining = (each for each in self._clauses(view, cost, rows, False) if each.text not in self.dropped)
-            for clause in sorted(itertools.islice(remaining, RIVALS), key=lambda each: each.size):
+            remaining = (
+                candidate for candidate in self._clauses(view, cost, rows, False) if candidate.text not in self.dropped
+            )
+            for clause in sorted(itertools.islice(remaining, RIVALS), key=lambda candidate: candidate.size):
                 self.clauses[clause.text] = clause
                 yield clause.text
         for clause in postponed:
@@ -192,7 +196,7 @@ class Candidates:
     def _clauses(
         self, view: View, cost: int, rows: dict[Template, list[Row]], connected: bool = True
     ) -> Iterator[Clause]:
-        for template in (each for each in self._templates if connected or each.cost):
+        for template in (usable for usable in self._templates if connected or usable.cost):
             if 0 <= (length := cost - template.cost) <= template.longest:
                 if template not in rows:
                     rows[template] = template.rows(view.protocol)

@@ -48,10 +48,10 @@ class Phrase(NamedTuple):
 
     def as_atom(self) -> Term:
         """Return the atom for a closed condition."""
-        code = [piece for each in self.code for piece in _pieces(each)]
-        parts = list(dict.fromkeys(each for each in code if isinstance(each, Term)))
-        form = "".join(f"{{{parts.index(each)}}}" if isinstance(each, Term) else each for each in code)
-        words = "".join(each.text if isinstance(each, Term) else each for each in self.words)
+        code = [piece for fragment in self.code for piece in _pieces(fragment)]
+        parts = list(dict.fromkeys(piece for piece in code if isinstance(piece, Term)))
+        form = "".join(f"{{{parts.index(piece)}}}" if isinstance(piece, Term) else piece for piece in code)
+        words = "".join(piece.text if isinstance(piece, Term) else piece for piece in self.words)
         return replace(atom(form, f"not ({form})", *parts), words=words.strip())
 
 
@@ -74,8 +74,8 @@ def was_sent(grammar: Grammar, pattern: Pattern, name: str = "sent", such_that: 
     for end, value in (("sender", pattern.sender), ("to", pattern.to)):
         if value is not None:
             tests.append((f"{name}.{end} == ", value))
-    tests += [(f"{name}.message.{each.field} {each.operator} ", each.value) for each in pattern.matches]
-    fields = [(each.field + each.operator.replace("==", "="), each.value) for each in pattern.matches]
+    tests += [(f"{name}.message.{match.field} {match.operator} ", match.value) for match in pattern.matches]
+    fields = [(match.field + match.operator.replace("==", "="), match.value) for match in pattern.matches]
     words = [pattern.sender or "some process", f" has sent {pattern.message}(", *_joined(", ", fields), ")"]
     if pattern.to is not None:
         words += [" to ", pattern.to]

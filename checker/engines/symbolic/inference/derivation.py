@@ -21,8 +21,8 @@ from .terms import Term, atom, differ
 def derive_templates(clusters: Sequence[Subjects]) -> list[Template]:
     """Return the templates for all clusters: those without existential claims, and then the others."""
     derivations = list(map(_Derivation, clusters))
-    simple = [template for each in derivations for template in each.relations()]
-    return simple + [template for each in derivations for template in each.causes()]
+    simple = [template for derivation in derivations for template in derivation.relations()]
+    return simple + [template for derivation in derivations for template in derivation.causes()]
 
 
 class _Derivation:
@@ -53,7 +53,7 @@ class _Derivation:
     def _sender_state(self, sent: Subject) -> Template:
         """Relate a message to what was true when it was sent, and stays true."""
         own = self._own
-        atoms = [*sent.guards, *(each for peer in sent.peers for each in comparisons(sent.actor, peer))]
+        atoms = [*sent.guards, *(comparison for peer in sent.peers for comparison in comparisons(sent.actor, peer))]
         for one, other in itertools.combinations(sent.keys, 2):
             atoms += own.comparisons([one], [other])
         if sent.process:
@@ -116,7 +116,7 @@ class _Derivation:
         """Yield the templates which say that other messages were sent."""
         own, process = self._own, self._own.process()
         members, messages = list(own.members(process)), list(map(own.message, own.sends))
-        contents = [each for message in messages for each in own.members(message) if each.is_slot]
+        contents = [member for message in messages for member in own.members(message) if member.is_slot]
         for subject in (*members, process, *messages, *contents):
             is_state = subject is process or (subject in members and subject.is_slot)
             claims = list(decisions(own, subject)) if is_state else []
@@ -139,7 +139,7 @@ class _Derivation:
         """Name the message from which a value came, or with which it was announced."""
         own = self._own
         is_tally = len(subject.loops) > 1 and not subject.is_slot
-        bounds = [each for each in subject.keys if is_tally and each.term not in subject.slots]
+        bounds = [key for key in subject.keys if is_tally and key.term not in subject.slots]
         for message in dict.fromkeys((*own.receives, *own.sends)):
             if str(message) == subject.name:
                 continue
@@ -158,8 +158,10 @@ class _Derivation:
                     yield f"backed by {message}", was_sent(self._grammar, Pattern(message, matches, sender, to))
 
     def _peers_at(self, message: ir.RecordT, end: int, subject: Subject) -> list[Term]:
-        types = [ir.RefT(each.process.classes[0]) for each in self._own.clusters_at(message, end)]
-        return [peer for peer in subject.peers if any(is_comparable(payload(peer.type), each) for each in types)]
+        types = [ir.RefT(cluster.process.classes[0]) for cluster in self._own.clusters_at(message, end)]
+        return [
+            peer for peer in subject.peers if any(is_comparable(payload(peer.type), ref_type) for ref_type in types)
+        ]
 
 
 def _other_slots(one: Subject, other: Subject) -> Iterator[Term]:

@@ -30,7 +30,7 @@ class Flows:
             for node in ir.walk(function):
                 self._record(function.name, node)
         self.heard = heard_classes(program, *process.steps)
-        self.tallied = [*(each.message for each in process.handlers if self._collects(each)), *self.heard]
+        self.tallied = [*(handler.message for handler in process.handlers if self._collects(handler)), *self.heard]
 
     def links(self, one: Site, other: Site) -> bool:
         """Return whether assignments, messages and tests of equality connect two sites."""
@@ -42,8 +42,8 @@ class Flows:
 
     def _collects(self, handler: ir.Handler) -> bool:
         nodes = walk_reachable(self._program, self._program.functions[handler.function])
-        for node in (each for each in nodes if isinstance(each, ir.Assign)):
-            read = {each.name for each in ir.walk(*node.values) if isinstance(each, ir.ReadField)}
+        for node in (assignment for assignment in nodes if isinstance(assignment, ir.Assign)):
+            read = {part.name for part in ir.walk(*node.values) if isinstance(part, ir.ReadField)}
             for target in node.targets:
                 if isinstance(target.type, ir.SetT | ir.MapT) and target.name in read and _has_identity(target.type):
                     return True
@@ -56,7 +56,7 @@ class Flows:
                     site = target.name if isinstance(target, ir.ToField) else (function, target.name)
                     self._linked.union(site, *_sources(function, value))
             case ir.For(target=pattern, iterable=items) | ir.Generator(target=pattern, iterable=items):
-                bound = ((function, each.name) for each in ir.walk(pattern) if isinstance(each, ir.Pattern))
+                bound = ((function, part.name) for part in ir.walk(pattern) if isinstance(part, ir.Pattern))
                 self._linked.union(*bound, *_sources(function, items))
             case ir.MakeRecord(type=ir.RecordT(cls=cls, names=names), items=values):
                 for name, value in zip(names, values, strict=True):
@@ -74,7 +74,7 @@ class Flows:
 
 
 def _has_identity(type_: ir.Type) -> bool:
-    return any(isinstance(each, ir.RefT) for each in types_in(type_))
+    return any(isinstance(part, ir.RefT) for part in types_in(type_))
 
 
 def _sources(function: str, node: ir.Node) -> Iterator[Site]:

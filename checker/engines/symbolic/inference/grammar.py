@@ -70,14 +70,14 @@ class Grammar:
         for cluster in self.program.clusters:
             loop = self.loop(self.processes(cluster), suffix)
             yield from self._nested(loop, suffix)
-        types = (each for field in self.program.shared for each in types_in(field.type))
-        for symbol in dict.fromkeys(each for each in types if isinstance(each, ir.SymbolT)):
+        types = (part for field in self.program.shared for part in types_in(field.type))
+        for symbol in dict.fromkeys(part for part in types if isinstance(part, ir.SymbolT)):
             yield from self._nested(self.loop(self._domain(symbol), suffix), suffix)
         for message in dict.fromkeys(route.message for route in self.context.routes):
             yield (self.loop(self.messages(message), suffix),)
-        for each in self._global_terms:
-            if isinstance(each.type, ir.SetT) and not isinstance(each.type.item, ir.EnumT | ir.SymbolT | ir.SetT):
-                yield (self.loop(each, suffix),)
+        for whole in self._global_terms:
+            if isinstance(whole.type, ir.SetT) and not isinstance(whole.type.item, ir.EnumT | ir.SymbolT | ir.SetT):
+                yield (self.loop(whole, suffix),)
 
     def processes(self, cluster: ir.ClusterOf) -> Term:
         """Return the term for the processes of a cluster."""
@@ -90,9 +90,9 @@ class Grammar:
 
     def _nested(self, loop: Loop, suffix: str) -> Iterator[tuple[Loop, ...]]:
         yield (loop,)
-        for each in self._terms((loop,), follow=False):
-            if isinstance(each.type, ir.SetT) and loop.variable.text in each.variables and not each.guards:
-                yield loop, self.loop(each, f"{suffix}", taken=loop.variable.text)
+        for inner in self._terms((loop,), follow=False):
+            if isinstance(inner.type, ir.SetT) and loop.variable.text in inner.variables and not inner.guards:
+                yield loop, self.loop(inner, f"{suffix}", taken=loop.variable.text)
 
     def loop(self, source: Term, suffix: str, taken: str = "") -> Loop:
         """Return a quantifier over a collection, whose variables end in `suffix`."""
@@ -109,7 +109,7 @@ class Grammar:
         if not isinstance(item, ir.TupleT) or len(item.items) < 2:
             variable = Term(fresh(item), item)
             return Loop(f"for {variable.text} in {source.text}", source, variable, (variable,))
-        names = [fresh(each) for each in item.items]
+        names = [fresh(part) for part in item.items]
         variable = Term(", ".join(names), item)
         items = (Term(name, item.items[i], f"{{0}}[{i}]", (variable,)) for i, name in enumerate(names))
         return Loop(f"for {variable.text} in {source.text}", source, variable, tuple(items))
@@ -131,9 +131,9 @@ class Grammar:
         ]
         helpers = [f for f in self._helpers(ir.ProtocolT(self.program.cls)) if not f.parameters]
         results = [self._own(f"{_method(f)}()", f.returns) for f in helpers]
-        sets = [each for each in results if isinstance(each.type, ir.SetT)]
-        records = [each for each in results if isinstance(each.type, ir.RecordT)]
-        return [*(part for each in (*fields, *sets) for part in self.components(each)), *records]
+        sets = [result for result in results if isinstance(result.type, ir.SetT)]
+        records = [result for result in results if isinstance(result.type, ir.RecordT)]
+        return [*(part for whole in (*fields, *sets) for part in self.components(whole)), *records]
 
     def _helpers(self, owner: ir.Type) -> list[ir.Function]:
         return [function for function in self._useful_functions if function.owner == owner]
@@ -142,7 +142,7 @@ class Grammar:
     def _useful_functions(self) -> list[ir.Function]:
         """The pure methods that compute something that no atom over fields says."""
         program, useful = self.program, []
-        entries = {*program.steps, *(each.function for each in program.properties)}
+        entries = {*program.steps, *(declared.function for declared in program.properties)}
         for function in reachable_functions(program, *program.steps, *(p.function for p in program.invariants)):
             nodes = list(walk_reachable(program, *function.body))
             # Membership in a set of messages says little if they can disappear.
@@ -164,20 +164,24 @@ class Grammar:
 
     def _terms(self, loops: Sequence[Loop], follow: bool) -> list[Term]:
         """Return the terms under some quantifiers. With `follow`, include the processes that a variable refers to."""
-        terms = [part for loop in loops for each in loop.terms for part in self.components(each)]
-        owned = {each.text for each in terms if isinstance(each.type, ir.ProcessT)}
-        keys = [each for each in terms if not (each.parts and each.parts[0].text in owned and each.form != "{0}.id")]
+        terms = [part for loop in loops for bound in loop.terms for part in self.components(bound)]
+        owned = {operand.text for operand in terms if isinstance(operand.type, ir.ProcessT)}
+        keys = [
+            operand
+            for operand in terms
+            if not (operand.parts and operand.parts[0].text in owned and operand.form != "{0}.id")
+        ]
         for key in keys if follow else ():
             if isinstance(key.type, ir.RefT) and key.form != "{0}.id" and (cluster := self._cluster(key.type)):
                 terms += self.components(term("{0}[{1}]", cluster.process, self._own(cluster.name, ir.Never()), key))
         terms += self._global_terms
-        for each in list(terms):
-            for value in look_ups(each, keys):
+        for whole in list(terms):
+            for value in look_ups(whole, keys):
                 terms += self.components(value)
         return terms
 
     def _cluster(self, ref: ir.RefT) -> ir.ClusterOf | None:
-        clusters = [each for each in self.program.clusters if issubclass(each.process.classes[0], ref.cls)]
+        clusters = [cluster for cluster in self.program.clusters if issubclass(cluster.process.classes[0], ref.cls)]
         return clusters[0] if len(clusters) == 1 else None
 
     def components(self, whole: Term) -> Iterator[Term]:
@@ -204,8 +208,8 @@ class Grammar:
             case ir.SeqT(most=most):
                 yield term("len({0})", ir.Int(0, most), whole)
             case ir.MapT(key=key, value=value) if not getattr(whole.type, "boxed", False):
-                for each in self.constants(key):
-                    form = f"{{0}}.get({each})" if isinstance(whole.type, ir.DictT) else f"{{0}}[{each}]"
+                for constant in self.constants(key):
+                    form = f"{{0}}.get({constant})" if isinstance(whole.type, ir.DictT) else f"{{0}}[{constant}]"
                     yield term(form, value, whole)
             case ir.TupleT(items=items):
                 yield from (term(f"{{0}}[{i}]", item, whole) for i, item in enumerate(items))
@@ -220,7 +224,7 @@ class Grammar:
                     yield term("{0}.id", ir.RefT(cls), whole)
                 if issubclass(cls, self.liars):
                     yield term(f"{self.names.name(is_faulty)}({{0}})", ir.Bool(), whole)
-                fields_ = next(each.fields for each in self.program.processes if each.type == whole.type)
+                fields_ = next(process.fields for process in self.program.processes if process.type == whole.type)
                 yield from (term(f"{{0}}.{field.name}", field.type, whole) for field in declared(fields_))
                 for function in self._helpers(whole.type):
                     if not function.parameters and isinstance(function.returns, _SCALARS):
@@ -244,29 +248,33 @@ class Grammar:
 
     def is_slot(self, type_: ir.Type) -> bool:
         """Return whether a type, other than an identity, is the key of a stored map or the item of a stored set."""
-        stored = (each.type for each in self._fields if isinstance(each.type, ir.MapT | ir.SetT))
-        return not isinstance(type_, ir.RefT) and any(is_comparable(type_, ir.parts(each)[0]) for each in stored)
+        stored = (field.type for field in self._fields if isinstance(field.type, ir.MapT | ir.SetT))
+        return not isinstance(type_, ir.RefT) and any(
+            is_comparable(type_, ir.parts(collection)[0]) for collection in stored
+        )
 
     @property
     def _fields(self) -> tuple[ir.Field, ...]:
-        return (*self.program.shared, *(field for each in self.program.processes for field in each.fields))
+        return (*self.program.shared, *(field for process in self.program.processes for field in process.fields))
 
     # Atoms
 
     def atoms(self, loops: Sequence[Loop], follow: bool) -> list[Term]:
         """Return the atoms under some quantifiers."""
         terms = self._terms(loops, follow)
-        tests = (each for one in terms for each in self.tests(one))
-        pairs = (each for pair in itertools.combinations(terms, 2) for each in comparisons(*pair))
+        tests = (test for one in terms for test in self.tests(one))
+        pairs = (comparison for pair in itertools.combinations(terms, 2) for comparison in comparisons(*pair))
         # Values are built from the parts of one quantified thing, not from unrelated terms.
-        groups = [self._terms(each, follow=False) for each in grouped(loops)]
-        built = (each for parts in groups for each in (*self._quorums(terms, parts), *self._calls(terms, parts)))
-        members = (each for parts in groups for each in self._memberships(terms, parts))
-        rich = (replace(each, is_rich=True) for each in built)
+        groups = [self._terms(group, follow=False) for group in grouped(loops)]
+        built = (
+            built_atom for parts in groups for built_atom in (*self._quorums(terms, parts), *self._calls(terms, parts))
+        )
+        members = (membership for parts in groups for membership in self._memberships(terms, parts))
+        rich = (replace(built_atom, is_rich=True) for built_atom in built)
         return list(dict.fromkeys([*members, *tests, *pairs, *self._deadlines(terms), *rich]))
 
     def _deadlines(self, terms: list[Term]) -> Iterator[Term]:
-        for pair in itertools.permutations([each for each in terms if is_timer(each.type)], 2):
+        for pair in itertools.permutations([operand for operand in terms if is_timer(operand.type)], 2):
             yield atom(f"{self.names.name(outlasts)}({{0}}, {{1}})", "", *pair)
 
     def constants(self, type_: ir.Type) -> list[str]:
@@ -275,10 +283,10 @@ class Grammar:
             case ir.Bool():
                 return ["True", "False"]
             case ir.EnumT(cls=cls) if issubclass(cls, StringLiteral):
-                quoted = (json.dumps(each, ensure_ascii=False) for each in cls)
-                return [each.replace("{", "{{").replace("}", "}}") for each in quoted]
+                quoted = (json.dumps(choice, ensure_ascii=False) for choice in cls)
+                return [literal.replace("{", "{{").replace("}", "}}") for literal in quoted]
             case ir.EnumT(cls=cls):
-                return [f"{self.names.name(cls)}.{each.name}" for each in cls]
+                return [f"{self.names.name(cls)}.{member.name}" for member in cls]
             case ir.Int(lo=int(lo), hi=int(hi)) if hi - lo <= MAX_CONSTANTS:
                 return list(map(str, range(lo, hi + 1)))
         return []
@@ -316,17 +324,19 @@ class Grammar:
 
     def _constant_sequences(self, one: Term) -> Iterator[object]:
         """Yield the default of a field that starts as a sequence of constants, such as a script or a table."""
-        for field in (each for each in self._fields if one.form == f"{{0}}.{each.name}" and one.type == each.type):
+        for field in self._fields:
+            if one.form != f"{{0}}.{field.name}" or one.type != field.type:
+                continue
             if isinstance(field.default, ir.Literal) and field.default.value:
                 yield field.default.value
 
     def _memberships(self, terms: list[Term], parts: list[Term]) -> Iterator[Term]:
-        for each in terms:
-            if isinstance(each.type, ir.SetT):
-                given = _matching(terms, each.type.item)
-                for member in (*given, *self.constructions(parts, each.type.item)):
-                    is_rich = member not in given or each.text.endswith("()")
-                    yield replace(atom("{0} in {1}", "{0} not in {1}", member, each), is_rich=is_rich)
+        for collection in terms:
+            if isinstance(collection.type, ir.SetT):
+                given = _matching(terms, collection.type.item)
+                for member in (*given, *self.constructions(parts, collection.type.item)):
+                    is_rich = member not in given or collection.text.endswith("()")
+                    yield replace(atom("{0} in {1}", "{0} not in {1}", member, collection), is_rich=is_rich)
 
     def constructions(self, terms: list[Term], type_: ir.Type) -> Iterator[Term]:
         """Yield the tuples or records of a type that can be built from some terms."""
@@ -334,7 +344,7 @@ class Grammar:
             form = self._constructor(type_, [f"{{{i}}}" for i in range(len(type_.items))])
             for items in _combinations(terms, type_.items):
                 copied = {item.parts[0] if item.parts else None for item in items}
-                if len(copied) > 1 or not any(each and each.type == type_ for each in copied):
+                if len(copied) > 1 or not any(source and source.type == type_ for source in copied):
                     yield term(form, type_, *items)
 
     def _constructor(self, type_: ir.TupleT | ir.RecordT, items: Sequence[str]) -> str:
@@ -344,10 +354,12 @@ class Grammar:
 
     def _quorums(self, terms: list[Term], parts: list[Term]) -> Iterator[Term]:
         """Yield quorum tests of stored sets, and of the processes that a global set relates to other terms."""
-        receivers = [each for each in terms if isinstance(each.type, ir.ProcessT) and each.type in self.counting]
-        sets = [each for each in terms if isinstance(each.type, ir.SetT)]
-        voters = [each for each in sets if isinstance(ir.parts(each.type)[0], ir.RefT)]
-        for relation in (each for each in sets if each.variables == {SELF.text}):
+        receivers = [
+            operand for operand in terms if isinstance(operand.type, ir.ProcessT) and operand.type in self.counting
+        ]
+        sets = [operand for operand in terms if isinstance(operand.type, ir.SetT)]
+        voters = [collection for collection in sets if isinstance(ir.parts(collection.type)[0], ir.RefT)]
+        for relation in (collection for collection in sets if collection.variables == {SELF.text}):
             item = ir.parts(relation.type)[0]
             if isinstance(item, ir.TupleT | ir.RecordT) and item.items[1:] and isinstance(item.items[0], ir.RefT):
                 member = self._constructor(item, ["voter", *(f"{{{i + 1}}}" for i in range(1, len(item.items)))])
@@ -356,17 +368,17 @@ class Grammar:
                     term(form, ir.SetT(item.items[0]), domain, relation, *rest)
                     for rest in _combinations(parts, item.items[1:])
                 ]
-        for each in voters:
+        for voter_set in voters:
             # Quorum rules rarely differ within a class, so one process of each is asked.
             for receiver in {receiver.type: receiver for receiver in reversed(receivers)}.values():
-                yield atom("{0}.is_quorum({1})", "", receiver, each)
+                yield atom("{0}.is_quorum({1})", "", receiver, voter_set)
 
     @cached_property
     def counting(self) -> set[ir.Type | None]:
         """The process types that test quorums."""
         functions = list(reachable_functions(self.program, *self.program.steps))
         built_in = {node.owner.type for node in ir.walk(*functions) if isinstance(node, ir.Majority)}
-        return {*built_in, *(each.owner for each in functions if _method(each) == "is_quorum")}
+        return {*built_in, *(function.owner for function in functions if _method(function) == "is_quorum")}
 
     def _calls(self, terms: list[Term], parts: list[Term]) -> Iterator[Term]:
         for owner in terms:
@@ -412,12 +424,12 @@ def _family(type_: ir.Type) -> object:
 
 
 def _matching(terms: Iterable[Term], type_: ir.Type) -> list[Term]:
-    return [each for each in terms if is_comparable(each.type, type_)]
+    return [operand for operand in terms if is_comparable(operand.type, type_)]
 
 
 def _combinations(terms: list[Term], types: Sequence[ir.Type]) -> Iterator[tuple[Term, ...]]:
     """Yield the ways to choose a term of each type. If there are too many, drop the later, more indirect terms."""
-    choices = [_matching(terms, each) for each in types]
+    choices = [_matching(terms, type_) for type_ in types]
     while math.prod(map(len, choices)) > MAX_COMBINATIONS:
         max(choices, key=len).pop()
     return itertools.product(*choices)

@@ -25,15 +25,15 @@ OFFSETS = (0, -1, 1)
 
 def relevant_lists(program: ir.Program, goals: Collection[str]) -> list[ir.Field]:
     """Return the lists of processes that the goals read, or that have records or symbols of a type that they read."""
-    functions = [program.functions[each.function] for each in program.properties if each.name in goals]
+    functions = [program.functions[declared.function] for declared in program.properties if declared.name in goals]
     read = fields_read(program, *functions)
     fields = [field for process in program.processes for field in process.fields]
-    known = [each for field in (*fields, *program.shared) if field.name in read for each in types_in(field.type)]
+    known = [part for field in (*fields, *program.shared) if field.name in read for part in types_in(field.type)]
     lists = []
     for field in fields:
         if isinstance(field.type, ir.SeqT):
-            contents = [each for each in types_in(field.type) if isinstance(each, ir.SymbolT | ir.RecordT)]
-            if field.name in read or any(each in known for each in contents):
+            contents = [part for part in types_in(field.type) if isinstance(part, ir.SymbolT | ir.RecordT)]
+            if field.name in read or any(content in known for content in contents):
                 lists.append(field)
     return lists
 
@@ -87,21 +87,23 @@ class LogTemplates:
 
     def _counts_items(self, value: Term) -> bool:
         lists = (log.items.type for _, log in self._logs(""))
-        return any(isinstance(each, ir.SeqT) and is_comparable(value.type, ir.Int(0, each.most)) for each in lists)
+        return any(isinstance(type_, ir.SeqT) and is_comparable(value.type, ir.Int(0, type_.most)) for type_ in lists)
 
     def _carried(self, suffix: str) -> Iterator[Segment]:
         """Yield the items in each class of messages, at the start where they agree best with the logs."""
         senders = {message: own for own in self._clusters for message in own.sends}
         for message, own in senders.items():
             sent = own.message(message, suffix)
-            fields = [each.term.unwrapped() for each in sent.keys]
-            indices = [each for each in fields if self._counts_items(each)]
+            fields = [key.term.unwrapped() for key in sent.keys]
+            indices = [field for field in fields if self._counts_items(field)]
             starts = [Position((index,), offset) for offset in OFFSETS for index in indices]
             for items in filter(self._is_log, fields):
                 yield from self._best([Segment(sent, items, True, start) for start in (Position(), *starts)])
-            single = [each for each in fields if is_comparable(each.type, self._item)]
+            single = [field for field in fields if is_comparable(field.type, self._item)]
             for item in single or self._grammar.constructions(fields, self._item):
-                yield from self._best([Segment(sent, item, False, each) for each in starts if item not in each.added])
+                yield from self._best(
+                    [Segment(sent, item, False, start) for start in starts if item not in start.added]
+                )
 
     def _best(self, choices: Sequence[Segment]) -> Iterator[Segment]:
         def agreement(segment: Segment) -> int:
@@ -122,7 +124,7 @@ class LogTemplates:
     def _stamps(self, own: Subjects, segment: Segment) -> Iterator[int]:
         """Yield the number of each component of an item that is a stamp."""
         for number, part in enumerate(self._grammar.components(segment.place().item)):
-            if isinstance(part.type, ir.Int) and any(is_comparable(part.type, each.type) for each in own.cls.fields):
+            if isinstance(part.type, ir.Int) and any(is_comparable(part.type, field.type) for field in own.cls.fields):
                 yield number
 
     def _stamp(self, item: Term, number: int) -> Term:
@@ -141,8 +143,10 @@ class LogTemplates:
             return total
 
         type_ = self._stamp(segment.place().item, stamp).type
-        fields = [each for each, _ in segment.subject.keys if each not in (segment.items, *segment.items.parts)]
-        return max((each for each in fields if is_comparable(each.type, type_)), key=agreement, default=None)
+        fields = [
+            carried for carried, _ in segment.subject.keys if carried not in (segment.items, *segment.items.parts)
+        ]
+        return max((carried for carried in fields if is_comparable(carried.type, type_)), key=agreement, default=None)
 
     # Clauses
 
@@ -194,12 +198,12 @@ class LogTemplates:
         won = [claim for votes, claim in own.quorums([stamp], identity, author) if _mentions(votes.matches, stamp)]
         if won:
             return won
-        carriers = {each.subject.name for each in self._messages}
-        for message in (each for each in own.receives if str(each) not in carriers):
+        carriers = {segment.subject.name for segment in self._messages}
+        for message in (received for received in own.receives if str(received) not in carriers):
             fields = zip(message.names, message.items, strict=True)
             named = [Match(name, identity) for name, type_ in fields if is_comparable(type_, identity.type)]
-            for matches in (each for each in own.matches(message, [stamp]) if _mentions(each, stamp)):
-                won += [was_sent(self._grammar, Pattern(message, (*matches, each))) for each in named]
+            for matches in (candidate for candidate in own.matches(message, [stamp]) if _mentions(candidate, stamp)):
+                won += [was_sent(self._grammar, Pattern(message, (*matches, match))) for match in named]
                 won.append(was_sent(self._grammar, Pattern(message, matches, to=identity)))
         return won
 
@@ -220,7 +224,7 @@ def _loops(one: Segment, other: Segment) -> tuple[Loop, ...]:
 
 
 def _mentions(matches: Iterable[Match], key: Key) -> bool:
-    return any(each.value == key.term for each in matches)
+    return any(match.value == key.term for match in matches)
 
 
 def _states(own: Subjects, process: Term) -> list[Term]:

@@ -26,7 +26,7 @@ class Milestones:
         """Keep the states with new logs. Of two with the same, the one with lower numbers has more room left."""
         for state in walk:
             lists = (state.processes[process][field] for process, field in self._places)
-            logs = tuple(sorted(tuple(map(_numbers, _items(each))) for each in lists))
+            logs = tuple(sorted(tuple(map(_numbers, _items(log))) for log in lists))
             known = self.states.setdefault(logs, state)
             if sum(_numbers(state.processes)) < sum(_numbers(known.processes)):
                 self.states[logs] = state
@@ -54,5 +54,5 @@ def _numbers(value: object) -> tuple[int, ...]:
     if type(value) is int:
         return (value,)
     if is_dataclass(value):
-        value = tuple(getattr(value, each.name) for each in fields(value))
-    return tuple(number for each in value for number in _numbers(each)) if isinstance(value, tuple) else ()
+        value = tuple(getattr(value, field.name) for field in fields(value))
+    return tuple(number for part in value for number in _numbers(part)) if isinstance(value, tuple) else ()

@@ -20,10 +20,10 @@ def decisions(own: Subjects, process: Subject) -> Iterator[tuple[str, Phrase]]:
         keys = own.message(proposal).keys
         fields = {key.term: name for key, name in zip(keys, proposal.names, strict=True)}
         for key, voters, pattern in _rounds(own, proposal):
-            bound = {each: f"proposal.message.{name}" for each, name in fields.items()}
+            bound = {field: f"proposal.message.{name}" for field, name in fields.items()}
             vote = was_sent(grammar, _substituted(pattern, bound))
             for matches in own.matches(proposal, process.keys):
-                if matches and process.fits(matches) and all(each.field != fields[key.term] for each in matches):
+                if matches and process.fits(matches) and all(match.field != fields[key.term] for match in matches):
                     for won in quorums(grammar, voters, process.process, vote):
                         yield f"holds chosen {proposal}", was_sent(grammar, Pattern(proposal, matches), "proposal", won)
 
@@ -34,7 +34,7 @@ def safe_proposals(own: Subjects, proposal: ir.RecordT) -> Iterator[Template]:
     for key, voters, pattern in _rounds(own, proposal):
         loop = grammar.loop(term("range({0})", ir.SeqT(key.term.type), key.term), "")
         earlier, voter = loop.variable, Subjects(grammar, voters)
-        values = (earlier if each == key else each.term for each in sent.keys)
+        values = (earlier if other == key else other.term for other in sent.keys)
         repeats = was_sent(grammar, Pattern(proposal, tuple(map(Match, proposal.names, values)))).as_atom()
         for field in voter.fields(Term(VOTER, voters.process), sent.slots):
             if voter.is_ordered(key.site, key.term.type, field):
@@ -49,12 +49,12 @@ def _rounds(own: Subjects, proposal: ir.RecordT) -> Iterator[tuple[Key, ir.Clust
     sent = own.message(proposal)
     if len(sent.keys) < 2:
         return
-    numbers = [each for each in sent.keys if isinstance(each.term.type, ir.Int)]
-    for key in [each for each in numbers if each.term not in sent.slots] or numbers:
-        slots = [each for each in sent.keys if each.term in sent.slots and each != key]
+    numbers = [other for other in sent.keys if isinstance(other.term.type, ir.Int)]
+    for key in [other for other in numbers if other.term not in sent.slots] or numbers:
+        slots = [other for other in sent.keys if other.term in sent.slots and other != key]
         for voters, pattern in own.votes([key, *slots]):
-            values = [each.value for each in pattern.matches]
-            is_for_round = values.count(key.term) == 1 and all(isinstance(each, Term) for each in values)
+            values = [match.value for match in pattern.matches]
+            is_for_round = values.count(key.term) == 1 and all(isinstance(value, Term) for value in values)
             if is_for_round and Subjects(own.grammar, voters).answers(proposal, pattern.message):
                 yield key, voters, pattern
 
@@ -70,11 +70,11 @@ def _substituted(vote: Pattern, values: Mapping[Term, Operand]) -> Pattern:
 def maxima(own: Subjects) -> Iterator[Template]:
     """Say that the maximum over a quorum will reach a field: no quorum has a lower value, or has replied with one."""
     process = own.process()
-    for subject in (process, *(each for each in own.members(process) if each.is_slot)):
+    for subject in (process, *(member for member in own.members(process) if member.is_slot)):
         for voters, pattern in own.votes(subject.keys):
             if not subject.fits(pattern.matches):
                 continue
-            reply, matched = pattern.message, {each.field for each in pattern.matches}
+            reply, matched = pattern.message, {match.field for match in pattern.matches}
             for name, type_ in zip(reply.names, reply.items, strict=True):
                 site = (reply.cls, name)
                 if name not in matched and isinstance(type_, ir.Int) and own.flows.orders(site, site):
@@ -85,7 +85,7 @@ def _floors(own: Subjects, subject: Subject, voters: Subjects, reply: Pattern, n
     """Yield the templates for one field of a reply, in which a voter reports a field of its own."""
     type_ = reply.message.items[reply.message.names.index(name)]
     fields = voters.fields(Term(VOTER, voters.cls.type), subject.slots)
-    reported = [each for each in fields if voters.flows.links(each.site, (reply.message.cls, name))]
+    reported = [key for key in fields if voters.flows.links(key.site, (reply.message.cls, name))]
     for (floor, _), (field, _) in itertools.product(subject.keys, reported):
         if not (is_comparable(floor.type, type_) and is_comparable(field.type, type_)):
             continue

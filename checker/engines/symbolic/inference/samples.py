@@ -66,7 +66,7 @@ class Sampler:
         keys = ((ref, fields, context) for ref, fields in zip(self.system.refs, state.processes, strict=True))
         processes = list(map(self._processes.setdefault, keys, view.processes))
         for name in self.system.shape.classes:
-            setattr(view.protocol, name, Cluster([each for each in processes if each.id.cluster == name]))
+            setattr(view.protocol, name, Cluster([process for process in processes if process.id.cluster == name]))
         return view
 
     def sample(self, steps: int, starts: Sequence[State] = ()) -> list[View]:
@@ -153,7 +153,7 @@ class Sampler:
 
 
 def _magnitude(step: Step) -> int:
-    return sum(abs(each) for each in step.arguments if type(each) is int)
+    return sum(abs(argument) for argument in step.arguments if type(argument) is int)
 
 
 def enlarged(protocol: Protocol, context: EncodingContext, more: int, room: int = 0) -> Protocol:
@@ -164,7 +164,7 @@ def enlarged(protocol: Protocol, context: EncodingContext, more: int, room: int 
     network = context.program.network
     capacity = names_in(network.capacity) if isinstance(network, Bag | Fifo) and network.capacity else ()
     types = (node.type for node in ir.walk(*context.program.functions.values()) if isinstance(node, ir.Expr))
-    symbols = {each.cls.size for each in types if isinstance(each, ir.SymbolT)}
+    symbols = {type_.cls.size for type_ in types if isinstance(type_, ir.SymbolT)}
     larger = {
         name: max(value, min(more, 1) + 1) if name in symbols else value + more + room * (name in capacity)
         for name, value in without_derived(type(protocol), protocol.parameters).items()

@@ -169,7 +169,7 @@ class _Search:
         """
         self._last = self._pool.counterexamples + patience
         while self._candidates.dropped.isdisjoint(goals) and self._pool.counterexamples < self._last:
-            name = next((each for each in self._closure(goals) if each not in self._needs), None)
+            name = next((lemma for lemma in self._closure(goals) if lemma not in self._needs), None)
             if name is None:
                 return True
             if not self._justify(name):
@@ -214,8 +214,8 @@ class _Search:
         members = self._closure(goals)
         for name in sorted(members, key=self._candidates.size, reverse=True):
             if name in members and name not in goals:
-                others = [each for each in self._pool.active if each in members and each != name]
-                users = [each for each in members if each != name and name in self._needs[each]]
+                others = [lemma for lemma in self._pool.active if lemma in members and lemma != name]
+                users = [lemma for lemma in members if lemma != name and name in self._needs[lemma]]
                 cores = list(
                     itertools.takewhile(_is_found, (self._support(user, others, insists=False) for user in users))
                 )
@@ -225,13 +225,13 @@ class _Search:
         _LOG.debug("minimised to %d goals", len(members))
 
     def _is_settled(self, name: str) -> bool:
-        return all(each in self._needs for each in self._closure([name]))
+        return all(lemma in self._needs for lemma in self._closure([name]))
 
     def _closure(self, goals: Iterable[str]) -> list[str]:
         """Return the goals and the lemmas that they need, as far as known, in breadth-first order."""
         closure = list(goals)
         for name in closure:
-            closure += [each for each in self._needs.get(name, ()) if each not in closure]
+            closure += [lemma for lemma in self._needs.get(name, ()) if lemma not in closure]
         return closure
 
     def _justify(self, name: str) -> bool:
@@ -241,7 +241,9 @@ class _Search:
         if is_lemma and not candidates.holds_initially(name):
             return False
         # Each lemma in the core becomes a goal, so prefer those that are goals already.
-        spare = [each for each in active if each in self._needs or each in self._earlier or each in self._pool.seeds]
+        spare = [
+            lemma for lemma in active if lemma in self._needs or lemma in self._earlier or lemma in self._pool.seeds
+        ]
         spare = list(dict.fromkeys([*spare, *[name] * is_lemma]))
         core = self._support(name, spare, insists=name in self._earlier)
         guesses = 0
@@ -274,10 +276,10 @@ class _Search:
                     candidates.explore_from([self._solver.successor(model)])
                     self._drop_refuted()
                 return False
-        spare = [each for each in spare if each in active]
+        spare = [lemma for lemma in spare if lemma in active]
         for unwanted in sorted(core, key=candidates.size, reverse=True):
             if unwanted in core and unwanted not in spare:
-                others = [each for each in dict.fromkeys((*spare, *core)) if each != unwanted]
+                others = [lemma for lemma in dict.fromkeys((*spare, *core)) if lemma != unwanted]
                 fewer = self._support(name, others, insists=False)
                 core = core if fewer is None else fewer
         self._needs[name] = core
@@ -313,7 +315,7 @@ class _Search:
         if name in self._pool.seeds and name in self._pool.active:
             self._candidates.salvage(name)
         self._candidates.dropped.add(name)
-        self._pool.active[:] = [each for each in self._pool.active if each != name]
+        self._pool.active[:] = [lemma for lemma in self._pool.active if lemma != name]
         self._needs = {goal: core for goal, core in self._needs.items() if name not in (goal, *core)}
 
     def _compiled(self, names: Iterable[str]) -> list[ir.Property]:
@@ -321,7 +323,7 @@ class _Search:
 
     def _support(self, name: str, assumed: Sequence[str], insists: bool = True) -> list[str] | None:
         core = self._solver.support(self._candidates.compiled.get(name), self._compiled(assumed), insists)
-        return None if core is None else [each.name for each in core]
+        return None if core is None else [lemma.name for lemma in core]
 
 
 def _is_found(core: list[str] | None) -> bool:

@@ -62,7 +62,7 @@ def _returned(function: Callable[..., Any], grammar: Grammar) -> ast.expr | None
 
 
 def _names(node: ast.AST) -> set[str]:
-    return {each.id for each in ast.walk(node) if isinstance(each, ast.Name)}
+    return {part.id for part in ast.walk(node) if isinstance(part, ast.Name)}
 
 
 def _substitute(expression: ast.expr, values: Mapping[str, ast.expr]) -> ast.expr:
@@ -92,7 +92,7 @@ def _conjuncts(outer: tuple[ast.comprehension, ...], body: ast.expr, grammar: Gr
 def _template(
     generators: Sequence[ast.comprehension], body: ast.expr, grammar: Grammar, compile_: Compiler
 ) -> Template:
-    texts = [ast.unparse(each).strip() for each in generators]
+    texts = [ast.unparse(clause).strip() for clause in generators]
     scope, loops = [SELF], []
     for generator, text, typed in zip(generators, texts, _typed(texts, grammar, compile_), strict=True):
         target = ast.unparse(generator.target)
@@ -118,7 +118,7 @@ def _typed(generators: Sequence[str], grammar: Grammar, compile_: Compiler) -> l
     function = grammar.program.functions[compile_(f"all(False {' '.join(generators)})").function]
     match function.body:
         case (ir.Return(value=ir.Quantified(generators=typed)),) if len(typed) == len(generators):
-            return [each.target for each in typed]
+            return [generator.target for generator in typed]
     raise ModelError("no-symbolic-meaning", "the front end rewrote the quantifiers of a lemma")
 
 
@@ -134,7 +134,11 @@ def _unpack(whole: Term, target: ast.expr) -> Iterator[Term]:
 def _opaque(text: str, scope: Sequence[Term]) -> Term:
     """Return a term for any expression over the named terms of a scope."""
     tree = ast.parse(text, mode="eval").body
-    parts = [each for each in {each.text: each for each in scope}.values() if each is SELF or each.text in _names(tree)]
+    parts = [
+        variable
+        for variable in {in_scope.text: in_scope for in_scope in scope}.values()
+        if variable is SELF or variable.text in _names(tree)
+    ]
     marked = ast.unparse(_substitute(tree, {part.text: ast.Name(f"__{i}__") for i, part in enumerate(parts)}))
     form = re.sub(r"__(\d+)__", r"{\1}", marked.replace("{", "{{").replace("}", "}}"))
     return replace(term(form, ir.Never(), *parts), text=text)

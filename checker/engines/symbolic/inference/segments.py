@@ -29,10 +29,10 @@ class Position(NamedTuple):
     def may_be_negative(self) -> bool:
         """Whether the types of the terms allow a value below 0."""
         least = self.offset
-        for each in self.added:
-            if not (isinstance(each.type, ir.Int) and isinstance(each.type.lo, int)):
+        for addend in self.added:
+            if not (isinstance(addend.type, ir.Int) and isinstance(addend.type.lo, int)):
                 return True
-            least += each.type.lo
+            least += addend.type.lo
         return least < 0 or self.subtracted is not None
 
     @property

@@ -20,7 +20,7 @@ def sliced(program: ir.Program, goals: Collection[str], added: Collection[str]) 
 
     Also return the fields that it no longer updates, which no lemma may read.
     """
-    wanted = (each for each in program.properties if each.name in goals)
+    wanted = (declared for declared in program.properties if declared.name in goals)
     needed = needed_histories(program, (*wanted, *program.assumptions))
     written = {name: fields_written(program, program.functions[name]) for name in program.histories}
     kept = tuple(name for name in program.histories if name in needed or written[name].intersection(added))

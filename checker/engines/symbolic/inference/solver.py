@@ -83,7 +83,11 @@ class StepSolver:
         self._step_cores: dict[str, dict[str, list[frozenset[str]]]] = {}
         """For each hard goal and each step, the sets of lemmas that are known to suffice."""
         self._conflicts = NO_LIMIT
-        self._simple = {self._literal(each): each for each in preferences(before) if not isinstance(each, bool)}
+        self._simple = {
+            self._literal(preference): preference
+            for preference in preferences(before)
+            if not isinstance(preference, bool)
+        }
 
     def _add(self, *formulas: Formula) -> None:
         for formula in formulas:
@@ -115,11 +119,11 @@ class StepSolver:
             query = self._induction.failure(Transition(self._after, False, failed))
             return conj(*query.facts, query.negated_goal)
         if goal in program.step_invariants:
-            moves = [each for each in self._moves if not each[1].is_exempt_from(self._induction.context, goal)]
+            moves = [option for option in self._moves if not option[1].is_exempt_from(self._induction.context, goal)]
             encoded = encode_property(goal, self._before, self._after)
         else:
             reads = Footprint.of(program, goal)
-            moves = [each for each in self._moves if not reads.is_same(self._before, each[2].state)]
+            moves = [option for option in self._moves if not reads.is_same(self._before, option[2].state)]
             encoded = encode_property(goal, self._after)
         stepped = any_of(conj(chosen, taken.enabled) for chosen, _, taken in moves)
         return conj(stepped, neg(encoded.holds), *encoded.facts)
@@ -155,18 +159,18 @@ class StepSolver:
         for title, step in self._steps.items():  # usually only one step is hard
             self._step = [step]
             known = self._step_cores.setdefault(name, {}).setdefault(title, self._unbounded.cores(name, title))
-            core = next((each for each in known if each <= {lemma.name for lemma in lemmas}), None)
+            core = next((earlier for earlier in known if earlier <= {lemma.name for lemma in lemmas}), None)
             if core is None:
                 core = self._support_step(goal, title, lemmas, insists)
                 if core is None:
                     return None
                 known.append(core)
             needed |= core
-        return [each for each in lemmas if each.name in needed]
+        return [offered for offered in lemmas if offered.name in needed]
 
     def _bounded_support(self, goal: Goal, lemmas: Sequence[ir.Property], conflicts: int) -> list[ir.Property] | None:
         core = self._core([self._violation(goal), *self._step, *map(self.assume, lemmas)], conflicts)
-        return None if core is None else [each for each in lemmas if self.assume(each) in core]
+        return None if core is None else [lemma for lemma in lemmas if self.assume(lemma) in core]
 
     def _support_step(
         self, goal: Goal, title: str, lemmas: Sequence[ir.Property], insists: bool
@@ -176,7 +180,7 @@ class StepSolver:
         while True:
             with suppress(OverBudget):
                 core = self._bounded_support(goal, lemmas, CONFLICTS * GROWTH**turn)
-                return None if core is None else frozenset(each.name for each in core)
+                return None if core is None else frozenset(lemma.name for lemma in core)
             if not insists:
                 return None
             needed = None if goal is None else self._unbounded.core(goal, title, lemmas, turn)
@@ -257,7 +261,7 @@ def _merge_changes(
         merge_states([(blank, True), (replace(blank, faults=after.faults), chosen)]),
         shared=fields(merged.shared, before.shared, after.shared),
         processes={
-            ref: fields(each, before.processes[ref], after.processes[ref]) for ref, each in merged.processes.items()
+            ref: fields(own, before.processes[ref], after.processes[ref]) for ref, own in merged.processes.items()
         },
         network=messages(merged.network, before.network, after.network),
         sent=messages(merged.sent, before.sent, after.sent),

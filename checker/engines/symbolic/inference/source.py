@@ -36,7 +36,7 @@ def ghosts(program: ir.Program, names: Namespace) -> Iterator[Ghost]:
     A choice is a stored identity or symbol, and a round is a stored integer that a parameter bounds.
     """
     for cluster in program.clusters:
-        process = next(each for each in program.processes if each.type == cluster.process)
+        process = next(declared for declared in program.processes if declared.type == cluster.process)
         kept = (StorageClass.DURABLE,) if program.faults else (StorageClass.DURABLE, StorageClass.VOLATILE)
         fields = [field for field in process.fields if field.keeping in kept]
         for choice in fields:
@@ -47,7 +47,7 @@ def ghosts(program: ir.Program, names: Namespace) -> Iterator[Ghost]:
                     types = (ir.RefT(cluster.process.classes[0]), counter.type, chosen)
                     test = f" if p.{choice.name} is not None" * (chosen is not choice.type)
                     lines = (
-                        f"{name}: frozenset[tuple[{', '.join(annotation(each, names) for each in types)}]]"
+                        f"{name}: frozenset[tuple[{', '.join(annotation(type_, names) for type_ in types)}]]"
                         f" = {names.name(language.ghost)}(frozenset())\n",
                         f"@{names.name(language.history)}",
                         f"def record_{name}(self, before: {names.name(language.Protocol)}) -> None:",
@@ -64,7 +64,7 @@ def history(program: ir.Program, names: Namespace) -> Iterator[Ghost]:
     handled = [handler.message for process in program.processes for handler in process.handlers]
     if handled and not isinstance(program.network, language.MessageSet):
         name = unused_name("keeps_history", program.cls, ())
-        liars = ", correct_only=True" * any(isinstance(each, language.Byzantine) for each in program.faults)
+        liars = ", correct_only=True" * any(isinstance(fault, language.Byzantine) for fault in program.faults)
         test = f"all(True for _ in self.sent({names.name(handled[0].cls)}{liars}))"
         yield Ghost(name, f"@{names.name(language.lemma)}\ndef {name}(self) -> bool:\n    return {test}")
 
@@ -118,8 +118,8 @@ def write(
     for goal in filter(None, needs):
         titles[goal] = unused_name(lemma_name(clauses[goal]), cls, list(titles.values())) if goal in clauses else goal
     members = []
-    for goal in (each for each in needs if each in clauses):
-        hint = hint_line(language.uses, [titles[each] for each in needs[goal] if each != goal], names)
+    for goal in (need for need in needs if need in clauses):
+        hint = hint_line(language.uses, [titles[need] for need in needs[goal] if need != goal], names)
         method = write_method(titles[goal], describe(clauses[goal]), clauses[goal].text)
         members.append(f"@{names.name(language.lemma)}\n{hint}{method}")
     text = "\n\n".join(members)
@@ -137,7 +137,7 @@ def hint_line(decorator: Callable[..., Any], lemmas: Sequence[str], names: Names
     start, quoted = f"@{names.name(decorator)}(", [f'"{name}"' for name in lemmas]
     line = f"{start}{', '.join(quoted)})"
     lines = [line] if len(line) <= WIDTH else [start, *(f"    {name}," for name in quoted), ")"]
-    return "".join(f"{each}\n" for each in lines if lemmas)
+    return "".join(f"{hint}\n" for hint in lines if lemmas)
 
 
 def write_method(name: str, docstring: str, text: str) -> str:
@@ -168,7 +168,7 @@ def _import_comments(used: Mapping[str, Any], cls: type) -> str:
         homes = [*near, getattr(value, "__module__", "")]
         homes = [package for home in homes for package in (home.rpartition(".")[0], home)]
         homes.sort(key=lambda home: (home != "typing" or value not in (Annotated, Literal), "._" in home))
-        home = next((each for each in homes if getattr(sys.modules.get(each), own, None) is value), None)
+        home = next((module for module in homes if getattr(sys.modules.get(module), own, None) is value), None)
         if home is not None:
             if "." not in home and (file := getattr(sys.modules[home], "__file__", None)):
                 home = Path(file).stem.replace("__init__", home)  # a model file is loaded under another name

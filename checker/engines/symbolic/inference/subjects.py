@@ -51,7 +51,7 @@ class Subject(NamedTuple):
 
     def fits(self, matches: Iterable[Match]) -> bool:
         """Return whether a message with these fields is about the subject: that of a slot must name the slot."""
-        return not self.is_slot or any(each.value in self.slots for each in matches)
+        return not self.is_slot or any(match.value in self.slots for match in matches)
 
 
 class Subjects:
@@ -60,11 +60,11 @@ class Subjects:
     def __init__(self, grammar: Grammar, cluster: ir.ClusterOf) -> None:
         self.grammar = grammar
         self.cluster = cluster
-        self.cls = next(each for each in grammar.program.processes if each.type == cluster.process)
+        self.cls = next(process for process in grammar.program.processes if process.type == cluster.process)
         self.flows = Flows(grammar.program, self.cls)
         routes = grammar.context.routes
-        self.sends = list(dict.fromkeys(each.message for each in routes if each.source.cluster == cluster.name))
-        self.receives = list(dict.fromkeys(each.message for each in routes if each.target.cluster == cluster.name))
+        self.sends = list(dict.fromkeys(route.message for route in routes if route.source.cluster == cluster.name))
+        self.receives = list(dict.fromkeys(route.message for route in routes if route.target.cluster == cluster.name))
 
     def template(
         self, loops: Sequence[Loop], claims: Iterable[Term], guards: Iterable[Term], title: str = ""
@@ -96,7 +96,7 @@ class Subjects:
     def members(self, owner: Subject) -> Iterator[Subject]:
         """Yield any member of each set or map of a subject. It has the values of the owner's other maps at its key."""
         for source, site in owner.keys:
-            others = [each for each in owner.keys if each.site != site]
+            others = [key for key in owner.keys if key.site != site]
             name = f"{owner.name} {site[1]}" if isinstance(site, tuple) else str(site)
             if isinstance(source.type, ir.MapT):
                 item = source.type.item if isinstance(source.type, ir.DictT) else source.type.value
@@ -104,7 +104,7 @@ class Subjects:
             elif not isinstance(source.type, ir.SetT):
                 continue
             loop = self.grammar.loop(source, "", taken=owner.loops[0].variable.text)
-            own = [Key(each, site) for each in loop.terms]
+            own = [Key(variable, site) for variable in loop.terms]
             peers, slots = _identities(self.parts(own)), self._slots(own)
             guards = [*owner.guards, *self.tests(own), *(a for peer in peers for a in comparisons(peer, owner.actor))]
             guards += self.tests_at(others, slots)
@@ -112,8 +112,8 @@ class Subjects:
             yield Subject(name, (*owner.loops, loop), owner.actor, owner.process, keys, peers, guards, slots)
 
     def _slots(self, keys: Iterable[Key]) -> list[Term]:
-        parts = (each.term for each in self.parts(keys))
-        return [each for each in parts if not each.guards and self.grammar.is_slot(each.type)]
+        parts = (key.term for key in self.parts(keys))
+        return [part for part in parts if not part.guards and self.grammar.is_slot(part.type)]
 
     # Terms and atoms
 
@@ -127,7 +127,9 @@ class Subjects:
 
     def fields(self, process: Term, slots: Sequence[Term] = ()) -> list[Key]:
         """Return the fields of a process, and the values of its maps in these slots."""
-        fields = [Key(term(f"{{0}}.{each.name}", each.type, process), each.name) for each in declared(self.cls.fields)]
+        fields = [
+            Key(term(f"{{0}}.{field.name}", field.type, process), field.name) for field in declared(self.cls.fields)
+        ]
         return [*fields, *self.values_at(fields, slots)]
 
     def values_at(self, keys: Iterable[Key], slots: Sequence[Term]) -> list[Key]:
@@ -166,15 +168,15 @@ class Subjects:
 
     def clusters_at(self, message: ir.RecordT, end: int) -> list[ir.ClusterOf]:
         """Return the clusters that send a class, or for end 1 those that receive it."""
-        names = {each.ends[end].cluster for each in self.grammar.context.routes if each.message == message}
-        return [each for each in self.grammar.program.clusters if each.name in names]
+        names = {route.ends[end].cluster for route in self.grammar.context.routes if route.message == message}
+        return [cluster for cluster in self.grammar.program.clusters if cluster.name in names]
 
     def answers(self, request: ir.RecordT, reply: ir.RecordT) -> bool:
         """Return whether the handler of a class may send another."""
         program = self.grammar.program
-        handlers = (program.functions[each.function] for each in self.cls.handlers if each.message == request)
+        handlers = (program.functions[handler.function] for handler in self.cls.handlers if handler.message == request)
         sends = (node for node in walk_reachable(program, *handlers) if isinstance(node, ir.Send | ir.Broadcast))
-        return any(each.message.type == reply for each in sends)
+        return any(send.message.type == reply for send in sends)
 
     def matches(self, message: ir.RecordT, keys: Sequence[Key], bounds: Sequence[Key] = ()) -> list[tuple[Match, ...]]:
         """Return the ways to match the fields of a class with keys, the most specific first.
@@ -192,9 +194,9 @@ class Subjects:
                     if key in limits and self.is_ordered(site, type_, key):
                         options += [Match(name, key.term, "<="), Match(name, key.term, ">=")]
             if not isinstance(type_, ir.Int):
-                options += [Match(name, each) for each in self.grammar.constants(type_)]
+                options += [Match(name, constant) for constant in self.grammar.constants(type_)]
             choices.append([*options, None])
-        ways = (tuple(filter(None, each)) for each in itertools.islice(itertools.product(*choices), MAX_PATTERNS**2))
+        ways = (tuple(filter(None, way)) for way in itertools.islice(itertools.product(*choices), MAX_PATTERNS**2))
         ordered = sorted(ways, key=len, reverse=True)
         return ordered[-MAX_PATTERNS:]  # of too many, the general ones are the likelier to hold
 
@@ -223,4 +225,4 @@ def payload(type_: ir.Type) -> ir.Type:
 
 
 def _identities(keys: Iterable[Key]) -> list[Term]:
-    return [each.term for each in keys if isinstance(payload(each.term.type), ir.RefT)]
+    return [key.term for key in keys if isinstance(payload(key.term.type), ir.RefT)]

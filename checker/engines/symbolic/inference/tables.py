@@ -77,9 +77,9 @@ class Table:
         """Return the rows in which an atom is defined and has a truth value, as a bit mask."""
         if atom not in self._truths:
             codes, values = self._compute(atom)
-            masks = (np.array([value is each for value in values], bool)[codes] for each in (False, True))
+            masks = (np.array([value is wanted for value in values], bool)[codes] for wanted in (False, True))
             self._truths[atom] = [
-                int.from_bytes(np.packbits(each, bitorder="little").tobytes(), "little") for each in masks
+                int.from_bytes(np.packbits(mask, bitorder="little").tobytes(), "little") for mask in masks
             ]
         return self._truths[atom][truth]
 
@@ -87,7 +87,7 @@ class Table:
         if loop not in self._children:
             codes, sources = self._column(loop.source)
             members = [ordered(source) for source in sources]
-            flat = _encode([member for each in members for member in each])
+            flat = _encode([member for collection in members for member in collection])
             sizes = np.array(list(map(len, members)), np.intp)
             counts = sizes[codes]
             origin = np.repeat(np.arange(len(codes)), counts)
@@ -120,7 +120,7 @@ class Table:
         try:
             results = list(map(function, *arguments))
         except Exception:
-            results = [attempt(function, each) for each in zip(*arguments, strict=True)]
+            results = [attempt(function, row) for row in zip(*arguments, strict=True)]
         codes, values = _encode(results)
         return Column(codes[keys], values)
 

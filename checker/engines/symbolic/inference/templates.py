@@ -68,7 +68,7 @@ class Template:
 
     @cached_property
     def _rich(self) -> int:
-        return sum(each.is_rich << number for number, each in enumerate(self.atoms))
+        return sum(atom.is_rich << number for number, atom in enumerate(self.atoms))
 
     def rows(self, state: Protocol) -> list[Row]:
         """Return the distinct rows of a state."""
@@ -124,7 +124,7 @@ class Template:
         def difference(other: Row) -> int:
             return defined & ~(row.true & other.true | row.false & other.false)
 
-        differences = sorted((each for each in map(difference, self._rows) if not each & fixed), key=int.bit_count)
+        differences = sorted((bits for bits in map(difference, self._rows) if not bits & fixed), key=int.bit_count)
         late: list[int] = []
         searches = [(length, defined & ~fixed & ~(self._rich * (length > RICH_LENGTH)))]
         searches += [(length - 1, defined & ~fixed)] * (length - 1 > RICH_LENGTH)
@@ -144,10 +144,10 @@ def _is_ill_formed(error: Exception, arguments: Sequence[Any]) -> bool:
     """Return whether a term would raise this error in any state: neither a None nor the model's own code causes it."""
     if not isinstance(error, NameError | AttributeError | TypeError):
         return False
-    if "NoneType" in str(error) or any(each is None for each in arguments):
+    if "NoneType" in str(error) or any(argument is None for argument in arguments):
         return False
     _, *frames = (frame for frame, _ in traceback.walk_tb(error.__traceback__))
-    return all(each.f_code.co_filename in ("<string>", typing.__file__, enum.__file__) for each in frames)
+    return all(frame.f_code.co_filename in ("<string>", typing.__file__, enum.__file__) for frame in frames)
 
 
 def _single(index: int) -> Any:
@@ -160,7 +160,7 @@ def _hitting_sets(sets: list[int], size: int, allowed: int, chosen: int, rich: i
     The caller appends to `late` to reject a result. Branching on the smallest set keeps the search narrow.
     """
     known = len(late)
-    sets = sets + [each for each in late if not each & chosen]
+    sets = sets + [bits for bits in late if not bits & chosen]
     if not sets:
         yield chosen
         if not (sets := late[known:]):
@@ -173,16 +173,16 @@ def _hitting_sets(sets: list[int], size: int, allowed: int, chosen: int, rich: i
             yield from _hitting_sets([s for s in sets if not s & bit], size - 1, rest, chosen | bit, rich, late)
             continue
         # Two bits or fewer are left: intersect the remaining sets instead of branching.
-        sets += [each for each in late[known:] if not each & chosen]
+        sets += [bits for bits in late[known:] if not bits & chosen]
         known = len(late)
         last, is_met = rest * (size - 1), True
-        for each in sets:
-            if not each & bit:
-                last, is_met = last & each, False
+        for bits in sets:
+            if not bits & bit:
+                last, is_met = last & bits, False
                 if not last:
                     break
         for other in (0,) * is_met + tuple(_bits(last)):
-            if all(each & (chosen | bit | other) for each in late[known:]):
+            if all(bits & (chosen | bit | other) for bits in late[known:]):
                 yield chosen | bit | other
 
 

@@ -125,27 +125,27 @@ class Clause:
     def disjuncts(self) -> list[str]:
         """The source of the disjuncts, without repeated guards."""
         ordered = sorted(self.literals, key=lambda literal: literal[1])
-        guards = [guard.denial for each, _ in ordered for guard in each.guards]
-        tests = [each.text if truth else each.denial for each, truth in ordered]
+        guards = [guard.denial for atom, _ in ordered for guard in atom.guards]
+        tests = [atom.text if truth else atom.denial for atom, truth in ordered]
         return list(dict.fromkeys([*guards, *tests])) or ["False"]
 
     @property
     def is_connected(self) -> bool:
         """Whether all variables occur, and some literal relates those of different groups."""
         groups = [{loop.variable.text for loop in group} for group in grouped(self.loops)]
-        is_related = any(all(each.variables & group for group in groups) for each, _ in self.literals)
+        is_related = any(all(literal.variables & group for group in groups) for literal, _ in self.literals)
         return is_related and self.uses_all_variables
 
     @property
     def uses_all_variables(self) -> bool:
         """Whether each variable occurs in a literal or in a later quantifier."""
-        terms = (*(each for each, _ in self.literals), *(loop.source for loop in self.loops))
-        return all(any(loop.variable.text in each.variables for each in terms) for loop in self.loops)
+        terms = (*(literal for literal, _ in self.literals), *(loop.source for loop in self.loops))
+        return all(any(loop.variable.text in literal.variables for literal in terms) for loop in self.loops)
 
     @property
     def size(self) -> int:
         """A measure of complexity. Of two clauses of one length, the simpler is usually the more general."""
-        return sum(each.size for each, _ in self.literals) + len(self.loops) + len(self.disjuncts)
+        return sum(literal.size for literal, _ in self.literals) + len(self.loops) + len(self.disjuncts)
 
     @property
     def text(self) -> str:
@@ -193,8 +193,8 @@ class Namespace:
 
 def subterms(terms: Iterable[Term], seen: set[Term]) -> Iterator[Term]:
     """Yield the terms and their parts that are not in `seen`, parts first, and add them to it."""
-    for each in terms:
-        if each not in seen:
-            yield from subterms(each.parts, seen)
-            seen.add(each)
-            yield each
+    for whole in terms:
+        if whole not in seen:
+            yield from subterms(whole.parts, seen)
+            seen.add(whole)
+            yield whole

@@ -62,9 +62,9 @@ class UnboundedSolver:
         Unrelated lemmas slow the solver, which instantiates their quantifiers too.
         """
         own = self._reads(goal)
-        within = tuple(each.name for each in lemmas if self._reads(each) <= own)
-        related = tuple(each.name for each in lemmas if self._reads(each) & own)
-        return list(dict.fromkeys([within, related, tuple(each.name for each in lemmas)]))
+        within = tuple(lemma.name for lemma in lemmas if self._reads(lemma) <= own)
+        related = tuple(lemma.name for lemma in lemmas if self._reads(lemma) & own)
+        return list(dict.fromkeys([within, related, tuple(lemma.name for lemma in lemmas)]))
 
     def _reads(self, property_: ir.Property) -> set[object]:
         """Return the fields and the classes of messages that a property reads."""
@@ -73,7 +73,7 @@ class UnboundedSolver:
         nodes = walk_reachable(program, function)
         return {
             *fields_read(program, function),
-            *(each.type for each in nodes if isinstance(each, ir.Sent | ir.UnderWay)),
+            *(node.type for node in nodes if isinstance(node, ir.Sent | ir.UnderWay)),
         }
 
     def _queries(self, goal: ir.Property, title: str) -> Iterator[SolverQuery]:

@@ -19,9 +19,13 @@ def lemma_name(clause: Clause) -> str:
         words = ["no", *" with ".join(str(loop.variable.type).split()[-1] for loop in clause.loops).split()]
     if not words:
         kinds = (loop.variable.type for loop in clause.loops)
-        words = [str(each.message) for each in kinds if isinstance(each, ir.SentT)]
+        words = [str(kind.message) for kind in kinds if isinstance(kind, ir.SentT)]
         *conditions, last = [_subjects(atom) for atom, _ in _in_reading_order(clause)]
-        words += [each[-1] for each in conditions if each and each[-1] not in last]
+        words += [
+            words_of_condition[-1]
+            for words_of_condition in conditions
+            if words_of_condition and words_of_condition[-1] not in last
+        ]
         words += ["constrains" if words else "relates", *last[-2:]]
         words = list(dict.fromkeys(words))
     return snake_case(" ".join(words))
@@ -88,17 +92,21 @@ def break_lines(text: str, width: int) -> list[str]:
         whole = before + between(node.col_offset, node.end_col_offset)
         if len(whole) <= room:
             return [whole]
-        if isinstance(node, ast.BoolOp) and not any(isinstance(each, ast.BoolOp) for each in node.values):
+        if isinstance(node, ast.BoolOp) and not any(isinstance(value, ast.BoolOp) for value in node.values):
             leads = [before, *["or " if isinstance(node.op, ast.Or) else "and "] * (len(node.values) - 1)]
-            return [line for each, lead in zip(node.values, leads, strict=True) for line in lines(each, lead, room)]
-        loop = next((each for each in ast.walk(node) if isinstance(each, ast.GeneratorExp)), None)
+            return [
+                line for operand, lead in zip(node.values, leads, strict=True) for line in lines(operand, lead, room)
+            ]
+        loop = next((part for part in ast.walk(node) if isinstance(part, ast.GeneratorExp)), None)
         if loop is None or loop.end_col_offset is None:
             return [whole]
         inside = lines(loop.elt, "", room - 4)
-        for each in loop.generators:
-            target, items = (between(part.col_offset, part.end_col_offset) for part in (each.target, each.iter))
+        for generator in loop.generators:
+            target, items = (
+                between(part.col_offset, part.end_col_offset) for part in (generator.target, generator.iter)
+            )
             inside.append(f"for {target} in {items}")
-            inside += [line for test in each.ifs for line in lines(test, "if ", room - 4)]
+            inside += [line for test in generator.ifs for line in lines(test, "if ", room - 4)]
         head, tail = (
             between(node.col_offset, loop.col_offset + 1),
             between(loop.end_col_offset - 1, node.end_col_offset),

@@ -20,10 +20,13 @@ def first_copies(context: EncodingContext) -> dict[Route, Route]:
     asked: set[ir.Type] = set()
     if isinstance(program.network, MessageSet) and not context.any_clusters and not context.cut_steps:
         queries = (node for node in ir.walk(*program.functions.values()) if isinstance(node, ir.Sent))
-        asked = {*heard_classes(program), *(each for node in queries for each in ir.parts(*ir.parts(node.type)))}
-    records = [each for each in asked if isinstance(each, ir.RecordT)]
+        asked = {*heard_classes(program), *(part for node in queries for part in ir.parts(*ir.parts(node.type)))}
+    records = [type_ for type_ in asked if isinstance(type_, ir.RecordT)]
     uniform = {
-        (process.type, each) for process in program.processes for each in records if _is_uniform(program, process, each)
+        (process.type, record)
+        for process in program.processes
+        for record in records
+        if _is_uniform(program, process, record)
     }
     first: dict[object, Route] = {}
 
@@ -38,7 +41,7 @@ def _is_uniform(program: ir.Program, process: ir.ProcessClass, message: ir.Recor
     """Return whether every statement with which a process sends a class addresses the same fixed set."""
     nodes = walk_reachable(program, *(program.functions[name] for name in process.steps))
     sends = (node for node in nodes if isinstance(node, ir.Send | ir.Broadcast))
-    audiences = {_audience(each) for each in sends if message.cls in (r.cls for r in ir.variants(each.message.type))}
+    audiences = {_audience(send) for send in sends if message.cls in (r.cls for r in ir.variants(send.message.type))}
     return len(audiences) == 1 and None not in audiences
 
 

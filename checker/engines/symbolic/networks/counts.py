@@ -66,11 +66,11 @@ class MultisetEncoding(UnorderedEncoding):
     def enqueue(self, routed: Sequence[RoutedMessage], facts: list[Formula]) -> tuple[MultisetEncoding, Formula]:
         require_finitely_many(routed, self.context)
         held = {route: dict(counts) for route, counts in self.held.items()}
-        for each in routed:
-            counts = held.setdefault(each.route, {})
-            for concrete, guard in enumerate_concrete(each.route.message, each.message):
+        for message in routed:
+            counts = held.setdefault(message.route, {})
+            for concrete, guard in enumerate_concrete(message.route.message, message.message):
                 old = counts.get(concrete, ZERO)
-                counts[concrete] = choose(each.guard, choose(guard, old.map(self._increment), old), old)
+                counts[concrete] = choose(message.guard, choose(guard, old.map(self._increment), old), old)
         after = replace(self, held=held)
         return after._within_capacity(), after.exceeds_capacity()
 
@@ -92,7 +92,7 @@ class MultisetEncoding(UnorderedEncoding):
         if self.capacity is None:
             return False
         counts = (count for counts in self.held.values() for count in counts.values())
-        return more_than([each for count in counts for each in _in_unary(count)], self.capacity)
+        return more_than([bit for count in counts for bit in _in_unary(count)], self.capacity)
 
     def merge(self, test: Formula, other: Self) -> Self:
         every = dict.fromkeys((*self.held, *other.held))

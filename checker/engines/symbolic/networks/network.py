@@ -113,7 +113,7 @@ class SymbolicNetwork(ABC):
         if not sends:
             return self, False, False
         parts = [_route_send(self.context, source, sending) for sending in sends]
-        after, full = self.enqueue([each for routed, _, _ in parts for each in routed], facts)
+        after, full = self.enqueue([message for routed, _, _ in parts for message in routed], facts)
         cut = disj(full, *(pruned for _, pruned, _ in parts))
         return after, cut, any_of(failed for _, _, failed in parts)
 
@@ -148,7 +148,7 @@ def only_family(messages: v.Set) -> v.GuardedItem | None:
 
 def require_finitely_many(routed: Sequence[RoutedMessage], context: EncodingContext) -> None:
     """Raise `ModelError` if a step sends in an unbounded loop, which a network that counts messages cannot hold."""
-    if any(each.variables for each in routed):
+    if any(message.variables for message in routed):
         what = "cannot send in a loop over an unbounded collection while the network is bounded"
         raise unsupported_error(context.program.place, what, instead="remove the network's bound too, or keep both")
 

@@ -75,11 +75,11 @@ class PositionEncoding(SymbolicNetwork):
 
         def every() -> Iterator[v.GuardedItem]:
             for route in routes:
-                for each in set_items(self.held[route]):
-                    position, message = each.item.items
+                for element in set_items(self.held[route]):
+                    position, message = element.item.items
                     is_behind = not skip or neg(int_less(position, plus(self._span(route.ends).head, skip)))
                     item = v.SymTuple((*map(v.constant, route.ends), message))
-                    yield v.GuardedItem(conj(each.guard, is_behind), item, each.variables)
+                    yield v.GuardedItem(conj(element.guard, is_behind), item, element.variables)
 
         return from_items(every)
 
@@ -122,13 +122,13 @@ class PositionEncoding(SymbolicNetwork):
 
     def enqueue(self, routed: Sequence[RoutedMessage], facts: list[Formula]) -> tuple[PositionEncoding, Formula]:
         held, spans = dict(self.held), dict(self.spans)
-        for ends in dict.fromkeys(each.route.ends for each in routed):
-            sends, (head, tail) = [each for each in routed if each.route.ends == ends], self._span(ends)
-            is_looping = any(each.variables for each in sends)
+        for ends in dict.fromkeys(message.route.ends for message in routed):
+            sends, (head, tail) = [message for message in routed if message.route.ends == ends], self._span(ends)
+            is_looping = any(send.variables for send in sends)
             positions, end = _unknown_positions(sends, tail, facts) if is_looping else _positions(sends, tail)
-            for each, position in zip(sends, positions, strict=True):
-                sent = v.GuardedItem(each.guard, v.SymTuple((position, each.message)), each.variables)
-                held[each.route] = union(held.get(each.route, EMPTY), from_items(partial(_renamed, sent)))
+            for send, position in zip(sends, positions, strict=True):
+                sent = v.GuardedItem(send.guard, v.SymTuple((position, send.message)), send.variables)
+                held[send.route] = union(held.get(send.route, EMPTY), from_items(partial(_renamed, sent)))
             spans[ends] = Span(head, end)
         return replace(self, held=held, spans=spans), False
 
@@ -168,20 +168,20 @@ def _renamed(sent: v.GuardedItem) -> list[v.GuardedItem]:
 def _positions(sends: Sequence[RoutedMessage], tail: Value) -> tuple[list[Value], Value]:
     """Return the position of each message sent to one queue, and the new tail."""
     positions = []
-    for each in sends:
+    for send in sends:
         positions.append(tail)
-        tail = choose(each.guard, plus(tail, 1), tail)
+        tail = choose(send.guard, plus(tail, 1), tail)
     return positions, tail
 
 
 def _unknown_positions(sends: Sequence[RoutedMessage], tail: Value, facts: list[Formula]) -> tuple[list[Value], Value]:
     """Return positions between the old and the new tail, in any order. The real order of a loop is one of them."""
     end, positions = z3.FreshInt("tail"), []
-    for each in sends:
-        sorts = [bound.sort() for bound in each.variables]
-        positions.append(position := z3.FreshFunction(*sorts, z3.IntSort())(*each.variables))
+    for send in sends:
+        sorts = [bound.sort() for bound in send.variables]
+        positions.append(position := z3.FreshFunction(*sorts, z3.IntSort())(*send.variables))
         within = conj(neg(int_less(position, tail)), int_less(position, end))
-        facts.append(forall(each.variables, implies(each.guard, within)))
-    is_any_sent = any_of(exists(each.variables, each.guard) for each in sends)
+        facts.append(forall(send.variables, implies(send.guard, within)))
+    is_any_sent = any_of(exists(send.variables, send.guard) for send in sends)
     facts += [neg(int_less(end, tail)), implies(int_less(tail, end), is_any_sent)]
     return positions, end

@@ -127,9 +127,9 @@ class QueueEncoding(SymbolicNetwork):
     def enqueue(self, routed: Sequence[RoutedMessage], facts: list[Formula]) -> tuple[QueueEncoding, Formula]:
         require_finitely_many(routed, self.context)
         held = dict(self.held)
-        for each in routed:
-            queue = held.get(each.route.ends, EMPTY)
-            held[each.route.ends] = append_if(queue, each.guard, self._item(each))
+        for message in routed:
+            queue = held.get(message.route.ends, EMPTY)
+            held[message.route.ends] = append_if(queue, message.guard, self._item(message))
         after = replace(self, held=held)
         return after._within_capacity(), after.exceeds_capacity()
 

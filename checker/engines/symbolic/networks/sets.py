@@ -50,7 +50,9 @@ class SetEncoding(UnorderedEncoding):
 
     def arbitrary(self, source: VariableFactory, name: str) -> SetEncoding:
         firsts = first_copies(self.context)
-        own = {each: self._arbitrary_messages(each, source, f"{name}{each}") for each in dict.fromkeys(firsts.values())}
+        own = {
+            route: self._arbitrary_messages(route, source, f"{name}{route}") for route in dict.fromkeys(firsts.values())
+        }
         held = {route: own[first] for route, first in firsts.items()}
         return replace(self, held=held, left=self.arbitrary_budget(source, name))
 
@@ -78,9 +80,9 @@ class SetEncoding(UnorderedEncoding):
 
     def enqueue(self, routed: Sequence[RoutedMessage], facts: list[Formula]) -> tuple[SetEncoding, Formula]:
         held = dict(self.held)
-        for each in routed:
-            new = self._as_set(each)
-            held[each.route] = union(held[each.route], new) if each.route in held else new
+        for message in routed:
+            new = self._as_set(message)
+            held[message.route] = union(held[message.route], new) if message.route in held else new
         after = replace(self, held=held)
         return after, after.exceeds_capacity()
 

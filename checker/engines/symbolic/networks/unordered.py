@@ -56,7 +56,11 @@ class UnorderedEncoding(SymbolicNetwork):
         if len(known) < len(by_route):
             every = _predicate(self.context, by_route)
             is_finite = not any(isinstance(present, v.SymPredicateSet) for _, present in by_route)
-            return v.SymListSet(tuple((each.guard, each.item) for each in every.elements())) if is_finite else every
+            return (
+                v.SymListSet(tuple((element.guard, element.item) for element in every.elements()))
+                if is_finite
+                else every
+            )
         pairs = {Sent(*w.ends, concrete): guard for w, present in known for concrete, guard in present.of.items()}
         return v.SymBitSet(pairs, lifter(self.context, sent))
 
@@ -107,4 +111,4 @@ def _predicate(context: EncodingContext, found: list[tuple[Route, v.Set]]) -> v.
             for r in set_items(present):
                 yield v.GuardedItem(r.guard, v.SymTuple(unpack(context, route, r.item)), r.variables)
 
-    return v.SymPredicateSet(lambda item: any_of(is_on(*each, *item.items) for each in found), every)
+    return v.SymPredicateSet(lambda item: any_of(is_on(*held, *item.items) for held in found), every)

@@ -82,7 +82,7 @@ class Unroller:
         return witness
 
     def _solve(self, conditions: Sequence[ViolationCondition]) -> BmcWitness | None:
-        disjunction = any_of(each.when for each in conditions)
+        disjunction = any_of(condition.when for condition in conditions)
         if disjunction is False:
             return None
         self._solver.push()
@@ -96,7 +96,7 @@ class Unroller:
 
     def _decode(self, conditions: Sequence[ViolationCondition]) -> BmcWitness:
         system, evaluate = System(self.protocol), evaluator(self._solver.model())
-        fails = next(each.fails for each in conditions if evaluate(each.when))
+        fails = next(condition.fails for condition in conditions if evaluate(condition.when))
         states = self.states[: -1 if fails else None]
         return BmcWitness(tuple(decode_state(system, state, evaluate) for state in states), fails)
 

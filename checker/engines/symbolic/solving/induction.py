@@ -97,7 +97,9 @@ class Induction:
         """The states before the last step, with the constraints that link them."""
         states, facts = [self._first[0]], list(self._first[1])
         # Assert the model's assumptions on the first state. The steps enforce them on the others.
-        facts += [fact for each in self.context.program.assumptions for fact in self._encode_on(each, states)]
+        facts += [
+            fact for assumption in self.context.program.assumptions for fact in self._encode_on(assumption, states)
+        ]
         for i in range(1, self.k):
             step = unroll_step(self.moves, states[-1], f"step {i}")
             states.append(step.state)
@@ -114,7 +116,7 @@ class Induction:
 
     def _encode_on(self, property_: ir.Property, states: Sequence[SymbolicState]) -> list[Formula]:
         formulas = [encode_property(property_, state) for state in states]
-        return [formula for each in formulas for formula in (each.holds, *each.facts)]
+        return [formula for encoded in formulas for formula in (encoded.holds, *encoded.facts)]
 
     def some_state(self) -> SolverQuery:
         """Ask whether any state exists. If none does, every proof is vacuous."""
@@ -142,7 +144,7 @@ class Induction:
         query = _violation_query(self._hypotheses, facts, encode_property(property_, state), (state,))
         program = self.context.program
         reads = Footprint.of(program, property_).fields
-        related = (each.name for each in self.assumed if Footprint.of(program, each).fields <= reads)
+        related = (assumed.name for assumed in self.assumed if Footprint.of(program, assumed).fields <= reads)
         return replace(query, hinted=frozenset(property_.premises or related).intersection(self._hypotheses) or None)
 
     def split(self, query: SolverQuery) -> list[SolverQuery]:
@@ -157,9 +159,12 @@ class Induction:
     def _conjuncts(self) -> dict[str, set[int]]:
         """The identifiers of each hypothesis's conjuncts. They stay valid as long as the hypotheses are kept."""
         terms = {
-            name: [each for each in parts if not isinstance(each, bool)] for name, parts in self._hypotheses.items()
+            name: [formula for formula in parts if not isinstance(formula, bool)]
+            for name, parts in self._hypotheses.items()
         }
-        return {name: {part.get_id() for each in parts for part in conjuncts(each)} for name, parts in terms.items()}
+        return {
+            name: {part.get_id() for formula in parts for part in conjuncts(formula)} for name, parts in terms.items()
+        }
 
     def possibility(self, taken: Transition) -> SolverQuery:
         """Ask whether a step is enabled in any state that satisfies the hypothesis."""
@@ -226,16 +231,18 @@ class Induction:
     def _premises(self, property_: ir.Property) -> list[ir.Property]:
         """Return the premises of a property that are assumed, and are declared before it."""
         program = self.context.program
-        order = [each.name for each in (*program.lemmas, *program.invariants, *program.step_invariants)]
+        order = [declared.name for declared in (*program.lemmas, *program.invariants, *program.step_invariants)]
         earlier = set(order[: order.index(property_.name)] if property_.name in order else ())
-        return [each for each in self.assumed if each.name in earlier.intersection(property_.premises)]
+        return [declared for declared in self.assumed if declared.name in earlier.intersection(property_.premises)]
 
     def deriving(self, property_: ir.Property) -> SolverQuery | None:
         """Ask whether a property can be false where its premises hold. Return None if it has none."""
         if not (premises := self._premises(property_)):
             return None
         query = self.implication(property_)
-        return replace(query, hypotheses={each.name: query.hypotheses[each.name] for each in premises}, hinted=None)
+        return replace(
+            query, hypotheses={premise.name: query.hypotheses[premise.name] for premise in premises}, hinted=None
+        )
 
     def at(self, context: EncodingContext) -> Induction:
         """Return the same induction in another encoding context."""

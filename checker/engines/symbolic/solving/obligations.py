@@ -97,7 +97,9 @@ class ObligationSolver:
 
     def preserving(self, title: str, property_: ir.Property) -> list[tuple[Move, Transition]]:
         """Return the moves with a title that must preserve a property."""
-        return [each for each in self.moves[title] if not each[0].is_exempt_from(self.induction.context, property_)]
+        return [
+            option for option in self.moves[title] if not option[0].is_exempt_from(self.induction.context, property_)
+        ]
 
     def require_states(self) -> None:
         """Check that the domain constraints are satisfiable. Raises: `SelfCheckFailed`."""
@@ -130,7 +132,9 @@ class ObligationSolver:
     def is_impossible(self, move: Move, taken: Transition, budget: SolverBudget) -> bool:
         """Return whether the hypothesis plainly rules out a move, such as a message from a process to itself."""
         if (key := (move.title, move.about)) not in self._impossible:
-            is_to_itself = any(isinstance(each, Route) and each.source == each.target for each in move.about)
+            is_to_itself = any(
+                isinstance(subject, Route) and subject.source == subject.target for subject in move.about
+            )
             self._impossible[key] = is_to_itself and self.is_easily_refuted(self.induction.possibility(taken), budget)
         return self._impossible[key]
 

@@ -86,7 +86,7 @@ class Shortcut:
     """
 
     def __init__(self, shared: Sequence[Formula], seed: int) -> None:
-        self._shared = {each.get_id(): each for each in shared if not isinstance(each, bool)}
+        self._shared = {formula.get_id(): formula for formula in shared if not isinstance(formula, bool)}
         self._solver = _configured({**_FLATTENED, "smt.mbqi": False}, seed, QUICK_RLIMITS[0])
         _add(self._solver, shared)
 
@@ -94,7 +94,10 @@ class Shortcut:
         """Return True only if the formulas contradict the shared ones."""
         self._solver.push()
         _set_timeout(self._solver, deadline)
-        _add(self._solver, [each for each in formulas if isinstance(each, bool) or each.get_id() not in self._shared])
+        _add(
+            self._solver,
+            [formula for formula in formulas if isinstance(formula, bool) or formula.get_id() not in self._shared],
+        )
         answer = self._solver.check()
         self._solver.pop()
         return bool(answer == z3.unsat)
@@ -235,5 +238,5 @@ def _core_of(
         _add(solver, [z3.Implies(literals[name], as_term(formula)) for formula in formulas])
     if solver.check(*literals.values()) != z3.unsat:
         return None
-    core = {each.get_id() for each in solver.unsat_core()}
+    core = {literal.get_id() for literal in solver.unsat_core()}
     return frozenset(name for name, literal in literals.items() if literal.get_id() in core)

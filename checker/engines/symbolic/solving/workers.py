@@ -33,7 +33,9 @@ def decide_all(decide: Decide, work: Sequence[Obligation], jobs: int) -> Generat
     if jobs <= 1 or len(work) <= 1:
         yield from _decide_serially(decide, work)
     else:
-        with closing(map_unordered(lambda each: DecisionEvent(each, decide(each)), work, jobs)) as results:
+        with closing(
+            map_unordered(lambda obligation: DecisionEvent(obligation, decide(obligation)), work, jobs)
+        ) as results:
             yield from _report_results(results, work)
 
 

@@ -76,18 +76,18 @@ def decode_value(context: EncodingContext, type_: t.Type, value: Value, evaluate
             return cls(*map(inner, items, value.items))
         case t.UnionT(items=records):
             pairs = zip(records, value.items, strict=True)
-            return next(inner(record, each.item) for record, each in pairs if evaluate(each.present))
+            return next(inner(record, variant.item) for record, variant in pairs if evaluate(variant.present))
         case t.SentT(message=message):
             source, target, content = value.items
             return Sent(_case(source, evaluate), _case(target, evaluate), inner(message, content))
         case t.SeqT(item=item):
-            return tuple(inner(item, each) for each in value.items[: _case(value.length, evaluate)])
+            return tuple(inner(item, member) for member in value.items[: _case(value.length, evaluate)])
         case t.SetT(item=item) if isinstance(value, v.SymListSet):
-            return frozenset(inner(item, each) for guard, each in value.items if evaluate(guard))
+            return frozenset(inner(item, member) for guard, member in value.items if evaluate(guard))
         case t.SetT():
             return frozenset(concrete for concrete, guard in value.of.items() if evaluate(guard))
         case t.MapT(value=item):
-            return Map({key: inner(item, each) for key, each in value.of.items()})
+            return Map({key: inner(item, member) for key, member in value.of.items()})
     return _case(value, evaluate)
 
 

@@ -104,7 +104,7 @@ class CrashMoves:
         """Return the fields that a crash resets: volatile ones, and durable ones too if the disk is affected."""
         kinds: Sequence[StorageClass] = (StorageClass.VOLATILE, *[StorageClass.DURABLE] * self._is_disk_fault)
         declared = self._context.class_of(self.ref).fields
-        lost = {each.name: default(self._context, each) for each in declared if each.keeping in kinds}
+        lost = {field.name: default(self._context, field) for field in declared if field.keeping in kinds}
         return {**lost, self._disk.lost_writes: True} if self._is_disk_fault and self._disk.lost_writes else lost
 
     def _change(self, state: SymbolicState, fields: Fields) -> SymbolicState:
@@ -125,7 +125,7 @@ def fault_moves(steps: StepEncoder, actors: Sequence[Ref[Any]]) -> Iterator[Move
         if isinstance(fault, Partition) and context.bound(fault.times) != 0:
             yield Move("partition", partial(_partition, steps, number), (number,))
             yield Move("heal", partial(_heal, steps, number), (number,))
-        for crashes in (each for ref in actors for each in crashes_of(steps, ref) if each.number == number):
+        for crashes in (moves for ref in actors for moves in crashes_of(steps, ref) if moves.number == number):
             yield from crashes.all()
 
 

@@ -144,19 +144,19 @@ def spend_budget(left: Value) -> Value:
 
 def is_down(fault_state: tuple[FaultState, ...], ref: Ref[Any]) -> Formula:
     """Encode that the process has crashed permanently."""
-    return any_of(each.down.of.get(ref, False) for each in fault_state if isinstance(each, SymbolicCrashes))
+    return any_of(fault.down.of.get(ref, False) for fault in fault_state if isinstance(fault, SymbolicCrashes))
 
 
 def suspects(context: EncodingContext) -> list[Ref[Any]]:
     """Return the processes that may be Byzantine."""
-    declared = (each for each in context.program.faults if isinstance(each, Byzantine))
-    return [ref for each in declared if not _is_disabled(context, each) for ref in context.members(each.of)]
+    declared = (fault for fault in context.program.faults if isinstance(fault, Byzantine))
+    return [ref for fault in declared if not _is_disabled(context, fault) for ref in context.members(fault.of)]
 
 
 def faulty_processes(fault_state: tuple[FaultState, ...]) -> Mapping[Ref[Any], Formula]:
     """Return the processes that may be Byzantine in a state, each with its condition. Faults do not overlap."""
-    sets = (each.faulty for each in fault_state if isinstance(each, SymbolicByzantine))
-    return {ref: guard for each in sets for ref, guard in each.of.items()}
+    sets = (fault.faulty for fault in fault_state if isinstance(fault, SymbolicByzantine))
+    return {ref: guard for faulty in sets for ref, guard in faulty.of.items()}
 
 
 def is_faulty(fault_state: tuple[FaultState, ...], ref: Ref[Any]) -> Formula:
@@ -184,7 +184,7 @@ def can_deliver(fault_state: tuple[FaultState, ...], source: Ref[Any], target: R
 
 def _is_partitioned(fault_state: tuple[FaultState, ...], one: Ref[Any], other: Ref[Any]) -> Formula:
     """Encode that a partition separates two processes."""
-    sides = [each.side for each in fault_state if isinstance(each, SymbolicPartitions)]
+    sides = [fault.side for fault in fault_state if isinstance(fault, SymbolicPartitions)]
     return any_of(side.where(lambda side: bool(side) and (one in side) != (other in side)) for side in sides)
 
 

@@ -79,15 +79,15 @@ class TransitionRelation:
         context, program = self.context, self.context.program
         if not context.symbolic:
             return []
-        fields = (*program.shared, *(each for ref in context.refs for each in context.class_of(ref).fields))
-        facts = [neg(check_domain(context, each.type, default(context, each)).cut) for each in fields]
-        for each in context.key_ranges:
-            assert each.lo is not None
-            assert each.hi is not None
-            if context.evaluate_bound(each.lo) <= context.evaluate_bound(each.hi):
-                fixed = context.bound(each.lo)
-                first = context.symbolic_bound(each.lo) if fixed is None else v.constant(fixed)
-                facts.append(contains(key_set(context, each), first))
+        fields = (*program.shared, *(field for ref in context.refs for field in context.class_of(ref).fields))
+        facts = [neg(check_domain(context, field.type, default(context, field)).cut) for field in fields]
+        for key_range in context.key_ranges:
+            assert key_range.lo is not None
+            assert key_range.hi is not None
+            if context.evaluate_bound(key_range.lo) <= context.evaluate_bound(key_range.hi):
+                fixed = context.bound(key_range.lo)
+                first = context.symbolic_bound(key_range.lo) if fixed is None else v.constant(fixed)
+                facts.append(contains(key_set(context, key_range), first))
         return facts
 
     def _is_representative(self, ref: Ref[Any], taken: tuple[Ref[Any], ...]) -> bool:
@@ -131,7 +131,9 @@ class TransitionRelation:
         """Yield the move of an action or handler, and one for each fault and sync point that can interrupt it."""
         title, process = f"{ref.cluster}.{_short_name(name)}{suffix}", self.context.class_of(ref).type
         yield Move(title, partial(self._whole, ref, name, enter), about)
-        for cut in (each for each in self.context.cut_steps if (each.process, each.step) == (process, name)):
+        for cut in (
+            cut_step for cut_step in self.context.cut_steps if (cut_step.process, cut_step.step) == (process, name)
+        ):
             for crash in crashes_of(self._steps, ref):
                 if crash.fault.title == Crash.title and crash.fault.stays_down != cut.restarts:
                     # A constant point leaves the fields that it rolls back visibly unchanged, which saves queries.

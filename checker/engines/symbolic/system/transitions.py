@@ -153,11 +153,11 @@ class StepEncoder:
         if new is old:
             return new
         result = dict(new)
-        for each in declared:
-            if new[each.name] is not old[each.name]:
-                checks = check_domain(self.context, each.type, new[each.name])
-                result[each.name] = checks.value
-                if each.name in self._proof_ghosts:  # pruning would hide a step of the model from the proof
+        for written in declared:
+            if new[written.name] is not old[written.name]:
+                checks = check_domain(self.context, written.type, new[written.name])
+                result[written.name] = checks.value
+                if written.name in self._proof_ghosts:  # pruning would hide a step of the model from the proof
                     checks = checks._replace(cut=False, failed=disj(checks.cut, checks.failed))
                 effects.failed = disj(effects.failed, conj(effects.enabled, checks.failed))
                 effects.enabled = conj(effects.enabled, neg(checks.cut))

@@ -90,7 +90,10 @@ def shape_of(model: NativeModel, widths: Widths) -> Shape:
 def _kernels() -> tuple[str, dict[str, int]]:
     modules = lanes, records, effects, outcomes, steps, verdicts, symmetry
     found: dict[Kernel, None] = {
-        each: None for module in modules for each in vars(module).values() if callable(each) and each in KERNELS
+        function: None
+        for module in modules
+        for function in vars(module).values()
+        if callable(function) and function in KERNELS
     }
     return source_of(*found), collect_globals(*found).constants
 
@@ -162,7 +165,7 @@ def _part_tables(isolation: Isolation) -> dict[str, Sequence[int]]:
     return {
         "PART_WORD": [word for word, _ in pairs],
         "PART_MASK": [mask for _, mask in pairs],
-        "VIEW_CELL": [cell for each in cells for cell in (*each, *[isolation.starts[1]] * (most - len(each)))],
+        "VIEW_CELL": [cell for view in cells for cell in (*view, *[isolation.starts[1]] * (most - len(view)))],
         "ACTION_COUNT": isolation.actions,
     }
 
@@ -222,7 +225,7 @@ def _symmetry_tables(model: NativeModel) -> dict[str, Sequence[int]]:
         sorted_members = [[members[old] for old in orders[number]] for number, members in clusters.items()]
         moved = dict(zip(itertools.chain(*sorted_members), itertools.chain(*clusters.values()), strict=True))
         new_numbers += (moved.get(process, process) for process in range(count))
-        for parts in itertools.product(*(_patterns([digit[each] for each in order]) for order in sorted_members)):
+        for parts in itertools.product(*(_patterns([digit[ordered] for ordered in order]) for order in sorted_members)):
             sorting.setdefault(sum(parts), []).append(r)
     firsts, listed = [0] * patterns, list[int]()
     for pattern, permutations in sorting.items():

@@ -109,7 +109,7 @@ def _check_classes(tables: LocalTables, local: int, column: int | None, move: Mo
         _, other = tables.run(memory, local, -1, memory[tables.inboxes[process][first] + cells.PAYLOAD])
         if done != other and not (isinstance(done, StepFailed) and isinstance(other, StepFailed)):
             raise UnsoundReduction(f"{title} tells apart two messages that were merged, in the local state {fields}")
-    for effect in (each for each in (done, *cuts) if isinstance(each, Effect)):
+    for effect in (outcome for outcome in (done, *cuts) if isinstance(outcome, Effect)):
         record = tables.linked.layout.records[tables.system.refs[process].cluster]
         target = tables.addresses[process].get(tables.key(process, record.flatten(effect.fields)))
         later = tables.classes(memory, target, process) if target else []
@@ -187,7 +187,9 @@ class SearchCheck:
 
     def _sent(self, move: int) -> tuple[Envelope, ...]:
         letters = self._memory[move + cells.LETTERS :][: self._memory[move + cells.REALLY_SENT] if move else 0]
-        return tuple(self._model.envelope(each >> cells.RECEIVER_SHIFT, each % cells.MAX_COLUMNS) for each in letters)
+        return tuple(
+            self._model.envelope(letter >> cells.RECEIVER_SHIFT, letter % cells.MAX_COLUMNS) for letter in letters
+        )
 
     def _check_laws(self, before: State, step: Step, after: State) -> None:
         """A violated step invariant has been reported by now."""
@@ -214,12 +216,14 @@ class SearchCheck:
         held = set(model.columns(memory, messages))
         if memory[cells.IS_APART]:
             old = model.observed(memory, worker.read(memory[cells.TODO_AT] + number * words, words))
-            sent = (each for each in after.network if each not in before.network and model.is_observed(each))
+            sent = (
+                message for message in after.network if message not in before.network and model.is_observed(message)
+            )
             lost = set(map(renaming.envelope, (*old, *sent))) - model.observed(memory, messages)
             _require_equal(f"the observed messages lost in {step.title}", set(), lost, before)
         stored = model.worker_state(memory, worker.cells, number).network
-        echoes = {renaming.envelope(each) for each in set(before.network).difference(stored)}
-        for envelope in (each for each in image.network if model.system.takes_steps(image, each.target)):
+        echoes = {renaming.envelope(message) for message in set(before.network).difference(stored)}
+        for envelope in (message for message in image.network if model.system.takes_steps(image, message.target)):
             if envelope in echoes:
                 continue
             process, column = model.tables.columns.get(envelope, (0, None))
@@ -250,7 +254,7 @@ class SearchCheck:
                 is_known = memory[cells.KNOWN] >> model.linked.code.properties.index(broken.name) & 1
                 _require_equal(broken.name, "violated", "violated" if is_known else "holds", state)
             orders = (islice(orbit.orders(state), _MAX_IMAGES, None) for orbit in model.symmetry.orbits)
-            if all(next(each, None) is None for each in orders):
+            if all(next(tied, None) is None for tied in orders):
                 model.symmetry.check(state, model.evaluator)
         self._samples[worker.address] += 1
         return int(GAPS ** (self._samples[worker.address] - FIRST_STATES + 1)) - 1
@@ -262,6 +266,6 @@ class SearchCheck:
         process, whole = self._model.system.number(step.process), step._replace(crash=None)
         alone, fields, chosen = self._model.tables.processes[process], state.processes[process], step.crash
         crash = next(
-            each for each in alone.faults if (each.fault, each.step.arguments) == (chosen.fault, chosen.arguments)
+            fault for fault in alone.faults if (fault.fault, fault.step.arguments) == (chosen.fault, chosen.arguments)
         )
         return alone.is_covered(whole, fields, crash, alone.cuts(whole, fields, crash)[chosen.sync, chosen.unsent])

@@ -85,7 +85,7 @@ class Events:
         # The state differs from its item once it has taken its send-only steps.
         path = path[:-1] if path and path[-1] == state else path
         findings = check_transition(model.system, model.evaluator, path[-1] if path else None, None, state)
-        self._report([replace(each, after=model.representative(state)) for each in findings], path, state)
+        self._report([replace(finding, after=model.representative(state)) for finding in findings], path, state)
         self._memory[cells.KNOWN] |= verdict >> STATES_AT
 
     def _bad_step(self, worker: Region, broken: int, _: int, number: int) -> None:
@@ -159,7 +159,7 @@ class Events:
             memory[cells.LISTED_AT], memory[cells.INBOX_WORDS]
         )
         liars = frozenset(ref for number, ref in enumerate(model.system.refs) if faulty >> number & 1)
-        inbox = Inbox((model.envelope(*each) for each in model.columns(memory, words)), liars)
+        inbox = Inbox((model.envelope(*column) for column in model.columns(memory, words)), liars)
         done = model.system.moves.execute(tables.move(process, move, code).step, process, fields, inbox=inbox)
         return cells.SHUT if done is None else cells.PASSED
 

@@ -22,7 +22,7 @@ class Group:
     def __init__(self, system: System, symmetry: Symmetry) -> None:
         self._system = system
         self._members = [orbit.members for orbit in symmetry.orbits if not orbit.exact]
-        self._orders = list(product(*(permutations(range(len(each))) for each in self._members)))
+        self._orders = list(product(*(permutations(range(len(members))) for members in self._members)))
         self._renamings: dict[int, StatePermutation] = {}
         self.names = {orbit.name for orbit in symmetry.orbits}
         self.has_exact_orbits = len(self._members) < len(symmetry.orbits)
@@ -46,7 +46,9 @@ class Group:
 
     def _exchange(self, one: Any, other: Any) -> int:
         images = {one: other, other: one}
-        order = tuple(tuple(each.index(images.get(member, member)) for member in each) for each in self._members)
+        order = tuple(
+            tuple(members.index(images.get(member, member)) for member in members) for members in self._members
+        )
         return self._orders.index(order)
 
     def _images(self, number: int) -> Mapping[Any, Any]:
@@ -62,7 +64,7 @@ class Group:
     def rows(self) -> Iterator[list[int]]:
         """Yield the rows of `cells.GROUP_TABLE`."""
         processes = range(len(self._system.refs))
-        firsts = [self._system.number(each[0]) if isinstance(each[0], Ref) else None for each in self._members]
+        firsts = [self._system.number(members[0]) if isinstance(members[0], Ref) else None for members in self._members]
         for orders in self._orders:
             targets = list(processes)
             for first, order in zip(firsts, orders, strict=True):

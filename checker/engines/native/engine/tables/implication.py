@@ -37,9 +37,9 @@ def implied_columns(tables: LocalTables, process: int, queries: Sequence[int]) -
             candidates[source, type(message)].append(column)
     return [
         [
-            each
-            for each in candidates[source, type(message)]
-            if each != column and not answered[each] & ~answered[column]
+            candidate
+            for candidate in candidates[source, type(message)]
+            if candidate != column and not answered[candidate] & ~answered[column]
         ]
         for column, (source, _, message) in enumerate(map(tables.letters.__getitem__, inbox))
     ]

@@ -103,7 +103,10 @@ def kernel_source(shape: Shape | None = None, features: frozenset[str] = frozens
         traversal,
     )
     known = {
-        name: each for module in modules for name, each in vars(module).items() if callable(each) and each in KERNELS
+        name: function
+        for module in modules
+        for name, function in vars(module).items()
+        if callable(function) and function in KERNELS
     }
     stubs = {name for feature, names in _ONLY_FOR.items() if feature not in features for name in names}
 

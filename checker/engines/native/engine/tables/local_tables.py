@@ -59,7 +59,7 @@ class LocalTables:
     def letters(self) -> dict[int, Envelope]:
         """Every message that can be sent or forged, and every echo, by the address of its letter."""
         listed = linked_list(self.content, self.content[cells.FIRST_LETTER], cells.NEXT_LETTER)
-        return {each: self._envelope(self.content[each + cells.PAYLOAD]) for each in listed}
+        return {letter: self._envelope(self.content[letter + cells.PAYLOAD]) for letter in listed}
 
     def _envelope(self, code: int) -> Envelope:
         envelope: Envelope = self.linked.layout.envelopes.envelope(max(code, ~code))
@@ -85,7 +85,9 @@ class LocalTables:
     @cached_property
     def columns(self) -> dict[Envelope, tuple[int, int]]:
         """The receiver and the column of each message."""
-        places = ((each, (process, n)) for process, inbox in enumerate(self.inboxes) for n, each in enumerate(inbox))
+        places = (
+            (letter, (process, n)) for process, inbox in enumerate(self.inboxes) for n, letter in enumerate(inbox)
+        )
         return {self.letters[letter]: place for letter, place in places if not self.is_echo(letter)}
 
     @cached_property
@@ -169,7 +171,7 @@ class LocalTables:
         process, fields = self.local(memory, local)
         if done is not None and not chosen.fault:
             notes, alone = memory[cells.LOCAL_SCRATCH_AT] + memory[cells.NOTES], self.processes[process]
-            cuts = [each for crash in alone.interrupting for each in alone.cuts(chosen.step, fields, crash)]
+            cuts = [cut for crash in alone.interrupting for cut in alone.cuts(chosen.step, fields, crash)]
             points = max((point for point, _ in cuts), default=0)
             sends = max((len(unsent) for _, unsent in cuts), default=0)
             worker.cells[notes + step_notes.POINTS] = points | sends << step_notes.SENDS_AT

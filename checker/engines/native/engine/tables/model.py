@@ -36,7 +36,7 @@ class TableModel(Problem):
     def control_state(self, memory: Cells, key: Sequence[int]) -> State:
         """Decode a key."""
         layout, shared = self.linked.layout, payload(memory, key[-1])
-        faults = (each.unflatten(shared[each.base - layout.shared :]) for each in layout.faults)
+        faults = (fault.unflatten(shared[fault.base - layout.shared :]) for fault in layout.faults)
         return State(
             layout.records[""].unflatten(shared[: layout.records[""].cells]),
             tuple([self.tables.local(memory, local)[1] for local in key[:-1]]),
@@ -75,7 +75,7 @@ class TableModel(Problem):
 
     def _with_letters(self, state: State, letters: Iterable[int]) -> State:
         faulty, envelopes = self.system.faulty(state), set(map(self.tables.letters.__getitem__, letters))
-        stored = (each for each in envelopes if each.source not in faulty)
+        stored = (envelope for envelope in envelopes if envelope.source not in faulty)
         return state._replace(network=tuple(sorted(stored, key=self.system.key)))
 
     def worker_set(self, memory: Cells, worker: Cells, number: int) -> Sequence[int]:
@@ -98,11 +98,11 @@ class TableModel(Problem):
         letters = ((process, self.tables.inboxes[process][column]) for process, column in held)
         signed = {letter for letter, envelope in self.tables.letters.items() if is_signed(type(envelope.message))}
         return self._with_letters(
-            state, (each for process, each in letters if process == listener or each not in signed)
+            state, (letter for process, letter in letters if process == listener or letter not in signed)
         )
 
     def _has_echoes(self, memory: Cells) -> bool:
-        return bool(memory[cells.HEARS]) and any(is_signed(each.cls) for each in self.system.shape.messages)
+        return bool(memory[cells.HEARS]) and any(is_signed(message.cls) for message in self.system.shape.messages)
 
     def worker_steps(
         self, memory: Cells, worker: Cells, number: int

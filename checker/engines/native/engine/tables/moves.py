@@ -31,14 +31,16 @@ def own_moves(system: System, generated: System, process: int) -> list[Move]:
     choices = [
         (method.name, arguments)
         for method in generated.shape.shapes[ref.cluster].actions
-        for arguments in product(*(tuple(each.domain.values()) for each in method.parameters))
+        for arguments in product(*(tuple(parameter.domain.values()) for parameter in method.parameters))
     ]
     numbers = {choice: number for number, choice in enumerate(choices)}
     moves = [Move(numbers[step.name, step.arguments], step) for step in system.moves._choices[process]]
-    places = {(each.fault, each.step): number for number, each in enumerate(fault_moves(generated, ref), len(choices))}
-    for each in fault_moves(system, ref):
-        row = each.fault + len(system.fault_semantics) * each.change.restores
-        moves.append(Move(places[each.fault, each.step], each.step, each, row))
+    places = {
+        (fault.fault, fault.step): number for number, fault in enumerate(fault_moves(generated, ref), len(choices))
+    }
+    for fault in fault_moves(system, ref):
+        row = fault.fault + len(system.fault_semantics) * fault.change.restores
+        moves.append(Move(places[fault.fault, fault.step], fault.step, fault, row))
     return sorted(moves, key=lambda move: not move.is_free)
 
 

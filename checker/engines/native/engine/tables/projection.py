@@ -27,7 +27,7 @@ def projected_cells(fields: Sequence[tuple[NamedDomain, int]], symmetric: Set[ob
     It selects the smallest fields, such as a round and a role, which usually decide what a process will ignore.
     """
     chosen, values = set(), 1
-    for field, _ in sorted(fields, key=lambda each: cardinality(each[0].domain)):
+    for field, _ in sorted(fields, key=lambda entry: cardinality(entry[0].domain)):
         if not field.domain.names & symmetric and values * cardinality(field.domain) <= most:
             chosen.add(field.name)
             values *= cardinality(field.domain)

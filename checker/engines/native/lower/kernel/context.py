@@ -115,8 +115,8 @@ class Context:
 
     def faulty(self, state: Cell = 0) -> Cell:
         """Build the mask of the Byzantine processes in the state at an address."""
-        faults = (each for each in self.layout.faults if isinstance(each, ByzantineLayout) and each.at_most)
-        return bit_or_all(load("m", add(state, each.faulty)) for each in faults)
+        faults = (fault for fault in self.layout.faults if isinstance(fault, ByzantineLayout) and fault.at_most)
+        return bit_or_all(load("m", add(state, fault.faulty)) for fault in faults)
 
     def liars(self) -> Cell:
         """Build the mask of the processes whose forged messages the current step may hear."""

@@ -203,8 +203,8 @@ def _record_item(f: InlineFrame, e: ir.RecordItem) -> Value:
 
 def _common_item(f: InlineFrame, whole: Value, union: ir.UnionT, name: str) -> Value:
     result = split_by_class(f, whole, union)
-    fields = [partial(get_item, f, unwrap(result[each.cls]), each.names.index(name)) for each in union.items]
-    tests = [is_one_of(result, [each.cls]) for each in union.items[:-1]]
+    fields = [partial(get_item, f, unwrap(result[variant.cls]), variant.names.index(name)) for variant in union.items]
+    tests = [is_one_of(result, [variant.cls]) for variant in union.items[:-1]]
     value = merge_branches(f, list(zip((*tests, 1), fields, strict=True)))
     assert value is not None
     return value
@@ -217,7 +217,7 @@ def _names(type_: ir.Type) -> tuple[str, ...]:
 
 def _replace(f: InlineFrame, e: ir.Replace) -> Value:
     whole, names = f.value(e.value), _names(e.type)
-    changed = {name: f.value(each) for name, each in zip(e.names, e.items, strict=True)}
+    changed = {name: f.value(expression) for name, expression in zip(e.names, e.items, strict=True)}
     if isinstance(whole, ConstValue):
         whole = materialise(f, whole)
     return Aggregate(tuple(changed.get(name) or get_item(f, whole, n) for n, name in enumerate(names)), names)

@@ -89,14 +89,14 @@ def dependable(f: InlineFrame, e: Query) -> Cell:
     Those are the forged ones, those from beyond a partition, and signed ones that only a silent process could forward.
     """
     faults = f.context.layout.faults
-    down = (load("m", each.down) for each in faults if isinstance(each, CrashLayout) and each.stays_down)
+    down = (load("m", fault.down) for fault in faults if isinstance(fault, CrashLayout) and fault.stays_down)
     silent = f.writer.let(bit_or(bit_or_all(down), f.context.faulty()))
     if isinstance(e, ir.HeardWhere):
         senders = _scan(f, e, partial(condition, f, e), silent)
     else:
         valid, message = exact_message(f, e)
         senders = select(valid, _scan(f, e, partial(equal, f, message), silent), 0)
-    for side in (load("m", each.side) for each in faults if isinstance(each, PartitionLayout)):
+    for side in (load("m", fault.side) for fault in faults if isinstance(fault, PartitionLayout)):
         senders = select(has_bit(side, _ME), bit_and(senders, side), bit_and_not(senders, side))
     return senders
 
@@ -176,7 +176,10 @@ def _stored_where(f: InlineFrame, e: ir.HeardWhere) -> Cell:
     windows: list[tuple[Cell, int, Cell]] = []
     for first in range(0, len(tests), CELL_BITS):
         own = tests[first : first + CELL_BITS]
-        masks = (select(test, _mask(n for n, each in enumerate(own) if each == test), 0) for test in dict.fromkeys(own))
+        masks = (
+            select(test, _mask(n for n, own_test in enumerate(own) if own_test == test), 0)
+            for test in dict.fromkeys(own)
+        )
         windows.append((first, len(own), f.writer.let(bit_or_all(masks))))
     return _gather(f, e, store, windows)
 
@@ -203,7 +206,9 @@ def _gather(f: InlineFrame, e: Query, store: BitStore, windows: Sequence[tuple[C
     senders, row, count = f.writer.variable(0), f.writer.fresh("i"), len(offsets[0])
     with f.writer.nest(f"for {row} in range({len(sources)}):"):
         position = add(multiply(row, count), _ME if count > 1 else 0)
-        offset = f.writer.let(f.context.lookup([each for own in offsets for each in own], position))
+        offset = f.writer.let(
+            f.context.lookup([position_offset for own in offsets for position_offset in own], position)
+        )
         f.writer.set(senders, shift_left(has_sent(offset), f.context.lookup(sources, row)), "|")
     return bit_and(senders, audible)
 

@@ -134,8 +134,8 @@ def _locate(f: InlineFrame, e: ir.Expr) -> tuple[Cell, Cell]:
 
 def _is_down(f: InlineFrame, e: ir.IsDown) -> Value:
     state, process = _locate(f, e.process)
-    crashes = (each for each in f.context.layout.faults if isinstance(each, CrashLayout) and each.stays_down)
-    bits = (has_bit(load("m", add(state, each.down)), process) for each in crashes)
+    crashes = (fault for fault in f.context.layout.faults if isinstance(fault, CrashLayout) and fault.stays_down)
+    bits = (has_bit(load("m", add(state, crash.down)), process) for crash in crashes)
     return make_bool(f.writer.let(logical_or(*bits)))
 
 
@@ -188,7 +188,7 @@ def _majority(f: InlineFrame, e: ir.Majority) -> Value:
         return make_bool(0)
     members, anyone = materialise(f, members), countable(f.context.program)
     counted: dict[str, Cell] = {}
-    for cluster in (each for each in f.context.numbers if each in anyone or each in owner.rep.clusters):
+    for cluster in (name for name in f.context.numbers if name in anyone or name in owner.rep.clusters):
         is_allowed = 1 if cluster in anyone or len(owner.rep.clusters) == 1 else f.context.is_in(cluster, process)
         counted[cluster] = f.writer.let(logical_and(is_allowed, _all_in_cluster(f, members, cluster)))
     f.writer.stop_unless(logical_or(*counted.values()), FAILED)

@@ -71,9 +71,9 @@ def _merge_results(f: InlineFrame, written: Sequence[tuple[Cell, CodeBlock, Valu
     if not any(block.items for _, block in blocks):
         return _select_cells(f, [test for test, _ in blocks], flats)
     temp = allocate(f, rep)
-    for (_, block), each in zip(blocks, flats, strict=True):
+    for (_, block), flat in zip(blocks, flats, strict=True):
         with f.writer.into(block):
-            assign(f, temp, each)
+            assign(f, temp, flat)
     _emit_branches(f, blocks)
     return temp
 
@@ -93,7 +93,7 @@ def _common_rep(f: InlineFrame, written: Sequence[tuple[Cell, CodeBlock, Value |
 
 def _select_cells(f: InlineFrame, tests: Sequence[Cell], flats: Sequence[Flat]) -> Flat:
     cells = list(flats[-1].cells)
-    for test, each in zip(reversed(tests[:-1]), reversed(flats[:-1]), strict=True):
+    for test, flat in zip(reversed(tests[:-1]), reversed(flats[:-1]), strict=True):
         test = f.writer.let(test) if len(cells) > 1 else test
-        cells = [select(test, a, b) for a, b in zip(each.cells, cells, strict=True)]
+        cells = [select(test, a, b) for a, b in zip(flat.cells, cells, strict=True)]
     return Flat(flats[-1].rep, tuple(cells))

@@ -104,7 +104,7 @@ class _Excess:
             case d.SequenceDomain(item=inner), ArrayRep(most=slots):
                 length, most = value.cells[0], f.context.limit(domain.rule, domain.most)
                 items = [self.of(inner, array_item(f, value, n)) for n in range(slots)]
-                first = self._first(select(compare(n, "<", length), each, self.none) for n, each in enumerate(items))
+                first = self._first(select(compare(n, "<", length), rank, self.none) for n, rank in enumerate(items))
                 return self._rank(self._is_above(length, slots, most), domain.bound, first)
             case d.SetDomain(item=inner), BitSet() if _has_room(f, domain):
                 least = f.writer.variable(self.none)
@@ -138,7 +138,7 @@ class _Excess:
 
     def _first(self, ranks: Iterable[Cell]) -> Cell:
         result: Cell = self.none
-        for rank in reversed([each for each in ranks if each != self.none]):
+        for rank in reversed([possible for possible in ranks if possible != self.none]):
             if result != self.none:
                 rank = self._f.writer.let(rank)
                 rank = select(compare(rank, "<", self.none), rank, result)

@@ -70,7 +70,7 @@ def _messages(f: InlineFrame, state: Cell, store: object, sent: ir.SentT, skip: 
         return LazySet(rep, lambda body, stop: None)
 
     def visit(body: Body, stop: str) -> None:
-        for number, record in enumerate(each for each in ir.variants(sent.message) if each.cls in kinds):
+        for number, record in enumerate(variant for variant in ir.variants(sent.message) if variant.cls in kinds):
             own = body if record == sent.message else partial(_visit_as_union, f, record, sent, body)
             with f.writer.nest(f"if not {stop}:") if stop and number else nullcontext():
                 _visit(f, state, store, kinds[record.cls], own, stop, skip)
@@ -190,7 +190,7 @@ def block_codes(context: Context, blocks: Sequence[EnvelopeBlock]) -> str:
     """Return the name of the table of the codes of all envelopes in some blocks."""
     envelopes = context.layout.envelopes
     kinds = {block.kind: envelopes.messages[block.kind] for block in blocks}
-    payloads = {kind: list(map(each.pack, enumerate_values(each.rep))) for kind, each in kinds.items()}
+    payloads = {kind: list(map(payload.pack, enumerate_values(payload.rep))) for kind, payload in kinds.items()}
     heads = ((envelopes.head(b.source, b.target, b.kind) << envelopes.payload_bits, b.kind) for b in blocks)
     return context.table([head | payload for head, kind in heads for payload in payloads[kind]])
 
@@ -262,8 +262,8 @@ def encode_envelope(f: InlineFrame, sender: Cell, to: Cell, kind: int, message: 
         add(multiply(add(multiply(sender, envelopes.processes), to), envelopes.kinds), kind),
         1 << envelopes.payload_bits,
     )
-    for each, cell in zip(payload.parts, kept.cells, strict=True):
-        code = add(code, multiply(add(cell, -each.lo), 1 << each.shift)) if each.bits else code
+    for part, cell in zip(payload.parts, kept.cells, strict=True):
+        code = add(code, multiply(add(cell, -part.lo), 1 << part.shift)) if part.bits else code
     return code
 
 

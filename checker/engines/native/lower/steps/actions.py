@@ -86,7 +86,9 @@ def lower_process_action(
     """
     kernel = _step_kernel(context, name, cluster, function, cut)
     arguments, names = _arguments(reps)
-    process = next(each for each in context.program.processes if each.type.classes == (context.class_of(cluster),))
+    process = next(
+        declared for declared in context.program.processes if declared.type.classes == (context.class_of(cluster),)
+    )
     method = context.system.shape.shapes[cluster].actions[process.actions.index(function)]
     _check_arguments(kernel, method.parameters, arguments)
     more = _lower_step(kernel, function, arguments, cut)
@@ -128,7 +130,7 @@ def _process(cluster: str) -> Flat:
 
 def _restart_arguments(kernel: Kernel) -> tuple[list[Flat], list[str]]:
     parameters = kernel.context.system.shape.shapes[kernel.owner].restart_parameters
-    arguments, names = _arguments([kernel.context.reps.of(each.domain) for each in parameters], "r")
+    arguments, names = _arguments([kernel.context.reps.of(parameter.domain) for parameter in parameters], "r")
     _check_arguments(kernel, parameters, arguments)
     return arguments, names
 

@@ -143,18 +143,18 @@ class NetworkSteps(FaultSteps):
         envelopes.require_codes()
         payloads = {kind: forged_payloads(context, kind) for kind in dict.fromkeys(kinds)}
         starts = dict(zip(payloads, accumulate(map(len, payloads.values()), initial=0), strict=False))
-        head = writer.let(context.lookup([envelopes.head(*each) << envelopes.payload_bits for each in routes], route))
+        head = writer.let(context.lookup([envelopes.head(*ends) << envelopes.payload_bits for ends in routes], route))
         first = writer.let(context.lookup([starts[kind] for kind in kinds], route))
         count = writer.let(context.lookup([len(payloads[kind]) for kind in kinds], route))
 
         def code_at(index: Cell) -> Cell:
-            return bit_or(head, context.lookup([each for own in payloads.values() for each in own], add(first, index)))
+            return bit_or(head, context.lookup([code for own in payloads.values() for code in own], add(first, index)))
 
         row = self._forged_candidates(route, max(map(len, payloads.values())), count, code_at)
         with self._each_choice(count, row) as index:
             self._call_deliver(code_at(index), FORGED)
         counts = [
-            sum(len(payloads[kind]) for source, _, kind in routes if source == each) for each in envelopes.forgers
+            sum(len(payloads[kind]) for source, _, kind in routes if source == forger) for forger in envelopes.forgers
         ]
         liars = sum(getattr(fault, "at_most", 0) for fault in context.layout.faults)
         self.most += sum(sorted(counts, reverse=True)[:liars]) * self._delivery_entries

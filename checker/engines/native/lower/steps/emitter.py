@@ -103,7 +103,7 @@ def argument_rows(
     context: Context, parameters: Sequence[NamedDomain], choices: Sequence[tuple[Any, ...]]
 ) -> list[list[int]]:
     """Return the cells of each argument tuple."""
-    reps = [context.reps.of(each.domain) for each in parameters]
+    reps = [context.reps.of(parameter.domain) for parameter in parameters]
     return [[c for rep, value in zip(reps, row, strict=True) for c in rep.flatten(value)] for row in choices]
 
 

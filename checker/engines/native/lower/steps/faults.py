@@ -92,7 +92,7 @@ class FaultSteps(StepEmitter):
 
     def _entries(self, name: str) -> int:
         """Return the highest number of entries for one call of a step kernel."""
-        return 1 + sum(each.most for each in self.interruptions[name])
+        return 1 + sum(interrupted.most for interrupted in self.interruptions[name])
 
     def _take(
         self,
@@ -113,11 +113,11 @@ class FaultSteps(StepEmitter):
         if first:
             with writer.nest(f"if n > {first}:"):
                 self._mark_if_optional(step, arguments, first, is_forged)
-        for each in self.interruptions[step.name] if self._is_included(title + INTERRUPTED) else ():
+        for interrupted in self.interruptions[step.name] if self._is_included(title + INTERRUPTED) else ():
             points = load("m", self._context.sync_points)
-            is_possible = f"if {points} != 0 and m[{each.fault.left}] != 0:"
-            with writer.nest(is_possible), self._if_allowed(each.fault, step.cluster, me):
-                self._interrupt(each, me, arguments, self._title(title + INTERRUPTED), choice)
+            is_possible = f"if {points} != 0 and m[{interrupted.fault.left}] != 0:"
+            with writer.nest(is_possible), self._if_allowed(interrupted.fault, step.cluster, me):
+                self._interrupt(interrupted, me, arguments, self._title(title + INTERRUPTED), choice)
 
     def _mark_if_optional(self, step: ProcessStep, arguments: Sequence[Cell], entry: str, is_forged: Cell) -> None:
         """Emit a change of an entry's label if its step needs a message that may never arrive, and so is not fair."""
@@ -137,22 +137,24 @@ class FaultSteps(StepEmitter):
             is_optional = logical_or(is_forged, eq(status, DISABLED), eq(status, DISABLED_LATE))
         writer.emit(f"tags[LABELS + 2 * {entry}] |= {multiply(is_optional, _OPTIONAL)}")
 
-    def _interrupt(self, each: Interrupted, me: Cell, arguments: Sequence[Cell], title: int, choice: Cell) -> None:
-        writer, fault, counts = self._f.writer, each.fault, load("m", self._context.sync_points)
+    def _interrupt(
+        self, interrupted: Interrupted, me: Cell, arguments: Sequence[Cell], title: int, choice: Cell
+    ) -> None:
+        writer, fault, counts = self._f.writer, interrupted.fault, load("m", self._context.sync_points)
         points = writer.variable(f"{counts} & {POINT_MASK}")
-        if each.points == MAX_SYNC_POINTS:
+        if interrupted.points == MAX_SYNC_POINTS:
             self._defer_unless(compare(points, "<=", MAX_SYNC_POINTS), "a step has too many sync points")
         sync, unsent = writer.fresh("k"), writer.fresh("u")
         with (
             writer.nest(f"for {sync} in range(1, {points} + 1):"),
-            self._each_row(each.rows) as (row, cells),
+            self._each_row(interrupted.rows) as (row, cells),
             writer.nest(f"for {unsent} in range(1 << ({counts} >> {SENDS_AT})):"),
         ):
             point = writer.variable(f"{sync} | {unsent} << {SENDS_AT}")
-            status = writer.variable(call(each.kernel.name, *arguments, point, *cells))
+            status = writer.variable(call(interrupted.kernel.name, *arguments, point, *cells))
             with writer.nest(f"if {status} != {DISABLED}:"):
-                changed = self._written(me, each.kernel) | self._spend(fault, me)
-            number = add(multiply(add(multiply(sync, len(each.rows)), row), 1 << MAX_UNSENT), unsent)
+                changed = self._written(me, interrupted.kernel) | self._spend(fault, me)
+            number = add(multiply(add(multiply(sync, len(interrupted.rows)), row), 1 << MAX_UNSENT), unsent)
             variant = multiply(number, _VARIANT)
             self._outcome(status, title, changed, CRASH, choice, variant)
 
@@ -236,7 +238,7 @@ class FaultSteps(StepEmitter):
             changed |= frozenset() if fault.restores else self._spend(fault, number)
             status, more = (str(DONE), frozenset[int]()) if fault.stays_down else self._restart(number, cells)
             self._outcome(status, self._title(title), changed | more, DISK_FAULT if fault.loses_disk else CRASH, row)
-        self.fault_steps += [(self._title(title), fault, number, each) for each in rows]
+        self.fault_steps += [(self._title(title), fault, number, arguments_row) for arguments_row in rows]
         self.most += len(rows)
 
     def _restart(self, number: int, arguments: Sequence[Cell]) -> tuple[str, frozenset[int]]:

@@ -31,7 +31,7 @@ def pure_prefix(body: CodeBlock) -> Iterator[PrefixItem]:
         names = _assigned_names(statement)
         if names is not None:
             # probes stay in the kernel, which runs these statements again
-            lines = tuple(re.sub(rf"^( *){MASK}.*", r"\1pass", line) for each in statement for line in each.lines())
+            lines = tuple(re.sub(rf"^( *){MASK}.*", r"\1pass", line) for part in statement for line in part.lines())
             yield PrefixItem(lines, frozenset(name for name in names if not name.startswith(MASK)))
             continue
         (only, *_) = statement
@@ -87,7 +87,7 @@ class GuardHoister:
         changed: set[str] = set().union(*(prefix_item.names for prefix_item in path[common:]))
         for number, prefix_item in reversed(list(enumerate(path[:common]))):
             if not changed.isdisjoint(prefix_item.names):
-                changed |= set().union(*(each.names for each in path[number:common]))
+                changed |= set().union(*(enclosing.names for enclosing in path[number:common]))
                 common = number
         return common
 

@@ -70,13 +70,13 @@ def isolate(
         or context.system.protocol_steps
         or layout.envelopes.forgers
         or program.fault_conditions
-        or any(each.points == MAX_SYNC_POINTS for own in steps.interruptions.values() for each in own)
+        or any(interrupted.points == MAX_SYNC_POINTS for own in steps.interruptions.values() for interrupted in own)
         or any(title.endswith(INTERRUPTED) for title in context.system.without)
-        or any(each.restores for each in disk_faults(context))
+        or any(fault.restores for fault in disk_faults(context))
         or math.prod(map(math.factorial, orbits)) > MAX_PERMUTATIONS
     ):
         return None, []
-    assumptions = (each.function for each in program.assumptions)
+    assumptions = (assumption.function for assumption in program.assumptions)
     on_steps = _nodes(program, *program.histories, *assumptions, *(p.function for p in asked.on_steps))
     # The outcome of a step is cached by what the history and step invariants see, which excludes messages.
     if _reads_messages(on_steps):
@@ -107,18 +107,18 @@ def isolate(
         starts=(layout.shared, messages.start, messages.stop, layout.cells),
         actions=tuple(moves.actions[ref.cluster] for ref in context.system.refs),
         events=tuple(events),
-        sides=tuple(each.side for each in layout.faults if isinstance(each, PartitionLayout)),
+        sides=tuple(fault.side for fault in layout.faults if isinstance(fault, PartitionLayout)),
         is_fifo=isinstance(network, FifoLayout),
         channels=layout.envelopes.channels,
         queues=tuple(
-            Queue(_bits(packing, each.count), tuple(_bits(packing, each.first + i) for i in range(slots)))
-            for each in stores
+            Queue(_bits(packing, store.count), tuple(_bits(packing, store.first + i) for i in range(slots)))
+            for store in stores
         ),
         payload_bits=layout.envelopes.payload_bits,
         kinds=layout.envelopes.kinds,
         observed=_observed(context, on_network),
         loss=steps.titles.index("lose") if "lose" in steps.titles else -1,
-        variants=tuple(tuple(_crash_event(events, each, n) for each, _, _ in moves.variants) for n in numbers),
+        variants=tuple(tuple(_crash_event(events, fault, n) for fault, _, _ in moves.variants) for n in numbers),
         points=tuple(point for _, point, _ in moves.variants),
     )
     lines = [
@@ -152,7 +152,7 @@ def _observed(context: Context, nodes: Iterable[ir.Node]) -> int:
         elif isinstance(node, ir.UnderWay | ir.Sent):
             item = ir.item_of(node.type)
             assert isinstance(item, ir.SentT)
-            seen.update(each.cls for each in ir.variants(item.message))
+            seen.update(variant.cls for variant in ir.variants(item.message))
     return sum(1 << kind for kind, cls in enumerate(classes) if cls in seen)
 
 
@@ -209,7 +209,7 @@ def _events(context: Context, steps: StepBuilder, actions: dict[str, int]) -> It
 def _crash_event(events: Sequence[Event], fault: CrashLayout, process: int) -> int:
     """Return an event in which a fault crashes a process, or 0 if there is none."""
     wanted = CRASH, fault.left, process
-    return next((n for n, each in enumerate(events) if (each.kind, each.budget, each.process) == wanted), 0)
+    return next((n for n, event in enumerate(events) if (event.kind, event.budget, event.process) == wanted), 0)
 
 
 class _Moves:
@@ -225,9 +225,12 @@ class _Moves:
         self._steps = steps
         self._f = new_frame(new_kernel(context, writes=True), "isolated_move")
         self.actions: dict[str, int] = {}
-        found = [each for own in steps.interruptions.values() for each in own]
-        points, rows = max((each.points for each in found), default=0), max((len(e.rows) for e in found), default=0)
-        faults = sorted({each.fault for each in found}, key=lambda fault: fault.base)
+        found = [interrupted for own in steps.interruptions.values() for interrupted in own]
+        points, rows = (
+            max((interrupted.points for interrupted in found), default=0),
+            max((len(e.rows) for e in found), default=0),
+        )
+        faults = sorted({interrupted.fault for interrupted in found}, key=lambda fault: fault.base)
         self.variants = list(itertools.product(faults, range(1, points + 1), range(rows)))
         writer = self._f.writer
         if self.variants:
@@ -256,16 +259,20 @@ class _Moves:
         context, writer, known = self._context, self._f.writer, self._steps.titles
 
         def title(suffix: str = "") -> Cell:
-            first, *second = (known.index(each + suffix) for each in titles)
+            first, *second = (known.index(step_title + suffix) for step_title in titles)
             return f"({first} if move == {DELIVERY} else {second[0]})" if second else first
 
         if self.variants:
-            fault, point, row = (context.lookup(each, "variant") for each in zip(*self._variant_rows(), strict=True))
+            fault, point, row = (
+                context.lookup(values, "variant") for values in zip(*self._variant_rows(), strict=True)
+            )
             with writer.nest("if variant >= 0:"):
-                for each in self._steps.interruptions[name]:
-                    with writer.nest(f"if {fault} == {each.fault.base} and {row} < {len(each.rows)}:"):
-                        chosen = (context.lookup(column, row) for column in zip(*each.rows, strict=True))
-                        status = call(each.kernel.name, "m", "record", "me", *given, f"{point} | unsent", *chosen)
+                for interrupted in self._steps.interruptions[name]:
+                    with writer.nest(f"if {fault} == {interrupted.fault.base} and {row} < {len(interrupted.rows)}:"):
+                        chosen = (context.lookup(column, row) for column in zip(*interrupted.rows, strict=True))
+                        status = call(
+                            interrupted.kernel.name, "m", "record", "me", *given, f"{point} | unsent", *chosen
+                        )
                         self._return(status, title(INTERRUPTED), keeps)
                 writer.emit(f"return {DISABLED}")
         self._return(call(name, "m", "record", "me", *given), title(), keeps)
@@ -295,7 +302,7 @@ class _Moves:
             rows = self._steps.arguments.get(name, [])
             if rows:
                 with writer.nest(f"if move < {first + len(rows)}:"):
-                    columns = [context.lookup(each, sub("move", first)) for each in zip(*rows, strict=True)]
+                    columns = [context.lookup(column, sub("move", first)) for column in zip(*rows, strict=True)]
                     self._step(name, columns, (title,))
             first += len(rows)
         self.actions[cluster] = first
@@ -309,7 +316,9 @@ class _Moves:
         for (title, fault), rows in moves.items():
             with writer.nest(f"if move <= {max(rows)}:"):
                 emit_crash(writer, context, cluster, fault, "record")
-                columns = (context.lookup(each, sub("move", min(rows))) for each in zip(*rows.values(), strict=True))
+                columns = (
+                    context.lookup(column, sub("move", min(rows))) for column in zip(*rows.values(), strict=True)
+                )
                 restarts = not fault.stays_down and cluster in self._steps.restarts
                 self._return(call(f"restart_{cluster}", "m", "record", "me", *columns) if restarts else DONE, title)
 

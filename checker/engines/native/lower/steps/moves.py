@@ -96,7 +96,7 @@ class MoveBuilder(StepBuilder):
         self._menu = new_frame(new_kernel(context, writes=True), "open_moves")
         self._next = 0
         changed = ir.walk(*changed_functions(context.program))
-        context.probes.watched = {id(each.test) for each in changed if isinstance(each, ir.If | ir.Conditional)}
+        context.probes.watched = {id(branch.test) for branch in changed if isinstance(branch, ir.If | ir.Conditional)}
         super().__init__(context, packing, step_invariants)
         if self._next > MOVE_NUMBER:
             raise NotNative(f"it has more than {MOVE_NUMBER} actions and messages", context.program.place)
@@ -221,7 +221,7 @@ class MoveBuilder(StepBuilder):
         columns = list(zip(*argument_rows(context, method.parameters, choices), strict=True))
 
         def status(index: str) -> Cell:
-            return call(name, "m", *own, 0, *(context.lookup(each, index) for each in columns))
+            return call(name, "m", *own, 0, *(context.lookup(column, index) for column in columns))
 
         return self._candidates(len(choices), own[0], context.layout.stride(cluster), status)
 
@@ -237,7 +237,9 @@ class MoveBuilder(StepBuilder):
             code, result = writer.let(code_at(index)), writer.variable(0)
             for number, cluster in dict.fromkeys((kind, refs[target].cluster) for _, target, kind in routes):
                 payload, name = layout.envelopes.messages[number], f"may{number}_{cluster}"
-                handled = next(each for each in self._class(cluster).handlers if each.message.cls is payload.cls)
+                handled = next(
+                    handler for handler in self._class(cluster).handlers if handler.message.cls is payload.cls
+                )
                 self._kernels[name] = lower_candidate(
                     context, name, handled.function, cluster, [payload.rep], takes_sender=handled.takes_sender
                 )
@@ -377,13 +379,13 @@ class MoveBuilder(StepBuilder):
         title = writer.let(context.lookup(titles, index))
         with writer.nest(f"if {title} >= 0:"):
             actors = [_actor(number) for number in range(len(context.system.refs))]
-            sender = context.lookup([each << SENDER_AT for each in actors], source.cell)
-            receiver = context.lookup([each << ACTOR_AT for each in actors], target.cell)
+            sender = context.lookup([actor << SENDER_AT for actor in actors], source.cell)
+            receiver = context.lookup([actor << ACTOR_AT for actor in actors], target.cell)
             name = writer.variable(f"(lshr(mul({code}, {_SPREAD}), {64 - NAME_BITS}) or 1) << {NAME_AT}")
             self._offer(add(add(add(title, sender), receiver), name), add(at, self._next))
 
     def _handler_title(self, cluster: str, message: type) -> int:
         """Return the number of the title of a delivery, or -1 if it is never taken."""
-        handlers = [each.function for each in self._class(cluster).handlers if each.message.cls is message]
+        handlers = [handler.function for handler in self._class(cluster).handlers if handler.message.cls is message]
         titles = [f"{cluster}.{function.rpartition('.')[2]}" for function in handlers]
         return self._title(titles[0]) if titles and self._is_included(titles[0]) else -1

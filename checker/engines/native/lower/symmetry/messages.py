@@ -225,11 +225,11 @@ def _permuted_offset(perm: OrbitPermutation, block: EnvelopeBlock) -> PermutedIn
     if all(members):
         return None
     if block.is_broadcast:
-        others = [each for each in envelopes.stored if each.kind == block.kind and perm.is_member(each.source)]
+        others = [other for other in envelopes.stored if other.kind == block.kind and perm.is_member(other.source)]
     else:
         orbit = range(perm.first, perm.first + perm.count)
         routes = [(n, block.target) if members[0] else (block.source, n) for n in orbit]
-        others = [each for ends in routes if (each := envelopes.block(*ends, block.kind))]
+        others = [image_block for ends in routes if (image_block := envelopes.block(*ends, block.kind))]
     offsets = [other.offset for other in others]
     member = (block.source if members[0] else block.target) - perm.first
     return offsets[0], (Summand(member, tuple(offset - offsets[0] for offset in offsets)),)
