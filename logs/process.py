@@ -102,7 +102,8 @@ class ProcessValidator:
         for prefix in prefixes:
             state = prefix.after
             if isinstance(event, (Looks, Sent)):
-                transitions += [_narrow_points(prefix, event)] if self.satisfies(state, event) else []
+                if self.satisfies(state, event):
+                    transitions.append(_narrow_points(prefix, event))
             elif isinstance(event, Saves):
                 saved = LocalState(state.fields, state.sent, (), state.down)
                 transitions.append(LocalTransition(prefix.before, prefix.moves, saved))

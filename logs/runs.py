@@ -89,7 +89,8 @@ def _with_fault_budget(protocol: Protocol, count: int) -> Protocol:
     """Set the parameters that bound crashes and duplicates to `count`."""
     network = type(protocol).network
     bounds = [fault.times for fault in type(protocol).faults if isinstance(fault, Crash)]
-    bounds += [network.duplicates] if isinstance(network, Bag) else []
+    if isinstance(network, Bag):
+        bounds.append(network.duplicates)
     names = {name for bound in bounds for name in names_in(bound)}.difference(type(protocol)._clusters)
     return protocol.with_parameters(**dict.fromkeys(names - byzantine_parameters(type(protocol)), count))
 

@@ -104,8 +104,10 @@ class LogSystem:
         down = state.down
         if fault is not None:
             limit, is_restore = self._crash_limits[fault], isinstance(fault, RestoredDisk) and not move.call.backs_up
-            crashes += (fault,) if limit < float("inf") and not is_restore else ()
-            down |= {move.who} if fault.stays_down else set()
+            if limit < float("inf") and not is_restore:
+                crashes += (fault,)
+            if fault.stays_down:
+                down |= {move.who}
             if crashes.count(fault) > limit:
                 yield Mismatch("fault", f"the model limits the fault {fault.title} to {limit} per run")
                 return

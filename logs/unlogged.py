@@ -101,7 +101,9 @@ def unlogged_moves(
     process: ProcessValidator, prefix: LocalTransition, number: int, names: Collection[str] | None = None
 ) -> Iterator[LocalTransition]:
     """Yield the extensions of a prefix by one enabled call of a named method (default: any) before step `number`."""
-    for call in () if prefix.after.down else _calls(process, prefix.after, number, names):
+    if prefix.after.down:
+        return
+    for call in _calls(process, prefix.after, number, names):
         try:
             longer = process.extend(prefix, call, number)
         except Exception:  # The log does not claim this call, so its failure is not an error.

@@ -228,7 +228,9 @@ def _find_faulty(shape: Shape, given: Iterable[Ref[Any] | str]) -> frozenset[Ref
     for name in (name for name in names if name not in known):
         raise ModelError("unknown-process", f"unknown process {name}", instead=suggest_names(name, list(known)))
     left = faulty = frozenset(known[name] for name in names)
-    for fault in (declared for declared in model.faults if isinstance(declared, Byzantine)):
+    for fault in model.faults:
+        if not isinstance(fault, Byzantine):
+            continue
         members, at_most = faulty.intersection(shape.members(fault.of)), shape.resolver.count(fault.at_most)[0]
         if len(members) > at_most:
             raise ModelError(

@@ -25,10 +25,11 @@ def explain_disabled(system: System, state: State | None, step: Step) -> StepDis
 
     An absent fault or exhausted fault budget gives `StaleStep`, since it is no evidence of a fix.
     """
-    for assumption in system.ruled_out(state, step) if system.shape.assumptions else ():
-        if assumption == ASSUMPTION:
-            return StepDisabled("another timer must expire first")
-        return StepDisabled(f"it breaks the assumption {assumption}")
+    if system.shape.assumptions:
+        for assumption in system.ruled_out(state, step):
+            if assumption == ASSUMPTION:
+                return StepDisabled("another timer must expire first")
+            return StepDisabled(f"it breaks the assumption {assumption}")
     if state is None:
         return StepDisabled("there is no such initial state")
     if step.process is not None and system.is_down(state, step.process):

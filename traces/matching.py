@@ -153,9 +153,10 @@ def _match_initial(system: System, recorded: dict[str, Any]) -> Step:
 def _match_faulty(system: System, names: list[str]) -> frozenset[Ref[Any]]:
     """Return the recorded faulty processes. Raises: `StaleStep` if the model's faults do not cover them."""
     left = faulty = frozenset(_find_process(system, name) for name in names)
-    for fault in (declared for declared in system.faults if isinstance(declared, Byzantine)):
-        members = faulty.intersection(system.shape.members(fault.of))
-        left -= members if len(members) <= system.shape.resolver.count(fault.at_most)[0] else frozenset()
+    for fault in system.faults:
+        if isinstance(fault, Byzantine):
+            members = faulty.intersection(system.shape.members(fault.of))
+            left -= members if len(members) <= system.shape.resolver.count(fault.at_most)[0] else frozenset()
     if left:
         raise StaleStep(f"the model's faults do not allow that {format_faulty(names)}")
     return faulty

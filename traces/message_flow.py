@@ -65,9 +65,10 @@ class _InFlightMessages:
     def step(self, number: int, moment: Moment, evidence: Evidence) -> None:
         """Record what a step hears and receives, then its sends, then its losses."""
         kind, envelope = moment.step.kind, moment.step.envelope
-        for forged in (used for used in evidence.forged if used not in self._forged):
-            self._forged[forged] = TrackedMessage(forged, 0, forged=True)
-            self.all.append(self._forged[forged])
+        for forged in evidence.forged:
+            if forged not in self._forged:
+                self._forged[forged] = TrackedMessage(forged, 0, forged=True)
+                self.all.append(self._forged[forged])
         for flight in filter(None, map(self._find, evidence.heard)):
             flight.heard.append(number)
         if envelope in evidence.forged:

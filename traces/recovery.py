@@ -137,7 +137,9 @@ def _list_guards(stuck: Stuck, stall: Stall) -> Iterator[Reason]:
     enabled: set[str] = set()
     absent, inboxes = {*stuck.down, *system.system.faulty(state)}, [hearing.inbox for hearing in system.hearings(node)]
     for number, steps in enumerate(system.steps):
-        for stopped in (candidate for candidate in steps if candidate.step.process not in absent):
+        for stopped in steps:
+            if stopped.step.process in absent:
+                continue
             site = _find_failed_guard(system.system, state, stopped.step, inboxes)
             if site is not None and is_generated_file(site.file):
                 continue  # the expiry of a timer that does not run

@@ -64,9 +64,10 @@ def _decode_processes(system: System, data: Json, at: str) -> tuple[tuple[Any, .
 
 def _decode_process(system: System, ref: Ref[Any], data: Json, at: str) -> tuple[Any, ...]:
     members = dict(as_object(data, at))
-    for field in system.shape.timing.of(ref.cluster) if system.shape.timing else ():
-        if isinstance(members.get(field.name), str):  # A ghost field has the duration.
-            members[field.name] = {"slot": field.slot}
+    if system.shape.timing:
+        for field in system.shape.timing.of(ref.cluster):
+            if isinstance(members.get(field.name), str):  # A ghost field has the duration.
+                members[field.name] = {"slot": field.slot}
     return decode_fields(get_process_fields(system, ref), members, at, system.shape.classes[ref.cluster])
 
 

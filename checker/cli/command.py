@@ -149,9 +149,10 @@ def _write_options(params: Sequence[click.Parameter], context: click.Context, fo
     options = [param for param in params if isinstance(param, click.Option)]
     rows = {max(option.opts, key=len): row for option in options if (row := option.get_help_record(context))}
     grouped = len(rows) > MAX_UNGROUPED
-    for title, flags in _SECTIONS.items() if grouped else ():
-        if section := [rows.pop(flag) for flag in flags.split() if flag in rows]:
-            with formatter.section(title):
-                formatter.write_dl(section)
+    if grouped:
+        for title, flags in _SECTIONS.items():
+            if section := [rows.pop(flag) for flag in flags.split() if flag in rows]:
+                with formatter.section(title):
+                    formatter.write_dl(section)
     with formatter.section("Other options" if grouped else "Options"):
         formatter.write_dl(list(rows.values()))

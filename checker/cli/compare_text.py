@@ -126,7 +126,8 @@ def _difference(difference: Difference) -> Iterator[str]:
     yield from (f"{step['number']:>4}  {format_encoded_step(step)}" for step in earlier[1:])
     yield f"{difference.length:>4}  {format_encoded_step(difference.step)}"
     known = ", ".join(_local_state(earlier, difference.step))
-    yield from [f"          where {known}"] if known else []
+    if known:
+        yield f"          where {known}"
     old, new = list(_effects(difference.base)), list(_effects(difference.candidate))
     yield from (f"          {line}" for line in old if line in new)
     yield from (click.style(f"        - {line}", fg="red") for line in old if line not in new)
@@ -135,7 +136,9 @@ def _difference(difference: Difference) -> Iterator[str]:
 
 def _local_state(earlier: Sequence[Mapping[str, Any]], step: Mapping[str, Any]) -> Iterator[str]:
     """Yield the fields of the acting process that differ from their initial values."""
-    for change in diff_states(earlier[0]["state"], earlier[-1]["state"]) if earlier else ():
+    if not earlier:
+        return
+    for change in diff_states(earlier[0]["state"], earlier[-1]["state"]):
         if change.owner == (step["process"] or ""):
             yield f"{_field_path(change, step)} = {format_encoded(change.new)}"
 

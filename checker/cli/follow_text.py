@@ -28,8 +28,10 @@ def report(result: Followed) -> str:
     """Render the verdict, followed by the rejected line or the coverage."""
     logs = click.style(" ".join(result.logs), bold=True)
     blocks = [f"{_verdict_label(result, _LABEL_WIDTH)}  {logs}  {result.model}", format_labelled_rows(_rows(result))]
-    blocks += _refusal(result.refusal) if result.refusal else []
-    blocks += _coverage(result.coverage) if result.coverage and not result.refusal else []
+    if result.refusal:
+        blocks += _refusal(result.refusal)
+    if result.coverage and not result.refusal:
+        blocks += _coverage(result.coverage)
     return "\n\n".join([*blocks, *["\n".join(_warnings(result))] * bool(result.warnings)])
 
 

@@ -79,9 +79,10 @@ def command(
         result = _shrink_file(trace, ModelResolver(model, candidates, parameters, node), limits, threads)
     print_stdout(_as_json(result) if style == "json" else fit_terminal(_as_text(result)))
     shrunk_traces = [(s.name, s.trace) for s in (result.shrunk,) if s]
-    for line in trace_files.save_counterexamples(shrunk_traces, output) if output else ():
-        if style == "text":
-            print_stdout(fit_terminal(f"\n{line}"))
+    if output:
+        for line in trace_files.save_counterexamples(shrunk_traces, output):
+            if style == "text":
+                print_stdout(fit_terminal(f"\n{line}"))
     if result.replayed.outcome is Replay.STALE:
         raise click.exceptions.Exit(ExitStatus.ERROR)
     raise click.exceptions.Exit(ExitStatus.VIOLATED if shrunk_traces else ExitStatus.HOLDS)

@@ -48,7 +48,9 @@ def blame_overrides(errors: list[ModelError], compiler: FunctionCompiler) -> lis
 
 def _find_overrides(compiler: FunctionCompiler) -> Iterator[_Override]:
     for cls in (compiler.symbols.protocol, *compiler.symbols.processes):
-        for name in (name for name in dir(cls) if not name.startswith("__")):
+        for name in dir(cls):
+            if name.startswith("__"):
+                continue
             for owner, base in pairwise(base_class for base_class in cls.__mro__ if name in vars(base_class)):
                 is_member = find_method(owner, name) or find_method(base, name) or name in compiler.symbols.fields[cls]
                 if is_member and not is_bundled_class(owner):
@@ -81,12 +83,14 @@ def _find_cause(error: ModelError, overrides: list[_Override], compiler: Functio
     incompatible = [override for override in overrides if not override.compatible]
     suspects = [override for override in incompatible if _is_at(error, override)]
     inherited = [override for override in incompatible if _is_inherited(error.place, override, compiler)]
-    for name in _nearby_attributes(error.place, compiler) if inherited else ():
-        suspects += [override for override in inherited if override.name == name]
+    if inherited:
+        for name in _nearby_attributes(error.place, compiler):
+            suspects += [override for override in inherited if override.name == name]
     if is_bundled_file(error.place.file):  # bundled code compiles by itself, so weaker evidence is enough
         named = set(re.findall(r"\w+", error.what)) & set(re.findall(r"\.(\w+)", error.place.source()))
         suspects += [override for override in overrides if override.name in named]
-        suspects += incompatible if error.code in _TYPE_ERRORS else []
+        if error.code in _TYPE_ERRORS:
+            suspects += incompatible
     return next(iter(suspects), None)
 
 

@@ -329,7 +329,9 @@ class ProgramBuilder:
             problem = "" if method else f"is not a method of {protocol.__name__}"
             if method and method[0].__code__.co_argcount != 2:
                 problem = "does not take one process"
-            for cls in (affected for affected in self.symbols.processes if issubclass(affected, fault.of)):
+            for cls in self.symbols.processes:
+                if not issubclass(cls, fault.of):
+                    continue
                 process = ir.ProcessT((cls,))
                 function = self._function(method[0], self.owner, (process,)) if method and not problem else None
                 if function and (function.parameters[0].type, function.returns) != (process, ir.Bool()):

@@ -37,8 +37,10 @@ class BoundRules:
                 self._add(handler.message)
         network = program.network
         self._limits |= {fault.at_most if isinstance(fault, Byzantine) else fault.times for fault in program.faults}
-        self._limits |= {network.capacity} if isinstance(network, Bag | Fifo) else set()
-        self._limits |= {network.duplicates, network.copies} if isinstance(network, Bag) else set()
+        if isinstance(network, Bag | Fifo):
+            self._limits |= {network.capacity}
+        if isinstance(network, Bag):
+            self._limits |= {network.duplicates, network.copies}
         self.limits = tuple(sorted(limit for limit in self._limits if isinstance(limit, str)))
         self.flexible = frozenset(p.name for p in program.parameters if isinstance(p.type, Int)) - self._structural
 

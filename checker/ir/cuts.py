@@ -48,13 +48,16 @@ def with_cut_steps(program: ir.Program) -> tuple[ir.Program, tuple[CutStep, ...]
     """Return the program with the functions of the cut steps that its faults allow, and those steps."""
     syncing = syncing_functions(program)
     functions, cuts = dict(program.functions), []
-    for process in program.processes if syncing else ():
-        modes = {not fault.stays_down for fault in _interrupting_faults(program, process)}
-        for step in process.steps if modes else ():
-            if step in syncing:
-                builder = _CutBuilder(program, process, program.functions[step], syncing)
-                cuts += [builder.cut_step(restarts) for restarts in sorted(modes, reverse=True)]
-                functions |= builder.functions
+    if syncing:
+        for process in program.processes:
+            modes = {not fault.stays_down for fault in _interrupting_faults(program, process)}
+            if not modes:
+                continue
+            for step in process.steps:
+                if step in syncing:
+                    builder = _CutBuilder(program, process, program.functions[step], syncing)
+                    cuts += [builder.cut_step(restarts) for restarts in sorted(modes, reverse=True)]
+                    functions |= builder.functions
     return (program.replaced(functions=MappingProxyType(functions)) if cuts else program), tuple(cuts)
 
 

@@ -224,10 +224,11 @@ class TrendAnalysis:
         if ends[0] is None or ends[1] is None:
             return ends[1] if ends[0] is None else ends[0]
         merged = _merge(ends[0], ends[1])
-        for branch, taken in sides if test else ():
-            for name in _assigned(branch):
-                moved = taken.times(self._growth(frame.function, name, branch), stmt.test)
-                merged[name] = merged.get(name, CONSTANT) | variables.get(name, CONSTANT) | moved
+        if test:
+            for branch, taken in sides:
+                for name in _assigned(branch):
+                    moved = taken.times(self._growth(frame.function, name, branch), stmt.test)
+                    merged[name] = merged.get(name, CONSTANT) | variables.get(name, CONSTANT) | moved
         return merged
 
     def _for(self, frame: _Frame, loop: ir.For, source: Trend, variables: Locals, at: _Position) -> Locals:
@@ -241,9 +242,10 @@ class TrendAnalysis:
             variables = _merge(variables, start, end or {}, *(at_break for at_break, _ in frame.breaks))
             # If the messages decide where the loop stops, either run may have more iterations.
             count |= join(path for _, path in frame.breaks).times(ANY)
-            for name in _assigned([loop]) if count else ():
-                moved = (extra if name in final else count).times(self._growth(frame.function, name, [loop]))
-                variables[name] = variables.get(name, CONSTANT) | moved
+            if count:
+                for name in _assigned([loop]):
+                    moved = (extra if name in final else count).times(self._growth(frame.function, name, [loop]))
+                    variables[name] = variables.get(name, CONSTANT) | moved
         frame.breaks = outer
         if count:
             frame.result |= count.times(self._compare_results(frame.function, loop.body, None, later), loop.iterable)
@@ -259,7 +261,8 @@ class TrendAnalysis:
         if not isinstance(function.returns, _ORDERED):
             return ANY
         pairs = [(ours, theirs + (() if other and _always_returns(other) else later))]
-        pairs += [] if _always_returns(taken) else [(later, theirs)]
+        if not _always_returns(taken):
+            pairs.append((later, theirs))
         values = ([[statement.value for statement in side if statement.value] for side in pair] for pair in pairs)
         return reduce(or_, (self.compare(function, *pair) for pair in values))
 
@@ -555,8 +558,9 @@ def _always_returns(body: Sequence[ir.Stmt]) -> bool:
 def _branches(body: Sequence[ir.Stmt]) -> Iterator[Sequence[ir.Stmt]]:
     """Yield a block and the blocks in its conditionals, but not those in its loops."""
     yield body
-    for stmt in (statement for statement in body if isinstance(statement, ir.If)):
-        yield from (*_branches(stmt.then), *_branches(stmt.other))
+    for stmt in body:
+        if isinstance(stmt, ir.If):
+            yield from (*_branches(stmt.then), *_branches(stmt.other))
 
 
 def _find_jumps(body: Sequence[ir.Stmt], kind: type[ir.Stmt]) -> list[Sequence[ir.Stmt]]:

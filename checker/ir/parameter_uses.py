@@ -150,8 +150,9 @@ def _derivations(rules: dict[str, str]) -> Iterator[ParameterUse]:
 
 def _of_sources(use: ParameterUse, rule: str) -> Iterator[ParameterUse]:
     """Yield a use of a derived parameter as one of each parameter in its rule."""
-    for name in names_in(rule) if rule else ():
-        yield use._replace(parameter=name, widens=use.widens and rises_with(rule, name))
+    if rule:
+        for name in names_in(rule):
+            yield use._replace(parameter=name, widens=use.widens and rises_with(rule, name))
 
 
 def _declared_uses(program: Program) -> Iterator[ParameterUse]:

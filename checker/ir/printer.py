@@ -64,7 +64,8 @@ def _named(kind: str, names: Sequence[str]) -> Iterator[str]:
 
 def _property(prop: ir.Property) -> str:
     extra = [f"vacuous unless {prop.witness}"] if prop.witness else []
-    extra += ["between crashes"] if prop.between_crashes else []
+    if prop.between_crashes:
+        extra.append("between crashes")
     return prop.name + (f" ({', '.join(extra)})" if extra else "")
 
 

@@ -174,7 +174,9 @@ def compared_literals(program: Program) -> frozenset[int]:
 def _counts_up(program: Program, name: str) -> bool:
     """Return whether a step increments a number within this bound, other than in a cycle."""
     for node in walk(*reachable_functions(program, *program.steps)):
-        for target, value in zip(node.targets, node.values, strict=True) if isinstance(node, Assign) else ():
+        if not isinstance(node, Assign):
+            continue
+        for target, value in zip(node.targets, node.values, strict=True):
             number = target.type.value if isinstance(target.type, MapT) else target.type
             if isinstance(target, ToField) and isinstance(number, Int) and name in _names([number.hi]):
                 operators = _operators(value)
@@ -256,7 +258,9 @@ def counter_limits(program: Program) -> set[str]:
         nodes = list(walk(*reachable_functions(program, step)))
         guards = [node.condition for node in nodes if isinstance(node, Require)]
         comparisons = [node for node in walk(*guards) if isinstance(node, Order)]
-        for assignment in (node for node in nodes if isinstance(node, Assign)):
+        for assignment in nodes:
+            if not isinstance(assignment, Assign):
+                continue
             for target, value in zip(assignment.targets, assignment.values, strict=False):
                 if not isinstance(target, ToField):
                     continue
@@ -296,7 +300,9 @@ def _is_search_bound(program: Program, name: str, role: ParameterRole) -> bool:
 def _assignments(functions: Iterable[Node], bounds: frozenset[str]) -> Iterator[tuple[str, Expr]]:
     """Yield the name and new value of each assigned field whose type mentions one of the bounds."""
     for node in _own_nodes(functions):
-        for target, value in zip(node.targets, node.values, strict=True) if isinstance(node, Assign) else ():
+        if not isinstance(node, Assign):
+            continue
+        for target, value in zip(node.targets, node.values, strict=True):
             if isinstance(target, ToField) and any(
                 bounds & _names(_bounds(part)) for part in _walk_types([target.type])
             ):
@@ -371,9 +377,12 @@ def item_count_bounds(program: Program) -> set[str]:
         nodes = list(walk(*reachable_functions(program, root)))
         appends = root in program.actions and any(isinstance(node, Concat) for node in nodes)
         for node in nodes:
-            for target, value in zip(node.targets, node.values, strict=True) if isinstance(node, Assign) else ():
+            if not isinstance(node, Assign):
+                continue
+            for target, value in zip(node.targets, node.values, strict=True):
                 if isinstance(target, ToField) and isinstance(target.type, Int):
-                    names |= _names([target.type.hi]) if appends or Length in _operators(value) else set()
+                    if appends or Length in _operators(value):
+                        names |= _names([target.type.hi])
     return names
 
 

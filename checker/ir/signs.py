@@ -110,8 +110,9 @@ class Signs:
         )
 
     def _stored(self, field: str, path: Path) -> Iterator[bool]:
-        for function, node in self._nodes() if field in self._changed else ():
-            yield from (self._natural(function, value, path) for value in assigned_values(node, ir.ToField, field))
+        if field in self._changed:
+            for function, node in self._nodes():
+                yield from (self._natural(function, value, path) for value in assigned_values(node, ir.ToField, field))
 
     def _returned(self, name: str, path: Path) -> Iterator[bool]:
         function = self._program.functions[name]

@@ -67,8 +67,10 @@ def map_children(node: N, change: Callable[[Any], Node]) -> N:
     for name in _parts(node.__match_args__):
         old = vars(node)[name]
         if isinstance(old, Node):
-            changed |= {} if (new := change(old)) is old else {name: new}
+            if (new := change(old)) is not old:
+                changed[name] = new
         elif type(old) is tuple:
             items = tuple(change(item) if isinstance(item, Node) else item for item in old)
-            changed |= {name: items} if any(map(is_not, items, old)) else {}
+            if any(map(is_not, items, old)):
+                changed[name] = items
     return node.replaced(**changed) if changed else node

@@ -73,7 +73,8 @@ class _StateDiagram:
 
     def _notes(self) -> Iterator[str]:
         bounds = str(self._graph.graph["bounds"])
-        yield from wrap_lines(bounds, MAX_LINE_LENGTH, 3) if bounds else ()
+        if bounds:
+            yield from wrap_lines(bounds, MAX_LINE_LENGTH, 3)
         states, by = sum(data["states"] for _, data in self._graph.nodes(data=True)), self._graph.graph["by"]
         yield pluralise(states, "state") + (f", merged by {by}" if by else "")
         if self._graph.graph.get("cut"):

@@ -92,13 +92,14 @@ def fit_trace(trace: Trace, protocol: Protocol) -> Trace | None:
         return exact
     loose = concretise_trace(trace, _on_network(protocol, replace(network, capacity=None, duplicates=trace.length)))
     own = System(_on_network(protocol, replace(network, capacity=None)), trace.system.without)
-    for variant in _shorter_variants(loose) if loose else ():
-        steps = [moment.step for moment in variant.moments]
-        once = (step._replace(kind=Kind.RECEIVE) if step.kind is Kind.DUPLICATE else step for step in steps)
-        if found := PartialReplayer(own, variant).take(variant, once):
-            system = System(with_capacity(protocol, peak_in_flight(found)), trace.system.without)
-            fitted = PartialReplayer(system, found).follow(found)
-            return fitted and verify_and_explain(fitted)
+    if loose:
+        for variant in _shorter_variants(loose):
+            steps = [moment.step for moment in variant.moments]
+            once = (step._replace(kind=Kind.RECEIVE) if step.kind is Kind.DUPLICATE else step for step in steps)
+            if found := PartialReplayer(own, variant).take(variant, once):
+                system = System(with_capacity(protocol, peak_in_flight(found)), trace.system.without)
+                fitted = PartialReplayer(system, found).follow(found)
+                return fitted and verify_and_explain(fitted)
     return None
 
 

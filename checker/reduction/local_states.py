@@ -160,7 +160,8 @@ class LocalReachability:
     def _results(self, number: int, step: Step, fields: Locals) -> Iterator[Done]:
         """Yield what an action or delivery does, unless that is nothing, and what it does if a crash interrupts it."""
         if (done := self._alone[number].run(step, fields)) is not None:
-            yield from [] if done == Effect(fields) else [done]
+            if done != Effect(fields):
+                yield done
             yield from self._alone[number].new_cuts(step, fields)
 
     def _deliver(self, envelope: Envelope) -> None:

@@ -51,9 +51,10 @@ def _violation_rows(result: Result, violation: Violation) -> Rows:
     yield headline_label(result), f"{name} {text.format_length(violation, result.beginning).strip()}".rstrip()
     if trace and (meaning := property_summaries(trace.system).get(violation.name)):
         yield "expected", meaning
-    for cause, *bindings in format_causes(trace) if trace else ():
-        yield "because", cause
-        yield from (("", f"  {binding}") for binding in bindings)
+    if trace:
+        for cause, *bindings in format_causes(trace):
+            yield "because", cause
+            yield from (("", f"  {binding}") for binding in bindings)
     if violation.name in result.design_rules:
         yield "rule", text.advise_on_rule(result, violation.name)
     if guarantees := text.describe_guarantees(result.guarantees):

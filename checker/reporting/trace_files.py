@@ -88,8 +88,9 @@ def save_counterexamples(
 
 def save_error_trace(trace: Trace, path: Path | None, folder: Path | None = None) -> None:
     """Save the trace that leads to a model error."""
-    for message in save_counterexamples([("", trace)], path, folder) if path or folder else ():
-        print_stderr(message)
+    if path or folder:
+        for message in save_counterexamples([("", trace)], path, folder):
+            print_stderr(message)
 
 
 def save_in_folder(folder: Path, trace: Trace) -> Path:

@@ -87,9 +87,10 @@ def step_functions(program: ir.Program) -> dict[str, ir.Function]:
     """Return the function of each action and handler, by title."""
     names = {name.rpartition(".")[2]: name for name in program.actions}
     for cluster in program.clusters:
-        for process in (declared for declared in program.processes if declared.type == cluster.process):
-            own = (*process.actions, *(handler.function for handler in process.handlers))
-            names |= {f"{cluster.name}.{name.rpartition('.')[2]}": name for name in own}
+        for process in program.processes:
+            if process.type == cluster.process:
+                own = (*process.actions, *(handler.function for handler in process.handlers))
+                names |= {f"{cluster.name}.{name.rpartition('.')[2]}": name for name in own}
     return {title: program.functions[name] for title, name in names.items()}
 
 

@@ -48,7 +48,8 @@ def options(found: type) -> list[str]:
     """Return the autodoc options for a class, excluding the fields that its signature already shows."""
     fields = [*getattr(found, "__dataclass_fields__", ()), *getattr(found, "_fields", ())]
     shown = ["members:", f"exclude-members: {', '.join(fields)}"]
-    shown += ["undoc-members:"] if issubclass(found, Enum) else []
+    if issubclass(found, Enum):
+        shown.append("undoc-members:")
     return shown + (["show-inheritance:"] if any("quorate" in base.__module__ for base in found.__bases__) else [])
 
 

@@ -88,8 +88,10 @@ class ModelError(Exception):
     def __str__(self) -> str:
         where = f"{self.place}: " if self.place else ""
         lines = [f"{where}error[{self.code}]: {self.what}", *self._excerpt()]
-        lines += [f"   because {self.because}"] if self.because else []
-        lines += [f"   instead {self.instead}"] if self.instead else []
+        if self.because:
+            lines.append(f"   because {self.because}")
+        if self.instead:
+            lines.append(f"   instead {self.instead}")
         return "\n".join(lines)
 
     def _excerpt(self) -> list[str]:

@@ -374,10 +374,11 @@ def cluster_classes(cls: type[Protocol]) -> dict[str, type[Process]]:
 
 def _no_process_error(cls: type[Protocol], name: str, member: object) -> ModelError:
     advice = "name a subclass of Process"
-    for base in member.__mro__ if isinstance(member, type) else ():
-        if base.__module__.startswith(f"{__package__}."):
-            advice = f"{base.__name__} here is the built-in one; if you mean your own, import it after `import *`"
-            break
+    if isinstance(member, type):
+        for base in member.__mro__:
+            if base.__module__.startswith(f"{__package__}."):
+                advice = f"{base.__name__} here is the built-in one; if you mean your own, import it after `import *`"
+                break
     what = f"{cls.__name__}.{name} is a cluster of {getattr(member, '__name__', member)}, which is no process"
     return ModelError("cluster-type", what, place=place_of_attribute(cls, name), instead=advice)
 

@@ -80,7 +80,9 @@ class CrashSemantics(FaultSemantics):
         return (self._times, frozenset())
 
     def steps(self, kept: Any) -> Iterator[tuple[Step, FaultEffect]]:
-        for process in self._targets if kept[0] else ():
+        if not kept[0]:
+            return
+        for process in self._targets:
             change = self._effect(kept, process)
             for arguments in self._restarts(process) if change.restarts else [()]:
                 yield Step(Kind.CRASH, self._title, process, arguments), change
@@ -106,9 +108,15 @@ class RestoreSemantics(CrashSemantics):
 
     def steps(self, kept: Any) -> Iterator[tuple[Step, FaultEffect]]:
         left, down = kept
-        for process in self._targets if left else ():
-            yield Step(Kind.BACKUP, Kind.BACKUP.value, process), FaultEffect((left - 1, down), process, backs_up=True)
-        for process in self._targets if self._times else ():
+        if left:
+            for process in self._targets:
+                yield (
+                    Step(Kind.BACKUP, Kind.BACKUP.value, process),
+                    FaultEffect((left - 1, down), process, backs_up=True),
+                )
+        if not self._times:
+            return
+        for process in self._targets:
             change = FaultEffect(kept, process, restarts=True, restores=True, condition=self._condition)
             for arguments in self._restarts(process):
                 yield Step(Kind.CRASH, self._title, process, arguments), change

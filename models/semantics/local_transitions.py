@@ -104,9 +104,10 @@ class LocalTransitions:
 
     def action(self, step: Step, number: int, fields: Locals, inbox: Inbox | None = None) -> LocalTransition | None:
         """Run one action or handler. Return None if it is disabled."""
-        for known in () if self._shape.hears else self._actions[number].get(fields, ()):
-            if known[0] == step:
-                return step, known[1]
+        if not self._shape.hears:
+            for known in self._actions[number].get(fields, ()):
+                if known[0] == step:
+                    return step, known[1]
         done = self.execute(step, number, fields, inbox=inbox)
         return None if done is None else (step, done)
 

@@ -151,8 +151,9 @@ class System(Instance):
                         yield from self._variants(state, number, move, state.network)
         for envelope in self.deliverable(state):
             yield from self._delivered(state, envelope)
-        for number, move in self.forged_deliveries(state) if self._byzantine else ():
-            yield from self._variants(state, number, move, state.network)
+        if self._byzantine:
+            for number, move in self.forged_deliveries(state):
+                yield from self._variants(state, number, move, state.network)
         yield from self._failures(state)
 
     def forged_deliveries(self, state: State) -> Iterator[tuple[int, LocalTransition]]:
@@ -390,9 +391,10 @@ class System(Instance):
         for step, notices in breaks:
             left = self.network_semantics.send(state.network, notices)
             yield step, self.remembered(step, state, Outcome(state.with_network(left), notices))
-        for envelope, left in () if breaks else self.network_semantics.losses(state.network):
-            step = Step(Kind.LOSE, "lose", None, (), envelope)
-            yield step, self.remembered(step, state, Outcome(state.with_network(left)))
+        if not breaks:
+            for envelope, left in self.network_semantics.losses(state.network):
+                step = Step(Kind.LOSE, "lose", None, (), envelope)
+                yield step, self.remembered(step, state, Outcome(state.with_network(left)))
         for i, (b, kept) in enumerate(zip(self.fault_semantics, state.faults, strict=True)):
             for step, change in b.steps(kept):
                 if only in (None, step):

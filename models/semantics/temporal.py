@@ -192,9 +192,12 @@ class TemporalSpecification:
             )
         for title in titles:
             known = self._keys_of(title)
-            for name in (name for name in declaration.per if name not in known):
-                what = f"fairness cannot apply per {name}, because {title} has no such parameter"
-                raise ModelError("bad-fairness", what, place=declaration.place, instead=suggest_names(name, [*known]))
+            for name in declaration.per:
+                if name not in known:
+                    what = f"fairness cannot apply per {name}, because {title} has no such parameter"
+                    raise ModelError(
+                        "bad-fairness", what, place=declaration.place, instead=suggest_names(name, [*known])
+                    )
         return titles
 
     def _resolve(self, name: str, declaration: FairnessDeclaration) -> list[str]:
@@ -217,10 +220,11 @@ class TemporalSpecification:
                 raise ModelError("process-property", what, place=place_of(getattr(process, name)), instead=advice)
             for owner, setting in fairness_settings(process):
                 declared = setting if isinstance(setting, tuple | list) else (setting,)
-                for declaration in (candidate for candidate in declared if isinstance(candidate, FairnessDeclaration)):
-                    what = f"the process {owner.__name__} declares fairness"
-                    advice = f'move it to {self._model.__name__}, and name the cluster: "servers.timeout"'
-                    raise ModelError("bad-fairness", what, place=declaration.place, instead=advice)
+                for declaration in declared:
+                    if isinstance(declaration, FairnessDeclaration):
+                        what = f"the process {owner.__name__} declares fairness"
+                        advice = f'move it to {self._model.__name__}, and name the cluster: "servers.timeout"'
+                        raise ModelError("bad-fairness", what, place=declaration.place, instead=advice)
 
     def _validate_property(self, name: str, declared: TemporalDeclaration) -> None:
         method, premise = inspect.getattr_static(self._model, name), declared.premise

@@ -93,7 +93,8 @@ class _SequenceDiagram:
         more = [f"… and {len(changes) - most + 1} more"] if len(changes) > most else []
         shown = [" ".join(change.split()) for change in changes[: most - len(more)]]
         heading = [f"{step['number']}: {self._trace.format_time(step['number'])}{_format_without_process(step)}"]
-        heading += [format_interruption(step["crash"])] if "crash" in step else []
+        if "crash" in step:
+            heading.append(format_interruption(step["crash"]))
         for message in step.get("forged", ()):
             yield self._draw_arrow(
                 message | {"dst": step["process"]}, "->>", f"{format_encoded_message(message)} (forged)"

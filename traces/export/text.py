@@ -47,7 +47,9 @@ def _format_forgeries(trace: TraceData) -> Iterator[str]:
     classes = [type(flight.envelope.message) for flight in forged]
     for name in trace.faulty:
         uses: dict[tuple[int, str], list[str]] = {}
-        for flight in (tracked for tracked in forged if repr(tracked.envelope.source) == name):
+        for flight in forged:
+            if repr(flight.envelope.source) != name:
+                continue
             message = encode_envelope(trace.system, flight.envelope)
             steps = f"step{'s' * (len(flight.used) > 1)} {' and '.join(map(str, flight.used))}"
             key = classes.index(type(flight.envelope.message)), format_encoded_message(message)

@@ -114,7 +114,9 @@ def _list_operands(node: ast.expr) -> Iterator[ast.expr]:
 
 def _list_heard_calls(node: ast.AST, scope: EvaluationScope) -> Iterator[ast.expr]:
     """Yield the calls of `heard` that an expression has evaluated for certain. They show who is missing."""
-    for child in ast.iter_child_nodes(node) if isinstance(node, ast.Compare | ast.Call | ast.BinOp) else ():
+    if not isinstance(node, ast.Compare | ast.Call | ast.BinOp):
+        return
+    for child in ast.iter_child_nodes(node):
         match child:
             case ast.Call(func=ast.Name(id=name)) if scope.names.get(name) is language.heard:
                 yield child

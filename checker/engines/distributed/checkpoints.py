@@ -148,8 +148,9 @@ class Checkpoints:
         ends = {segment.file: segment.end for segment in ledger.segments}
         if not (self.unverified and ledger.levels):
             (self.folder / MIGRATION).unlink(missing_ok=True)
-        for path in () if ledger.levels or self.unverified else list_own_manifests(self.folder):
-            path.unlink()
+        if not ledger.levels and not self.unverified:
+            for path in list_own_manifests(self.folder):
+                path.unlink()
         for path in list_journals(self.folder):
             if path.name in old:
                 continue

@@ -201,7 +201,8 @@ class _SetSearch:
                     continue
                 any_event = staying.bit_length() - 1
                 is_idle = tables.change(observation, -1, any_event) == observation
-                yield from take_alarms(tables, (path, any_event)) if tables.observations.alarms else ()
+                if tables.observations.alarms:
+                    yield from take_alarms(tables, (path, any_event))
                 if not is_idle:  # a history method counts steps, or sees the initial state for the first time
                     events += list_bits(staying)
                     continue

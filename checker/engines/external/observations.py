@@ -98,8 +98,9 @@ class Observations:
 
     def drop_rules(self) -> None:
         """Check only the guarantees from now on, if there are any."""
-        for checks in (self._invariants, *self._on_steps) if self._guarantees else ():
-            checks[:] = [check for check in checks if check in self._guarantees]
+        if self._guarantees:
+            for checks in (self._invariants, *self._on_steps):
+                checks[:] = [check for check in checks if check in self._guarantees]
 
     def begin(self, views: tuple[int, ...]) -> int:
         """Return the initial observation, or `PRUNED`."""

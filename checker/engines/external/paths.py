@@ -81,8 +81,9 @@ def _follow(tables: Tables, name: str, events: Sequence[int]) -> list[int] | Non
             return [*taken, event]
         if after is not None and after != state:
             move = tables.moves[state.locals[given.target]][event] if given.target >= 0 else None
-            for sent in move.sent if move else ():
-                newest[*tables.events[sent].envelope[:2], tables.events[sent].label] = sent
+            if move:
+                for sent in move.sent:
+                    newest[*tables.events[sent].envelope[:2], tables.events[sent].label] = sent
             state = after
             taken.append(event)
     return None

@@ -39,7 +39,9 @@ class ReferenceGraph(LabelledGraph):
 
     def mark(self, atom: Atom, nodes: range, bit: int, value: bool = True) -> int:
         count = 0
-        for node in (node for node in nodes if not self.marks[node] & OUTSIDE):
+        for node in nodes:
+            if self.marks[node] & OUTSIDE:
+                continue
             self._poll()
             is_marked = self._evaluate(atom, node) == value
             self.marks[node] = self.marks[node] & ~bit | bit * is_marked
@@ -55,9 +57,10 @@ class ReferenceGraph(LabelledGraph):
         return node
 
     def _expand(self, nodes: range) -> int:
-        for step, target in () if self.marks[nodes.start] & OUTSIDE else self._successors(nodes.start):
-            label = self._labels.setdefault(step, len(self._labels))
-            self.steps[label] = step
-            self.edges.append(label << LABEL_AT | target)
+        if not self.marks[nodes.start] & OUTSIDE:
+            for step, target in self._successors(nodes.start):
+                label = self._labels.setdefault(step, len(self._labels))
+                self.steps[label] = step
+                self.edges.append(label << LABEL_AT | target)
         self.offsets.append(len(self.edges))
         return nodes.start + 1

@@ -131,7 +131,8 @@ class SubsumptionExplorer(ReferenceExplorer):
             if saturated != state:
                 # The saturated state subsumes this one, so expand that instead.
                 new = None if self._is_known(saturated) else self._visit(state, saturated)
-                yield from () if new is None else self._expand(new)
+                if new is not None:
+                    yield from self._expand(new)
                 return
             for move in moves:
                 if not move.needs & ~state.network:
@@ -182,7 +183,8 @@ class SubsumptionExplorer(ReferenceExplorer):
             except StepFailed as failed:
                 yield step, failed
             else:
-                yield from [] if tried is None else [(step, tried)]
+                if tried is not None:
+                    yield (step, tried)
 
     def _check_transition(self, parent: State | None, step: Step, outcome: Outcome) -> State | None:
         """Visit an initial state, or record a transition for all states with the parent's control state."""

@@ -105,7 +105,8 @@ class Walker:
                 self._known = self._known or self._with_path(failed_step(tried, before))
             if isinstance(tried, Outcome):
                 try:
-                    choices += [(step, tried.state)] if self._problem.system.within(tried.state) else []
+                    if self._problem.system.within(tried.state):
+                        choices.append((step, tried.state))
                 except PropertyFailed:  # a step invariant that raises too takes precedence
                     return [], first_violation(self._problem, before, step, tried.state)
         return choices, None

@@ -136,10 +136,11 @@ class Prover:
             [c.name for c in self.program.clusters],
         )
         for given, known in ((self.options.unbounded, bounds), (self.options.any, [*clusters, *bounds])):
-            for name in (name for name in given if name not in known):
-                what = f"{self.program.name} has no parameter {name} that can be made unbounded"
-                advice = f"write --any {name}" if name in clusters else suggest_names(name, known)
-                raise ModelError("unknown-parameter", what, instead=advice)
+            for name in given:
+                if name not in known:
+                    what = f"{self.program.name} has no parameter {name} that can be made unbounded"
+                    advice = f"write --any {name}" if name in clusters else suggest_names(name, known)
+                    raise ModelError("unknown-parameter", what, instead=advice)
         free = dependent_parameters(self.program.cls, (*self.options.unbounded, *self.options.any))
         context = EncodingContext(self.program, dict(self.protocol.parameters), free)
         if context.any_clusters and self.options.k > 1:

@@ -65,7 +65,9 @@ class AliasAnalysis:
         places: dict[object, list[tuple[Holder, ob.Path]]] = {}
         for holder in list(self._state.held):
             value = self._state.read(holder, function.place)
-            for path, found in ob.walk(value) if holder not in (_OUTBOX, _HISTORY) else ():
+            if holder in (_OUTBOX, _HISTORY):
+                continue
+            for path, found in ob.walk(value):
                 if found.kind in (*ob.MUTABLE, "repeated"):
                     places.setdefault(found.identity, []).append((holder, path))
         self._leftovers += [
@@ -115,7 +117,8 @@ class AliasAnalysis:
                     before, after = state.held, []
                     for branch in (node.then, node.other):
                         state.held = dict(before)
-                        after += [state.held] if self._block(frame, branch) else []
+                        if self._block(frame, branch):
+                            after.append(state.held)
                     if not after:
                         return False
                     state.join(after)
@@ -259,7 +262,8 @@ class AliasAnalysis:
             is_unique = all(state.holding(identity) == [holder] for identity in ob.identities(items))
             is_unique &= all(found.kind != "repeated" for _, found in ob.walk(items))
             state.set((frame, change.taken), ob.renew(items) if is_unique else items)
-            self._changed |= ob.identities(items) if is_unique else set()
+            if is_unique:
+                self._changed |= ob.identities(items)
         new = ob.either(*ob.together(value for _, value in (*stored, *merged)))
         added = ob.identities(new) - (ob.identities(items) if augments else set())
         whole = ob.repeat(ob.extend(whole, (*change.path, ITEMS), new), added & ob.identities(whole))

@@ -116,7 +116,9 @@ def _can_share(scope: LocalScope, node: ast.stmt, paths: Sequence[ast.expr], cal
 def _rename(definition: ast.FunctionDef, renamed: dict[str, str], shared: dict[str, ast.expr]) -> list[ast.stmt]:
     """Copy a body with new names for its own variables, and with the caller's paths for the shared ones."""
     replacements: dict[int, ast.expr] = {}
-    for node in (use for use in ast.walk(definition) if isinstance(use, ast.Name)):
+    for node in ast.walk(definition):
+        if not isinstance(node, ast.Name):
+            continue
         if node.id in renamed:
             replacements[id(node)] = build.at(ast.Name(renamed[node.id], node.ctx), node)
         elif node.id in shared:

@@ -21,9 +21,10 @@ def check_ghosts(program: ir.Program) -> Iterator[ModelError]:
     """Report reads of ghost state in steps, except in assertions and updates of ghost fields."""
     ghosts = _find_ghosts(program)
     for function in reachable_functions(program, *program.steps):
-        for read in (node for node in ir.walk(*function.body) if isinstance(node, ir.IsDown | ir.IsFaulty)):
-            code = "fault-in-step" if isinstance(read, ir.IsDown) else "faulty-in-step"
-            yield make_error(code, read.place, function=function.name.rpartition(".")[2])
+        for read in ir.walk(*function.body):
+            if isinstance(read, ir.IsDown | ir.IsFaulty):
+                code = "fault-in-step" if isinstance(read, ir.IsDown) else "faulty-in-step"
+                yield make_error(code, read.place, function=function.name.rpartition(".")[2])
         for node in _NonGhostSlice(program, ir.owner_classes(function.owner), ghosts).visible(function.body):
             yield from _check_read(program, function, node, ghosts)
 

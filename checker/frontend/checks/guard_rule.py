@@ -32,16 +32,19 @@ def check_guard_rule(program: ir.Program) -> tuple[ir.Program, list[ModelError]]
     """Return the program with the limits and doubts of its uses of `heard`, and the uses that break the rule."""
     doubts: dict[str, ir.Place] = {}
     hearing, errors, limits = hearing_functions(program), dict[object, ModelError](), list[Limit]()
-    for cluster in program.clusters if hearing else ():
-        (process,) = (declared for declared in program.processes if declared.type == cluster.process)
-        for step in (name for name in process.steps if name in hearing and name != process.restart):
-            rule = _GuardRule(program, cluster.name, program.functions[step], hearing)
-            rule.result(step)
-            for error in rule.errors:  # one mistake often has several consequences
-                errors.setdefault(error.place and (error.place.file, error.place.line), error)
-            limits += rule.totality.limits
-            if rule.doubt:
-                doubts[step] = rule.doubt
+    if hearing:
+        for cluster in program.clusters:
+            (process,) = (declared for declared in program.processes if declared.type == cluster.process)
+            for step in process.steps:
+                if step not in hearing or step == process.restart:
+                    continue
+                rule = _GuardRule(program, cluster.name, program.functions[step], hearing)
+                rule.result(step)
+                for error in rule.errors:  # one mistake often has several consequences
+                    errors.setdefault(error.place and (error.place.file, error.place.line), error)
+                limits += rule.totality.limits
+                if rule.doubt:
+                    doubts[step] = rule.doubt
     checked = program.replaced(limits=tuple(dict.fromkeys(limits)), doubtful_guards=tuple(doubts.items()))
     return checked, list(errors.values())
 

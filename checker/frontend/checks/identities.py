@@ -48,8 +48,9 @@ def unexpected_senders(program: ir.Program, function: ir.Function, value: ir.Exp
     for owner, source, _ in _trace(program, function, value):
         if isinstance(source, ir.Local) and [source.name] == [parameter.name for parameter in owner.parameters[1:]]:
             for process in program.processes:
-                for handler in (declared for declared in process.handlers if declared.function == owner.name):
-                    unexpected |= _senders(program, handler, process) - symmetric_names(program, source.type)
+                for handler in process.handlers:
+                    if handler.function == owner.name:
+                        unexpected |= _senders(program, handler, process) - symmetric_names(program, source.type)
     return frozenset(unexpected)
 
 
@@ -80,7 +81,8 @@ def _senders(program: ir.Program, handler: ir.Handler, receiver: ir.ProcessClass
         for node in walk_reachable(program, *steps):
             if isinstance(node, ir.Send | ir.Broadcast) and handler.message in ir.variants(node.message.type):
                 reaches = process is receiver or not isinstance(node.to, ir.Peers)
-                senders |= symmetric_names(program, process.type) if reaches else set()
+                if reaches:
+                    senders |= symmetric_names(program, process.type)
     return senders
 
 
@@ -107,8 +109,9 @@ def _sources(program: ir.Program, function: ir.Function, value: ir.Expr) -> Iter
         case ir.MakeRecord(items=items) | ir.MakeTuple(items=items):
             yield from ((function, item, type_) for item, type_ in zip(items, ir.parts(value.type), strict=True))
         case _:
-            for operand in (child for child in ir.children(value) if isinstance(child, ir.Expr)):
-                yield function, operand, operand.type if isinstance(value, _PROJECTIONS) else value.type
+            for operand in ir.children(value):
+                if isinstance(operand, ir.Expr):
+                    yield function, operand, operand.type if isinstance(value, _PROJECTIONS) else value.type
 
 
 def _bindings(program: ir.Program, function: ir.Function, variable: ir.Local) -> Iterator[Flow]:
@@ -126,7 +129,9 @@ def _bindings(program: ir.Program, function: ir.Function, variable: ir.Local) ->
                     )
                     yield from ((function, test.collection, test.collection.type) for test in tests)
     for position, parameter in enumerate(function.parameters):
-        for caller in program.functions.values() if parameter.name == variable.name else ():
+        if parameter.name != variable.name:
+            continue
+        for caller in program.functions.values():
             calls = (node for node in ir.walk(*caller.body) if isinstance(node, ir.Call))
             yield from ((caller, c.arguments[position], variable.type) for c in calls if function.name in c.functions)
 

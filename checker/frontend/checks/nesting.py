@@ -18,9 +18,10 @@ def nesting_depth(function: ast.FunctionDef, file: str) -> int:
     depth = 0
     while level:
         depth += 1
-        for node in level if depth > MAX_NESTING else ():
-            if isinstance(node, ast.stmt | ast.expr):
-                raise too_deep(place_of(file, node))
+        if depth > MAX_NESTING:
+            for node in level:
+                if isinstance(node, ast.stmt | ast.expr):
+                    raise too_deep(place_of(file, node))
         level = [child for node in level for child in ast.iter_child_nodes(node) if child._fields]
     return depth
 

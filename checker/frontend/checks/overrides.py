@@ -28,9 +28,10 @@ def _warn_goals(program: ir.Program, bases: list[type[Protocol]]) -> Iterator[st
     own = [cls for cls in program.cls.__mro__ if cls not in original and not is_bundled_class(cls)]
     for goal in (goal for base in bases for goal in recovery_goals(base)):
         for name in dict.fromkeys(function.__name__ for base in bases for function in goal_functions(goal, base)):
-            for cls in (cls for cls in own if name in vars(cls) and any(hasattr(base, name) for base in bases)):
-                place = place_of(vars(cls)[name])
-                yield f"{cls.__name__}.{name} changes the meaning of the recovery goal {goal.name}, at {place}"
+            for cls in own:
+                if name in vars(cls) and any(hasattr(base, name) for base in bases):
+                    place = place_of(vars(cls)[name])
+                    yield f"{cls.__name__}.{name} changes the meaning of the recovery goal {goal.name}, at {place}"
 
 
 def _warn_dropped(program: ir.Program, bases: list[type[Protocol]]) -> Iterator[str]:

@@ -14,8 +14,12 @@ from ..errors import make_error
 def check_placement(program: ir.Program) -> Iterator[ModelError]:
     """Report `heard` and `sync` outside the actions and handlers of processes."""
     users = functions_with(program, *HEARD, ir.Sync)
-    for name, role in _other_roots(program) if users else ():
-        for node in walk_reachable(program, program.functions[name]) if name in users else ():
+    if not users:
+        return
+    for name, role in _other_roots(program):
+        if name not in users:
+            continue
+        for node in walk_reachable(program, program.functions[name]):
             if isinstance(node, (*HEARD, ir.Sync)):
                 code = "sync-place" if isinstance(node, ir.Sync) else "heard-place"
                 yield make_error(code, node.place, function=name.rpartition(".")[2], role=role)

@@ -18,7 +18,9 @@ def check_proof_histories(program: ir.Program) -> Iterator[ModelError]:
     added, ghosts = proof_members(program.cls), proof_ghosts(program.cls)
     for history in program.histories:
         method = history.rpartition(".")[2]
-        for function in reachable_functions(program, history) if method in added else ():
+        if method not in added:
+            continue
+        for function in reachable_functions(program, history):
             for node in ir.walk(*function.body):
                 if isinstance(node, ir.ToField) and node.name not in ghosts:
                     yield make_error("proof-effect", node.place, function=method, name=node.name)

@@ -55,11 +55,8 @@ def _find_distinctions(program: ir.Program) -> Iterator[ir.Asymmetry]:
             case ir.Literal(value=value):
                 yield from _notices(node.place, names_in(value), "a constant names one of them")
     for dependence in find_dependences(program):
-        yield from (
-            _notices(dependence.place, dependence.names, "the result may depend on their order")
-            if not dependence.unordered
-            else ()
-        )
+        if not dependence.unordered:
+            yield from _notices(dependence.place, dependence.names, "the result may depend on their order")
 
 
 def find_hiding_skips(program: ir.Program) -> Iterator[tuple[Skip, bool]]:

@@ -92,7 +92,9 @@ class _UnusedFinder:
         module = self._written.__module__
         classes = [v for v in vars(sys.modules[module]).values() if isinstance(v, type) and v.__module__ == module]
         used = {base for process in self._program.processes for cls in process.type.classes for base in cls.__mro__}
-        for protocol in (cls for cls in classes if issubclass(cls, Protocol)):
+        for protocol in classes:
+            if not issubclass(protocol, Protocol):
+                continue
             with suppress(ModelError, NameError):  # another model of the file may be unfinished
                 used.update(base for process in cluster_classes(protocol).values() for base in process.__mro__)
         used.update([hooked for base in used for hooked in _classes_in_subclass_hook(base)])
@@ -112,7 +114,8 @@ class _UnusedFinder:
                 and issubclass(imported, Process)
                 and not imported.__module__.startswith(_BUNDLED)
             ):
-                yield from () if self._is_mentioned(self._written, name) else (imported,)
+                if not self._is_mentioned(self._written, name):
+                    yield imported
 
     def _without_cluster(self, cls: type[Process]) -> _UnusedDefinition:
         what = f"{cls.__name__} is in no cluster"
@@ -151,7 +154,9 @@ class _UnusedFinder:
 
     def _used_by_overridden(self, cls: type, name: str) -> bool:
         """Return whether a helper is used by a method that a subclass overrides."""
-        for below in (subclass for subclass in self._classes if issubclass(subclass, cls)):
+        for below in self._classes:
+            if not issubclass(below, cls):
+                continue
             for other in dict.fromkeys(attribute for base in cls.__mro__ for attribute in vars(base)):
                 inherited, now = find_method(cls, other), find_method(below, other)
                 if inherited and now and now[1] not in cls.__mro__ and self._refers_to(inherited[0], name):

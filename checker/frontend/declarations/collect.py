@@ -77,7 +77,9 @@ class DeclarationCollector:
 
     def _not_defined(self, cls: type, name: str) -> ModelError:
         """Return the error for an undefined name in an annotation, located at its attribute."""
-        for base in (base for base in cls.__mro__ if not base.__module__.startswith(_LANGUAGE) and base is not object):
+        for base in cls.__mro__:
+            if base.__module__.startswith(_LANGUAGE) or base is object:
+                continue
             for node in self.sources.cls(base).body:
                 named = ast.walk(node.annotation) if isinstance(node, ast.AnnAssign) else ()
                 if any(isinstance(part, ast.Name) and part.id == name for part in named):
@@ -143,7 +145,9 @@ class DeclarationCollector:
     def _check_bare(self, cls: type, hints: Mapping[str, Hint]) -> None:
         """Report annotated attributes that are not declared with `durable`, `volatile` or `ghost`."""
         for base in cls.__mro__:
-            for name in annotated_names(base) if base.__module__ != Process.__module__ else ():
+            if base.__module__ == Process.__module__:
+                continue
+            for name in annotated_names(base):
                 declared = name in declared_fields(cls) or name in declared_parameters(cls)
                 known = declared or name in self._reserved_names(cls) or name.startswith("_")
                 if not known and origin_of(hints[name]) is not typing.ClassVar:

@@ -125,7 +125,9 @@ class DefaultTranslator:
                     wanted,
                     tuple(self.lower(value[i], item_type, part(form, i)) for i, item_type in enumerate(types)),
                 )
-        for record in (variant for variant in ir.variants(wanted) if variant.cls is type(value)):
+        for record in ir.variants(wanted):
+            if record.cls is not type(value):
+                continue
             fields = zip(record.names, record.items, strict=True)
             parts = (
                 self.lower(getattr(value, name), field_type, part(form, (record.cls, name)))

@@ -143,7 +143,9 @@ def check_network(program: ir.Program) -> Iterator[ModelError]:
 
 def check_members(program: ir.Program) -> Iterator[ModelError]:
     """Report a protocol without `members` that is passed to a helper which expects a `Has[...]`."""
-    for call in (node for node in ir.walk(*program.functions.values()) if isinstance(node, ir.Call)):
+    for call in ir.walk(*program.functions.values()):
+        if not isinstance(call, ir.Call):
+            continue
         for argument, parameter in zip(call.arguments, program.functions[call.functions[0]].parameters, strict=False):
             if getattr(parameter.type, "members", ()) and parameter.type != argument.type:
                 advice = "list the function in invariants, or define a property named members"

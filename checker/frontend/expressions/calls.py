@@ -148,11 +148,12 @@ def _is_model_function(function: FunctionType) -> bool:
 def _construct(scope: LocalScope, node: ast.Call, cls: type) -> ir.Expr:
     type_ = scope.compiler.annotations.record(cls)
     defaults = dict(getattr(cls, "_field_defaults", {}))
-    for field in dataclasses.fields(cls) if dataclasses.is_dataclass(cls) else ():
-        if field.default_factory in (list, set, dict, tuple, frozenset):
-            defaults[field.name] = build.call(field.default_factory.__name__, node)
-        elif field.default is not dataclasses.MISSING:
-            defaults[field.name] = field.default
+    if dataclasses.is_dataclass(cls):
+        for field in dataclasses.fields(cls):
+            if field.default_factory in (list, set, dict, tuple, frozenset):
+                defaults[field.name] = build.call(field.default_factory.__name__, node)
+            elif field.default is not dataclasses.MISSING:
+                defaults[field.name] = field.default
     signature = Signature(cls.__name__, type_.names, type_.items, defaults)
     return ir.MakeRecord(scope.place(node), type_, bind_arguments(scope, resolve_keywords(cls, node), signature))
 

@@ -43,9 +43,12 @@ def _is_among(record: ir.RecordT, named: Sequence[ir.RecordT]) -> bool:
 def narrow_class(scope: LocalScope, node: ast.expr, value: ir.Expr) -> ir.Expr:
     """Narrow a value to the classes that earlier `isinstance` tests allow."""
     records = left = ir.variants(value.type)
-    for named, answer in _known_tests(scope, node) if records else ():
-        # If no class remains, the code is unreachable. Type-check it with the class that was tested.
-        left = tuple(variant for variant in left if _is_among(variant, named) == answer) or (named if answer else left)
+    if records:
+        for named, answer in _known_tests(scope, node):
+            # If no class remains, the code is unreachable. Type-check it with the class that was tested.
+            left = tuple(variant for variant in left if _is_among(variant, named) == answer) or (
+                named if answer else left
+            )
     if left == records:
         return value
     type_ = ir.union_of(left)

@@ -60,7 +60,9 @@ class OrderingInference:
         """Infer the ordering of each local from all its assignments, iterating to a fixed point."""
         given: dict[str, list[ir.Expr]] = {}
         for stmt in walk_statements(body):
-            for target, value in zip(stmt.targets, stmt.values, strict=True) if isinstance(stmt, ir.Assign) else ():
+            if not isinstance(stmt, ir.Assign):
+                continue
+            for target, value in zip(stmt.targets, stmt.values, strict=True):
                 if isinstance(target, ir.ToLocal) and isinstance(target.type, ir.SeqT):
                     given.setdefault(target.name, []).append(value)
         known: Mapping[str, Ordering] | None = None

@@ -105,9 +105,8 @@ def _captured(
     for name in sorted(_outer_names(definition) - {scope.self_name}):
         if name in scope.locals:
             captured[name] = type_ = scope.locals[name]
-            captured |= (
-                _captured(scope, node, type_.definition, (*active, definition)) if isinstance(type_, Closure) else {}
-            )
+            if isinstance(type_, Closure):
+                captured |= _captured(scope, node, type_.definition, (*active, definition))
         elif name in bound_names(scope.unit.definition):
             raise scope.error("unknown-name", node, name=name, near=f"assign it before {definition.name} is called")
     return captured
@@ -133,10 +132,13 @@ def _comprehension_variables(function: ast.FunctionDef, call: ast.Call) -> set[s
     """Return the variables of the comprehensions and lambdas around a call."""
     variables: set[str] = set()
     position = call.lineno, call.col_offset
-    for node in (part for part in ast.walk(function) if isinstance(part, ast.expr)):
+    for node in ast.walk(function):
+        if not isinstance(node, ast.expr):
+            continue
         if (node.lineno, node.col_offset) <= position < (node.end_lineno or 0, node.end_col_offset or 0):
             variables |= _free_names([clause.target for clause in getattr(node, "generators", ())])
-            variables |= bound_names(node) if isinstance(node, ast.Lambda) else set()
+            if isinstance(node, ast.Lambda):
+                variables |= bound_names(node)
     return variables
 
 

@@ -66,7 +66,8 @@ def _uses(scope: LocalScope, name: str, cls: type, parents: Parents) -> list[ast
         if isinstance(node, ast.Name) and node.id == name:
             is_target = isinstance(parent, ast.Assign | ast.AnnAssign) and isinstance(node.ctx, ast.Store)
             value = getattr(parent, "value", None) if is_target else None
-            uses += [] if isinstance(value, ast.Call) and container_class(scope, value) is cls else [node]
+            if not isinstance(value, ast.Call) or container_class(scope, value) is not cls:
+                uses.append(node)
         elif name in (getattr(node, "name", None), getattr(node, "arg", None)) and not isinstance(node, ast.keyword):
             raise unsupported_error(scope, build.name(name, node), f"this use of a {cls.__name__}")
     return uses

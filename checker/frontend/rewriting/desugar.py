@@ -59,7 +59,8 @@ def _container_edits(scope: LocalScope, definition: ast.FunctionDef) -> Edits:
     edits: Edits = {}
     parents = _parents(definition)
     for node in parents:
-        edits |= container_edits(scope, node, parents) if isinstance(node, ast.Call) else {}
+        if isinstance(node, ast.Call):
+            edits |= container_edits(scope, node, parents)
     return edits
 
 
@@ -93,7 +94,9 @@ def _leading(node: ast.AST | None) -> Iterator[ast.AST]:
 def _generator_edits(scope: LocalScope, definition: ast.FunctionDef) -> Edits:
     """Move a generator from its variable to its only use, if that is the next thing to be evaluated."""
     blocks = (getattr(node, part, None) for node in ast.walk(definition) for part in ("body", "orelse"))
-    for block in (value for value in blocks if isinstance(value, list)):
+    for block in blocks:
+        if not isinstance(block, list):
+            continue
         for statement, following in pairwise(block):
             match statement:
                 case ast.Assign(targets=[ast.Name(id=name)], value=ast.GeneratorExp() as generator):

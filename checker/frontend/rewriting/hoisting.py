@@ -243,7 +243,8 @@ def _operands(node: ast.expr) -> Iterator[ast.expr]:
     """Yield the operands of an expression in the order of their evaluation."""
     match node:
         case ast.Call(func=func, args=arguments, keywords=keywords):
-            yield from [func.value] if isinstance(func, ast.Attribute) else []
+            if isinstance(func, ast.Attribute):
+                yield func.value
             yield from (*arguments, *(keyword.value for keyword in keywords))
         case ast.Dict(keys=keys, values=values):
             yield from (operand for pair in zip(keys, values, strict=True) for operand in pair if operand is not None)

@@ -180,7 +180,8 @@ def _match(scope: LocalScope, pattern: ast.pattern, subject: ast.expr, found: _M
         case ast.MatchAs(pattern=inner, name=name):
             if inner is not None:
                 _match(scope, inner, subject, found)
-            found.bindings |= {name: subject} if name else {}
+            if name:
+                found.bindings[name] = subject
         case ast.MatchOr(patterns=patterns):
             if _captures(pattern):
                 raise unsupported_error(scope, subject, "nested alternatives that bind names")
@@ -250,9 +251,8 @@ def _match_sequence(
     for index, subpattern in enumerate(patterns):
         position = index if star is None or index < star else index - len(patterns)
         if isinstance(subpattern, ast.MatchStar):
-            found.bindings |= (
-                {subpattern.name: build.rest_of(subject, index, -position - 1, subpattern)} if subpattern.name else {}
-            )
+            if subpattern.name:
+                found.bindings[subpattern.name] = build.rest_of(subject, index, -position - 1, subpattern)
         else:
             item = (
                 subject.elts[position]

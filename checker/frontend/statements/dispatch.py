@@ -78,17 +78,19 @@ def _recover(scope: LocalScope, node: ast.stmt) -> Block:
     invalid = {part.id for part in names if isinstance(part, ast.Name) and isinstance(part.ctx, ast.Store)}
     invalid |= {name for part in (node, *names) if isinstance(name := getattr(part, "name", None), str)}
     invalid |= {alias.asname or alias.name for alias in getattr(node, "names", ()) if isinstance(alias, ast.alias)}
-    invalid |= set(node.names) if isinstance(node, ast.Global | ast.Nonlocal) else set()
+    if isinstance(node, ast.Global | ast.Nonlocal):
+        invalid |= set(node.names)
     if isinstance(node, ast.Match) or any(ast.unparse(part).startswith("isinstance(") for part in names):
         # The statement may have narrowed a union.
         invalid |= {part.id for part in names if isinstance(part, ast.Name) and part.id in scope.locals} - {
             scope.self_name
         }
     scope.locals |= dict.fromkeys(invalid, Invalid())
-    for block in () if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef | ast.ClassDef) else blocks:
-        inner = scope.inner()
-        lower_block(inner, block)
-        scope.locals |= dict.fromkeys(inner.locals.keys() - scope.locals.keys(), Invalid())
+    if not isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef | ast.ClassDef):
+        for block in blocks:
+            inner = scope.inner()
+            lower_block(inner, block)
+            scope.locals |= dict.fromkeys(inner.locals.keys() - scope.locals.keys(), Invalid())
     return _fail(scope, node) if isinstance(node, ast.Return | ast.Raise) else ()
 
 
@@ -340,9 +342,8 @@ def _loop_with_else(scope: LocalScope, node: ast.For | ast.While) -> Block:
     def note_breaks(body: list[ast.stmt]) -> list[ast.stmt]:
         statements = []
         for statement in map(copy.copy, body):
-            statements += (
-                [build.assign(flag, ast.Constant(False), statement)] if isinstance(statement, ast.Break) else []
-            )
+            if isinstance(statement, ast.Break):
+                statements.append(build.assign(flag, ast.Constant(False), statement))
             if isinstance(statement, ast.If | ast.For | ast.While):
                 statement.orelse = note_breaks(statement.orelse)
                 statement.body = note_breaks(statement.body) if isinstance(statement, ast.If) else statement.body

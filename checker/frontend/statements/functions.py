@@ -382,9 +382,10 @@ def has_interface(hint: Hint) -> type | None:
     """Return `I` for the annotation `Has[I]` or an interface that extends it, otherwise None."""
     if origin_of(hint) is Has:
         return _class(typing.get_args(hint)[0])
-    for base in getattr(hint, "__orig_bases__", ()) if getattr(hint, "_is_protocol", False) else ():
-        if typing.get_origin(base) is Has:
-            return _class(typing.get_args(base)[0])
+    if getattr(hint, "_is_protocol", False):
+        for base in getattr(hint, "__orig_bases__", ()):
+            if typing.get_origin(base) is Has:
+                return _class(typing.get_args(base)[0])
     return None
 
 

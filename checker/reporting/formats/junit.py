@@ -69,7 +69,8 @@ def _suite_properties(case: ReportCase) -> dict[str, object]:
 def _details(case: ReportCase, entry: ReportEntry) -> list[str]:
     """Return the location, error, trace and reproduction command."""
     lines = [f"{entry.place.file}:{entry.place.line}"] if entry.place else []
-    lines += str(case.found).splitlines() if isinstance(case.found, ModelError) else []
+    if isinstance(case.found, ModelError):
+        lines += str(case.found).splitlines()
     lines += EXPORTERS["text"](entry.trace).splitlines() if entry.trace else [entry.message]
     return [truncate(printable(line)) for line in [*lines, f"to reproduce: {case.command}"]]
 

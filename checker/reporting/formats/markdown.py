@@ -112,7 +112,8 @@ def _section(case: ReportCase, entry: ReportEntry, limit: int) -> str:
         parts.append(_code_block(why, limit // 8))
     if entry.trace:
         diagram = EXPORTERS["mermaid"](entry.trace).rstrip()
-        parts += [f"```mermaid\n{diagram}\n```"] if len(diagram) <= min(limit // 3, _MAX_DIAGRAM_CHARS) else []
+        if len(diagram) <= min(limit // 3, _MAX_DIAGRAM_CHARS):
+            parts.append(f"```mermaid\n{diagram}\n```")
     if len(printable(case.command)) <= MAX_LINE_LENGTH:  # A truncated command would be useless.
         parts.append(f"To reproduce:\n\n{_code_block([case.command], limit, 'sh')}")
     if entry.trace:

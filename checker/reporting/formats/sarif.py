@@ -57,7 +57,8 @@ def _rule(entry: ReportEntry) -> str:
 def _describe_rule(entry: ReportEntry) -> dict[str, Any]:
     """Describe a rule with the property's docstring, which code scanning displays with each result."""
     docstrings = {p.name: p.documentation for p in properties(entry.trace.system.shape)} if entry.trace else {}
-    docstrings |= temporal_docstrings(type(entry.trace.system.protocol)) if entry.trace else {}
+    if entry.trace:
+        docstrings |= temporal_docstrings(type(entry.trace.system.protocol))
     meaning = _message(docstrings.get(entry.name) or entry.name)
     described = {"shortDescription": _message(entry.name), "fullDescription": meaning, "help": meaning}
     return {"id": _rule(entry), "name": entry.name, **described}

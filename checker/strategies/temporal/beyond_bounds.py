@@ -117,9 +117,10 @@ class BeyondBounds:
         """Return the nodes that have the outline of a state."""
         if (kept, counts_copies) not in self._indexes:
             index: dict[Hashable, list[int]] = {}
-            for node in (node for node in range(len(self.graph)) if not self.graph.marks[node] & OUTSIDE):
-                self.poll()
-                index.setdefault(self.outline(self.state(node), kept, counts_copies), []).append(node)
+            for node in range(len(self.graph)):
+                if not self.graph.marks[node] & OUTSIDE:
+                    self.poll()
+                    index.setdefault(self.outline(self.state(node), kept, counts_copies), []).append(node)
             self._indexes[kept, counts_copies] = index
         return self._indexes[kept, counts_copies].get(self.outline(state, kept, counts_copies), [])
 

@@ -153,7 +153,9 @@ class Assignments:
         self._flow = ValueFlow(program, ())
         unused, used = set[str](), set[str]()
         for cluster in program.clusters:
-            for process in (declared for declared in program.processes if declared.type == cluster.process):
+            for process in program.processes:
+                if process.type != cluster.process:
+                    continue
                 for name in process.steps:
                     title = f"{cluster.name}.{name.rpartition('.')[2]}"
                     (unused if title in idle else used).add(name)

@@ -39,9 +39,9 @@ def _never_raised(result: Result, protocol: Protocol) -> Iterator[str]:
     """Yield a warning for each Byzantine fault whose default of no faulty process automatic bounds could not raise."""
     if result.coverage is None or byzantine_parameters(type(protocol)) & explicit_parameters(protocol):
         return
-    for fault in (
-        declared for declared in type(protocol).faults if isinstance(declared, Byzantine) and names_in(declared.at_most)
-    ):
+    for fault in type(protocol).faults:
+        if not isinstance(fault, Byzantine) or not names_in(fault.at_most):
+            continue
         if not any(is_allowed(fault, run.parameters) for run in result.coverage.runs):
             yield (
                 f"no process was Byzantine: {fault.at_most} is 0, and no cluster size is known to suit more; "

@@ -38,7 +38,9 @@ def list_tautologies(program: ir.Program, given: System, names: Collection[str])
         return
     system = widen(program, given) or given
     initial = [(moment.step, moment.state) for moment in list_initial_moments(system) if moment.state is not None]
-    for declared in own if initial else ():
+    if not initial:
+        return
+    for declared in own:
         place = program.functions[declared.function].place
         relevance = Relevance(program, system, declared, derive_witnesses(program, system, declared))
         if relevance.fails_in_a_sample(initial) or is_excused(place.file, [place.line]):

@@ -40,7 +40,9 @@ def load_configuration(folder: Path) -> Configuration:
     """
     folder = folder.resolve()
     root = find_repository(folder)
-    for ancestor in (parent for parent in (folder, *folder.parents) if parent.is_relative_to(root)):
+    for ancestor in (folder, *folder.parents):
+        if not ancestor.is_relative_to(root):
+            continue
         documents = find_documents(ancestor)
         if len(documents) > 1:
             raise ModelError(

@@ -71,9 +71,12 @@ class ConfiguredCheck:
             asked.model,
             *(argument for candidate in asked.candidates for argument in ("--with", candidate)),
         ]
-        arguments += asked.node.arguments if asked.node else []
-        arguments += ["--size", asked.size] if asked.size else []
-        arguments += ["--from", self.start] if self.start else []
+        if asked.node:
+            arguments += asked.node.arguments
+        if asked.size:
+            arguments += ["--size", asked.size]
+        if self.start:
+            arguments += ["--from", self.start]
         if self.proof:
             shared = to_arguments(CheckRequest(no_cache=self.request.no_cache), asked.parameters)
             return shlex.join([*arguments, *shared, *self.proof.arguments()])

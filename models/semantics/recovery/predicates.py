@@ -60,9 +60,10 @@ class GoalPredicates:
         assert self._goal.forwarded is not None
         try:
             messages = [*self._goal.forwarded(self.load(state, down).protocol)]
-            for unsigned in (message for message in messages if not is_signed(type(message))):
-                what = f"forwarded=... returns {unsigned!r}, which is not a signed message"
-                raise ModelError("recovery-goal", what, place=place_of(self._goal.forwarded))
+            for unsigned in messages:
+                if not is_signed(type(unsigned)):
+                    what = f"forwarded=... returns {unsigned!r}, which is not a signed message"
+                    raise ModelError("recovery-goal", what, place=place_of(self._goal.forwarded))
         except Exception as cause:
             raise PropertyFailed(self._goal.name, cause) from cause
         frozen = (freeze_value(self._shape.message_converter.freeze(message)) for message in messages)

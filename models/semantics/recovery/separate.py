@@ -98,11 +98,12 @@ class _LocalStates:
             if self.steps > MAX_STEPS:
                 self._is_growing = True
                 return
-            for action in self._system.steps[number] if offered is None else ():
-                attempt = self._moves.attempt(action.step, number, fields)
-                if action.is_probe and attempt is not None and attempt != Effect(fields):
-                    self._lacks_request = False
-                yield attempt
+            if offered is None:
+                for action in self._system.steps[number]:
+                    attempt = self._moves.attempt(action.step, number, fields)
+                    if action.is_probe and attempt is not None and attempt != Effect(fields):
+                        self._lacks_request = False
+                    yield attempt
             for envelope in inbox[offered:]:
                 self.steps += 1
                 step = self._moves.delivery_step(number, envelope)

@@ -93,7 +93,9 @@ class SelfCheck:
         model = self._model
         missing = set(model.code.titles).difference(title for title, *_ in self._compared)
         missing -= _exhausted_titles(model.system)
-        for words in self._reserve if missing else ():
+        if not missing:
+            return
+        for words in self._reserve:
             state = model.code.decode(words)
             for title in missing.intersection(_candidate_titles(model.system, state, missing)):
                 self._checker.compare_steps(state, words, title)

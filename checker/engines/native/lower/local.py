@@ -99,16 +99,19 @@ class _LocalMoves:
         context, writer = self._context, self._f.writer
         cuts = {cut.restarts: cut for cut in context.cuts if (cut.process, cut.step) == (process.type, function)}
         kernels: dict[bool, StepKernel] = {}
-        for first, moves in self._faults(cluster) if cuts else ():
-            if interrupts(context.system, moves[0]):
-                cut = cuts[restarts := moves[0].change.restarts]
-                kernels[restarts] = kernels.get(restarts) or lower(f"{'cut' if restarts else 'stop'}_{name}", cut=cut)
-                with writer.nest(f"if {self._point} != 0 and {self._crash} < {first + len(moves)}:"):
-                    if cut.points is None:
-                        with writer.nest(f"if {self._point} & {step_notes.POINT_MASK} > {MAX_SYNC_POINTS}:"):
-                            writer.emit(f"return {FALLBACK}")
-                    chosen = self._restart_arguments(cluster, moves, sub(self._crash, first))
-                    self._call(kernels[restarts], *arguments, self._point, *chosen)
+        if cuts:
+            for first, moves in self._faults(cluster):
+                if interrupts(context.system, moves[0]):
+                    cut = cuts[restarts := moves[0].change.restarts]
+                    kernels[restarts] = kernels.get(restarts) or lower(
+                        f"{'cut' if restarts else 'stop'}_{name}", cut=cut
+                    )
+                    with writer.nest(f"if {self._point} != 0 and {self._crash} < {first + len(moves)}:"):
+                        if cut.points is None:
+                            with writer.nest(f"if {self._point} & {step_notes.POINT_MASK} > {MAX_SYNC_POINTS}:"):
+                                writer.emit(f"return {FALLBACK}")
+                        chosen = self._restart_arguments(cluster, moves, sub(self._crash, first))
+                        self._call(kernels[restarts], *arguments, self._point, *chosen)
         self._call(lower(name), *arguments)
 
     def _faults(self, cluster: str) -> Iterator[tuple[int, list[FaultMove]]]:

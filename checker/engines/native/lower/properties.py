@@ -82,7 +82,8 @@ def property_kernels(context: Context, packing: Packing, result: LoweredProperti
     for name, predicates in (("stale_invariants", invariants), ("stale_laws", laws)):
         yield from (line for predicate in predicates for line in predicate.lines)
         groups = [(n, predicate.cells) for n, predicate in enumerate(predicates) if predicate.cells is not None]
-        yield from change_kernel(packing, name, groups) if groups else ()
+        if groups:
+            yield from change_kernel(packing, name, groups)
     for n, p in enumerate(result.witnesses):
         yield from _predicate_kernel(context, f"witness{n}", p.witness or "", (0,)).lines
     bounds = [context.cut(name) - CUT for name in context.system.shape.constraints]

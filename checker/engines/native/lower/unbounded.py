@@ -38,7 +38,8 @@ def unbounded_kernels(
     yield from _listed(context)
     yield from _dead_message_kernels(context, packing, reduction, factor)
     yield from _stutter_kernel(context, history, step_invariants)
-    yield from () if context.system.shape.hears else _receive(context)
+    if not context.system.shape.hears:
+        yield from _receive(context)
     cells = range(context.layout.network.cells)
     yield "def observed(i: Word) -> Word:"
     yield f"    return {context.table([reduction.observed >> cell * CELL_BITS & CELL_MASK for cell in cells])}[i]"

@@ -135,14 +135,15 @@ class UnboundedCheck:
                 pools[sample.system] = list(islice(first, 1))
             pools[sample.system] += filter(None, (sample.before, sample.after))
         counterexamples = list[tuple[System, State, frozenset[str]]]()
-        for sample in self._random.choices(samples, k=SPLICES) if samples else ():
-            # A Byzantine process has its initial fields and no stored messages, so the placements must agree.
-            faulty = sample.system.faulty
-            alike = [pooled for pooled in pools[sample.system] if faulty(pooled) == faulty(sample.after)]
-            state = _splice(sample.after, self._random.choice(alike), self._random)
-            with suppress(PropertyFailed):
-                if (false := self._false_in(sample.system, state)) and not sample.system.broken_assumption(state):
-                    counterexamples.append((sample.system, state, false))
+        if samples:
+            for sample in self._random.choices(samples, k=SPLICES):
+                # A Byzantine process has its initial fields and no stored messages, so the placements must agree.
+                faulty = sample.system.faulty
+                alike = [pooled for pooled in pools[sample.system] if faulty(pooled) == faulty(sample.after)]
+                state = _splice(sample.after, self._random.choice(alike), self._random)
+                with suppress(PropertyFailed):
+                    if (false := self._false_in(sample.system, state)) and not sample.system.broken_assumption(state):
+                        counterexamples.append((sample.system, state, false))
         while counterexamples := [
             (system, state, false & wanted) for system, state, false in counterexamples if false & wanted
         ]:

@@ -196,7 +196,9 @@ class Candidates:
     def _clauses(
         self, view: View, cost: int, rows: dict[Template, list[Row]], connected: bool = True
     ) -> Iterator[Clause]:
-        for template in (usable for usable in self._templates if connected or usable.cost):
+        for template in self._templates:
+            if not connected and not template.cost:
+                continue
             if 0 <= (length := cost - template.cost) <= template.longest:
                 if template not in rows:
                     rows[template] = template.rows(view.protocol)

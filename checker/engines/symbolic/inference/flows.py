@@ -42,7 +42,9 @@ class Flows:
 
     def _collects(self, handler: ir.Handler) -> bool:
         nodes = walk_reachable(self._program, self._program.functions[handler.function])
-        for node in (assignment for assignment in nodes if isinstance(assignment, ir.Assign)):
+        for node in nodes:
+            if not isinstance(node, ir.Assign):
+                continue
             read = {part.name for part in ir.walk(*node.values) if isinstance(part, ir.ReadField)}
             for target in node.targets:
                 if isinstance(target.type, ir.SetT | ir.MapT) and target.name in read and _has_identity(target.type):

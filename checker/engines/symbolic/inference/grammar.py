@@ -171,9 +171,12 @@ class Grammar:
             for operand in terms
             if not (operand.parts and operand.parts[0].text in owned and operand.form != "{0}.id")
         ]
-        for key in keys if follow else ():
-            if isinstance(key.type, ir.RefT) and key.form != "{0}.id" and (cluster := self._cluster(key.type)):
-                terms += self.components(term("{0}[{1}]", cluster.process, self._own(cluster.name, ir.Never()), key))
+        if follow:
+            for key in keys:
+                if isinstance(key.type, ir.RefT) and key.form != "{0}.id" and (cluster := self._cluster(key.type)):
+                    terms += self.components(
+                        term("{0}[{1}]", cluster.process, self._own(cluster.name, ir.Never()), key)
+                    )
         terms += self._global_terms
         for whole in list(terms):
             for value in look_ups(whole, keys):
@@ -359,7 +362,9 @@ class Grammar:
         ]
         sets = [operand for operand in terms if isinstance(operand.type, ir.SetT)]
         voters = [collection for collection in sets if isinstance(ir.parts(collection.type)[0], ir.RefT)]
-        for relation in (collection for collection in sets if collection.variables == {SELF.text}):
+        for relation in sets:
+            if relation.variables != {SELF.text}:
+                continue
             item = ir.parts(relation.type)[0]
             if isinstance(item, ir.TupleT | ir.RecordT) and item.items[1:] and isinstance(item.items[0], ir.RefT):
                 member = self._constructor(item, ["voter", *(f"{{{i + 1}}}" for i in range(1, len(item.items)))])

@@ -199,12 +199,15 @@ class LogTemplates:
         if won:
             return won
         carriers = {segment.subject.name for segment in self._messages}
-        for message in (received for received in own.receives if str(received) not in carriers):
+        for message in own.receives:
+            if str(message) in carriers:
+                continue
             fields = zip(message.names, message.items, strict=True)
             named = [Match(name, identity) for name, type_ in fields if is_comparable(type_, identity.type)]
-            for matches in (candidate for candidate in own.matches(message, [stamp]) if _mentions(candidate, stamp)):
-                won += [was_sent(self._grammar, Pattern(message, (*matches, match))) for match in named]
-                won.append(was_sent(self._grammar, Pattern(message, matches, to=identity)))
+            for matches in own.matches(message, [stamp]):
+                if _mentions(matches, stamp):
+                    won += [was_sent(self._grammar, Pattern(message, (*matches, match))) for match in named]
+                    won.append(was_sent(self._grammar, Pattern(message, matches, to=identity)))
         return won
 
     def _some_author(self, own: Subjects, won: Phrase, current: Term, stamp: Term, pending: Term | None) -> Phrase:

@@ -32,9 +32,10 @@ def split_seed(function: Callable[..., bool], grammar: Grammar, compile_: Compil
     """Return a template for each conjunct of a lemma, whose clauses contain the body of that conjunct."""
     templates = []
     whole = _returned(function, grammar)
-    for generators, body in _conjuncts((), whole, grammar) if whole else ():
-        with suppress(ModelError):  # the lemma may use an interface that is not the protocol itself
-            templates.append(_template(generators, body, grammar, compile_))
+    if whole:
+        for generators, body in _conjuncts((), whole, grammar):
+            with suppress(ModelError):  # the lemma may use an interface that is not the protocol itself
+                templates.append(_template(generators, body, grammar, compile_))
     return templates
 
 

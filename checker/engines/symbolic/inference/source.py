@@ -41,7 +41,9 @@ def ghosts(program: ir.Program, names: Namespace) -> Iterator[Ghost]:
         fields = [field for field in process.fields if field.keeping in kept]
         for choice in fields:
             chosen = choice.type.item if isinstance(choice.type, ir.OptionalT) else choice.type
-            for counter in fields if isinstance(chosen, ir.RefT | ir.SymbolT) else ():
+            if not isinstance(chosen, ir.RefT | ir.SymbolT):
+                continue
+            for counter in fields:
                 if isinstance(counter.type, ir.Int) and isinstance(counter.type.hi, str):
                     name = unused_name(f"{choice.name}_by_{counter.name}", program.cls, ())
                     types = (ir.RefT(cluster.process.classes[0]), counter.type, chosen)
@@ -118,10 +120,11 @@ def write(
     for goal in filter(None, needs):
         titles[goal] = unused_name(lemma_name(clauses[goal]), cls, list(titles.values())) if goal in clauses else goal
     members = []
-    for goal in (need for need in needs if need in clauses):
-        hint = hint_line(language.uses, [titles[need] for need in needs[goal] if need != goal], names)
-        method = write_method(titles[goal], describe(clauses[goal]), clauses[goal].text)
-        members.append(f"@{names.name(language.lemma)}\n{hint}{method}")
+    for goal in needs:
+        if goal in clauses:
+            hint = hint_line(language.uses, [titles[need] for need in needs[goal] if need != goal], names)
+            method = write_method(titles[goal], describe(clauses[goal]), clauses[goal].text)
+            members.append(f"@{names.name(language.lemma)}\n{hint}{method}")
     text = "\n\n".join(members)
     text = "\n\n".join([*(ghost.source for ghost in known if f"self.{ghost.name}" in text), *members])
     return with_imports(text, names, cls) if text else "", list(titles.values())

@@ -188,11 +188,12 @@ class Subjects:
         limits = self.parts(bounds)
         for name, type_ in zip(message.names, message.items, strict=True):
             site, options = (message.cls, name), list[Match | None]()
-            for key in parts if not isinstance(type_, ir.MapT) else ():  # maps are compared slot by slot
-                if is_comparable(payload(type_), payload(key.term.type)) and self.flows.links(site, key.site):
-                    options.append(Match(name, key.term))
-                    if key in limits and self.is_ordered(site, type_, key):
-                        options += [Match(name, key.term, "<="), Match(name, key.term, ">=")]
+            if not isinstance(type_, ir.MapT):
+                for key in parts:  # maps are compared slot by slot
+                    if is_comparable(payload(type_), payload(key.term.type)) and self.flows.links(site, key.site):
+                        options.append(Match(name, key.term))
+                        if key in limits and self.is_ordered(site, type_, key):
+                            options += [Match(name, key.term, "<="), Match(name, key.term, ">=")]
             if not isinstance(type_, ir.Int):
                 options += [Match(name, constant) for constant in self.grammar.constants(type_)]
             choices.append([*options, None])

@@ -139,7 +139,9 @@ class Unroller:
             self._solver.add(as_term(fact))
 
     def _step_violations(self, step: UnrolledStep) -> Iterator[ViolationCondition]:
-        for property_ in self._step_properties if len(self.states) > 1 else ():
+        if not (len(self.states) > 1):
+            return
+        for property_ in self._step_properties:
             encoded = encode_property(property_, *self.states[-2:])
             self._add(encoded.facts)
             asked = neg(step.is_exempt_from(property_))

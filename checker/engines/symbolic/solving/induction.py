@@ -220,8 +220,9 @@ class Induction:
         encoded = encode_property(property_, before, after) if on_step else encode_property(property_, after)
         facts = [*facts, taken.enabled, *taken.facts]
         # Premises come earlier in the order of the lemmas, so assuming them after the step is not circular.
-        for premise in self._premises(property_) if self.context.free else ():
-            facts += self._encode_on(premise, [after])
+        if self.context.free:
+            for premise in self._premises(property_):
+                facts += self._encode_on(premise, [after])
         query = _violation_query(self._hypotheses, facts, encoded, (*states, after))
         hints = (*property_.premises, *used_lemmas(self.context.program.cls, property_.name))
         return replace(

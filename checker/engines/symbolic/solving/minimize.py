@@ -54,7 +54,8 @@ def _prefer_simple(value: Value) -> Iterator[Formula]:
         case v.Cases(of=of):
             yield from _prefer_low(of)
         case v.SymOptional(present, item):
-            yield from (() if isinstance(present, bool) else (neg(present),))
+            if not isinstance(present, bool):
+                yield neg(present)
             yield from _prefer_simple(item)
         case v.SymTuple(items):
             yield from _prefer_all_simple(items)

@@ -131,9 +131,9 @@ class TransitionRelation:
         """Yield the move of an action or handler, and one for each fault and sync point that can interrupt it."""
         title, process = f"{ref.cluster}.{_short_name(name)}{suffix}", self.context.class_of(ref).type
         yield Move(title, partial(self._whole, ref, name, enter), about)
-        for cut in (
-            cut_step for cut_step in self.context.cut_steps if (cut_step.process, cut_step.step) == (process, name)
-        ):
+        for cut in self.context.cut_steps:
+            if (cut.process, cut.step) != (process, name):
+                continue
             for crash in crashes_of(self._steps, ref):
                 if crash.fault.title == Crash.title and crash.fault.stays_down != cut.restarts:
                     # A constant point leaves the fields that it rolls back visibly unchanged, which saves queries.

@@ -109,7 +109,9 @@ def _check_classes(tables: LocalTables, local: int, column: int | None, move: Mo
         _, other = tables.run(memory, local, -1, memory[tables.inboxes[process][first] + cells.PAYLOAD])
         if done != other and not (isinstance(done, StepFailed) and isinstance(other, StepFailed)):
             raise UnsoundReduction(f"{title} tells apart two messages that were merged, in the local state {fields}")
-    for effect in (outcome for outcome in (done, *cuts) if isinstance(outcome, Effect)):
+    for effect in (done, *cuts):
+        if not isinstance(effect, Effect):
+            continue
         record = tables.linked.layout.records[tables.system.refs[process].cluster]
         target = tables.addresses[process].get(tables.key(process, record.flatten(effect.fields)))
         later = tables.classes(memory, target, process) if target else []
@@ -223,7 +225,9 @@ class SearchCheck:
             _require_equal(f"the observed messages lost in {step.title}", set(), lost, before)
         stored = model.worker_state(memory, worker.cells, number).network
         echoes = {renaming.envelope(message) for message in set(before.network).difference(stored)}
-        for envelope in (message for message in image.network if model.system.takes_steps(image, message.target)):
+        for envelope in image.network:
+            if not model.system.takes_steps(image, envelope.target):
+                continue
             if envelope in echoes:
                 continue
             process, column = model.tables.columns.get(envelope, (0, None))

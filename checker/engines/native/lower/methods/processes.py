@@ -188,9 +188,10 @@ def _majority(f: InlineFrame, e: ir.Majority) -> Value:
         return make_bool(0)
     members, anyone = materialise(f, members), countable(f.context.program)
     counted: dict[str, Cell] = {}
-    for cluster in (name for name in f.context.numbers if name in anyone or name in owner.rep.clusters):
-        is_allowed = 1 if cluster in anyone or len(owner.rep.clusters) == 1 else f.context.is_in(cluster, process)
-        counted[cluster] = f.writer.let(logical_and(is_allowed, _all_in_cluster(f, members, cluster)))
+    for cluster in f.context.numbers:
+        if cluster in anyone or cluster in owner.rep.clusters:
+            is_allowed = 1 if cluster in anyone or len(owner.rep.clusters) == 1 else f.context.is_in(cluster, process)
+            counted[cluster] = f.writer.let(logical_and(is_allowed, _all_in_cluster(f, members, cluster)))
     f.writer.stop_unless(logical_or(*counted.values()), FAILED)
     votes = f.writer.let(multiply(length(f, members), 2))
     majorities = (logical_and(test, compare(len(f.context.numbers[c]), "<", votes)) for c, test in counted.items())

@@ -213,7 +213,8 @@ def _indices_of(envelopes: EnvelopeCodec, kind: int) -> Iterator[int]:
         yield from (position for position, one in enumerate(envelopes.listed) if type(one.message) is cls)
     else:
         for block in envelopes.blocks:
-            yield from range(block.offset, block.offset + block.size) if block.kind == kind else ()
+            if block.kind == kind:
+                yield from range(block.offset, block.offset + block.size)
 
 
 def _decode_envelope(f: InlineFrame, code: Cell, kind: int) -> Value:

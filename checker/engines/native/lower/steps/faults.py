@@ -80,7 +80,9 @@ class FaultSteps(StepEmitter):
     def _lower_interruptions(self, step: ProcessStep) -> Iterator[Interrupted]:
         context, process = self._context, self._class(step.cluster).type
         cuts = {cut.restarts: cut for cut in context.cuts if (cut.process, cut.step) == (process, step.function)}
-        for fault in context.layout.faults if cuts and self._is_included(Kind.CRASH.value) else ():
+        if not cuts or not self._is_included(Kind.CRASH.value):
+            return
+        for fault in context.layout.faults:
             if not isinstance(fault, CrashLayout) or fault.loses_disk or not fault.times:
                 continue
             if context.numbers[step.cluster][0] in self._targets(fault):
@@ -113,7 +115,9 @@ class FaultSteps(StepEmitter):
         if first:
             with writer.nest(f"if n > {first}:"):
                 self._mark_if_optional(step, arguments, first, is_forged)
-        for interrupted in self.interruptions[step.name] if self._is_included(title + INTERRUPTED) else ():
+        if not self._is_included(title + INTERRUPTED):
+            return
+        for interrupted in self.interruptions[step.name]:
             points = load("m", self._context.sync_points)
             is_possible = f"if {points} != 0 and m[{interrupted.fault.left}] != 0:"
             with writer.nest(is_possible), self._if_allowed(interrupted.fault, step.cluster, me):
@@ -208,7 +212,9 @@ class FaultSteps(StepEmitter):
 
     def _backups(self, fault: CrashLayout) -> None:
         context, writer = self._context, self._f.writer
-        for number in self._targets(fault) if self._is_included(Kind.BACKUP.value) else ():
+        if not self._is_included(Kind.BACKUP.value):
+            return
+        for number in self._targets(fault):
             cluster, base = context.system.refs[number].cluster, context.layout.base(number)
             is_free = f"m[{fault.left}] != 0 and not {has_backup(context, cluster, base)}"
             with writer.nest(f"if {is_free} and {self._is_up(number) or 1}:"):
@@ -235,7 +241,8 @@ class FaultSteps(StepEmitter):
         with self._each_row(rows) as (row, cells):
             reset = emit_crash(self._f.writer, context, cluster, fault, context.after + base)
             changed = frozenset(base + offset for offset in reset)
-            changed |= frozenset() if fault.restores else self._spend(fault, number)
+            if not fault.restores:
+                changed |= self._spend(fault, number)
             status, more = (str(DONE), frozenset[int]()) if fault.stays_down else self._restart(number, cells)
             self._outcome(status, self._title(title), changed | more, DISK_FAULT if fault.loses_disk else CRASH, row)
         self.fault_steps += [(self._title(title), fault, number, arguments_row) for arguments_row in rows]
@@ -266,9 +273,10 @@ class FaultSteps(StepEmitter):
                 self._outcome(str(DONE), self._title("heal"), changed)
                 self.fault_steps.append((self._title("heal"), fault, 0, ()))
         with writer.otherwise(f"m[{fault.left}] != 0"):
-            for side in sides if self._is_included("partition") else ():
-                writer.emit(f"m[{fault.side + after}] = {side}")
-                writer.emit(f"m[{fault.left + after}] -= 1")
-                self._outcome(str(DONE), self._title("partition"), changed)
-                self.fault_steps.append((self._title("partition"), fault, side, ()))
+            if self._is_included("partition"):
+                for side in sides:
+                    writer.emit(f"m[{fault.side + after}] = {side}")
+                    writer.emit(f"m[{fault.left + after}] -= 1")
+                    self._outcome(str(DONE), self._title("partition"), changed)
+                    self.fault_steps.append((self._title("partition"), fault, side, ()))
         self.most += len(sides)

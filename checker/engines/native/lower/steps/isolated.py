@@ -379,8 +379,9 @@ def _finish_step(context: Context, packing: Packing, steps: StepBuilder, asked: 
     rest = _rest_cells(context)
     for word in _masks(packing, rest):
         yield f"    out[{word}] = {packing.changed_word_text(word, rest, 'out', 'm', context.after)}"
-    for fault in disk_faults(context) if asked.rules else ():
-        yield f"    crash = {DISK_FAULT} if m[{fault.left}] != m[{context.after + fault.left}] else crash"
+    if asked.rules:
+        for fault in disk_faults(context):
+            yield f"    crash = {DISK_FAULT} if m[{fault.left}] != m[{context.after + fault.left}] else crash"
     yield f"    laws = {'on_step(s, out, m, crash)' if asked.on_steps else 0}"
     yield "    if laws == -2:"
     yield f"        return {DEFERRED}"

@@ -106,7 +106,8 @@ class MoveBuilder(StepBuilder):
     def _entry_points(self) -> Iterator[str]:
         head = "def attempt(s: Words, m: Words, out: Words, tags: Words, n: Word, move: Word) -> Word:"
         yield from (*self._f.writer.text(head), "", "")
-        yield from [candidate_kernels(self._context, self._turns)] if self._turns else ()
+        if self._turns:
+            yield candidate_kernels(self._context, self._turns)
         yield from (*self._menu.writer.text("def open_moves(m: Words, moves: Words) -> Word:"), "", "")
         yield "def fixed_move(move: Word) -> Word:"
         yield from (f"    return {self._context.table([*self.fixed, 0])}[move]", "", "")
