@@ -83,7 +83,8 @@ def _missed_statements(code: CodeType, lines: frozenset[int]) -> Iterator[Missed
         body = find_function_node(code, source).body
     except Unexplained:
         return
-    for statement in _first_missed(body if isinstance(body, list) else [], lines):
+    statements = body if isinstance(body, list) else []
+    for statement in _first_missed(statements, lines):
         place = format_source_path(source.file), statement.lineno
         yield MissedStatement(code.co_qualname, *place, source.segment(statement).partition("\n")[0])
 

@@ -57,7 +57,7 @@ def format_event(event: Observation) -> str:
         case Saves(who):
             return f"{who!r} saves"
         case Crashes(who, restart, disk):
-            details = format_fields(restart), f"disk {disk}" * bool(disk)
+            details = format_fields(restart), f"disk {disk}" if disk else ""
             return f"{who!r} crashes ({', '.join(filter(None, details))})".removesuffix(" ()")
         case BacksUp(who):
             return f"{who!r} has its disk backed up"

@@ -173,7 +173,9 @@ class Channel:
 
 
 def _size(value: Size | Sized | None) -> int | None:
-    return value.members if isinstance(value, Size) else None if value is None else len(value)
+    if isinstance(value, Size):
+        return value.members
+    return None if value is None else len(value)
 
 
 class MessageIndex:

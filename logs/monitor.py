@@ -80,7 +80,8 @@ class PropertyMonitor:
         self._invalidate(self._before.show(before or after) | self._after.show(after))
         self.budget.states += 1
         doubtful = None
-        for computation in self._computations if before else self._checks:
+        computations = self._computations if before else self._checks
+        for computation in computations:
             if computation.kind == "history":
                 if not self._record(computation, after):
                     continue

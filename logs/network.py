@@ -112,7 +112,9 @@ class UnorderedNetwork(LogNetwork):
         self._duplicates = duplicates
         self._copies = copies
         self._retains = retains
-        self._most = (LIVE_PENDING_CONSUMED if self.consumes else LIVE_PENDING) if is_live else math.inf
+        self._most = math.inf
+        if is_live:
+            self._most = LIVE_PENDING_CONSUMED if self.consumes else LIVE_PENDING
 
     def _enqueue(self, pending: dict[Any, tuple[Any, ...]], move: LocalMove) -> int:
         if move.disconnected:

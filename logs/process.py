@@ -180,7 +180,8 @@ class ProcessValidator:
                     # A cut is kept apart: it also leaves out disconnections, and the sends that would block a queue.
                     results.setdefault((left, point), (left, time, point))
             method = "" if fault.stays_down else shape.restart or ""
-            for arguments in self.signature.complete_restart(event.restart) if method else [()]:
+            restarts = self.signature.complete_restart(event.restart) if method else [()]
+            for arguments in restarts:
                 for left, time, point in results.values():
                     yield StepCall(left, method, arguments, fault=fault, lost_from=time, interrupts=point)
 

@@ -134,7 +134,7 @@ def _describe_missing_fault(process: ProcessValidator, event: Crashes | BacksUp)
         return f"{who} has a backup already" if can_restore else f"the model's faults allow no backup of {who}"
     if process.faults_of(event):
         return f"{who} has no backup to restore"
-    return f"the model's faults allow no {'such ' * bool(process.signature.faults)}crash of {who}"
+    return f"the model's faults allow no {'such ' if process.signature.faults else ''}crash of {who}"
 
 
 def _field_differences(process: ProcessValidator, state: LocalState, event: Looks) -> Iterator[Objection]:

@@ -130,10 +130,13 @@ def _replay(system: System, state: State, moves: Sequence[LocalMove]) -> list[Mo
 def _heard_earlier(validator: LogValidator, suffix: Sequence[tuple[GlobalState, LocalMove]]) -> list[Packet]:
     """Return the packets that the moves hear and that were sent before the first of them."""
     heard, first = list[Packet](), suffix[0][0].network
-    for before, move in (taken for taken in suffix if taken[1].hears):
+    for before, move in suffix:
+        if not move.hears:
+            continue
 
         def is_sent(packet: Packet, before: GlobalState = before) -> bool:
-            heard.extend([packet] * first.was_sent(packet))
+            if first.was_sent(packet):
+                heard.append(packet)
             return before.network.was_sent(packet)
 
         validator.processes[move.who].executor.is_enabled(move.call, is_sent)

@@ -36,7 +36,11 @@ class UnboundedIntegers(IntDomain):
     """An integer range that is open at one or both ends."""
 
     def __str__(self) -> str:
-        ends = [f"at least {self.lo}"] * (self.lo > -NO_BOUND) + [f"at most {self.hi}"] * (self.hi < NO_BOUND)
+        ends = []
+        if self.lo > -NO_BOUND:
+            ends.append(f"at least {self.lo}")
+        if self.hi < NO_BOUND:
+            ends.append(f"at most {self.hi}")
         return " of ".join(["an int", *ends])
 
 

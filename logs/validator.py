@@ -225,8 +225,9 @@ def _find_faulty(shape: Shape, given: Iterable[Ref[Any] | str]) -> frozenset[Ref
     """Return the processes with these names. Raise `ModelError` unless the model's faults let all of them be faulty."""
     known, model = {repr(who): who for who in shape.refs}, type(shape.protocol)
     names = sorted(map(str, given))
-    for name in (name for name in names if name not in known):
-        raise ModelError("unknown-process", f"unknown process {name}", instead=suggest_names(name, list(known)))
+    for name in names:
+        if name not in known:
+            raise ModelError("unknown-process", f"unknown process {name}", instead=suggest_names(name, list(known)))
     left = faulty = frozenset(known[name] for name in names)
     for fault in model.faults:
         if not isinstance(fault, Byzantine):

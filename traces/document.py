@@ -84,7 +84,9 @@ def _parse(text: str) -> Json:
 
 
 def _describe_truncation(text: str) -> str:
-    return "" if text.rstrip().endswith("}") else " (the file is truncated)" if text.strip() else " (the file is empty)"
+    if text.rstrip().endswith("}"):
+        return ""
+    return " (the file is truncated)" if text.strip() else " (the file is empty)"
 
 
 def _build_object(pairs: list[tuple[str, Any]]) -> dict[str, Any]:

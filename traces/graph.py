@@ -102,7 +102,12 @@ def _add_messages(graph: Graph, trace: TraceData) -> None:
         ends = {"message": format_encoded_message(message), "src": message["src"], "dst": message["dst"]}
         start = _number_faulty(trace)[message["src"]] if flight.forged else flight.sent
         for used in flight.used:
-            kind = "forged" if flight.forged else "message" if used in flight.received else "heard"
+            if flight.forged:
+                kind = "forged"
+            elif used in flight.received:
+                kind = "message"
+            else:
+                kind = "heard"
             graph.add_edge(start, used, **_attributes({"kind": kind, **ends}, True))
         if flight.lost is not None:
             graph.add_edge(flight.sent, flight.lost, **_attributes({"kind": "loss", **ends}, True))

@@ -156,7 +156,8 @@ def _match_faulty(system: System, names: list[str]) -> frozenset[Ref[Any]]:
     for fault in system.faults:
         if isinstance(fault, Byzantine):
             members = faulty.intersection(system.shape.members(fault.of))
-            left -= members if len(members) <= system.shape.resolver.count(fault.at_most)[0] else frozenset()
+            if len(members) <= system.shape.resolver.count(fault.at_most)[0]:
+                left -= members
     if left:
         raise StaleStep(f"the model's faults do not allow that {format_faulty(names)}")
     return faulty

@@ -37,7 +37,9 @@ def name_of(recording: Recording) -> str:
 
 def _identify_step(step: dict[str, Any]) -> list[Any]:
     """Return a step's identifying parts. States follow from the steps, except for an assumed one."""
-    parts = [step[part] for part in _STEP_KEYS] + [step["state"]] * (step["kind"] == "assumed")
+    parts = [step[part] for part in _STEP_KEYS]
+    if step["kind"] == "assumed":
+        parts.append(step["state"])
     return [*parts, *identify_faults(step)]
 
 

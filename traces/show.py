@@ -49,7 +49,9 @@ def _show_member(value: Any) -> str:
 
 def printable(text: str) -> str:
     """Escape control characters and line breaks as Python does."""
-    return text if text.isprintable() else "".join(c if c.isprintable() else repr(c)[1:-1] for c in text)
+    if text.isprintable():
+        return text
+    return "".join(c if c.isprintable() else repr(c)[1:-1] for c in text)
 
 
 def format_keyword_call(name: str, arguments: Iterable[tuple[str, Any]]) -> str:

@@ -18,7 +18,9 @@ MAX_SUGGESTIONS = 5
 def describe_missing_name(owner: str, noun: str, name: str, known: Iterable[str]) -> str:
     """Report that `owner` no longer has `name`, and list the most similar known names."""
     others = sorted(known, key=lambda other: SequenceMatcher(None, name, other).ratio(), reverse=True)
-    shown = ", ".join(others[:MAX_SUGGESTIONS]) + ", ..." * (len(others) > MAX_SUGGESTIONS)
+    shown = ", ".join(others[:MAX_SUGGESTIONS])
+    if len(others) > MAX_SUGGESTIONS:
+        shown += ", ..."
     return f"{owner} has no {noun} {printable(name)} any more" + (f"; it has {shown}" if others else "")
 
 

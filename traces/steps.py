@@ -123,11 +123,13 @@ def make_message_step(system: System, kind: Kind, envelope: Envelope) -> Step:
 
 def _require_known(system: System, step: Step, at: str) -> None:
     if step.kind in FAULT_KINDS or step.kind is Kind.ASSUMED:
-        known: list[str] = [step.kind.value] + [LostDisk.title, RestoredDisk.title] * (step.kind is Kind.CRASH)
+        known: list[str] = [step.kind.value]
+        if step.kind is Kind.CRASH:
+            known += [LostDisk.title, RestoredDisk.title]
     else:
-        known = [m.name for m in list_step_methods(system, step.kind, step.process)] or ["initial"] * (
-            step.kind is Kind.INITIAL
-        )
+        known = [method.name for method in list_step_methods(system, step.kind, step.process)]
+        if not known and step.kind is Kind.INITIAL:
+            known = ["initial"]
     if step.name not in known:
         raise make_mismatch_error(join_pointer(at, "action"), f"one of {', '.join(known) or 'no actions'}", step.name)
     if (step.kind in (Kind.CRASH, Kind.BACKUP)) != (step.process is not None) and step.kind is not Kind.ACTION:

@@ -113,7 +113,8 @@ def _original_arguments(context: click.Context, param: click.Parameter) -> Itera
     if context.get_parameter_source(param.name or "") is not ParameterSource.COMMANDLINE:
         return
     given = context.meta[_RAW_ARGUMENTS][param.name]
-    for value in given if isinstance(given, list) else [given]:
+    values = given if isinstance(given, list) else [given]
+    for value in values:
         if isinstance(param, click.Option):
             yield param.opts[0]
         if not (isinstance(param, click.Option) and param.is_flag):

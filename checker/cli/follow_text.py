@@ -32,7 +32,9 @@ def report(result: Followed) -> str:
         blocks += _refusal(result.refusal)
     if result.coverage and not result.refusal:
         blocks += _coverage(result.coverage)
-    return "\n\n".join([*blocks, *["\n".join(_warnings(result))] * bool(result.warnings)])
+    if result.warnings:
+        blocks.append("\n".join(_warnings(result)))
+    return "\n\n".join(blocks)
 
 
 def summary(result: Followed) -> str:
@@ -82,7 +84,9 @@ def _latest(refusal: Refusal) -> Iterator[str]:
 def _coverage(coverage: Coverage) -> Iterator[str]:
     width = max(map(len, coverage.steps), default=0)
     never = click.style("not in the log", fg="yellow")
-    steps = (f"  {name:{width}}  {times:10,}" + f"  {never}" * (not times) for name, times in coverage.steps.items())
+    steps = (
+        f"  {name:{width}}  {times:10,}" + ("" if times else f"  {never}") for name, times in coverage.steps.items()
+    )
     yield "\n".join(["steps", *steps])
     if coverage.missed:
         missed = (f"  {statement.file}:{statement.line}  {statement.source}" for statement in coverage.missed)

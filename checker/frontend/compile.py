@@ -168,8 +168,9 @@ def _check_notes(program: ir.Program, compiler: FunctionCompiler) -> Iterator[Mo
         heard_anywhere = notes.heard | {(cls, message) for cls in compiler.symbols.processes for message in signed}
         yield from (error for pairs, error in notes.unhandled if pairs.isdisjoint(heard_anywhere))
     in_steps = {function.name for function in reachable_functions(program, *program.steps)} if notes.lost_writes else ()
-    for name, place in (write for write in notes.lost_writes if write[0] in in_steps):
-        yield make_error("lost-writes-in-step", place, function=name.rpartition(".")[2])
+    for name, place in notes.lost_writes:
+        if name in in_steps:
+            yield make_error("lost-writes-in-step", place, function=name.rpartition(".")[2])
 
 
 CHECKS: tuple[Callable[[ir.Program], Iterable[ModelError]], ...]
@@ -346,8 +347,9 @@ class ProgramBuilder:
     def _handler(self, cls: type, name: str, owner: ir.ProcessT) -> Iterable[ir.Handler]:
         messages = handled_messages(cls, name)
         compiled = self._method(cls, name, owner) if messages else None
-        for type_ in map(self.compiler.annotations.record, messages if compiled else ()):
-            assert compiled is not None
+        if compiled is None:
+            return
+        for type_ in map(self.compiler.annotations.record, messages):
             own = self._specialise(compiled, type_, f"{cls.__name__}[{type_}].{name}") if messages[1:] else compiled
             yield ir.Handler(own.place, type_, own.name, len(own.parameters) == 2, keeps_message(cls, name))
 
@@ -463,12 +465,18 @@ class ProgramBuilder:
         if compiled is None:
             return None
         kind, states = _KINDS.get(mark, "an invariant"), _count_state_arguments(mark)
-        names = (["p"] if states == 1 else ["before", "after"]) if owner is None else ["self", "after"][:states]
+        if owner is not None:
+            names = ["self", "after"][:states]
+        elif states == 1:
+            names = ["p"]
+        else:
+            names = ["before", "after"]
         taken = len(compiled.parameters) + (owner is not None)
         problem = (
             "" if isinstance(compiled.returns, ir.Bool) else f"it returns {ir.describe(compiled.returns)}, not bool"
         )
-        problem = problem if taken == states else f"it takes {taken} state{'s' * (taken != 1)}, not {states}"
+        if taken != states:
+            problem = f"it takes {taken} {'state' if taken == 1 else 'states'}, not {states}"
         between = bool(vars(function).get("__quorate_between_crashes__", False))
         if between and states == 1:
             problem = "@between_crashes applies only to step invariants"

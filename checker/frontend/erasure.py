@@ -30,7 +30,9 @@ def erase(node: ir.N, origins: Origins) -> ir.N | ir.Expr:
             return origins.mark(ir.Literal(build.fresh(node.place), ir.Bool(), True), NEVER_LOST)
         case ir.Logic(op=op, items=items):
             kept = tuple(item for item in items if not is_constant(item, op is ir.LogicOp.AND)) or items[:1]
-            return node if len(kept) == len(items) else node.replaced(items=kept) if kept[1:] else kept[0]
+            if len(kept) == len(items):
+                return node
+            return kept[0] if len(kept) == 1 else node.replaced(items=kept)
         case ir.Generator(conditions=conditions) if any(is_constant(condition, True) for condition in conditions):
             return node.replaced(
                 conditions=tuple(condition for condition in conditions if not is_constant(condition, True))

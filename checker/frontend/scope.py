@@ -228,4 +228,6 @@ class LocalScope:
     def non_optional(self, node: ast.expr, hint: ir.Type | None = None) -> ir.Expr:
         """Translate an expression and unwrap it if it is optional."""
         value = self.expr(node, hint)
-        return ir.Unwrap(value.place, value.type.item, value) if isinstance(value.type, ir.OptionalT) else value
+        if not isinstance(value.type, ir.OptionalT):
+            return value
+        return ir.Unwrap(value.place, value.type.item, value)

@@ -88,10 +88,8 @@ class _CutBuilder:
         """Build the variant with or without a restart."""
         step, place = self._step, self._step.place
         restart = self._program.functions[self._process.restart] if restarts and self._process.restart else None
-        chosen = tuple(
-            parameter.replaced(name=f"{parameter.name}$restart")
-            for parameter in (restart.parameters if restart else ())
-        )
+        restart_parameters = restart.parameters if restart else ()
+        chosen = tuple(parameter.replaced(name=f"{parameter.name}$restart") for parameter in restart_parameters)
         point = ir.Variable(place, _POINT, ir.Int())
         run, outcome = self._keep(self._run(_read(point)))
         left, *on_disk = _items(outcome)

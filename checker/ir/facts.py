@@ -32,10 +32,10 @@ def find_facts(program: Program) -> ModelFacts:
         forgers = [(name, h.message.cls, h.forgers) for name, process in clusters.items() for h in process.handlers]
     forwarded = []
     for name, process in clusters.items():
-        for action in (
-            program.functions[action_name] for action_name in process.actions if action_name.endswith(f".{FORWARDED}")
-        ):
-            forwarded.append((name, tuple(variant.cls for variant in variants(action.parameters[0].type))))
+        for action in process.actions:
+            if action.endswith(f".{FORWARDED}"):
+                message = program.functions[action].parameters[0]
+                forwarded.append((name, tuple(variant.cls for variant in variants(message.type))))
     return ModelFacts(
         calls_sent=any(isinstance(node, Sent) for node in walk(*program.functions.values())),
         overridden_calls=frozenset(call for name in program.functions for call in _OVERRIDDEN.findall(name)),

@@ -113,7 +113,9 @@ def join(a: Type, b: Type) -> Type | None:
 
 
 def _collection(like: Type, item: Type) -> Type:
-    return SeqT(item) if isinstance(like, SeqT) else SetT(item) if isinstance(like, SetT) else BagT(item)
+    if isinstance(like, SeqT):
+        return SeqT(item)
+    return SetT(item) if isinstance(like, SetT) else BagT(item)
 
 
 def _tuple_if_complete(items: list[Type | None]) -> TupleT | None:

@@ -86,11 +86,9 @@ class Instance:
             case t.NoneT():
                 return d.NoneDomain()
             case t.Int(lo=lo, hi=hi):
-                return (
-                    UNBOUNDED_INTEGERS
-                    if lo is None or hi is None
-                    else d.IntDomain(self.evaluate_bound(lo), self.evaluate_bound(hi), None)
-                )
+                if lo is None or hi is None:
+                    return UNBOUNDED_INTEGERS
+                return d.IntDomain(self.evaluate_bound(lo), self.evaluate_bound(hi), None)
             case t.EnumT(cls=cls) | t.SymbolT(cls=cls):
                 return self._resolver.domain(cls)
             case t.RefT(cls=process):

@@ -284,7 +284,10 @@ class TrendAnalysis:
         if isinstance(value.type, ir.Int):
             matters = any(isinstance(other, ir.Literal) for other in others)
             return (0 if matters and self.signs.is_natural(function, value) else -math.inf), math.inf
-        return (0, 1) if isinstance(value.type, ir.Bool) else (0 if isinstance(value.type, _ORDERED) else -1, math.inf)
+        if isinstance(value.type, ir.Bool):
+            return 0, 1
+        lowest = 0 if isinstance(value.type, _ORDERED) else -1
+        return lowest, math.inf
 
     def _growth(self, function: ir.Function, name: str, body: Sequence[ir.Stmt]) -> Monotonicity:
         """Return the direction in which running a block moves a variable."""
@@ -354,9 +357,9 @@ class _Scope(NamedTuple):
             case ir.Conditional(test=test, then=then, other=other):
                 taken = replace(self._operand(test), cause=test)
                 value = self._under(taken).trend(then) | self._under(taken.times(DOWN)).trend(other)
-                return (
-                    value | taken.times(self.analysis.compare(self.function, [then], [other]), expr) if taken else value
-                )
+                if not taken:
+                    return value
+                return value | taken.times(self.analysis.compare(self.function, [then], [other]), expr)
             case ir.Quantified():
                 return self._quantified(expr)
             case ir.Sum() | ir.ExtremeOf() | ir.OnlyOf() | ir.SetOf() | ir.SeqOf() | ir.MapOf():
@@ -516,7 +519,9 @@ def _is_literal(value: ir.Expr | None, constant: bool) -> bool:
 
 
 def _unwidened(value: ir.Expr) -> ir.Expr:
-    return _unwidened(value.value) if isinstance(value, ir.Widen) and isinstance(value.type, _ORDERED) else value
+    if isinstance(value, ir.Widen) and isinstance(value.type, _ORDERED):
+        return _unwidened(value.value)
+    return value
 
 
 def _is_empty(value: ir.Expr) -> bool:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from enum import Enum
 from typing import NamedTuple
 
@@ -238,7 +238,12 @@ class _CodeUses:
         is_handler = any(
             handler.function == name for process in self._program.processes for handler in process.handlers
         )
-        use = Use.MESSAGE if is_handler else Use.ARGUMENT if role is Use.VALUE else role
+        if is_handler:
+            use = Use.MESSAGE
+        elif role is Use.VALUE:
+            use = Use.ARGUMENT
+        else:
+            use = role
         for variable in self._program.functions[name].parameters:
             yield from _in_type(variable.type, use, name)
             if is_handler and any(isinstance(fault, Byzantine) for fault in self._program.faults):
@@ -251,7 +256,12 @@ class _CodeUses:
         while todo:
             summary, position = todo.pop()
             for found in summary.uses:
-                use = role if role is not Use.VALUE else position if found.use is Use.VALUE else found.use
+                if role is not Use.VALUE:
+                    use: Use = role
+                elif found.use is Use.VALUE:
+                    use = position
+                else:
+                    use = found.use
                 yield found._replace(use=Use.SIZE if found.use is Use.SIZE else use, subject=subject)
             calls = {(name, position if use is Use.VALUE else use) for name, use in summary.calls} - seen
             seen |= calls
@@ -272,7 +282,11 @@ def _summarise(nodes: Iterable[Node], *, is_constraint: bool = False) -> _Summar
         node, position, widens = todo.pop()
         special: dict[int, Use] = {}
         is_filter = isinstance(node, Require) or (is_constraint and isinstance(node, Return))
-        rising = list(children(node)) if is_filter else _rising_operands(node) if widens else []
+        rising: Sequence[Node] = []
+        if is_filter:
+            rising = list(children(node))
+        elif widens:
+            rising = _rising_operands(node)
         match node:
             case Parameter(name=name):
                 summary.uses.add(ParameterUse(name, position, "", widens=widens))

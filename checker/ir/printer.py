@@ -74,7 +74,7 @@ def _process(process: ir.ProcessClass) -> Iterator[str]:
     yield from _fields(process.fields)
     yield from _named("action", process.actions)
     for handler in process.handlers:
-        yield f"  receive {'and keep ' * handler.keeps}{handler.message}: {handler.function}"
+        yield f"  receive {'and keep ' if handler.keeps else ''}{handler.message}: {handler.function}"
     yield from _named("restart", [process.restart] if process.restart else [])
 
 
@@ -156,7 +156,7 @@ def _value(value: object) -> str:
     if isinstance(value, frozenset):
         return "{" + ", ".join(sorted(map(_value, value))) + "}"
     if isinstance(value, tuple):
-        return f"({', '.join(map(_value, value))}{',' * (len(value) == 1)})"
+        return f"({', '.join(map(_value, value))}{',' if len(value) == 1 else ''})"
     return f"{type(value).__name__}[{value.index}]" if isinstance(value, Symbol) else repr(value)
 
 
@@ -195,7 +195,7 @@ def _selection(word: str, e: ir.ExtremeOf | ir.OnlyOf, key: ir.Expr | None = Non
 
 
 def _heard(e: ir.Heard | ir.HeardWhere, wanted: str) -> str:
-    return f"heard({show_expr(e.owner)}, {'signed ' * is_signed(heard_class(e).cls)}{wanted})"
+    return f"heard({show_expr(e.owner)}, {'signed ' if is_signed(heard_class(e).cls) else ''}{wanted})"
 
 
 def _call(e: ir.Call) -> str:
@@ -238,7 +238,7 @@ EXPRESSIONS: MappingProxyType[type[ir.Expr], Callable[[Any], str]] = MappingProx
         ir.HeardWhere: lambda e: _heard(e, f"{e.target.name}: {e.target.type} if {show_expr(e.condition)}"),
         ir.Rank: lambda e: f"rank({show_expr(e.ref)})",
         ir.Nth: lambda e: f"{e.type}.nth({show_expr(e.index)})",
-        ir.MakeTuple: lambda e: f"({_comma_separated(e.items)}{',' * (len(e.items) == 1)})",
+        ir.MakeTuple: lambda e: f"({_comma_separated(e.items)}{',' if len(e.items) == 1 else ''})",
         ir.TupleItem: lambda e: f"{show_expr(e.value)}.{e.index}",
         ir.MakeRecord: lambda e: f"{e.type}({_comma_separated(e.items)})",
         ir.RecordItem: lambda e: _attribute(e.value, e.name),
@@ -267,7 +267,7 @@ EXPRESSIONS: MappingProxyType[type[ir.Expr], Callable[[Any], str]] = MappingProx
         ir.MapPairs: _function_of("pairs"),
         ir.Range: lambda e: f"range({show_expr(e.lo)}, {show_expr(e.hi)}, {show_expr(e.step)})",
         ir.Enumerate: lambda e: f"enumerate({show_expr(e.value)}, {show_expr(e.start)})",
-        ir.Zip: lambda e: f"zip({_comma_separated(e.items)}{', strict' * e.strict})",
+        ir.Zip: lambda e: f"zip({_comma_separated(e.items)}{', strict' if e.strict else ''})",
         ir.Reversed: _function_of("reversed"),
         ir.Sorted: _function_of("sorted"),
         ir.ToSet: _function_of("set"),

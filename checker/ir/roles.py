@@ -380,9 +380,10 @@ def item_count_bounds(program: Program) -> set[str]:
             if not isinstance(node, Assign):
                 continue
             for target, value in zip(node.targets, node.values, strict=True):
-                if isinstance(target, ToField) and isinstance(target.type, Int):
-                    if appends or Length in _operators(value):
-                        names |= _names([target.type.hi])
+                if not isinstance(target, ToField) or not isinstance(target.type, Int):
+                    continue
+                if appends or Length in _operators(value):
+                    names |= _names([target.type.hi])
     return names
 
 

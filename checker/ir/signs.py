@@ -85,7 +85,9 @@ class Signs:
             case ir.Sum(body=body) | ir.SetOf(body=body) | ir.SeqOf(body=body):
                 return every(body)
             case ir.MapOf(key=key, value=item):
-                return every(item, path=path[1:]) if path[:1] == (_VALUES,) else every(key, item, path=())
+                if path[:1] != (_VALUES,):
+                    return every(key, item, path=())
+                return every(item, path=path[1:])
             case _ if isinstance(value, _PARTS):
                 return every(value.value, path=() if isinstance(value.value.type, ir.MapT) else path)
             case _ if isinstance(value, _DISPLAYS):
@@ -127,9 +129,11 @@ class Signs:
                 yield self._natural(function, node.iterable, path if is_item else ())
             elif isinstance(node, ir.HeardWhere) and node.target.name == name:
                 yield _is_natural_type(node.target.type, path)
-        for position in (i for i, parameter in enumerate(function.parameters) if parameter.name == name):
+        for position, parameter in enumerate(function.parameters):
+            if parameter.name != name:
+                continue
             if function.name == self._root:
-                yield _is_natural_type(function.parameters[position].type, path)
+                yield _is_natural_type(parameter.type, path)
             for caller, node in self._nodes():
                 if isinstance(node, ir.Call) and function.name in node.functions:
                     yield self._natural(caller, node.arguments[position], path)

@@ -88,7 +88,7 @@ class TupleT(Type):
     items: tuple[Type, ...]
 
     def __str__(self) -> str:
-        return f"({', '.join(map(str, self.items))}{',' * (len(self.items) == 1)})"
+        return f"({', '.join(map(str, self.items))}{',' if len(self.items) == 1 else ''})"
 
 
 class RecordT(Type):

@@ -109,4 +109,6 @@ def _unite_pair(a: Type, b: Type) -> Type | None:
         case DictT(), DictT() if not admits(a, b):
             key, item = unite(a.key, b.key), unite(a.item, b.item)
             return key and item and DictT.of(key, item)
-    return a if admits(a, b) else b if admits(b, a) else None
+    if admits(a, b):
+        return a
+    return b if admits(b, a) else None

@@ -125,8 +125,10 @@ def import_file(path: Path) -> ModuleType:
 def import_with_siblings(path: Path, known: Iterable[str]) -> ModuleType:
     """Import a file that may itself import the `known` modules by their file stems."""
     with shared_imports():
-        for module in (sys.modules[name] for name in known if name.startswith(_FILE_MODULE_PREFIX)):
-            sys.modules.setdefault(Path(module.__file__ or "").stem, module)
+        for name in known:
+            if name.startswith(_FILE_MODULE_PREFIX):
+                module = sys.modules[name]
+                sys.modules.setdefault(Path(module.__file__ or "").stem, module)
         return import_file(path)
 
 

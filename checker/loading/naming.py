@@ -19,4 +19,10 @@ def name_of(model: type[Protocol]) -> str:
 def _name(cls: type[Protocol | Process]) -> str:
     short = [name for name, module in bundled.names().items() if module == cls.__module__]
     file = getattr(sys.modules.get(cls.__module__), "__file__", None)
-    return f"{min(short, key=len) if short else os.path.relpath(file) if file else cls.__module__}:{cls.__qualname__}"
+    if short:
+        where = min(short, key=len)
+    elif file:
+        where = os.path.relpath(file)
+    else:
+        where = cls.__module__
+    return f"{where}:{cls.__qualname__}"

@@ -192,7 +192,9 @@ def with_log(headline: str, log: str) -> str:
     lines = [excerpt(line.expandtabs(1)) for line in log.splitlines() if line.strip()]
     if len(lines) > 2 * SHOWN_LINES + 1:
         lines[SHOWN_LINES:-SHOWN_LINES] = [f"({len(lines) - 2 * SHOWN_LINES} more lines)"]
-    return "\n    ".join([headline + ":" * bool(lines), *lines])
+    if not lines:
+        return headline
+    return "\n    ".join([f"{headline}:", *lines])
 
 
 def _oversized(request: str) -> ModelError:

@@ -84,7 +84,11 @@ class _StateDiagram:
 
     def _draw_state(self, parent: Element, node: int) -> None:
         data, item = self._graph.nodes[node], self._layout.items[node]
-        marks = ["initial"] * data["initial"] + ["violated"] * bool(data["violates"])
+        marks = []
+        if data["initial"]:
+            marks.append("initial")
+        if data["violates"]:
+            marks.append("violated")
         state = add(parent, "g", class_=" ".join(["state", *marks]))
         left = item.x - item.box.width / 2
         add(state, "rect", x=left, y=item.y, width=item.box.width, height=item.box.height, rx=5)
@@ -101,13 +105,9 @@ class _StateDiagram:
     def _kind(self, ends: tuple[int, int]) -> str:
         if self._steps[ends].violates:
             return "violated"
-        return (
-            "way"
-            if ends in self._graph.graph["way"]
-            else "back"
-            if self._depths[ends[0]] >= self._depths[ends[1]]
-            else ""
-        )
+        if ends in self._graph.graph["way"]:
+            return "way"
+        return "back" if self._depths[ends[0]] >= self._depths[ends[1]] else ""
 
     def _draw_head(self, parent: Element, last: int, end: int) -> None:
         x, item = self._locate_port(end, last), self._layout.items[end]

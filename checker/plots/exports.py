@@ -26,7 +26,11 @@ def _body(graph: GraphData) -> Iterator[str]:
     steps = group_edges(graph)
     for node, data in graph.nodes(data=True):
         text = quote("\n".join(line for line, _ in label_node(graph, node, steps.get((node, node)))))
-        style = ", color=red, style=dashed" if data["violates"] else ", penwidth=2" if data["initial"] else ""
+        style = ""
+        if data["violates"]:
+            style = ", color=red, style=dashed"
+        elif data["initial"]:
+            style = ", penwidth=2"
         yield f"  {node} [label={text}{style}];"
     for (start, end), edges in steps.items():
         if start != end:

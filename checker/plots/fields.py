@@ -93,5 +93,9 @@ def format_label_lines(owned: ValuesByOwner) -> list[str]:
     for owner, fields in owned:
         named = [f"{name} {format_encoded(value)}" for name, value in fields.items()]
         bare = len(fields) == 1 and owner
-        lines += [f"{owner} {', '.join(map(format_encoded, fields.values()) if bare else named)}"] if owner else named
+        if owner:
+            shown = map(format_encoded, fields.values()) if bare else named
+            lines.append(f"{owner} {', '.join(shown)}")
+        else:
+            lines += named
     return lines

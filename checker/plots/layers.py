@@ -95,7 +95,8 @@ class LayeredLayout:
         best, fewest = [*map(list, self._layers)], self._crossings()
         for sweep in range(SWEEPS):
             forward = sweep % 2 == 0
-            for layer in self._layers if forward else self._layers[::-1]:
+            layers = self._layers if forward else self._layers[::-1]
+            for layer in layers:
                 self._sort(layer, forward)
             crossings = self._crossings()
             if crossings < fewest:
@@ -132,7 +133,8 @@ class LayeredLayout:
         for layer in self._layers:
             self._spread(layer, [0.0] * len(layer))
         for sweep in range(SWEEPS):
-            for layer in self._layers if sweep % 2 else self._layers[::-1]:
+            layers = self._layers if sweep % 2 else self._layers[::-1]
+            for layer in layers:
                 self._spread(layer, [self._compute_barycentre(number) for number in layer])
         first = min(item.x - item.box.width / 2 for item in self.items)
         for item in self.items:

@@ -55,7 +55,8 @@ def with_crashes_of(protocol: Protocol, traces: Iterable[Trace]) -> Protocol:
     for trace in traces:
         states, last = [moment.state for moment in trace.moments if moment.state], trace.moments[-1]
         searched = trace.system.protocol.parameters
-        for number, fault in enumerate(trace.system.faults if states else ()):
+        faults = trace.system.faults if states else ()
+        for number, fault in enumerate(faults):
             name = str(fault.times) if isinstance(fault, Crash) else ""
             if name in searched and searched[name] != protocol.parameters[name]:
                 # A restart that fails leaves no state that shows its crash.

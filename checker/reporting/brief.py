@@ -47,7 +47,9 @@ def _violation_blocks(result: Result, violation: Violation, command: Callable[[R
 
 def _violation_rows(result: Result, violation: Violation) -> Rows:
     trace = violation.found
-    name = violation.name + " is unreachable: stuck" * (violation.kind == "stuck")
+    name = violation.name
+    if violation.kind == "stuck":
+        name += " is unreachable: stuck"
     yield headline_label(result), f"{name} {text.format_length(violation, result.beginning).strip()}".rstrip()
     if trace and (meaning := property_summaries(trace.system).get(violation.name)):
         yield "expected", meaning
@@ -100,7 +102,7 @@ def _search_row(result: Result) -> tuple[str, str]:
     bounds = format_bounds(
         {name: value for name, value in result.parameters.items() if value is not ANY or name in shown}
     )
-    scope = ", ".join(filter(None, [bounds, "any number of messages" * result.any_messages]))
+    scope = ", ".join(filter(None, [bounds, "any number of messages" if result.any_messages else ""]))
     if result.engine == "symbolic":
         searched = f"every run of at most {pluralise(result.depth - 1, 'step')}" if result.depth else "no runs"
     else:
@@ -111,7 +113,9 @@ def _search_row(result: Result) -> tuple[str, str]:
 def _describe_simulation(result: Result) -> str:
     widest = result.coverage.widest if result.coverage else result.parameters
     steps = pluralise(result.generated_states, "step")
-    return f"{steps}, {'at' if widest == result.parameters else 'up to'} {format_bounds(widest)}" if widest else steps
+    if not widest:
+        return steps
+    return f"{steps}, {'at' if widest == result.parameters else 'up to'} {format_bounds(widest)}"
 
 
 def _describe_recovery(recovery: RecoveryResult, safety: Parameters) -> str:

@@ -90,7 +90,11 @@ def _summarise_result(result: Result) -> str:
         return f"{result.reason}{''.join(lengths[:1])}"
     bounds = format_bounds(result.parameters)
     temporal = f"; temporal properties in {result.temporal}" if result.temporal else ""
-    recovery = "; recovery checked" if result.recovery else "; recovery not checked" if result.unchecked_goals else ""
+    recovery = ""
+    if result.recovery:
+        recovery = "; recovery checked"
+    elif result.unchecked_goals:
+        recovery = "; recovery not checked"
     waived = f"; waived: {', '.join(result.waived)}" if result.waived else ""
     return f"{result.covered}{': ' if bounds else ''}{bounds}{recovery}{temporal}{waived}"
 

@@ -36,7 +36,11 @@ def _advice(result: Result) -> str:
     needs_disk = result.stop_reason is StopReason.MEMORY and not any(shard.spilled for shard in usage.shards)
     if usage.checkpoint:
         is_at_limit = result.stop_reason in (StopReason.DEPTH, StopReason.STATES)
-        more = " --disk FOLDER" if needs_disk else ", and --exactly in place of the limit" if is_at_limit else ""
+        more = ""
+        if needs_disk:
+            more = " --disk FOLDER"
+        elif is_at_limit:
+            more = ", and --exactly in place of the limit"
         return f"from depth {usage.checkpoint}: the same command with --resume{more}"
     if needs_disk:
         return "add --disk FOLDER to spill states to disk"

@@ -49,13 +49,16 @@ def _format_verdicts(result: Result) -> str:
     if result.violations:
         lines = [line for violation in result.violations for line in _violation_lines(violation, result)]
     else:
-        lines = [
-            f"  {verdict_label(verdict, VERDICT_WIDTH)}  {name}{'  (design rule)' * (name in result.design_rules)}"
-            for name, verdict in result.properties.items()
-        ]
+        lines = []
+        for name, verdict in result.properties.items():
+            note = "  (design rule)" if name in result.design_rules else ""
+            lines.append(f"  {verdict_label(verdict, VERDICT_WIDTH)}  {name}{note}")
     waived = (f"  {'waived':{VERDICT_WIDTH}}  {name}  (design rule)" for name in result.waived)
     guarantees = describe_guarantees(result.guarantees)
-    return "\n".join([first, *lines, *waived, *[f"  {'guarantees':{VERDICT_WIDTH}}  {guarantees}"] * bool(guarantees)])
+    lines = [first, *lines, *waived]
+    if guarantees:
+        lines.append(f"  {'guarantees':{VERDICT_WIDTH}}  {guarantees}")
+    return "\n".join(lines)
 
 
 def describe_guarantees(guarantees: Result | None) -> str:

@@ -42,7 +42,7 @@ def heard(process: Process, m: object, /, *, where: Callable[[Any], object] | No
     if kind not in MESSAGES or (where is not None and kind is not m):
         raise ModelError(
             "heard-argument",
-            f"heard(...) cannot look for {m!r}" + " with where=..." * (kind in MESSAGES),
+            f"heard(...) cannot look for {m!r}" + (" with where=..." if kind in MESSAGES else ""),
             instead="write heard(self, Vote(1)) or heard(self, Vote, where=lambda m: m.round == 1), with a @message",
         )
     return process._seat.hear(kind, None if kind is m else m, where)

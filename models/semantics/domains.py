@@ -395,7 +395,9 @@ class SequenceDomain(Domain):
     def check(self, value: Any) -> str | None:
         if type(value) is not tuple or (len(value) > self.most and self.bound is None):
             raise OutOfDomainError(value, self)
-        return self.bound if len(value) > self.most else _first_exceeded(self.item.check(v) for v in value)
+        if len(value) > self.most:
+            return self.bound
+        return _first_exceeded(self.item.check(v) for v in value)
 
     def values(self) -> Iterator[Any]:
         for length in range(self.most + 1):

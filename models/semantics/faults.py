@@ -84,7 +84,8 @@ class CrashSemantics(FaultSemantics):
             return
         for process in self._targets:
             change = self._effect(kept, process)
-            for arguments in self._restarts(process) if change.restarts else [()]:
+            choices = self._restarts(process) if change.restarts else [()]
+            for arguments in choices:
                 yield Step(Kind.CRASH, self._title, process, arguments), change
 
     def _effect(self, kept: Any, process: Ref[Any]) -> FaultEffect:
@@ -207,7 +208,9 @@ def _require_targets(fault: Fault, targets: tuple[Ref[Any], ...]) -> tuple[Ref[A
 
 def validate_faults(model: type[Protocol], members: Callable[[type[Process]], tuple[Ref[Any], ...]]) -> None:
     """Raise `ModelError` for a condition that is no method, or for faults that would share their state."""
-    for fault in (declared for declared in model.faults if isinstance(declared, Crash) and declared.condition):
+    for fault in model.faults:
+        if not isinstance(fault, Crash) or not fault.condition:
+            continue
         versions = [vars(base).get(str(fault.condition)) for base in model.__mro__]
         method = next(filter(None, versions), None)
         is_method = inspect.isfunction(method) and len(inspect.signature(method).parameters) == 2

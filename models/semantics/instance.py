@@ -69,7 +69,9 @@ class Instance:
 
     def faulty(self, state: State) -> Senders:
         """Return the Byzantine processes."""
-        return NOBODY.union(*[state.faults[i][1] for i in self._byzantine]) if self._byzantine else NOBODY
+        if not self._byzantine:
+            return NOBODY
+        return NOBODY.union(*[state.faults[i][1] for i in self._byzantine])
 
     def takes_steps(self, state: State, ref: Ref[Any]) -> bool:
         """Return whether a process is neither down nor Byzantine."""
@@ -91,7 +93,9 @@ class Instance:
     def deliverable(self, state: State) -> Sequence[Envelope]:
         """Return the stored messages that can be received next, without those that their receiver can only hear."""
         held, shapes = self.network_semantics.deliverable(state.network), self.shape.shapes
-        return [e for e in held if type(e.message) in shapes[e.target.cluster].handlers] if self.shape.hears else held
+        if not self.shape.hears:
+            return held
+        return [e for e in held if type(e.message) in shapes[e.target.cluster].handlers]
 
     def stays(self, envelope: Envelope) -> bool:
         """Return whether a message stays in flight after delivery, because of the network or `keeps=True`."""
@@ -151,7 +155,10 @@ class Instance:
         )
         lost = ["lose"] if getattr(network, "loses", False) else []
         faults = [fault.title for i, fault in enumerate(self.faults) if i not in self._byzantine]
-        faults += ["heal"] * ("partition" in faults) + [Kind.BACKUP.value] * (RestoredDisk.title in faults)
+        if "partition" in faults:
+            faults.append("heal")
+        if RestoredDisk.title in faults:
+            faults.append(Kind.BACKUP.value)
         if self.shape.timing and self.shape.timing.failure:
             faults.append(self.shape.timing.failure)
         syncing = tuple(f"{cluster}." for cluster in self.shape.facts.syncing if Crash.title in faults)

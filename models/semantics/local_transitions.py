@@ -270,7 +270,9 @@ class LocalTransitions:
             if invalid is None:
                 raise
             raise StepFailed(step, invalid) from None
-        return Cut(bound) if bound else Effect(after, sent, tuple(sorted(cut, key=self._numbers.__getitem__)))
+        if bound:
+            return Cut(bound)
+        return Effect(after, sent, tuple(sorted(cut, key=self._numbers.__getitem__)))
 
     def same(self, owner: str, fields: Locals) -> Locals:
         """Intern a tuple of fields, so that most comparisons succeed on identity.

@@ -46,7 +46,9 @@ def thawing(domain: d.Domain, maps: bool, hashable: bool = False) -> Conversion:
     match domain:
         case d.ListDomain():
             make_list = _HashableList if hashable else list
-            return make_list if parts[0] is _unchanged else lambda value: make_list(map(parts[0], value))
+            if parts[0] is _unchanged:
+                return make_list
+            return lambda value: make_list(map(parts[0], value))
         case d.MutableSetDomain():
             return _HashableSet if hashable else set
         case d.SetDomain():

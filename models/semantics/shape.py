@@ -247,7 +247,9 @@ class Shape:
     def thaw_arguments(self, process: Ref[Any] | None, method: str, arguments: tuple[Any, ...]) -> tuple[Any, ...]:
         """Return the arguments of a step as its method expects them, with copies of lists, sets and dicts."""
         converter = self._argument_converters.get((process.cluster if process else "", method))
-        return converter.thaw(arguments) if converter else tuple(map(self.message_converter.thaw, arguments))
+        if converter:
+            return converter.thaw(arguments)
+        return tuple(map(self.message_converter.thaw, arguments))
 
     def restart_choices(self, process: Ref[Any]) -> tuple[tuple[Any, ...], ...]:
         """Return every choice of arguments for the restart method of a process."""

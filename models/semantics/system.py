@@ -316,7 +316,8 @@ class System(Instance):
     def ruled_out(self, state: State | None, step: Step | None = None) -> Iterator[str]:
         """Yield the violated assumption for each discarded step from `state`, or only for `step` if given."""
         every = self._chosen() if state is None else self._taken(state)
-        for _, tried in every if step is None else self._same(state, step):
+        attempts = every if step is None else self._same(state, step)
+        for _, tried in attempts:
             with suppress(PropertyFailed):  # such a step fails instead of being discarded
                 if isinstance(tried, Outcome) and (name := self.broken_assumption(tried.state)):
                     yield name

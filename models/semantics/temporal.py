@@ -93,7 +93,9 @@ class TemporalSpecification:
         method.require_enumerable()
         shares_arguments = bool(premise and hints_of(self._model, premise))
         for arguments in combinations([parameter.domain for parameter in method.parameters]):
-            condition = Atom(premise, arguments if shares_arguments else ()) if premise else None
+            condition = None
+            if premise:
+                condition = Atom(premise, arguments if shares_arguments else ())
             yield Formula(operator, Atom(name, arguments), condition)
 
     def shape_of(self, method: str) -> MethodShape:

@@ -49,7 +49,8 @@ def quote(text: str) -> str:
 def _draw_headers(trace: TraceData, actors: list[str]) -> Iterator[str]:
     heads, fields = [f"h{i}" for i in range(len(actors))], group_non_default_entries(trace)
     for head, actor in zip(heads, actors, strict=True):
-        label = quote("\n".join([actor + " (faulty)" * (actor in trace.faulty), *map(_wrap, fields.get(actor, []))]))
+        title = f"{actor} (faulty)" if actor in trace.faulty else actor
+        label = quote("\n".join([title, *map(_wrap, fields.get(actor, []))]))
         yield f"  {head} [group=g{head[1:]}, label={label}, shape=plaintext, style=solid, fontsize=12];"
     yield f"  {{ rank=same; {' '.join(f'{head};' for head in heads)} }}"
     if len(heads) > 1:
@@ -100,7 +101,7 @@ def _draw_rows(graph: Any, numbers: list[int], actors: list[str], left_out: str)
         place = actors.index(graph.nodes[number]["actor"])
         row = [f"e{number}" if i == place else f"p{number}_{i}" for i in range(len(actors))]
         yield from (f"{node} [group=g{i}, {_POINT}];" for i, node in enumerate(row) if i != place)
-        yield f"{{ rank=same; {' -> '.join(row)}{' [style=invis]' * (len(row) > 1)}; }}"
+        yield f"{{ rank=same; {' -> '.join(row)}{' [style=invis]' if len(row) > 1 else ''}; }}"
         yield from (f"{start} -> {end} [{STYLES['program']}];" for start, end in zip(above, row, strict=True))
         above = row
 

@@ -78,7 +78,9 @@ class _ValueNumbering:
 
 
 def _list_timed_events(operation: Any, numbers: _ValueNumbering, listed: bool) -> Iterator[tuple[float, Event]]:
-    kind = ("append" if listed else "write") if operation.writes else "read"
+    kind = "read"
+    if operation.writes:
+        kind = "append" if listed else "write"
     written = numbers.of(operation.value) if operation.writes else None
     about = {"process": operation.client.index, "f": kind}
     yield operation.begun, {"type": "invoke", **about, "value": written}

@@ -259,7 +259,11 @@ def _encode_picks(system: System, step: Step, evidence: Evidence) -> Json:
 
 
 def _encode_restart(system: System, step: Step) -> Json | None:
-    given = step.crash.arguments if step.crash else step.arguments if step.kind is Kind.CRASH else ()
+    given: tuple[Any, ...] = ()
+    if step.crash:
+        given = step.crash.arguments
+    elif step.kind is Kind.CRASH:
+        given = step.arguments
     if step.process is None or not given:
         return None
     return sanitise_names(_encode_fields(get_restart_parameters(system, step.process), given))

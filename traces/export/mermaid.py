@@ -55,7 +55,7 @@ class _SequenceDiagram:
     def lines(self) -> Iterator[str]:
         """Yield the participants, the steps and the violation."""
         for name, alias in self._aliases.items():
-            yield f"participant {alias} as {escape(name)}{' (faulty)' * (name in self._trace.faulty)}"
+            yield f"participant {alias} as {escape(name)}{' (faulty)' if name in self._trace.faulty else ''}"
         yield from self._draw_assumed_state()
         entries, previous = list(annotate_steps(self._trace, sends=False)), 0
         for number in select_visible_steps(self._trace.length):

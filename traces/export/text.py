@@ -33,7 +33,8 @@ def format_steps(trace: TraceData) -> str:
     """Render the numbered steps with their changes and messages, then the forged messages that they use."""
     lines = [*format_first_state(trace)]
     for step, notes in annotate_steps(trace):
-        lines += [f"      {LOOP_STARTS}"] * (step["number"] - 1 == trace.loop)
+        if step["number"] - 1 == trace.loop:
+            lines.append(f"      {LOOP_STARTS}")
         lines += [
             f"{step['number']:>4}  {format_headline(trace, step['number'])}",
             *(f"        {note}" for note in notes),
@@ -51,11 +52,13 @@ def _format_forgeries(trace: TraceData) -> Iterator[str]:
             if repr(flight.envelope.source) != name:
                 continue
             message = encode_envelope(trace.system, flight.envelope)
-            steps = f"step{'s' * (len(flight.used) > 1)} {' and '.join(map(str, flight.used))}"
+            steps = f"{'steps' if len(flight.used) > 1 else 'step'} {' and '.join(map(str, flight.used))}"
             key = classes.index(type(flight.envelope.message)), format_encoded_message(message)
             uses.setdefault(key, []).append(f"{message['dst']} in {steps}")
         width = max((len(text) for _, text in uses), default=0)
-        yield from ["", f"      forged by {name}:"] * bool(uses)
+        if uses:
+            yield ""
+            yield f"      forged by {name}:"
         yield from (f"        {text:<{width}}  to {', '.join(users)}" for (_, text), users in sorted(uses.items()))
 
 
@@ -115,7 +118,7 @@ def format_cut(step: dict[str, Any]) -> Iterator[str]:
     if "lost" not in crash:
         return
     if "file" in crash:  # real code has no known source
-        yield f"cut at {'its end, after ' * crash['at_end']}sync(self)  ({crash['file']}:{crash['line']})"
+        yield f"cut at {'its end, after ' if crash['at_end'] else ''}sync(self)  ({crash['file']}:{crash['line']})"
     for write in crash["lost"]:
         yield f"lost write: {write['field']}  {FieldChange('', '', write['kept'], write['written']).describe()}"
     if "file" in crash and not crash["lost"]:

@@ -58,7 +58,9 @@ class ShardedExplorer:
     def findings(self) -> list[Finding]:
         """Findings in the reference engine's order, followed by any violation that has no trace yet."""
         findings, seen = self._driver.oracle.findings.found, self._driver.seen
-        return [*findings, seen] if seen and all(finding.name != seen.name for finding in findings) else findings
+        if seen and all(finding.name != seen.name for finding in findings):
+            return [*findings, seen]
+        return findings
 
     @property
     def usage(self) -> Usage:
@@ -175,7 +177,8 @@ class _Driver:
             raise
         except (LimitExceeded, KeyboardInterrupt, ResourceExhausted, ShardLost):
             with suppress(NotReducible):  # a violation counts even without a trace
-                self.seen = self.oracle.confirm(search.suspect) if search.suspect else self.seen
+                if search.suspect:
+                    self.seen = self.oracle.confirm(search.suspect)
             raise
 
     def _recover(self, lost: ShardLost) -> None:

@@ -132,7 +132,9 @@ class ShardedSearch:
         successors, suspect = self.oracle.successors(words, self.poll), UnconfirmedViolation(words, with_steps=True)
         finding = self.oracle.confirm(suspect)
         self.oracle.model.on_fallback(self.oracle.model.code.decode(words), finding is not None)
-        return successors._replace(tally=replace(successors.tally, suspect=suspect)) if finding else successors
+        if not finding:
+            return successors
+        return successors._replace(tally=replace(successors.tally, suspect=suspect))
 
     def _record_status(self, statuses: Sequence[ShardStatus], ours: LevelSummary) -> LevelSummary:
         tally = sum((status.tally for status in statuses), ours)

@@ -66,7 +66,9 @@ class VisitedSet:
     def flush(self, *, strictly: bool = False) -> Rows:
         """Return the pending candidates that are new."""
         candidates, self._pending = concatenate_rows(self._pending, self._width), []
-        return self._runs.drop_duplicates(candidates, strictly=strictly) if self._runs and self.spilled else candidates
+        if self._runs and self.spilled:
+            return self._runs.drop_duplicates(candidates, strictly=strictly)
+        return candidates
 
     def largest(self, batches: Iterable[Rows]) -> Rows:
         """Return those of the given visited states that are not strictly subsumed."""

@@ -77,7 +77,10 @@ class Effects:
             self._asked[given] += len(missing)
             for at in range(0, len(missing), BATCH):
                 nodes.fetch(missing[at : at + BATCH])
-        for one, other in ((first[line], second[line]) for line in lines if line in first and line in second):
+        for line in lines:
+            if line not in first or line not in second:
+                continue
+            one, other = first[line], second[line]
             if PANICKED in (one.state, other.state):
                 if one.state != other.state:
                     return True

@@ -173,7 +173,9 @@ class Events:
     def send(self, network: Any, sent: Sequence[int]) -> Any:
         """Return the network with more messages, or None if they exceed its capacity."""
         try:
-            return self.network.send(network, [self.events[message].envelope for message in sent]) if sent else network
+            if not sent:
+                return network
+            return self.network.send(network, [self.events[message].envelope for message in sent])
         except NetworkFull as full:
             self.cut[full.bound] += 1
             return None

@@ -153,7 +153,11 @@ def relate(one: Any, other: Any) -> int:
     if one == other or type(one) is Ref or type(other) is Ref:
         return 0
     if type(one) is tuple and type(other) is tuple:
-        return 1 if other[: len(one)] == one else 2 if one[: len(other)] == other else 3
+        if other[: len(one)] == one:
+            return 1
+        return 2 if one[: len(other)] == other else 3
     if type(one) is type(other) and isinstance(one, (int, frozenset)):
-        return 1 if one < other else 2 if one > other else 3
+        if one < other:
+            return 1
+        return 2 if one > other else 3
     return 3

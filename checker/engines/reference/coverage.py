@@ -19,12 +19,13 @@ class CoverageTargets:
         self._branches = BranchCoverage(self._system)
         self._known: dict[tuple[object, Step], frozenset[CoverageTarget]] = {}
         titles = {_base_title(title) for title in system.titles() if system.takes(title)}
-        titles -= {
-            f"{cluster}.{name}{INTERRUPTED}"
-            for cluster, shape in (system.shape.shapes.items() if system.shape.syncs else ())
-            for name in shape.step_names()
-            if not may_sync(shape.cls, name)
-        }
+        if system.shape.syncs:
+            titles -= {
+                f"{cluster}.{name}{INTERRUPTED}"
+                for cluster, shape in system.shape.shapes.items()
+                for name in shape.step_names()
+                if not may_sync(shape.cls, name)
+            }
         self.all: frozenset[CoverageTarget] = self._branches.arms | titles
 
     def covered_by(self, before: State | None, step: Step) -> frozenset[CoverageTarget]:

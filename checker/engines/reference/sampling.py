@@ -86,7 +86,9 @@ def survey(
 def _kind(system: System, state: State, step: Step) -> str:
     """Return a step's title, with the details for which an engine has separate code."""
     is_forged = bool(step.faulty) or (step.envelope is not None and system.is_forged(state, step.envelope))
-    kind = step.title + " (Byzantine)" * is_forged
+    kind = f"{step.title} (Byzantine)" if is_forged else step.title
     if step.crash:
-        kind += f" at {step.crash.sync}" + " with unsent messages" * bool(step.crash.unsent)
+        kind += f" at {step.crash.sync}"
+        if step.crash.unsent:
+            kind += " with unsent messages"
     return kind

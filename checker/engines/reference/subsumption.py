@@ -145,7 +145,9 @@ class SubsumptionExplorer(ReferenceExplorer):
     ) -> tuple[int, list[ControlTransition]]:
         """Return what the send-only steps among the enabled ones send, and the transitions of the others."""
         sent, moves = 0, []
-        for outcome in (tried for _, tried in attempts if isinstance(tried, Outcome)):
+        for _, outcome in attempts:
+            if not isinstance(outcome, Outcome):
+                continue
             if is_send_only(state, outcome.state):
                 sent |= self._reduction.mask(outcome.sent)
             else:

@@ -111,12 +111,16 @@ class EncodingContext(Instance):
 
     def bound(self, bound: t.Bound) -> int | None:
         """Return the value of a bound, or None if it is absent or unbounded."""
-        return None if bound is None or self.free.intersection(names_in(bound)) else self.evaluate_bound(bound)
+        if bound is None or self.free.intersection(names_in(bound)):
+            return None
+        return self.evaluate_bound(bound)
 
     @cached_property
     def key_ranges(self) -> tuple[t.Int, ...]:
         """The unbounded ranges in the keys of maps. See `map_keys`."""
-        return tuple(filter(self.is_unbounded, dict.fromkeys(key_ranges(self.program)))) if self.free else ()
+        if not self.free:
+            return ()
+        return tuple(filter(self.is_unbounded, dict.fromkeys(key_ranges(self.program))))
 
     @cached_property
     def symbolic(self) -> frozenset[str]:
@@ -153,7 +157,9 @@ class EncodingContext(Instance):
 
     def is_unbounded_symbol(self, type_: t.Type) -> bool:
         """Return whether this is a symbol or `Ref` type with any number of members."""
-        return self.bound(type_.cls.size) is None if isinstance(type_, t.SymbolT) else bool(self.any_cluster_of(type_))
+        if not isinstance(type_, t.SymbolT):
+            return bool(self.any_cluster_of(type_))
+        return self.bound(type_.cls.size) is None
 
     def is_unbounded(self, type_: t.Type) -> bool:
         """Return whether the type has an unbounded component."""

@@ -337,7 +337,9 @@ class Prover:
             if obligation in known:
                 return known[obligation]
             property_ = self.properties[obligation.property]
-            return alone.derive(property_) if property_ in lemmas else alone.decide(obligation, property_, quick=True)
+            if property_ in lemmas:
+                return alone.derive(property_)
+            return alone.decide(obligation, property_, quick=True)
 
         tried = [*(p for p in lemmas if p.premises), *(on_states if lemmas else ())]
         implied = set[str]()

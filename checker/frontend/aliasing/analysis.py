@@ -201,9 +201,9 @@ class AliasAnalysis:
         entries = node.entries if isinstance(node, ir.MapUpdate) else None
         key = entries.keys[0] if isinstance(entries, ir.MakeMap) and len(entries.keys) == 1 else None
         self._invalidate_others(frame, Value(changed | old.select("repeated")), holder, node.place, key)
-        return (
-            result._replace(objects=(result.objects - result.select(*ob.UNHASHABLE)) | changed) if changed else result
-        )
+        if not changed:
+            return result
+        return result._replace(objects=(result.objects - result.select(*ob.UNHASHABLE)) | changed)
 
     def _check_independent(self, source: Value, target: Value, holder: Holder, place: ir.Place) -> None:
         """Report an iterator that reads the collection which its items go into. Python adds them one at a time."""
@@ -250,8 +250,9 @@ class AliasAnalysis:
         if target.kinds - {*change.kinds, "repeated"}:
             state.errors.append(_immutable_error(node.place, change, target))
             return
-        for operand, value in self._evaluate(frame, [change.key] if change.key else []):
-            self._attempt(op.check_key, operand, value)
+        if change.key:
+            for operand, value in self._evaluate(frame, [change.key]):
+                self._attempt(op.check_key, operand, value)
         for operand, value in (*stored, *merged):
             self._attempt(op.check_member if "set" in change.kinds else op.check_item, operand, value)
         self._invalidate_others(frame, target, holder, node.place, change.key)
@@ -510,6 +511,7 @@ def _immutable_error(place: ir.Place, change: Change, target: Value) -> ModelErr
     actual = {"list": "tuple", "set": "frozenset", "dict": "Map"}[kind]
     if "Map" in change.kinds:
         return make_error("in-place", place, type="Map that may be a constant", advice="take a .copy() of it first")
-    actual = actual if target.kinds & {"plain", "Map"} else min(target.kinds)
+    if not target.kinds & {"plain", "Map"}:
+        actual = min(target.kinds)
     advice = f"declare or create it as a {kind}" + (f", or assign it: {change.example}" if change.example else "")
     return make_error("in-place", place, type=actual, advice=advice)

@@ -127,7 +127,8 @@ def _explain(mark: Object, holder: Holder, place: ir.Place) -> ModelError:
     if isinstance(holder[0], type):
         name, (reason, advice) = f"self.{name}", _SHARED_WITH_FIELD
     else:
-        name = OPERAND if name.startswith("_t_") else name
+        if name.startswith("_t_"):
+            name = OPERAND
         reason, advice = _SHARED.get(name, _SHARED_WITH_VARIABLE)
     return shared_error(mark.identity, reason.format(name), advice.format(name))
 

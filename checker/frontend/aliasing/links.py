@@ -159,7 +159,9 @@ def stable_location(scope: LocalScope, path: ast.expr) -> Location | None:
         return None
     functions = scope.compiler.functions
     changed = read_names(functions, *map(scope.inner().expr, follow_links(scope, location.root)))
-    return None if changed & read_names(functions, *location.indices) or scope.has_effects(location.value) else location
+    if changed & read_names(functions, *location.indices) or scope.has_effects(location.value):
+        return None
+    return location
 
 
 def _present(type_: ir.Type) -> ir.Type:

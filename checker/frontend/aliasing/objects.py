@@ -65,12 +65,16 @@ MUTABLE = UNHASHABLE | {"Map"}
 
 def create(kind: str, items: Value = NOTHING) -> Value:
     """Return a new collection."""
-    return frozen({ITEMS: items}) if kind == "plain" else Value(frozenset((Object(kind, object()),)), {ITEMS: items})
+    if kind == "plain":
+        return frozen({ITEMS: items})
+    return Value(frozenset((Object(kind, object()),)), {ITEMS: items})
 
 
 def frozen(parts: Mapping[Step, Value]) -> Value:
     """Return an immutable container with these parts."""
-    return PLAIN if all(inner in (PLAIN, NOTHING) for inner in parts.values()) else Value(PLAIN.objects, parts)
+    if all(inner in (PLAIN, NOTHING) for inner in parts.values()):
+        return PLAIN
+    return Value(PLAIN.objects, parts)
 
 
 def part(value: Value, step: Step) -> Value:
@@ -83,7 +87,9 @@ def part(value: Value, step: Step) -> Value:
         if same:
             return either(*same)
     # A record that needs a list, set or dict is never plain, so a plain one has another class.
-    return PLAIN if IMMUTABLE in value.objects and not (isinstance(step, tuple) and _needs_mutable(*step)) else NOTHING
+    if IMMUTABLE in value.objects and not (isinstance(step, tuple) and _needs_mutable(*step)):
+        return PLAIN
+    return NOTHING
 
 
 def items_of(value: Value, type_: ir.Type) -> Value:
@@ -144,7 +150,8 @@ def extend(value: Value, path: Path, new: Value) -> Value:
 
 def renew(value: Value, tokens: dict[object, object] | None = None) -> Value:
     """Return a value of the same form whose objects are new."""
-    tokens = {identity: object() for identity in identities(value)} if tokens is None else tokens
+    if tokens is None:
+        tokens = {identity: object() for identity in identities(value)}
     own = frozenset(found._replace(identity=tokens.get(found.identity, found.identity)) for found in value.objects)
     return Value(own, {step: renew(inner, tokens) for step, inner in value.parts.items()})
 

@@ -87,18 +87,17 @@ def _collection(node: ir.Expr, operands: Operands, origin: str, maps: bool) -> V
             kinds = {"set"} if is_set else set()
             return _each_of(kinds | (first & {"plain"}), _merged(values))
         case ir.MapUpdate():
-            kinds = first & {"dict"} | (
-                {"Map" if maps else "plain"} if first - {"dict", "repeated", "constant"} else set()
-            )
+            kinds = first & {"dict"}
+            if first - {"dict", "repeated", "constant"}:
+                kinds |= {"Map" if maps else "plain"}
             return _each_of(kinds, _merged(values))
         case ir.Slice() | ir.Concat() | ir.Repeat():
             items = _merged(values) if isinstance(node, ir.Concat) else ob.part(values[0], ITEMS)
-            items = ob.repeat(items, ob.identities(items)) if isinstance(node, ir.Repeat) else items
-            return (
-                _each_of(first & {"list", "range", "plain"}, items)
-                if first & {"list", "range"}
-                else collect(node, items)
-            )
+            if isinstance(node, ir.Repeat):
+                items = ob.repeat(items, ob.identities(items))
+            if not first & {"list", "range"}:
+                return collect(node, items)
+            return _each_of(first & {"list", "range", "plain"}, items)
     return PLAIN
 
 
@@ -124,7 +123,9 @@ def apply_origin(node: ir.Expr, value: Value, origin: str, maps: bool) -> Value:
     if not isinstance(node.type, _CREATED_TYPES.get(origin, ())):
         return value
     items = ob.part(value, ITEMS)
-    return collect(node, items) if origin == "copy" or (origin == "Map" and not maps) else ob.create(origin, items)
+    if origin == "copy" or (origin == "Map" and not maps):
+        return collect(node, items)
+    return ob.create(origin, items)
 
 
 _CREATED_TYPES: dict[str, tuple[type[ir.Type], ...]] = {
@@ -296,7 +297,12 @@ def _check_combination(node: ir.Node, operands: Operands, origin: str) -> None:
                 source, items
             )
         case ir.ExtremeOf():
-            compared = operands if origin == "arguments" else operands[-1:] if node.key else operands[:1]
+            if origin == "arguments":
+                compared = operands
+            elif node.key:
+                compared = operands[-1:]
+            else:
+                compared = operands[:1]
             for combined in compared:
                 _check_alike(*compared[0], *combined)
         case ir.Concat() if origin != "extends a list":

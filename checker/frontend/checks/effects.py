@@ -190,7 +190,9 @@ def _describe_bad_signature(function: ir.Function) -> str:
     (taken,) = function.parameters
     if not isinstance(taken.type, ir.SetT):
         return f"it takes {ir.describe(taken.type)}, not a set"
-    return "" if isinstance(function.returns, ir.Bool) else f"it returns {ir.describe(function.returns)}, not bool"
+    if isinstance(function.returns, ir.Bool):
+        return ""
+    return f"it returns {ir.describe(function.returns)}, not bool"
 
 
 def _check_stateless(program: ir.Program, rule: ir.Function) -> Iterator[ModelError]:

@@ -28,7 +28,8 @@ def _unnamed_flags(value: object) -> Iterator[Flag]:
     if isinstance(value, Flag) and value not in enum_members(type(value)):
         yield value
     elif isinstance(value, tuple | frozenset | Map):
-        for item in value.items() if isinstance(value, Map) else value:
+        items = value.items() if isinstance(value, Map) else value
+        for item in items:
             yield from _unnamed_flags(item)
     elif dataclasses.is_dataclass(value):
         for field in dataclasses.fields(value):

@@ -125,7 +125,8 @@ class _GuardRule(TrendAnalysis):
                 foreign = senders - (countable(self.program) if len(senders) == 1 else set()) - {self._cluster}
             case ir.MapItem(value=ir.Expr(type=ir.MapT(key=ir.RefT() as key) as whole)):
                 foreign = operands[1].clusters - symmetric_names(self.program, key)
-                foreign = frozenset() if isinstance(whole, ir.DictT) else foreign
+                if isinstance(whole, ir.DictT):
+                    foreign = frozenset()
             case _:
                 return
         if foreign:

@@ -107,7 +107,9 @@ class _PartialEvaluator:
             case ir.Logic(op=op, items=items):
                 decisive = op is ir.LogicOp.OR
                 known_items = [self.truth(item) for item in items]
-                return decisive if decisive in known_items else None if None in known_items else not decisive
+                if decisive in known_items:
+                    return decisive
+                return None if None in known_items else not decisive
             case ir.Equal(left=left, right=right):
                 return self._equal(self._substitute(left), self._substitute(right))
             case ir.Order(op=op, left=left, right=right):
@@ -115,11 +117,13 @@ class _PartialEvaluator:
                 numbers = [s.value for s in sides if isinstance(s, ir.Literal) and isinstance(s.value, int)]
                 return _ORDERS[op](*numbers) if len(numbers) == 2 else None
             case ir.Contains(item=item, collection=collection):
-                return True if self._contains(self._substitute(collection), self._substitute(item)) else None
+                if self._contains(self._substitute(collection), self._substitute(item)):
+                    return True
+                return None
         substituted = self._substitute(e)
-        return (
-            substituted.value if isinstance(substituted, ir.Literal) and isinstance(substituted.value, bool) else None
-        )
+        if isinstance(substituted, ir.Literal) and isinstance(substituted.value, bool):
+            return substituted.value
+        return None
 
     def _substitute(self, e: ir.Expr) -> ir.Expr:
         """Replace a field by its assigned expression. Reads inside that expression are not substituted."""

@@ -137,6 +137,6 @@ def _bindings(program: ir.Program, function: ir.Function, variable: ir.Local) ->
 
 
 def _ref_classes(type_: ir.Type) -> set[type[Process]]:
-    return (
-        {type_.cls} if isinstance(type_, ir.RefT) else {cls for part in ir.parts(type_) for cls in _ref_classes(part)}
-    )
+    if isinstance(type_, ir.RefT):
+        return {type_.cls}
+    return {cls for part in ir.parts(type_) for cls in _ref_classes(part)}

@@ -152,7 +152,8 @@ class _NormalForm:
 
 def _operands(node: ir.Logic | ir.Arithmetic | ir.SetOperation) -> Iterator[ir.Expr]:
     """Yield the operands of a chain of one associative operator."""
-    for operand in node.items if isinstance(node, ir.Logic) else (node.left, node.right):
+    operands = node.items if isinstance(node, ir.Logic) else (node.left, node.right)
+    for operand in operands:
         if isinstance(operand, ir.Logic | ir.Arithmetic | ir.SetOperation) and operand.op is node.op:
             yield from _operands(operand)
         else:

@@ -42,10 +42,12 @@ def _other_roots(program: ir.Program) -> Iterator[tuple[str, str]]:
 def check_guards_before_sync(program: ir.Program) -> Iterator[ModelError]:
     """Report guards that can run after a sync point of the same step."""
     syncing = syncing_functions(program)
-    for name in (name for process in program.processes for name in process.steps if name in syncing):
-        order = _SyncOrder(program)
-        order.function(name, None)
-        yield from order.errors
+    for process in program.processes:
+        for name in process.steps:
+            if name in syncing:
+                order = _SyncOrder(program)
+                order.function(name, None)
+                yield from order.errors
 
 
 _Ends = dict[type[ir.Stmt] | None, ir.Sync | None]
@@ -97,10 +99,11 @@ class _SyncOrder:
             passed = self._operands(node.test, passed)
             return _first(self._operands(node.then, passed), self._operands(node.other, passed))
         for child in ir.children(node):
-            passed = passed if isinstance(child, ir.Stmt) else self._operands(child, passed)
-        return (
-            _first(*(self.function(name, passed) for name in node.functions)) if isinstance(node, ir.Call) else passed
-        )
+            if not isinstance(child, ir.Stmt):
+                passed = self._operands(child, passed)
+        if not isinstance(node, ir.Call):
+            return passed
+        return _first(*(self.function(name, passed) for name in node.functions))
 
 
 def _first(*points: ir.Sync | None) -> ir.Sync | None:

@@ -25,10 +25,11 @@ def check_messages(program: ir.Program) -> Iterator[ModelError]:
         for name, type_ in zip(record.names, record.items, strict=True):
             if inner := next(_signed_parts(type_), None):
                 yield make_error("nested-signature", node.place, message=str(record), field=name, signed=str(inner))
-    for record, node in (use for use in uses if isinstance(use[1], ir.HeardWhere)):
-        if other := next(
-            (earlier for earlier in first if earlier != record and issubclass(earlier.cls, record.cls)), None
-        ):
+    for record, node in uses:
+        if not isinstance(node, ir.HeardWhere):
+            continue
+        subclasses = (earlier for earlier in first if earlier != record and issubclass(earlier.cls, record.cls))
+        if other := next(subclasses, None):
             yield make_error("heard-subclass", node.place, message=str(record), subclass=str(other))
     if any(isinstance(fault, Byzantine) for fault in program.faults):
         yield from _check_forwarding(program)

@@ -113,9 +113,9 @@ class _UnusedFinder:
                 isinstance(imported, type)
                 and issubclass(imported, Process)
                 and not imported.__module__.startswith(_BUNDLED)
+                and not self._is_mentioned(self._written, name)
             ):
-                if not self._is_mentioned(self._written, name):
-                    yield imported
+                yield imported
 
     def _without_cluster(self, cls: type[Process]) -> _UnusedDefinition:
         what = f"{cls.__name__} is in no cluster"

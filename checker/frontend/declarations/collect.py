@@ -163,8 +163,11 @@ class DeclarationCollector:
 
     def _reserved_names(self, cls: type) -> tuple[str, ...]:
         own = ["network", "faults", "invariants", "step_invariants", "lemmas", "sizes", "parameters"]
-        own += ["fairness"] * is_fairness_setting("fairness", getattr(cls, "fairness", None))
-        return (*own, *self.protocol._defaults, *self.protocol._clusters) if cls is self.protocol else ()
+        if is_fairness_setting("fairness", getattr(cls, "fairness", None)):
+            own.append("fairness")
+        if cls is not self.protocol:
+            return ()
+        return (*own, *self.protocol._defaults, *self.protocol._clusters)
 
     def _check_redeclared(self, cls: type) -> None:
         for name in (*declared_fields(cls), *declared_parameters(cls)):

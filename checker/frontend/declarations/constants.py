@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import dataclasses
 import enum
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ....models.language import Map, ModelError, Place, Process, Ref, Symbol
@@ -31,7 +31,9 @@ def constant_type(value: object, annotations: Annotations, clusters: Clusters) -
     if type(value) is str:
         return annotations.find(expand_literal((value,), True) or ...)
     if value is None or isinstance(value, bool | int):
-        return ir.NoneT() if value is None else ir.Bool() if isinstance(value, bool) else ir.Int()
+        if value is None:
+            return ir.NoneT()
+        return ir.Bool() if isinstance(value, bool) else ir.Int()
     if isinstance(value, enum.Enum | Symbol):
         return annotations.find(type(value))  # also registers the class, whose methods are checked later
     if isinstance(value, Ref) and value.cluster in clusters:
@@ -140,7 +142,11 @@ class DefaultTranslator:
 def _is_mutable(value: object) -> bool:
     if dataclasses.is_dataclass(value) and not isinstance(value, type):
         return any(_is_mutable(getattr(value, field.name)) for field in dataclasses.fields(value))
-    parts = value.values() if isinstance(value, Map) else value if isinstance(value, tuple) else ()
+    parts: Iterable[object] = ()
+    if isinstance(value, Map):
+        parts = value.values()
+    elif isinstance(value, tuple):
+        parts = value
     return isinstance(value, list | set | dict) or any(map(_is_mutable, parts))
 
 

@@ -70,4 +70,6 @@ def _in_nested_frame(function: ast.FunctionDef, call: ast.expr) -> bool:
 
 
 # PEP 709 inlines comprehensions from Python 3.12.
-_FRAMES = (ast.Lambda, ast.GeneratorExp, *((ast.ListComp, ast.SetComp, ast.DictComp) * (sys.version_info < (3, 12))))
+_FRAMES: tuple[type[ast.expr], ...] = (ast.Lambda, ast.GeneratorExp)
+if sys.version_info < (3, 12):  # Later versions run a comprehension in the enclosing frame.
+    _FRAMES += (ast.ListComp, ast.SetComp, ast.DictComp)

@@ -310,7 +310,8 @@ def unsupported_error(scope: LocalScope, node: ast.stmt | ast.expr, construct: s
 def _check_records(scope: LocalScope, node: ast.expr, value: object) -> None:
     """Raise `type-mismatch` if a constant record has a field value of an undeclared type, including a subclass."""
     if isinstance(value, tuple | frozenset | Map) and not is_record_like(type(value)):
-        for item in value.items() if isinstance(value, Map) else value:
+        items = value.items() if isinstance(value, Map) else value
+        for item in items:
             _check_records(scope, node, item)
     elif is_record_like(type(value)):
         record = scope.compiler.annotations.record(type(value))

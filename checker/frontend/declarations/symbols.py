@@ -84,7 +84,8 @@ def find_method(cls: type, name: str, after: type | None = None) -> tuple[Functi
     order = cls.__mro__ if after is None else cls.__mro__[cls.__mro__.index(after) + 1 :]
     base = next((base for base in order if name in vars(base)), object)
     attribute = vars(base).get(name)
-    attribute = attribute.fget if type(attribute) is property else attribute
+    if type(attribute) is property:
+        attribute = attribute.fget
     return (attribute, base) if isinstance(attribute, FunctionType) else None
 
 

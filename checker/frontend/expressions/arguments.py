@@ -73,7 +73,9 @@ def _apply_getter(scope: LocalScope, function: ast.expr, item: ast.expr) -> ast.
         parts = [ast.Subscript(item, ast.Constant(name), ast.Load()) for name in names]
     else:
         return None
-    return build.at(parts[0] if len(parts) == 1 else ast.Tuple(parts, ast.Load()), function) if parts else None
+    if not parts:
+        return None
+    return build.at(parts[0] if len(parts) == 1 else ast.Tuple(parts, ast.Load()), function)
 
 
 def _attribute(owner: ast.expr, name: str) -> ast.expr:

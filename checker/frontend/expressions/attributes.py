@@ -114,7 +114,9 @@ def lower_member(scope: LocalScope, node: ast.Attribute, owner: ir.Expr, name: s
 
 def value_classes(type_: ir.Type) -> list[type]:
     """Return the classes of a record, union or enum type, which may define methods."""
-    return [type_.cls] if isinstance(type_, ir.EnumT) else [variant.cls for variant in ir.variants(type_)]
+    if isinstance(type_, ir.EnumT):
+        return [type_.cls]
+    return [variant.cls for variant in ir.variants(type_)]
 
 
 def call_value_method(
@@ -224,7 +226,8 @@ def _lower_field(
 ) -> ir.Expr:
     symbols = scope.compiler.symbols
     resolved = {field_name(cls, name) for cls in classes}
-    name = resolved.pop() if len(resolved) == 1 else name
+    if len(resolved) == 1:
+        name = resolved.pop()
     types = [symbols.fields[cls][name].type for cls in classes if name in symbols.fields[cls]]
     joined = ir.join_all(list(types))
     if len(types) == len(classes) and joined is not None:

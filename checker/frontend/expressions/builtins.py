@@ -136,10 +136,12 @@ def _extreme(extreme: ir.Extreme) -> Builtin:
         if key is None and needs_key(body.type):
             items = ir.SeqOf(scope.place(node), ir.SeqT(body.type), body, generators)
             is_direct = isinstance(body, ir.Local) and body.name == ITEM
-            body, generators = (body, generators) if is_direct else _iterate(scope.place(node), items, body.type)
+            if not is_direct:
+                (body, generators) = _iterate(scope.place(node), items, body.type)
             key = body
         key = key and order_key(key)
-        generators = generators if key else free_clauses(scope, body, generators)[0]
+        if not key:
+            generators = free_clauses(scope, body, generators)[0]
         type_, body, default = _join_default(scope, body, keywords.get("default"))
         return ir.ExtremeOf(scope.place(node), type_, extreme, body, generators, default, key)
 
@@ -214,11 +216,9 @@ def _frozenset(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.Ex
     if isinstance(argument, ast.Set):
         return scope.mark(scope.expr(argument, hint), "copy")
     value, item = lower_iterable(scope, argument)
-    return (
-        scope.mark(value, "copy")
-        if isinstance(value.type, ir.SetT)
-        else ir.ToSet(scope.place(node), ir.SetT(item), value)
-    )
+    if isinstance(value.type, ir.SetT):
+        return scope.mark(value, "copy")
+    return ir.ToSet(scope.place(node), ir.SetT(item), value)
 
 
 def _tuple(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
@@ -346,9 +346,9 @@ def _map(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
     if isinstance(value.type, ir.DictT):
         value = dict_entries(value, ir.MapT(value.type.key, value.type.item))
     value = scope.mark(value, "Map")
-    return (
-        value if isinstance(value.type, ir.MapT) else scope.as_type(value, hint or ir.MapT(ir.Int(), ir.Int()), "Map")
-    )
+    if isinstance(value.type, ir.MapT):
+        return value
+    return scope.as_type(value, hint or ir.MapT(ir.Int(), ir.Int()), "Map")
 
 
 def _rank(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:

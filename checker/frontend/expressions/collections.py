@@ -52,15 +52,17 @@ def lower_collection_method(scope: LocalScope, node: ast.Call, owner: ir.Expr, n
             details = {"wanted": "no arguments", "actual": str(len(node.args) + len(node.keywords))}
             raise scope.error("wrong-arguments", node, function=ast.unparse(node.func), **details)
         value = known[name](scope, node, owner)
-        return (
-            scope.mark(value, "set method")
-            if name != "copy" and isinstance(value, ir.SetOperation | ir.Order)
-            else value
-        )
+        if name != "copy" and isinstance(value, ir.SetOperation | ir.Order):
+            return scope.mark(value, "set method")
+        return value
     if name in _MUTATORS and isinstance(owner.type, ir.TupleT):
         raise scope.error("in-place", node, type="tuple", advice="declare or create it as a list")
     if isinstance(owner.type, ir.SetT | ir.SeqT | ir.MapT):
-        kind = set if isinstance(owner.type, ir.SetT) else list if isinstance(owner.type, ir.SeqT) else dict
+        kind: type = dict
+        if isinstance(owner.type, ir.SetT):
+            kind = set
+        elif isinstance(owner.type, ir.SeqT):
+            kind = list
         if name == "popitem" and isinstance(owner.type, ir.MapT):
             advice = "choose a key with min, max or only, and pop it"
             raise scope.error(
@@ -104,7 +106,8 @@ def _set_operation(scope: LocalScope, node: ast.Call, owner: ir.Expr) -> ir.Expr
     assert isinstance(node.func, ast.Attribute)
     op = _SET_OPERATIONS[node.func.attr]
     is_variadic = op is not ir.SetOp.SYMMETRIC and node.args and not node.keywords
-    for given in node.args if is_variadic else [_argument(scope, node)]:
+    arguments = node.args if is_variadic else [_argument(scope, node)]
+    for given in arguments:
         own = op
         if isinstance(given, ast.Starred) and is_variadic:
             lacking = node.func.value if op is ir.SetOp.INTERSECTION else None

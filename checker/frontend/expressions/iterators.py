@@ -26,7 +26,8 @@ def as_generator(scope: LocalScope, node: ast.expr) -> ast.GeneratorExp | None:
     name = build.temporary(node, "item")
     is_truth = function is filter and ast.unparse(node.args[0]) == "None"
     name, body = (name, build.name(name, node)) if is_truth else split_key(scope, node.args[0], name)
-    clause = ast.comprehension(ast.Name(name, ast.Store()), node.args[1], [body] * (function is filter), 0)
+    conditions = [body] if function is filter else []
+    clause = ast.comprehension(ast.Name(name, ast.Store()), node.args[1], conditions, 0)
     return build.at(ast.GeneratorExp(build.name(name, node) if function is filter else body, [clause]), node)
 
 

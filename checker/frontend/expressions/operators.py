@@ -239,7 +239,9 @@ def _choose(scope: LocalScope, node: ast.BoolOp, test: ir.Expr, first: ir.Expr, 
 
 
 def _unwrapped(value: ir.Expr) -> ir.Expr:
-    return ir.Unwrap(value.place, value.type.item, value) if isinstance(value.type, ir.OptionalT) else value
+    if not isinstance(value.type, ir.OptionalT):
+        return value
+    return ir.Unwrap(value.place, value.type.item, value)
 
 
 def _not_bool_error(scope: LocalScope, node: ast.BoolOp, actual: str) -> Exception:

@@ -72,5 +72,6 @@ def common_field(scope: LocalScope, node: ast.Attribute, records: Sequence[ir.Re
         if own != field_type and not (isinstance(own, ir.Int) and isinstance(field_type, ir.Int)):
             details = {"value": ast.unparse(node.value), "record": str(record), "other": str(first)}
             raise scope.error("not-in-each", node, name=node.attr, **details)
-        field_type = field_type if own == field_type else ir.Int()
+        if own != field_type:
+            field_type = ir.Int()
     return field_type

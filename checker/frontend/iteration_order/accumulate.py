@@ -153,7 +153,10 @@ def _update_operators(writes: Sequence[LoopWrite], carried: LoopState) -> set[ob
 def _find_starts(write: LoopWrite) -> frozenset[tuple[int, object]]:
     """Return the values that a write assumes for its target or an entry if that is missing, by depth of nesting."""
     starts = set()
-    for cell, start in (split_start(node) for node in ir.walk(write.value) if isinstance(node, ir.Conditional)):
+    for node in ir.walk(write.value):
+        if not isinstance(node, ir.Conditional):
+            continue
+        cell, start = split_start(node)
         depth = 0
         while isinstance(cell, ir.MapItem):
             cell, depth = split_start(cell.value)[0], depth + 1
@@ -205,7 +208,9 @@ def _find_unique_slots(write: LoopWrite) -> list[Slot | None]:
             pass
         case _:
             return [None]
-    return [find_unique_slot(item, write.unique) for item in items] if _key(old) == target_key(write.target) else [None]
+    if _key(old) != target_key(write.target):
+        return [None]
+    return [find_unique_slot(item, write.unique) for item in items]
 
 
 def accumulates(target: ir.Target, value: ir.Expr, carried: LoopState) -> bool:

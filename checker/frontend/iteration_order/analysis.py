@@ -174,7 +174,9 @@ class OrderAnalysis:
         if isinstance(loop.iterable, ir.Local) and loop.iterable.name in assigned_once(self.source):
             for stmt in walk_statements(self.source.body):
                 if isinstance(stmt, ir.Assign) and [target.name for target in stmt.targets] == [loop.iterable.name]:
-                    return loop.replaced(iterable=stmt.values[0]) if isinstance(stmt.targets[0], ir.ToLocal) else loop
+                    if not isinstance(stmt.targets[0], ir.ToLocal):
+                        return loop
+                    return loop.replaced(iterable=stmt.values[0])
         return loop
 
     def expr(self, expr: ir.Expr, order_free: bool = False) -> None:
@@ -233,7 +235,9 @@ def _ignores_order(expr: ir.Expr, part: ir.Expr) -> bool:
 
 def _targets(stmt: ir.Stmt) -> list[ir.Node]:
     """Return a statement without its nested blocks, if it binds variables."""
-    return [stmt.replaced(body=())] if isinstance(stmt, ir.For) else [stmt] if isinstance(stmt, ir.Assign) else []
+    if isinstance(stmt, ir.For):
+        return [stmt.replaced(body=())]
+    return [stmt] if isinstance(stmt, ir.Assign) else []
 
 
 def _varies(value: ir.Expr) -> bool:

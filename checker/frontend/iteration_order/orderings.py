@@ -82,7 +82,9 @@ class OrderingInference:
             case ir.Domain() | ir.Processes():
                 names = self.names(expr)
                 one_each = not ir.parts(expr.type.item)  # several records or subsets name the same member
-                return Ordering((expr,), names if one_each else None) if names else Ordering()
+                if not names:
+                    return Ordering()
+                return Ordering((expr,), names if one_each else None)
             case ir.Local(name=name):
                 return self.locals.get(name, Ordering())
             case ir.Call(functions=functions):

@@ -97,17 +97,26 @@ class _SkipAnalysis:
             later = self._unchanged(facts, stmt) if stmt is not body[-1] or isinstance(stmt, ir.For) else ()
             match stmt:
                 case ir.If(test=test, then=then, other=other):
-                    decisive = True if _is_fatal(then, fatal) else False if _is_fatal(other, fatal) else None
+                    decisive: bool | None = None
+                    if _is_fatal(then, fatal):
+                        decisive = True
+                    elif _is_fatal(other, fatal):
+                        decisive = False
                     failures += self._expr(test, facts, decisive)
                     for outcome, branch, rest in ((True, then, other), (False, other, then)):
                         known = self._unchanged((*facts, *_implied(test, outcome)), test)
                         failures += self._block(branch, known, fatal)
-                        later = self._unchanged(known, *branch) if _leaves(rest) else later
+                        if _leaves(rest):
+                            later = self._unchanged(known, *branch)
                 case ir.For():
                     failures += self._expr(stmt.iterable, facts) + self._loop(stmt, later, fatal)
                 case ir.Require(condition=test) | ir.Assert(condition=test):
                     is_assertion = isinstance(stmt, ir.Assert)
-                    failures += [*self._expr(test, facts, False if is_assertion else None), *[stmt] * is_assertion]
+                    if is_assertion:
+                        failures += self._expr(test, facts, fatal=False)
+                        failures.append(stmt)
+                    else:
+                        failures += self._expr(test, facts, fatal=None)
                     later = self._unchanged((*facts, *_implied(test, True)), test)
                 case _:
                     failures += self._operands(stmt, facts, fatal if isinstance(stmt, ir.Return) else None)
@@ -360,7 +369,9 @@ def _shows_presence(test: ir.Expr, outcome: bool, value: ir.Expr) -> bool:
 
 def _without_casts(node: ir.Node) -> ir.Node:
     """Remove the narrowing to some classes of a union, which differs between a test and the code after it."""
-    return _without_casts(node.value) if isinstance(node, ir.Recast) else ir.map_children(node, _without_casts)
+    if isinstance(node, ir.Recast):
+        return _without_casts(node.value)
+    return ir.map_children(node, _without_casts)
 
 
 def _shows_nonzero(test: ir.Expr, outcome: bool, value: ir.Expr) -> bool:

@@ -186,7 +186,9 @@ def _match_start(stmt: ir.Stmt, has_effects: HasEffects) -> _Update | None:
     """Return the assignment in `if key not in d: d[key] = start`, which is also the translation of `setdefault`."""
     match stmt:
         case ir.If(test=test, then=[only], other=[]) if update := _as_update(only):
-            return update if _tests_absence(test, update.cell) and not has_effects(update.value) else None
+            if _tests_absence(test, update.cell) and not has_effects(update.value):
+                return update
+            return None
     return None
 
 
@@ -300,6 +302,7 @@ def is_same(one: object, other: object) -> bool:
 def shape(value: object) -> object:
     """Return a hashable form of an expression without its source locations, types and conversions."""
     if isinstance(value, ir.Node):
-        value = strip(value) if isinstance(value, ir.Expr) else value
+        if isinstance(value, ir.Expr):
+            value = strip(value)
         return type(value), *(shape(part) for name, part in vars(value).items() if name not in ("place", "type"))
     return tuple(map(shape, value)) if type(value) is tuple else value

@@ -26,7 +26,9 @@ _SAME_METHODS: Mapping[type, tuple[str, ...]] = {
 def container_class(scope: LocalScope, call: ast.Call) -> type | None:
     """Return `Counter` or `deque` if a call creates one."""
     callee = resolve_static(scope, call.func)
-    return Counter if callee is Counter else deque if callee is deque else None
+    if callee is Counter:
+        return Counter
+    return deque if callee is deque else None
 
 
 def container_edits(scope: LocalScope, call: ast.Call, parents: Parents) -> Edits:
@@ -41,7 +43,9 @@ def container_edits(scope: LocalScope, call: ast.Call, parents: Parents) -> Edit
     if len(call.args) > 1 or call.keywords:
         raise unsupported_error(scope, call, f"this use of a {cls.__name__}")
     empty = ast.Dict([], []) if cls is Counter else ast.List([], ast.Load())
-    made = build.call("Counter" if cls is Counter else "list", call, *call.args) if call.args else empty
+    made: ast.expr = empty
+    if call.args:
+        made = build.call("Counter" if cls is Counter else "list", call, *call.args)
     edits: Edits = {call: build.at(made, call)}
     match parents[call]:
         case ast.Assign(targets=[ast.Name(id=name)]):
@@ -101,7 +105,9 @@ def _use_edits(scope: LocalScope, use: ast.expr, cls: type, parents: Parents) ->
 
 def _is_condition(node: ast.AST, parents: Parents) -> bool:
     parent = parents[node]
-    return _is_condition(parent, parents) if isinstance(parent, ast.BoolOp) else getattr(parent, "test", None) is node
+    if isinstance(parent, ast.BoolOp):
+        return _is_condition(parent, parents)
+    return getattr(parent, "test", None) is node
 
 
 def _method(owner: ast.expr, name: str, *arguments: ast.expr) -> ast.expr:

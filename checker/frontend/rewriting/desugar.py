@@ -35,12 +35,15 @@ def desugar(scope: LocalScope) -> ast.FunctionDef:
 def _may_be_idiom(scope: LocalScope, node: ast.AST) -> bool:
     if isinstance(node, ast.Call):
         return container_class(scope, node) is not None
-    return isinstance(node.value, ast.GeneratorExp) if isinstance(node, ast.Assign) else isinstance(node, ast.NamedExpr)
+    if not isinstance(node, ast.Assign):
+        return isinstance(node, ast.NamedExpr)
+    return isinstance(node.value, ast.GeneratorExp)
 
 
 def _apply(node: Any, edits: Edits) -> Any:
     """Return a copy of a tree with the edits. The original stays as it is, because it is cached."""
-    node = edits.get(node, node) if isinstance(node, ast.AST) else node
+    if isinstance(node, ast.AST):
+        node = edits.get(node, node)
     if isinstance(node, list):
         parts = (_apply(item, edits) for item in node)
         return [item for part in parts for item in (part if isinstance(part, list) else [part])]

@@ -31,7 +31,9 @@ def has_assignment(scope: LocalScope, node: ast.AST | None) -> bool:
 
 def _method(scope: LocalScope, node: ast.AST) -> str:
     is_call = isinstance(node, ast.Call) and isinstance(node.func, ast.Attribute)
-    return getattr(getattr(node, "func", None), "attr", "") if is_call and is_mutator(scope, node) else ""
+    if is_call and is_mutator(scope, node):
+        return getattr(getattr(node, "func", None), "attr", "")
+    return ""
 
 
 def split_condition(scope: LocalScope, node: ast.stmt) -> list[ast.stmt] | None:

@@ -96,11 +96,9 @@ def rewrite_cases(scope: LocalScope, subject: ast.expr, cases: Sequence[ast.matc
 def _alternatives(pattern: ast.pattern) -> list[ast.pattern]:
     """Split `A(x) | B(x)`, whose alternatives bind their names differently."""
     is_split = isinstance(pattern, ast.MatchOr) and _captures(pattern)
-    return (
-        [alternative for own in getattr(pattern, "patterns", ()) for alternative in _alternatives(own)]
-        if is_split
-        else [pattern]
-    )
+    if not is_split:
+        return [pattern]
+    return [alternative for own in getattr(pattern, "patterns", ()) for alternative in _alternatives(own)]
 
 
 def _try_case(scope: LocalScope, found: _Match, case: ast.match_case, rest: list[ast.stmt]) -> list[ast.stmt]:
@@ -124,7 +122,9 @@ def _try_case(scope: LocalScope, found: _Match, case: ast.match_case, rest: list
 
 
 def _joined(operator: ast.boolop, tests: list[ast.expr], source: ast.AST) -> ast.expr:
-    return build.at(ast.BoolOp(operator, tests) if tests[1:] else tests[0] if tests else ast.Constant(True), source)
+    if not tests:
+        return build.at(ast.Constant(True), source)
+    return build.at(tests[0] if len(tests) == 1 else ast.BoolOp(operator, tests), source)
 
 
 def _possible_values(type_: ir.Type) -> set[object] | None:

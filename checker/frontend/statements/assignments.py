@@ -70,7 +70,9 @@ def _lower_every(scope: LocalScope, node: ast.expr, wanted: ir.Type | None) -> i
 def _expected_type(scope: LocalScope, target: ast.expr) -> ir.Type | None:
     if isinstance(target, ast.Name):
         return assigned_type(scope, target.id)
-    return resolve_field(scope, target).type if isinstance(target, ast.Attribute | ast.Subscript) else None
+    if not isinstance(target, ast.Attribute | ast.Subscript):
+        return None
+    return resolve_field(scope, target).type
 
 
 def is_simple_unpacking(scope: LocalScope, target: ast.Tuple | ast.List, value: ast.expr) -> bool:

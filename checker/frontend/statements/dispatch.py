@@ -312,7 +312,9 @@ def _while(scope: LocalScope, node: ast.While) -> Block:
     loop = build.at(ast.For(count, counts, body, []), node)
     lowered = _declare_results(scope, loop) + _for(scope, loop)
     breaks = (end for statement in lowered if isinstance(statement, ir.For) for end in find_exits(statement.body))
-    return lowered if any(isinstance(end.node, ir.Break) for end in breaks) else (*lowered, *_fail(scope, node))
+    if any(isinstance(end.node, ir.Break) for end in breaks):
+        return lowered
+    return (*lowered, *_fail(scope, node))
 
 
 def _declare_results(scope: LocalScope, loop: ast.For) -> Block:
@@ -346,7 +348,8 @@ def _loop_with_else(scope: LocalScope, node: ast.For | ast.While) -> Block:
                 statements.append(build.assign(flag, ast.Constant(False), statement))
             if isinstance(statement, ast.If | ast.For | ast.While):
                 statement.orelse = note_breaks(statement.orelse)
-                statement.body = note_breaks(statement.body) if isinstance(statement, ast.If) else statement.body
+                if isinstance(statement, ast.If):
+                    statement.body = note_breaks(statement.body)
             if isinstance(statement, ast.Match):
                 statement.cases = [
                     ast.match_case(case.pattern, case.guard, note_breaks(case.body)) for case in statement.cases

@@ -119,7 +119,9 @@ class FunctionCompiler:
             or isinstance(annotated, ir.ProcessT)
             or (given is not None and ir.derives(given, annotated))
         )
-        return given if is_open or (isinstance(given, ir.DictT) and isinstance(annotated, ir.DictT)) else annotated
+        if is_open or (isinstance(given, ir.DictT) and isinstance(annotated, ir.DictT)):
+            return given
+        return annotated
 
     def function(
         self, function: FunctionType, owner: ir.Type | None, arguments: tuple[ir.Type, ...], place: Place

@@ -53,7 +53,8 @@ def lower_item_assignment(scope: LocalScope, node: ast.Assign | ast.AugAssign, t
     item = locate_item(scope, outer, target.slice, place)
     if isinstance(node, ast.AugAssign):
         old = item.value
-        old = ir.Unwrap(old.place, old.type.item, old) if isinstance(old.type, ir.OptionalT) else old
+        if isinstance(old.type, ir.OptionalT):
+            old = ir.Unwrap(old.place, old.type.item, old)
         value = scope.mark(combine(scope, node, old, node.op, node.value), "in place")
     else:
         value = scope.expr(node.value, item.value.type)

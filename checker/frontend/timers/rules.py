@@ -46,7 +46,9 @@ def check_timers(program: ir.Program, compiler: FunctionCompiler) -> Iterator[Mo
 def _misplaced(program: ir.Program, compiler: FunctionCompiler) -> Iterator[tuple[ir.Place, str, str]]:
     own_field = "give it a field of its own in a process: lease: Timer | None = volatile(None)"
     for record in map(compiler.annotations.record, compiler.annotations.records):
-        for name in (name for name, item in zip(record.names, record.items, strict=True) if _holds_timer(item)):
+        for name, item in zip(record.names, record.items, strict=True):
+            if not _holds_timer(item):
+                continue
             place = compiler.sources.attribute(record.cls, name)
             if record.is_message:
                 yield place, "a message", _IN_MESSAGE
@@ -93,7 +95,9 @@ def _observes_timer(node: ir.Node) -> bool:
 
 
 def _is_none(expr: ir.Expr) -> bool:
-    return _is_none(expr.value) if isinstance(expr, ir.Widen) else isinstance(expr, ir.Literal) and expr.value is None
+    if isinstance(expr, ir.Widen):
+        return _is_none(expr.value)
+    return isinstance(expr, ir.Literal) and expr.value is None
 
 
 def _check_calls(program: ir.Program, notes: Notes) -> Iterator[ModelError]:

@@ -456,7 +456,10 @@ def _is_inductive(proof: Proof) -> bool:
 
 def _real_failure(proof: Proof) -> Violation | None:
     """Return a counterexample of the solver that starts in an initial state and is not about a lemma."""
-    for trace in (failure.trace for failure in proof.failures if failure.trace and not failure.trace.from_anywhere):
+    for failure in proof.failures:
+        trace = failure.trace
+        if not trace or trace.from_anywhere:
+            continue
         if trace.kind == "assertion" or (
             trace.kind in ("invariant", "step invariant") and trace.violated in proof.invariants
         ):

@@ -57,7 +57,9 @@ def repository_path(file: str) -> str:
     path, folder = Path(file).resolve(), Path.cwd()
     root = next((candidate for candidate in (folder, *folder.parents) if (candidate / ".git").exists()), folder)
     bases = [(root, ""), (PACKAGE_ROOT, "quorate/")]
-    for base, prefix in reversed(bases) if "site-packages" in path.parts else bases:
+    if "site-packages" in path.parts:
+        bases = bases[::-1]
+    for base, prefix in bases:
         if path.is_relative_to(base):
             return prefix + path.relative_to(base).as_posix()
     return path.as_posix()

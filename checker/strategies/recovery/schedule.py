@@ -133,7 +133,8 @@ class RecoverySchedule:
 
     def _walk(self) -> Schedule:
         outcomes: list[Outcome] = []
-        for number in range(len(self._walks)) if self.deadline is None else count():
+        numbers = range(len(self._walks)) if self.deadline is None else count()
+        for number in numbers:
             has_time = self._has_time(RECOVERY_WALKS_SECONDS / self._goals - total_cost(outcomes))
             # More walks would only add to the undecided states, each of which takes long.
             has_time &= not any(outcome.detail and outcome.detail.undecided for outcome in outcomes)

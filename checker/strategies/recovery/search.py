@@ -154,8 +154,8 @@ class StuckSearch:
                 f"{name} was checked in only the first {initial.states:,} states within the initial bounds; "
                 "to check all, add --exactly --symmetry --recovery, or give a longer --time"
             )
-        for outcome in [candidate for candidate in outcomes if _checked(candidate).has_overflow][:1]:
-            changed = self._runner.query.describe_changes(outcome.run.parameters)
+        if overflowing := [outcome for outcome in outcomes if _checked(outcome).has_overflow]:
+            changed = self._runner.query.describe_changes(overflowing[0].run.parameters)
             yield (
                 f"skipped these bounds: {name} is unreachable because a step would exceed a literal range{changed}; "
                 "if the protocol itself has that limit it is stuck, and otherwise give the range a parameter"

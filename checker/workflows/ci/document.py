@@ -100,7 +100,11 @@ def _locate_keys(lines: Sequence[str], section: tuple[str, ...]) -> Iterator[tup
             path = tuple(part.strip(" \t\"'") for part in header[2].split("."))
             is_entry = header[1] == "[[" and path == (*section, CHECKS_KEY)
             number += is_entry
-            table = number if is_entry else ROOT_TABLE if path == section else None
+            table = None
+            if is_entry:
+                table = number
+            elif path == section:
+                table = ROOT_TABLE
             if path[: len(section)] == section:
                 yield _header_key(path[len(section) :], number, is_entry), line
         elif key and table is not None:

@@ -84,7 +84,8 @@ class Definitions:
             parts = tuple(predicates[part] for part in (name, declared.premise) if part in predicates)
             yield ("property", name), _Definition((declared.operator, *map(self._function, parts)), parts)
         for _, conditions in fairness_settings(program.cls):
-            for condition in conditions if isinstance(conditions, tuple) else (conditions,):
+            listed = conditions if isinstance(conditions, tuple) else (conditions,)
+            for condition in listed:
                 yield ("assumption", str(condition)), _Definition(())
         for name in (*program.constraints, *program.rules):
             yield ("constraint", _source_name(name)), _Definition(self._function(name), (name,))

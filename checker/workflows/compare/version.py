@@ -98,7 +98,8 @@ class Versions:
         try:
             yield
         except ModelError as error:
-            for reported in (error, *(error.others if isinstance(error, ModelErrors) else ())):
+            others = error.others if isinstance(error, ModelErrors) else ()
+            for reported in (error, *others):
                 reported.place = reported.place and replace(reported.place, file=self.seen(reported.place.file))
                 reported.what, reported.instead = self.seen(reported.what), self.seen(reported.instead)
             raise

@@ -52,7 +52,8 @@ class CrashPoints:
         """Yield steps to unvisited states, including from states added during iteration."""
         system = self._narrow.system
         for pair in self._found:
-            for step, tried in system.initial() if pair.narrow is None else system.successors(pair.narrow):
+            attempts = system.initial() if pair.narrow is None else system.successors(pair.narrow)
+            for step, tried in attempts:
                 if (
                     isinstance(tried, Outcome)
                     and tried.state not in self._known

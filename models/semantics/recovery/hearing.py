@@ -52,7 +52,8 @@ class HeardSets:
             bit = (
                 1 << self._bits[pending._replace(envelope=Envelope(source, source, message)) if is_public else pending]
             )
-            for ref in self._audible if is_public else (target,):
+            listeners = self._audible if is_public else (target,)
+            for ref in listeners:
                 self._audible[ref] |= bit
             mask |= bit
         return mask

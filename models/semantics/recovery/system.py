@@ -207,7 +207,9 @@ class RecoverySystem:
 
     def hearings(self, node: Node) -> tuple[Hearing, ...]:
         """Return what each process can hear."""
-        return self.heard_sets.hearings(self.locals.value[node[-1]].heard) if self._hears else self._deaf
+        if not self._hears:
+            return self._deaf
+        return self.heard_sets.hearings(self.locals.value[node[-1]].heard)
 
     def _status(self, local: int) -> Status:
         return self.locals.value[local].status
@@ -274,7 +276,9 @@ class RecoverySystem:
         number, fields, status, _ = self.locals.value[local]
         steps = (step for step in self.steps[number] if not (step.is_probe and status in _BUSY))
         tried = ((step, self.system.moves.attempt(step.step, number, fields)) for step in steps)
-        return [] if status in _ABSENT else [(step, attempt) for step, attempt in tried if attempt is not None]
+        if status in _ABSENT:
+            return []
+        return [(step, attempt) for step, attempt in tried if attempt is not None]
 
     def _run_actions(self, local: int, hearing: Hearing) -> Actions:
         self.system.moves.lookups += len(self._attempts(local))

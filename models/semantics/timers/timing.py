@@ -157,7 +157,9 @@ class Timing(NamedTuple):
     def describe(self, parameters: Mapping[str, Any]) -> str:
         """Describe what a result assumes of clocks."""
         drift, faulty = (evaluate_bound(str(bound), parameters) for bound in (self.clocks.drift, self.clocks.faulty))
-        failures = f"at most {faulty} faulty clock{'s' * (faulty > 1)}" if faulty else "no faulty clock"
+        failures = "no faulty clock"
+        if faulty:
+            failures = f"at most {faulty} faulty {'clocks' if faulty > 1 else 'clock'}"
         accuracy = f"a clock drift of at most {drift}%" if drift else "no clock drift"
         return f"{accuracy} and {failures}"
 

@@ -44,7 +44,7 @@ def list_arrows(trace: TraceData, visible: Collection[int]) -> Iterator[MessageA
         for number in flight.used:
             if number in visible:
                 user, verb = trace.steps[number]["process"], "received" if number in flight.received else "heard"
-                tooltip = f"{text}, {'forged and ' * flight.forged}{verb} in step {number}"
+                tooltip = f"{text}, {'forged and ' if flight.forged else ''}{verb} in step {number}"
                 yield MessageArrow("forged" if flight.forged else "received", sent, number, source, user, tooltip)
         if flight.lost is not None and flight.lost in visible:
             owner = trace.steps[flight.lost]["process"] or ENVIRONMENT

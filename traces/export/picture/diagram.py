@@ -103,7 +103,10 @@ class _SpaceTimeDiagram:
         add(names, "rect", x=0, y=self._y - 4, width=self._width, height=LINE_HEIGHT + 7)
         for name in self._columns.names:
             is_faulty = name in self._trace.faulty
-            self._draw_centred(names, "head" + " faulty" * is_faulty, name, name + " (faulty)" * is_faulty, 0)
+            if is_faulty:
+                self._draw_centred(names, "head faulty", name, f"{name} (faulty)", 0)
+            else:
+                self._draw_centred(names, "head", name, name, 0)
             for i, field in enumerate(self._wrap_fields(entries.get(name, []))):
                 self._draw_centred(parent, "change", name, field, i + 1)
         self._y += (
@@ -139,7 +142,12 @@ class _SpaceTimeDiagram:
             return add(parent, "g", class_="forgery", data_sent=number, data_ended=number)
         last = number == self._trace.length and self._trace.kind != "run"
         last = last or (self._trace.loop is not None and number > self._trace.loop)
-        return add(parent, "g", class_="step" + " fault" * box.is_fault + " wrong" * last, data_step=number)
+        classes = "step"
+        if box.is_fault:
+            classes += " fault"
+        if last:
+            classes += " wrong"
+        return add(parent, "g", class_=classes, data_step=number)
 
     def _draw_box(self, group: Element, box: StepBox) -> None:
         left, right = self._columns.left(box.owner), self._columns.right(box.owner)
@@ -168,13 +176,16 @@ class _SpaceTimeDiagram:
 
 def read_diagram_css(has_faulty: bool = True) -> str:
     """Return the stylesheet of a diagram, with the styles for forged messages if it `has_faulty` processes."""
-    names = ["picture.css", *["forged.css"] * has_faulty]
+    names = ["picture.css", "forged.css"] if has_faulty else ["picture.css"]
     return "".join(resources.files(__package__).joinpath(name).read_text(encoding="utf-8") for name in names)
 
 
 def _define_markers(drawing: Element, has_faulty: bool) -> None:
     marks, head = add(drawing, "defs"), "M0,1 L9,5 L0,9 z"
-    for name, path in (("received", head), ("lost", "M1,1 L9,9 M9,1 L1,9"), *[("forged", head)] * has_faulty):
+    paths = {"received": head, "lost": "M1,1 L9,9 M9,1 L1,9"}
+    if has_faulty:
+        paths["forged"] = head
+    for name, path in paths.items():
         marker = add(marks, "marker", id=f"quorate-{name}", orient="auto", refX=9 if path == head else 5, refY=5)
         for attribute, value in {"viewBox": "0 0 10 10", "markerWidth": "9", "markerHeight": "9"}.items():
             marker.set(attribute, value)

@@ -20,7 +20,9 @@ def binding() -> Any:
 
 def mangle(text: str) -> str:
     """Spell non-ASCII characters with `$`, which LLVM allows in names and Python does not, so names stay distinct."""
-    return text if text.isascii() else re.sub(r"[^\x00-\x7f]", lambda found: f"${ord(found[0]):x}$", text)
+    if text.isascii():
+        return text
+    return re.sub(r"[^\x00-\x7f]", lambda found: f"${ord(found[0]):x}$", text)
 
 
 def compile_ir(module: str, optimise: Optimise) -> bytes:

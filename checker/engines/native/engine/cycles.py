@@ -37,7 +37,12 @@ class Pattern(NamedTuple):
     @classmethod
     def violating(cls, operator: Operator, has_premise: bool, is_pending: bool) -> Pattern:
         """Return the behaviours that violate a formula. `is_pending` says whether they start with its obligation."""
-        trigger = WITH_PREMISE if has_premise else 0 if operator is Operator.EVENTUALLY else EVERY
+        if has_premise:
+            trigger = WITH_PREMISE
+        elif operator is Operator.EVENTUALLY:
+            trigger = 0
+        else:
+            trigger = EVERY
         allowed = EVERY if operator is Operator.EVENTUALLY_ALWAYS else NOT_GOAL
         return cls(allowed, NOT_GOAL, trigger, EVERY if is_pending else trigger)
 

@@ -102,7 +102,9 @@ class _Instance(Instance):
 
     def domain(self, type_: ir.Type) -> d.Domain:
         result = super().domain(type_)
-        return d.DictDomain(result.parts[0], result.parts[1], type_.boxed) if isinstance(type_, ir.DictT) else result
+        if not isinstance(type_, ir.DictT):
+            return result
+        return d.DictDomain(result.parts[0], result.parts[1], type_.boxed)
 
 
 class RepCache:

@@ -245,4 +245,6 @@ def _to_word(place: BitField, cell: str) -> str:
 
 
 def _plus(text: str, number: int) -> str:
-    return f"{text} {'+' if number > 0 else '-'} {abs(number)}" if number else text
+    if not number:
+        return text
+    return f"{text} {'+' if number > 0 else '-'} {abs(number)}"

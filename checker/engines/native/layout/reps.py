@@ -242,7 +242,9 @@ class ProductRep(Rep):
         if self.cls is None:
             return ()
         named: tuple[str, ...] = getattr(self.cls, "_fields", ())
-        return tuple(f.name for f in dataclasses.fields(self.cls)) if dataclasses.is_dataclass(self.cls) else named
+        if not dataclasses.is_dataclass(self.cls):
+            return named
+        return tuple(f.name for f in dataclasses.fields(self.cls))
 
     def of(self, items: Iterable[Rep]) -> ProductRep:
         """Return a copy with different item representations."""
@@ -297,7 +299,9 @@ class UnionRep(ProductRep):
 
     @cached_property
     def size(self) -> int | None:
-        return None if any(record.size is None for record in self.records) else sum(map(size_of, self.records))
+        if any(record.size is None for record in self.records):
+            return None
+        return sum(map(size_of, self.records))
 
     def first(self, number: int) -> int:
         """Return the lowest index of an alternative."""

@@ -62,5 +62,6 @@ def _enlarge(rep: Rep, extra: int) -> Rep:
 
 def _sequences(rep: Rep) -> Iterator[Rep]:
     for part in rep.parts:
-        yield from [part] * isinstance(part, ArrayRep)
+        if isinstance(part, ArrayRep):
+            yield part
         yield from _sequences(part)

@@ -78,7 +78,8 @@ class _LocalMoves:
     def _deliveries(self, cluster: str, process: ir.ProcessClass) -> None:
         context, writer = self._context, self._f.writer
         for kind, payload in enumerate(context.layout.envelopes.messages):
-            for handled in [handler for handler in process.handlers if handler.message.cls is payload.cls][:1]:
+            handled = next((handler for handler in process.handlers if handler.message.cls is payload.cls), None)
+            if handled is not None:
                 with writer.nest(f"if {decode_kind(context, 'code')} == {kind}:"):
                     source, _ = decode_endpoints(self._f, "code")
                     lower = partial(lower_handler, context, cluster=cluster, handled=handled, kind=kind)

@@ -234,8 +234,13 @@ def _on_step(declared: Sequence[ir.Property], laws: Sequence[_Predicate], memo: 
         yield "    same = ~stale_laws(s, o)"
         yield f"    known = m[{memo}] & same"
     for n, (invariant, law) in enumerate(zip(declared, laws, strict=True)):
-        tests = ["not crash"] if invariant.between_crashes else [f"crash != {DISK_FAULT}"] * (invariant.name in rules)
-        tests += [f"known & {1 << n} == 0"] * (law.cells is not None)
+        tests = []
+        if invariant.between_crashes:
+            tests.append("not crash")
+        elif invariant.name in rules:
+            tests.append(f"crash != {DISK_FAULT}")
+        if law.cells is not None:
+            tests.append(f"known & {1 << n} == 0")
         yield f"    if {' and '.join(tests) or 1}:"
         yield f"        a = law{n}(m)"
         yield f"        if a == {FAILED}:"

@@ -146,9 +146,11 @@ def _after_step(context: Context, asked: LoweredProperties) -> Iterator[str]:
     w.emit("found = 0")
     for n, law in enumerate(asked.on_steps):
         yield from _predicate_kernel(context, f"law{n}", law.function, (0, context.after)).lines
-        exempt = [AFTER_CRASH] * law.between_crashes + [AFTER_DISK_FAULT] * (
-            law.between_crashes or law.name in asked.rules
-        )
+        exempt = []
+        if law.between_crashes:
+            exempt = [AFTER_CRASH, AFTER_DISK_FAULT]
+        elif law.name in asked.rules:
+            exempt = [AFTER_DISK_FAULT]
         with w.nest(f"if {' and '.join(f'kind != {kind}' for kind in exempt) or 1}:"):
             _test(w, f"law{n}", str(FAILED), FALLBACK)
             w.emit(f"found |= (1 - a) << {STEPS_AT + n}")
@@ -173,7 +175,7 @@ def _in_state(context: Context, asked: LoweredProperties, network: int) -> Itera
         yield from _predicate_kernel(context, f"invariant{n}", invariant.function, (0,)).lines
         # A rule about quorums reads no field, but loops over all subsets. Once it has held, it always does.
         is_constant = invariant.name in constant
-        is_open = f" and m[{context.memo}] & {1 << n} == 0" * is_constant
+        is_open = f" and m[{context.memo}] & {1 << n} == 0" if is_constant else ""
         with w.nest(f"if which & {_reads(context.program, invariant.function)}{is_open}:"):
             _test(w, f"invariant{n}", f"found | {ERROR}", UNSURE | n << STATES_AT)
             w.emit(f"found |= (1 - a) << {STATES_AT + n}")

@@ -60,7 +60,9 @@ class StartStates:
 
     def _dive(self) -> Dived | None:
         recovers = self.machine.call(dives.check_start)
-        return None if recovers is None else Dived(bool(recovers), self.machine.workspace.c[cells.APPLICABLE])
+        if recovers is None:
+            return None
+        return Dived(bool(recovers), self.machine.workspace.c[cells.APPLICABLE])
 
     def _convert_parts(self, state: StoredState, parts: Sequence[Hashable]) -> list[int]:
         try:

@@ -292,7 +292,9 @@ def _seq_item(f: SymbolicFrame, e: ir.SeqItem) -> Value:
 def _resolve_index(f: SymbolicFrame, index: Value, size: Value) -> Value:
     """Resolve a negative index relative to the end."""
     negative = f.simplify(int_less(index, v.constant(0)))
-    return index if negative is False else choose(negative, apply_arithmetic(ir.ArithmeticOp.ADD, index, size), index)
+    if negative is False:
+        return index
+    return choose(negative, apply_arithmetic(ir.ArithmeticOp.ADD, index, size), index)
 
 
 def item_at(sequence: v.SymSequence, index: Value) -> Value:

@@ -178,11 +178,9 @@ def _total(context: EncodingContext, type_: t.MapT, value: v.SymTotalMap) -> Dom
         item = value.at(key)
         if not is_dict or value.keys is keys:
             return item
-        return (
-            v.SymOptional(False, None)
-            if item is None
-            else replace(item, present=conj(contains(value.keys, key), item.present))
-        )
+        if item is None:
+            return v.SymOptional(False, None)
+        return replace(item, present=conj(contains(value.keys, key), item.present))
 
     parts: list[DomainCheck] = []
     if value.keys is not keys and is_dict:

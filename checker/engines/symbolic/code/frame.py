@@ -164,7 +164,9 @@ class SymbolicFrame:
 
     def simplify(self, comparison: Formula) -> Formula:
         """Return False if the path rules out a comparison of unbounded integers, and otherwise the comparison."""
-        return False if self.context.free and self.context.ranges.entails(self.path, neg(comparison)) else comparison
+        if self.context.free and self.context.ranges.entails(self.path, neg(comparison)):
+            return False
+        return comparison
 
     def skolem(self, name: str, like: Iterable[Value] = ()) -> z3.ExprRef:
         """Return a fresh integer that may depend on the bound variables, and is comparable with those in `like`."""
@@ -183,8 +185,9 @@ class SymbolicFrame:
         """Bind the names in a pattern, unpacking the value as needed."""
         if pattern.name:
             self.locals[variable_key(pattern.name, pattern.type)] = value
-        for item, part in zip(pattern.items, value.items if pattern.items else (), strict=True):
-            self.bind(item, part)
+        if pattern.items:
+            for item, part in zip(pattern.items, value.items, strict=True):
+                self.bind(item, part)
 
     def inner(self, element: v.GuardedItem | None = None) -> SymbolicFrame:
         """Return a nested scope, extended with the item's guard and bound variables."""

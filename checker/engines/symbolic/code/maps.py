@@ -135,7 +135,8 @@ def _update_total(f: SymbolicFrame, base: v.SymTotalMap, more: Value) -> v.SymTo
     entries, new = map_entries(more), list[tuple[Formula, Value]]()
     for guard, key, _ in entries:
         with f.under(guard):
-            new += [(guard, key)] * (_has_key(f, base, key) is not True)
+            if _has_key(f, base, key) is not True:
+                new.append((guard, key))
 
     def at(key: Value) -> Value:
         previous = base.at(key)
@@ -155,7 +156,8 @@ def _map_item(f: SymbolicFrame, e: ir.MapItem) -> Value:
     value, key = f.value(e.value), f.value(e.key)
     if isinstance(value, v.SymTotalMap):
         has, stored = _has_key(f, value, key), value.at(key)
-        stored = placeholder(f, e.type) if stored is None else stored
+        if stored is None:
+            stored = placeholder(f, e.type)
         if isinstance(e.value.type, t.DictT):
             return v.SymOptional(conj(has, stored.present), stored.item)
         f.fail_unless(has)

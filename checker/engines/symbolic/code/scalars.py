@@ -298,7 +298,9 @@ def _order(f: SymbolicFrame, e: ir.Order) -> Formula:
         left, right = right, left
     strict = e.op in (ir.OrderOp.LESS, ir.OrderOp.GREATER)
     if isinstance(left, _SIZES) or isinstance(right, _SIZES):
-        return neg(_size_at_most(right, left, e.place)) if strict else _size_at_most(left, right, e.place)
+        if not strict:
+            return _size_at_most(left, right, e.place)
+        return neg(_size_at_most(right, left, e.place))
     return less(left, right) if strict else at_most(left, right)
 
 

@@ -153,7 +153,9 @@ class StateMatcher:
                 return True
             case t.OptionalT(item=item):
                 is_none = concrete is None
-                return neg(value.present) if is_none else conj(value.present, self.value(item, value.item, concrete))
+                if is_none:
+                    return neg(value.present)
+                return conj(value.present, self.value(item, value.item, concrete))
             case t.TupleT(items=items):
                 return all_of(self.value(*parts) for parts in zip(items, value.items, concrete, strict=True))
             case t.RecordT(names=names, items=items):

@@ -31,7 +31,9 @@ class PinnedState:
         if not is_whole_first and self._holds_in_model(formulas):
             return Sat.SAT
         answer = self._solve([*self._pins, *formulas]).sat
-        return Sat.SAT if is_whole_first and answer is Sat.UNKNOWN and self._holds_in_model(formulas) else answer
+        if is_whole_first and answer is Sat.UNKNOWN and self._holds_in_model(formulas):
+            return Sat.SAT
+        return answer
 
     def _holds_in_model(self, formulas: Sequence[Formula]) -> bool:
         """Try the formulas with the state's functions replaced by their values, which leaves little but arithmetic.

@@ -73,7 +73,10 @@ class UnboundedCheck:
             with suppress(ModelError, EncodingTimeout), encoding_limit(self._seconds):
                 is_confirmed = compare()
             counts[unit if is_confirmed else "undecided"] += 1
-        for system, _, _, state, _ in (sample for sample in samples if sample.reachable):
+        for sample in samples:
+            if not sample.reachable:
+                continue
+            system, _, _, state, _ = sample
             for name in self._false_in(system, state) or ():
                 raise SelfCheckFailed(f"the solver proved {name}, which is false in {_describe(system, state)}")
         return counts

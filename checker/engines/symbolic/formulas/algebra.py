@@ -338,7 +338,9 @@ def int_less(one: Value, other: Value) -> Formula:
         pairs = product(one.of.items(), other.of.items())
         return any_of(conj(g, h) for (a, g), (b, h) in pairs if a < b)
     left, right = v.to_terms(one, other)
-    return order.less(left, right) if order.is_ordered(left) else terms.make_relation(terms.LESS, left, right)
+    if order.is_ordered(left):
+        return order.less(left, right)
+    return terms.make_relation(terms.LESS, left, right)
 
 
 def as_array(value: Value) -> v.SymArray:

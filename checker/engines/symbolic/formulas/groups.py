@@ -85,7 +85,9 @@ def read_field(process: v.SymProcess, name: str) -> Value:
     first: Ref[Any] = Ref(cluster_of(process), 0)
     actor, group, own = identity(state.context, first), state.groups[first.cluster], state.processes[first][name]
     other = group.read(name, process.ref)
-    return other if own is group.read(name, actor) else choose(same_term(process.ref, actor), own, other)
+    if own is group.read(name, actor):
+        return other
+    return choose(same_term(process.ref, actor), own, other)
 
 
 def actor_fields(context: EncodingContext, ref: Ref[Any], group: GroupFields) -> Fields:

@@ -26,9 +26,9 @@ def lift(context: EncodingContext, type_: t.Type, concrete: Any) -> Value:
         case t.NoneT():
             return v.SymOptional(False, None)
         case t.OptionalT(item=item):
-            return (
-                v.SymOptional(False, None) if concrete is None else v.SymOptional(True, lift(context, item, concrete))
-            )
+            if concrete is None:
+                return v.SymOptional(False, None)
+            return v.SymOptional(True, lift(context, item, concrete))
         case t.TupleT(items=items):
             return v.SymTuple(tuple(lift(context, i, p) for i, p in zip(items, concrete, strict=True)))
         case t.RecordT(names=names, items=items):
@@ -53,7 +53,9 @@ def lift(context: EncodingContext, type_: t.Type, concrete: Any) -> Value:
 
 
 def _is_of_any_size(context: EncodingContext, type_: t.Type, member: Any) -> bool:
-    return member.cluster in context.any_clusters if isinstance(type_, t.RefT) else context.is_unbounded_symbol(type_)
+    if not isinstance(type_, t.RefT):
+        return context.is_unbounded_symbol(type_)
+    return member.cluster in context.any_clusters
 
 
 def lifter(context: EncodingContext, type_: t.Type) -> Callable[[Any], Value]:

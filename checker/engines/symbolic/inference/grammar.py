@@ -85,7 +85,9 @@ class Grammar:
 
     def messages(self, message: ir.RecordT) -> Term:
         """Return the term for the messages of a class."""
-        arguments = self.names.name(message.cls) + ", correct_only=True" * bool(self.liars)
+        arguments = self.names.name(message.cls)
+        if self.liars:
+            arguments += ", correct_only=True"
         return self._own(f"{'sent' if self.history else 'under_way'}({arguments})", ir.SetT(ir.SentT(message)))
 
     def _nested(self, loop: Loop, suffix: str) -> Iterator[tuple[Loop, ...]]:
@@ -305,7 +307,12 @@ class Grammar:
                 # The values of a small constant range are usually states, like those of an enum.
                 hi = hi if self.context.free else self.context.bound(hi)  # a clause may fit bounds that all stay
                 is_small = isinstance(hi, int) and hi - lo <= MAX_CONSTANTS
-                for value in range(lo, int(hi or 0)) if is_small else [lo] * ((_family(one.type), lo) in self._blanks):
+                thresholds = []
+                if is_small:
+                    thresholds = list(range(lo, int(hi or 0)))
+                elif (_family(one.type), lo) in self._blanks:
+                    thresholds = [lo]
+                for value in thresholds:
                     yield atom(f"{{0}} > {value}", f"{{0}} {'==' if value == lo else '<='} {value}", one)
             case ir.EnumT(cls=cls):
                 same, differs = ("==", "!=") if issubclass(cls, StringLiteral) else ("is", "is not")
@@ -353,7 +360,7 @@ class Grammar:
     def _constructor(self, type_: ir.TupleT | ir.RecordT, items: Sequence[str]) -> str:
         if isinstance(type_, ir.RecordT):
             return f"{self.names.name(type_.cls)}({', '.join(items)})"
-        return f"({', '.join(items)}{',' * (len(items) == 1)})"
+        return f"({', '.join(items)}{',' if len(items) == 1 else ''})"
 
     def _quorums(self, terms: list[Term], parts: list[Term]) -> Iterator[Term]:
         """Yield quorum tests of stored sets, and of the processes that a global set relates to other terms."""

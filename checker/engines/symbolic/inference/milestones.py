@@ -55,4 +55,6 @@ def _numbers(value: object) -> tuple[int, ...]:
         return (value,)
     if is_dataclass(value):
         value = tuple(getattr(value, field.name) for field in fields(value))
-    return tuple(number for part in value for number in _numbers(part)) if isinstance(value, tuple) else ()
+    if not isinstance(value, tuple):
+        return ()
+    return tuple(number for part in value for number in _numbers(part))

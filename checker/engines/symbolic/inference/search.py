@@ -244,7 +244,9 @@ class _Search:
         spare = [
             lemma for lemma in active if lemma in self._needs or lemma in self._earlier or lemma in self._pool.seeds
         ]
-        spare = list(dict.fromkeys([*spare, *[name] * is_lemma]))
+        if is_lemma:
+            spare = [*spare, name]
+        spare = list(dict.fromkeys(spare))
         core = self._support(name, spare, insists=name in self._earlier)
         guesses = 0
         while core is None and (core := self._support(name, active)) is None:
@@ -281,7 +283,8 @@ class _Search:
             if unwanted in core and unwanted not in spare:
                 others = [lemma for lemma in dict.fromkeys((*spare, *core)) if lemma != unwanted]
                 fewer = self._support(name, others, insists=False)
-                core = core if fewer is None else fewer
+                if fewer is not None:
+                    core = fewer
         self._needs[name] = core
         _LOG.debug("preserved with %d lemmas: %s", len(core), name)
         return True

@@ -47,7 +47,7 @@ def ghosts(program: ir.Program, names: Namespace) -> Iterator[Ghost]:
                 if isinstance(counter.type, ir.Int) and isinstance(counter.type.hi, str):
                     name = unused_name(f"{choice.name}_by_{counter.name}", program.cls, ())
                     types = (ir.RefT(cluster.process.classes[0]), counter.type, chosen)
-                    test = f" if p.{choice.name} is not None" * (chosen is not choice.type)
+                    test = "" if chosen is choice.type else f" if p.{choice.name} is not None"
                     lines = (
                         f"{name}: frozenset[tuple[{', '.join(annotation(type_, names) for type_ in types)}]]"
                         f" = {names.name(language.ghost)}(frozenset())\n",
@@ -66,7 +66,8 @@ def history(program: ir.Program, names: Namespace) -> Iterator[Ghost]:
     handled = [handler.message for process in program.processes for handler in process.handlers]
     if handled and not isinstance(program.network, language.MessageSet):
         name = unused_name("keeps_history", program.cls, ())
-        liars = ", correct_only=True" * any(isinstance(fault, language.Byzantine) for fault in program.faults)
+        has_liars = any(isinstance(fault, language.Byzantine) for fault in program.faults)
+        liars = ", correct_only=True" if has_liars else ""
         test = f"all(True for _ in self.sent({names.name(handled[0].cls)}{liars}))"
         yield Ghost(name, f"@{names.name(language.lemma)}\ndef {name}(self) -> bool:\n    return {test}")
 

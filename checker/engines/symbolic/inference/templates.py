@@ -127,7 +127,8 @@ class Template:
         differences = sorted((bits for bits in map(difference, self._rows) if not bits & fixed), key=int.bit_count)
         late: list[int] = []
         searches = [(length, defined & ~fixed & ~(self._rich * (length > RICH_LENGTH)))]
-        searches += [(length - 1, defined & ~fixed)] * (length - 1 > RICH_LENGTH)
+        if length - 1 > RICH_LENGTH:
+            searches.append((length - 1, defined & ~fixed))
         separators = (_hitting_sets(differences, size, allowed, fixed, self._rich, late) for size, allowed in searches)
         for chosen in itertools.chain.from_iterable(separators):
             literals = tuple((self.atoms[bit.bit_length() - 1], not row.true & bit) for bit in _bits(chosen))
@@ -181,7 +182,9 @@ def _hitting_sets(sets: list[int], size: int, allowed: int, chosen: int, rich: i
                 last, is_met = last & bits, False
                 if not last:
                     break
-        for other in (0,) * is_met + tuple(_bits(last)):
+        additions = [0] if is_met else []
+        additions += _bits(last)
+        for other in additions:
             if all(bits & (chosen | bit | other) for bits in late[known:]):
                 yield chosen | bit | other
 

@@ -44,7 +44,9 @@ class Term:
     @cached_property
     def variables(self) -> frozenset[str]:
         """The texts of the variables in the term, including `self`."""
-        return frozenset().union(*(part.variables for part in self.parts)) if self.form else frozenset({self.text})
+        if not self.form:
+            return frozenset({self.text})
+        return frozenset().union(*(part.variables for part in self.parts))
 
     @cached_property
     def size(self) -> int:

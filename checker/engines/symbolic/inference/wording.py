@@ -75,7 +75,9 @@ def _describe_loop(loop: Loop) -> str:
     name = loop.variable.text
     match loop.variable.type:
         case ir.SentT(message=message):
-            return f"{message} {name} in flight" if "under_way(" in loop.text else f"sent {message} {name}"
+            if "under_way(" not in loop.text:
+                return f"sent {message} {name}"
+            return f"{message} {name} in flight"
         case ir.ProcessT(classes=(cls,)):
             return f"{cls.__name__} {name}"
     return loop.text.removeprefix("for ")

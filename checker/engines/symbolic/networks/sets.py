@@ -115,4 +115,6 @@ class SetEncoding(UnorderedEncoding):
 
 def _occupied(messages: v.SymBitSet | v.SymListSet) -> Iterable[Formula]:
     """Return a formula for each distinct message that may be in a finite set."""
-    return messages.of.values() if isinstance(messages, v.SymBitSet) else [guard for guard, _ in distinct(messages)]
+    if isinstance(messages, v.SymBitSet):
+        return messages.of.values()
+    return [guard for guard, _ in distinct(messages)]

@@ -56,11 +56,9 @@ class UnorderedEncoding(SymbolicNetwork):
         if len(known) < len(by_route):
             every = _predicate(self.context, by_route)
             is_finite = not any(isinstance(present, v.SymPredicateSet) for _, present in by_route)
-            return (
-                v.SymListSet(tuple((element.guard, element.item) for element in every.elements()))
-                if is_finite
-                else every
-            )
+            if not is_finite:
+                return every
+            return v.SymListSet(tuple((element.guard, element.item) for element in every.elements()))
         pairs = {Sent(*w.ends, concrete): guard for w, present in known for concrete, guard in present.of.items()}
         return v.SymBitSet(pairs, lifter(self.context, sent))
 
@@ -70,7 +68,9 @@ class UnorderedEncoding(SymbolicNetwork):
 
     def deliver(self, route: Route, source: VariableFactory, name: str) -> Delivery | None:
         picked = self._pick(route, source, name)
-        return None if picked is None else Delivery(*picked, self.without(route, picked[0], f"{name} stays"))
+        if picked is None:
+            return None
+        return Delivery(*picked, self.without(route, picked[0], f"{name} stays"))
 
     def duplicate(self, route: Route, source: VariableFactory, name: str) -> Delivery | None:
         """Deliver an arbitrary message and leave it in flight."""
@@ -100,7 +100,9 @@ class UnorderedEncoding(SymbolicNetwork):
 
 def _predicate(context: EncodingContext, found: list[tuple[Route, v.Set]]) -> v.SymPredicateSet:
     def is_end(end: Ref[Any], ref: Value) -> Formula:
-        return is_in(ref, [end.cluster]) if end.cluster in context.any_clusters else equal(ref, v.constant(end))
+        if end.cluster in context.any_clusters:
+            return is_in(ref, [end.cluster])
+        return equal(ref, v.constant(end))
 
     def is_on(route: Route, present: v.Set, source: Value, target: Value, message: Value) -> Formula:
         ends = conj(is_end(route.source, source), is_end(route.target, target))

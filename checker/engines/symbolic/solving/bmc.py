@@ -125,7 +125,9 @@ class Unroller:
 
     def _encode_step(self, steps: int) -> UnrolledStep:
         """Encode step number `steps`. Step 0 chooses the initial state."""
-        return unroll_step(self._moves, self.states[-1], f"{steps}") if steps else unroll_initial(self._context)
+        if not steps:
+            return unroll_initial(self._context)
+        return unroll_step(self._moves, self.states[-1], f"{steps}")
 
     def _encode_constraints(self, state: SymbolicState) -> Effects:
         """Evaluate the constraints: `enabled` if all hold, `failed` if one raises."""

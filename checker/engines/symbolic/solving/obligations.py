@@ -232,7 +232,9 @@ class _Queries:
         if decision.answer is Answer.NOT_INDUCTIVE:
             with suppress(EncodingTimeout):
                 return self._first_counterexample(small) or decision
-        return self._solve_with_instances(left, small) if decision.answer is Answer.UNKNOWN else decision
+        if decision.answer is not Answer.UNKNOWN:
+            return decision
+        return self._solve_with_instances(left, small)
 
     def _solve_quickly(self, query: SolverQuery) -> tuple[SolverDecision, list[SolverQuery]]:
         """Run the quick rounds on each conjunct of the goal. Return the decision and the conjuncts left open."""
@@ -282,7 +284,9 @@ class _Queries:
         if reply.sat is Sat.SAT:
             states = instance.states(about, reply)
             return SolverDecision(Answer.NOT_INDUCTIVE, attempts=1, states=states, protocol=instance.protocol)
-        return _to_decision(reply) if reply.sat is Sat.UNKNOWN and not self._induction.context.free else None
+        if reply.sat is Sat.UNKNOWN and not self._induction.context.free:
+            return _to_decision(reply)
+        return None
 
     def _instance_budget(self) -> SolverBudget:
         """Return the budget for an instance query, capped if the query is only auxiliary."""

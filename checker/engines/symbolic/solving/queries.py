@@ -131,7 +131,8 @@ def solve_once(formulas: Sequence[Formula], units: int, seconds: float | None) -
 
 def _schedule(variants: int, budget: SolverBudget) -> Iterator[tuple[int, Mapping[str, Any], int, int]]:
     """Yield the variant, configuration, seed and resource limit of each attempt."""
-    for turn in itertools.count(budget.first) if budget.last is None else range(budget.first, budget.last):
+    turns = itertools.count(budget.first) if budget.last is None else range(budget.first, budget.last)
+    for turn in turns:
         restart = turn - len(QUICK_RLIMITS)
         units = QUICK_RLIMITS[turn] if restart < 0 else BASE_RLIMIT * 2 ** (restart // 2)
         if turn >= ALL_TERMS_ROUND and budget.flatten and budget.is_hinted:
@@ -140,7 +141,8 @@ def _schedule(variants: int, budget: SolverBudget) -> Iterator[tuple[int, Mappin
         if turn == NESTED_ROUND and budget.flatten:
             yield from ((number, _NESTED_TRIGGERS, budget.seed, NESTED_RLIMIT) for number in range(variants))
         others = () if restart < 0 else (CONFIGURATIONS[1 + restart % (len(CONFIGURATIONS) - 1)],)
-        for configuration in (CONFIGURATIONS[0], *others) if budget.flatten else CONFIGURATIONS[1:]:
+        configurations = (CONFIGURATIONS[0], *others) if budget.flatten else CONFIGURATIONS[1:]
+        for configuration in configurations:
             yield from ((number, configuration, budget.seed + turn, units) for number in range(variants))
 
 
@@ -208,7 +210,8 @@ def minimal_core(
     for name in sorted(needed or ()):
         if needed is not None and name in needed:
             fewer = _unsat_core({n: hypotheses[n] for n in needed if n != name}, rest, budget)
-            needed = needed if fewer is None else fewer
+            if fewer is not None:
+                needed = fewer
     return needed
 
 

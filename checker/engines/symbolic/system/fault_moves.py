@@ -102,10 +102,14 @@ class CrashMoves:
 
     def _losses(self) -> Fields:
         """Return the fields that a crash resets: volatile ones, and durable ones too if the disk is affected."""
-        kinds: Sequence[StorageClass] = (StorageClass.VOLATILE, *[StorageClass.DURABLE] * self._is_disk_fault)
+        kinds = [StorageClass.VOLATILE]
+        if self._is_disk_fault:
+            kinds.append(StorageClass.DURABLE)
         declared = self._context.class_of(self.ref).fields
         lost = {field.name: default(self._context, field) for field in declared if field.keeping in kinds}
-        return {**lost, self._disk.lost_writes: True} if self._is_disk_fault and self._disk.lost_writes else lost
+        if self._is_disk_fault and self._disk.lost_writes:
+            return {**lost, self._disk.lost_writes: True}
+        return lost
 
     def _change(self, state: SymbolicState, fields: Fields) -> SymbolicState:
         return replace(state, processes={**state.processes, self.ref: {**state.processes[self.ref], **fields}})
@@ -125,8 +129,10 @@ def fault_moves(steps: StepEncoder, actors: Sequence[Ref[Any]]) -> Iterator[Move
         if isinstance(fault, Partition) and context.bound(fault.times) != 0:
             yield Move("partition", partial(_partition, steps, number), (number,))
             yield Move("heal", partial(_heal, steps, number), (number,))
-        for crashes in (moves for ref in actors for moves in crashes_of(steps, ref) if moves.number == number):
-            yield from crashes.all()
+        for ref in actors:
+            for crashes in crashes_of(steps, ref):
+                if crashes.number == number:
+                    yield from crashes.all()
 
 
 def crashes_of(steps: StepEncoder, ref: Ref[Any]) -> Iterator[CrashMoves]:

@@ -137,7 +137,8 @@ class TransitionRelation:
             for crash in crashes_of(self._steps, ref):
                 if crash.fault.title == Crash.title and crash.fault.stays_down != cut.restarts:
                     # A constant point leaves the fields that it rolls back visibly unchanged, which saves queries.
-                    for point in [None] if cut.points is None else range(1, cut.points + 1):
+                    points = [None] if cut.points is None else range(1, cut.points + 1)
+                    for point in points:
                         take = partial(self._interrupted, crash, cut, point, enter)
                         yield Move(f"{title}{INTERRUPTED}", take, (*about, crash.number, point), is_crash=True)
 

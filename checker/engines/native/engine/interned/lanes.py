@@ -38,7 +38,8 @@ def set_lane(words: Words, i: Word, value: Word) -> Word:
 @kernel
 def lanes_below(i: Word) -> Word:
     """Return the mask of the lanes of a word whose number is less than `i`, which may lie outside the word."""
-    i = 0 if i < 0 else i
+    if i < 0:
+        i = 0
     half = (LANES if i > LANES else i) * (LANE_BITS >> 1)
     return (1 << half << half) - 1
 

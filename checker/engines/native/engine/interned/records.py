@@ -252,10 +252,12 @@ def sign_local(t: Words, m: Words, record: Word) -> Word:
         p = NEW_NUMBER[r * PROCESSES + t[record + PART]]
         read_part(at(m, IMAGE), p, key)
         h = lshr(hash_part(p, key), HIGH)
-        of_local = h if h < of_local else of_local
+        if h < of_local:
+            of_local = h
         read_part(at(m, IMAGE), PROCESSES + 1 + p, key)
         h = lshr(hash_part(p, key), HIGH + 1)
-        of_view = h if h < of_view else of_view
+        if h < of_view:
+            of_view = h
     return of_view << HIGH | of_local
 
 

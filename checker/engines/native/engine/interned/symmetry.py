@@ -72,7 +72,8 @@ def sort_state(s: Words, m: Words) -> Word:
             permute_ids(t, m, s, image, SORTING[i])
         order = -1 if i == first else 0
         for w in range(STATE_WORDS):
-            order = order if order else (image[w] > least[w]) - (image[w] < least[w])
+            if not order:
+                order = (image[w] > least[w]) - (image[w] < least[w])
         if order < 0:
             for w in range(STATE_WORDS):
                 least[w] = image[w]

@@ -42,7 +42,8 @@ def claim_entry(entry: Words, key: Words, words: Word) -> Word:
     for w in range(words):
         differs |= entry[1 + w] ^ key[w]
         entry[1 + w] = key[w]
-    entry[0] = 0 if differs else entry[0]
+    if differs:
+        entry[0] = 0
     return 0
 
 

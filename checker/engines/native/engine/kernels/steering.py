@@ -237,7 +237,11 @@ def draw_stage(worker: Words, archive: Words) -> Word:
 def rarest_goal(worker: Words, archive: Words, stage: Word) -> Word:
     """Return the node of a saved walk, preferring one that is short and whose feature has few hits."""
     first = archive[GOALS_AT] + GOAL_CELLS * stage * archive[NODE_LIMIT]
-    count = ROUND_CONTENDERS if archive[HELD_AT] else VALUE_CONTENDERS if archive[SEEKS_VALUES] else CONTENDERS
+    count = CONTENDERS
+    if archive[HELD_AT]:
+        count = ROUND_CONTENDERS
+    elif archive[SEEKS_VALUES]:
+        count = VALUE_CONTENDERS
     # Each loop fetches what the next one reads, so that the cache misses overlap.
     drawn = cells(VALUE_CONTENDERS)
     for i in range(count):

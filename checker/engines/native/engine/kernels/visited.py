@@ -121,7 +121,9 @@ def insert_messages(shared: Words, worker: Words, table: Words, arena: Words, ke
     first = lock(table, slot + 1)
     old = is_subsumed(arena, first, at(s, MESSAGES_AT), 0)
     store(table, slot + 1, first if old else replace_subsets(worker, arena, first, at(s, MESSAGES_AT)))
-    return OLD if old else NEW_MESSAGES if first else NEW_CTRL
+    if old:
+        return OLD
+    return NEW_MESSAGES if first else NEW_CTRL
 
 
 @kernel

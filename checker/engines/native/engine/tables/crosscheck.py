@@ -166,7 +166,9 @@ class SearchCheck:
             tried = self._model.system.take(_with_budgets(before, hidden, -1), step)
         except StepFailed as failed:
             return failed
-        return tried._replace(state=_with_budgets(tried.state, hidden, 1)) if isinstance(tried, Outcome) else tried
+        if not isinstance(tried, Outcome):
+            return tried
+        return tried._replace(state=_with_budgets(tried.state, hidden, 1))
 
     def _step_of(self, worker: Region, process: int, origin: int) -> tuple[Step, int]:
         """Return a step, and the address of its move if a process takes it."""
@@ -204,7 +206,8 @@ class SearchCheck:
         """Compare the control state that was offered last, its permutation and its messages."""
         model, memory, size = self._model, self._memory, len(before.processes) + 1
         key = worker.read(memory[cells.MOVED_AT], size)
-        after = model.reduction.without_crash_counts(after) if model.reduction else after
+        if model.reduction:
+            after = model.reduction.without_crash_counts(after)
         self._require_same(f"the successor of {step.title}", after, model.control_state(memory, key), before)
         if is_send_only(before, after) or key == worker.read(memory[cells.KEY_AT], size):
             return

@@ -83,7 +83,8 @@ class Events:
             raise Imprecise
         model, state, path = self._model, self._judged_state(worker, verdict, number), self._path(worker)
         # The state differs from its item once it has taken its send-only steps.
-        path = path[:-1] if path and path[-1] == state else path
+        if path and path[-1] == state:
+            path = path[:-1]
         findings = check_transition(model.system, model.evaluator, path[-1] if path else None, None, state)
         self._report([replace(finding, after=model.representative(state)) for finding in findings], path, state)
         self._memory[cells.KNOWN] |= verdict >> STATES_AT

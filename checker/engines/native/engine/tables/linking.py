@@ -65,7 +65,12 @@ def features_of(system: System) -> frozenset[str]:
     """Return the optional parts of the kernels that a model needs."""
     # Byzantine processes share the kernel that leaves their inboxes out of the breadth-first search.
     hears = system.shape.hears or any(isinstance(fault, Byzantine) for fault in system.faults)
-    return frozenset(["hears"] * hears + ["syncs"] * system.shape.syncs)
+    features = set()
+    if hears:
+        features.add("hears")
+    if system.shape.syncs:
+        features.add("syncs")
+    return frozenset(features)
 
 
 @cache

@@ -157,7 +157,9 @@ class LocalTables:
         """Return the status that the machine code has for the result of a step."""
         if isinstance(done, Cut):
             return LOCAL_CUT + self.bounds.index(done.bound)
-        return LOCAL_DISABLED if done is None else LOCAL_FAILED if isinstance(done, StepFailed) else LOCAL_DONE
+        if done is None:
+            return LOCAL_DISABLED
+        return LOCAL_FAILED if isinstance(done, StepFailed) else LOCAL_DONE
 
     def results(self, memory: Cells, done: Effect, process: int) -> Iterator[tuple[int, list[int]]]:
         """Yield the offsets in a worker's region at which a move leaves its effects, and the cells there."""

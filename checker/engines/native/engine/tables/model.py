@@ -109,7 +109,8 @@ class TableModel(Problem):
     ) -> Iterator[tuple[State, Step, Tried | StepFailed]]:
         """Yield the steps that one of a worker's sets enables, each with a state from which the system takes it."""
         system, held = self.system, set(self.columns(memory, self.worker_set(memory, worker, number)))
-        for listener in range(len(system.refs)) if self._has_echoes(memory) else (-1,):
+        listeners = range(len(system.refs)) if self._has_echoes(memory) else (-1,)
+        for listener in listeners:
             state = self.worker_view(memory, worker, number, listener)
             for step, tried in system.attempts(state):
                 # An echo cannot be received, and a forged message that is not held is dead or stands for another.

@@ -26,7 +26,12 @@ def search_tables(
     A pass that over-approximates proves that properties hold, but not that one fails or that a witness is satisfied.
     """
     assert model.reduction is not None
-    modes = [Mode.ORDERED] if ordered else [Mode.UNION] * bool(model.reduction.observed) + [Mode.SWEEP, Mode.ORDERED]
+    if ordered:
+        modes = [Mode.ORDERED]
+    elif model.reduction.observed:
+        modes = [Mode.UNION, Mode.SWEEP, Mode.ORDERED]
+    else:
+        modes = [Mode.SWEEP, Mode.ORDERED]
 
     def run(mode: Mode, counted: Statistics, goals: frozenset[str] | None = None) -> frozenset[str]:
         with suppress(Unpredicted):
@@ -37,8 +42,11 @@ def search_tables(
     def attempt(mode: Mode, counted: Statistics, goals: frozenset[str] | None, *, keeps_heard: bool) -> frozenset[str]:
         with allocator() as memory:
             search = TableSearch(model, options, memory, counted, findings, mode, goals, keeps_heard=keeps_heard)
-            with suppress(*[StopSearch] * bool(goals)):
+            try:
                 search.search()
+            except StopSearch:
+                if not goals:
+                    raise
             return frozenset(search.events.unsure).intersection(model.evaluator.vacuous())
 
     unsure = None

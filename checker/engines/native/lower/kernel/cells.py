@@ -126,7 +126,11 @@ def multiply(a: Cell, b: Cell) -> Cell:
         return a * b
     if a == 0 or b == 0:
         return 0
-    return b if a == 1 else a if b == 1 else Term(f"({a} * {b})", "plain", (a, b))
+    if a == 1:
+        return b
+    if b == 1:
+        return a
+    return Term(f"({a} * {b})", "plain", (a, b))
 
 
 def floor_div(a: Cell, b: Cell) -> Cell:
@@ -170,7 +174,11 @@ def bit_or(a: Cell, b: Cell) -> Cell:
     """Build `a | b`."""
     if isinstance(a, int) and isinstance(b, int):
         return a | b
-    return b if a == 0 else a if b == 0 else Term(f"({a} | {b})", "plain", (a, b))
+    if a == 0:
+        return b
+    if b == 0:
+        return a
+    return Term(f"({a} | {b})", "plain", (a, b))
 
 
 def bit_or_all(cells: Iterable[Cell]) -> Cell:
@@ -185,7 +193,11 @@ def bit_xor(a: Cell, b: Cell) -> Cell:
     """Build `a ^ b`."""
     if isinstance(a, int) and isinstance(b, int):
         return a ^ b
-    return b if a == 0 else a if b == 0 else Term(f"({a} ^ {b})", "plain", (a, b))
+    if a == 0:
+        return b
+    if b == 0:
+        return a
+    return Term(f"({a} ^ {b})", "plain", (a, b))
 
 
 def bit_and_not(a: Cell, b: Cell) -> Cell:
@@ -285,7 +297,9 @@ def select(test: Cell, then: Cell, other: Cell) -> Cell:
         return then if test else other
     if then == other:
         return then
-    return test if (then, other) == (1, 0) else Term(f"({then} if {test} else {other})", "plain", (then, test, other))
+    if (then, other) == (1, 0):
+        return test
+    return Term(f"({then} if {test} else {other})", "plain", (then, test, other))
 
 
 def maximum(a: Cell, b: Cell) -> Cell:

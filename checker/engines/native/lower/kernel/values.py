@@ -239,7 +239,10 @@ def join_reps(a: Rep, b: Rep) -> Rep | None:
         case ProductRep(items=xs), ProductRep(items=ys) if len(xs) == len(ys):
             return _product([join_reps(x, y) for x, y in zip(xs, ys, strict=True)], a)
         case ArrayRep(item=x, most=m), ArrayRep(item=y, most=n):
-            kept = join_reps(x, y) if m and n else x if m else y
+            if m and n:
+                kept = join_reps(x, y)
+            else:
+                kept = x if m else y
             return kept and ArrayRep(kept, max(m, n))
         case BitSet(item=x), BitSet(item=y):
             member = join_reps(x, y)

@@ -160,7 +160,9 @@ class Writer:
             return cell
         if isinstance(cell, str):
             return self._possible.get(cell, -1)
-        return self.possible(cell.parts[0]) & self.possible(cell.parts[1]) if cell.kind == "mask" else -1
+        if cell.kind != "mask":
+            return -1
+        return self.possible(cell.parts[0]) & self.possible(cell.parts[1])
 
     def copy_to_temp(self, cell: Cell) -> str:
         """Copy a cell's current value to a new temporary."""

@@ -96,8 +96,10 @@ def dependable(f: InlineFrame, e: Query) -> Cell:
     else:
         valid, message = exact_message(f, e)
         senders = select(valid, _scan(f, e, partial(equal, f, message), silent), 0)
-    for side in (load("m", fault.side) for fault in faults if isinstance(fault, PartitionLayout)):
-        senders = select(has_bit(side, _ME), bit_and(senders, side), bit_and_not(senders, side))
+    for fault in faults:
+        if isinstance(fault, PartitionLayout):
+            side = load("m", fault.side)
+            senders = select(has_bit(side, _ME), bit_and(senders, side), bit_and_not(senders, side))
     return senders
 
 
@@ -248,7 +250,9 @@ def _dense_store(f: InlineFrame) -> BitStore | None:
     """Return the message set if it has a bit for every envelope."""
     network = f.context.layout.network
     assert isinstance(network, SetLayout)
-    return network.posted if isinstance(network.posted, BitStore) and network.envelopes.listed is None else None
+    if isinstance(network.posted, BitStore) and network.envelopes.listed is None:
+        return network.posted
+    return None
 
 
 def _kind(f: InlineFrame, e: Query) -> int:

@@ -22,13 +22,15 @@ def member_rep(f: InlineFrame, type_: ir.Type) -> Rep | None:
     """Return the member representation implied by a set type, if it is enumerable."""
     item = type_.item if isinstance(type_, ir.SetT) else None
     rep = f.context.reps.of_type(item) if item is not None else None
-    return f.context.reps.room.enlarge("members", rep) if rep is not None and rep.size is not None else None
+    if rep is not None and rep.size is not None:
+        return f.context.reps.room.enlarge("members", rep)
+    return None
 
 
 def _make_set(f: InlineFrame, e: ir.MakeSet) -> Value:
-    return (
-        ConstValue(frozenset(), e.type) if not e.items else to_set(f, Aggregate(tuple(map(f.value, e.items))), e.type)
-    )
+    if not e.items:
+        return ConstValue(frozenset(), e.type)
+    return to_set(f, Aggregate(tuple(map(f.value, e.items))), e.type)
 
 
 def to_set(f: InlineFrame, items: Value, type_: ir.Type) -> Value:
@@ -37,11 +39,8 @@ def to_set(f: InlineFrame, items: Value, type_: ir.Type) -> Value:
     if isinstance(items, Aggregate):
         for constant in items.items:
             # A constant outside the member type cannot be stored in a field, but may appear in a comparison.
-            rep = (
-                enumerable_rep(f, unify_reps(f, rep, constant_rep(f, constant)))
-                if isinstance(constant, ConstValue)
-                else rep
-            )
+            if isinstance(constant, ConstValue):
+                rep = enumerable_rep(f, unify_reps(f, rep, constant_rep(f, constant)))
         return _bits_of(f, items.items, BitSet(rep))
     return collect_set(f, items, BitSet(rep))
 

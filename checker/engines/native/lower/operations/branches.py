@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from contextlib import AbstractContextManager
 
 from ...layout.reps import Rep
 from ..errors import NotNative
@@ -45,7 +46,12 @@ def _emit_branches(f: InlineFrame, written: Sequence[tuple[Cell, CodeBlock]]) ->
         return
     for number, (test, block) in enumerate(written):
         last = number == len(written) - 1
-        with f.writer.otherwise(1 if last else test) if number else f.writer.nest(f"if {test}:"):
+        branch: AbstractContextManager[object]
+        if number == 0:
+            branch = f.writer.nest(f"if {test}:")
+        else:
+            branch = f.writer.otherwise(1 if last else test)
+        with branch:
             f.writer.put(block)
 
 
@@ -94,6 +100,7 @@ def _common_rep(f: InlineFrame, written: Sequence[tuple[Cell, CodeBlock, Value |
 def _select_cells(f: InlineFrame, tests: Sequence[Cell], flats: Sequence[Flat]) -> Flat:
     cells = list(flats[-1].cells)
     for test, flat in zip(reversed(tests[:-1]), reversed(flats[:-1]), strict=True):
-        test = f.writer.let(test) if len(cells) > 1 else test
+        if len(cells) > 1:
+            test = f.writer.let(test)
         cells = [select(test, a, b) for a, b in zip(flat.cells, cells, strict=True)]
     return Flat(flats[-1].rep, tuple(cells))

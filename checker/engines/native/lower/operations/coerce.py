@@ -46,7 +46,9 @@ def materialise(f: InlineFrame, value: Value, wanted: Rep | None = None) -> Flat
         case ConstValue():
             return _coerce_constant(f, value, wanted)
         case Flat(rep=rep):
-            return Flat(wanted, value.cells, value.at) if _is_same(rep, wanted) else _coerce_cells(f, value, wanted)
+            if not _is_same(rep, wanted):
+                return _coerce_cells(f, value, wanted)
+            return Flat(wanted, value.cells, value.at)
         case Aggregate(items=items):
             return _coerce_aggregate(f, items, wanted)
         case LazySequence():

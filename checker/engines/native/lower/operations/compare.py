@@ -23,7 +23,9 @@ def equal(f: InlineFrame, a: Value, b: Value) -> Cell:
     match a, b:
         case Aggregate(items=xs), Aggregate(items=ys):
             # These may be sequence literals of different lengths.
-            return logical_and(*(equal(f, x, y) for x, y in zip(xs, ys, strict=True))) if len(xs) == len(ys) else 0
+            if len(xs) != len(ys):
+                return 0
+            return logical_and(*(equal(f, x, y) for x, y in zip(xs, ys, strict=True)))
         case ConstValue(value=None), Flat(rep=rep) if rep.cells == 0:
             return 1
         case (LazySequence(most=0), LazySequence(length=length)) | (LazySequence(length=length), LazySequence(most=0)):
@@ -48,7 +50,11 @@ MAX_COMPARED_LENGTH = 64
 def _equal_long_sequence(f: InlineFrame, seq: LazySequence, other: Value) -> Cell:
     """Compare a potentially long lazy sequence with a bounded one, testing the lengths first."""
     kept = infer_rep(f, other)
-    most = kept.most if isinstance(kept, ArrayRep) else len(kept.items) if isinstance(kept, ProductRep) else 0
+    most = 0
+    if isinstance(kept, ArrayRep):
+        most = kept.most
+    elif isinstance(kept, ProductRep):
+        most = len(kept.items)
     rep = join_reps(kept, ArrayRep(item_rep(f, seq), most))
     if rep is None:
         raise NotNative("the compared values have incompatible representations", f.place)

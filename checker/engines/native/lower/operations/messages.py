@@ -142,7 +142,8 @@ def _occurs_earlier(f: InlineFrame, queue: str, first: int, position: str, code:
 
 def each_cell(f: InlineFrame, store: BitStore, numbers: Sequence[int] | None = None) -> Iterator[Cell]:
     """Yield these numbers of cells of a store, or all. Compact code gets one variable instead, within a loop."""
-    numbers = range(store.cells) if numbers is None else numbers
+    if numbers is None:
+        numbers = range(store.cells)
     if not f.context.compact or len(numbers) <= 2:
         yield from numbers
         return
@@ -264,7 +265,8 @@ def encode_envelope(f: InlineFrame, sender: Cell, to: Cell, kind: int, message: 
         1 << envelopes.payload_bits,
     )
     for part, cell in zip(payload.parts, kept.cells, strict=True):
-        code = add(code, multiply(add(cell, -part.lo), 1 << part.shift)) if part.bits else code
+        if part.bits:
+            code = add(code, multiply(add(cell, -part.lo), 1 << part.shift))
     return code
 
 

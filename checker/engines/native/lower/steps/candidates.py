@@ -41,7 +41,8 @@ def lower_candidate(
     kernel = new_kernel(context, True, cluster)
     arguments, names = _arguments(reps)
     refs = context.system.refs
-    arguments += [Flat(Scalar(0, len(refs) - 1, "identity", refs), ("sender",))] * takes_sender
+    if takes_sender:
+        arguments.append(Flat(Scalar(0, len(refs) - 1, "identity", refs), ("sender",)))
     context.hearing = everyone
     lower_function(kernel, function, Flat(ProcessPointer((cluster,)), ("record", "me")), arguments)
     context.hearing = None

@@ -45,7 +45,9 @@ def has_backup(context: Context, cluster: str, record: Cell) -> Cell:
 def restart_rows(context: Context, cluster: str, fault: CrashLayout) -> list[list[int]]:
     """Return the cells of each choice of arguments for the restart after a fault."""
     shape = context.system.shape.shapes[cluster]
-    return [[]] if fault.stays_down else argument_rows(context, shape.restart_parameters, shape.restart_choices)
+    if fault.stays_down:
+        return [[]]
+    return argument_rows(context, shape.restart_parameters, shape.restart_choices)
 
 
 def declaration(context: Context, fault: CrashLayout) -> tuple[int, Crash]:

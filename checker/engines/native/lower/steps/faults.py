@@ -172,7 +172,9 @@ class FaultSteps(StepEmitter):
 
     def _written(self, me: Cell, kernel: StepKernel) -> frozenset[int]:
         """Return the write set of a process's step. Only walks, which need none, choose the process at run time."""
-        return self._changed(self._context.layout.base(me), kernel) if isinstance(me, int) else frozenset()
+        if not isinstance(me, int):
+            return frozenset()
+        return self._changed(self._context.layout.base(me), kernel)
 
     def _targets(self, fault: CrashLayout) -> list[int]:
         system = self._context.system

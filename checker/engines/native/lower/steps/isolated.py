@@ -339,9 +339,11 @@ def _isolated_step(context: Context, packing: Packing, has_variants: bool) -> It
     yield "    ready(s, m)"
     yield f"    for i in range({after + cells.start}, {after + cells.stop}):"
     yield "        m[i] = 0"
-    yield from [f"    m[{context.sync_points}] = 0"] * has_variants
+    if has_variants:
+        yield f"    m[{context.sync_points}] = 0"
     yield "    result = isolated_move(m, me, move, code)"
-    yield from [f"    out[{packing.words + 2}] = m[{context.sync_points}]"] * has_variants
+    if has_variants:
+        yield f"    out[{packing.words + 2}] = m[{context.sync_points}]"
     yield f"    st = result & {(1 << contract.STEPS_AT) - 1}"
     yield f"    title = result >> {contract.STEPS_AT + 1}"
     yield from _unfinished_tags("title")

@@ -166,8 +166,10 @@ def _offer(context: Context, several: bool, orbits: int) -> Iterator[str]:
 def _orbit(perm: OrbitPermutation, number: int, is_last: bool) -> Iterator[str]:
     """Generate `canon_orbitN(m, u, c)`, which enumerates the candidate images of `u`, located at address `c`."""
     w = Writer()
-    for name in ("p", "q", *(() if perm.orbit.exact else ("tied",))):
-        w.emit(f"{name} = cells({perm.count})")
+    w.emit(f"p = cells({perm.count})")
+    w.emit(f"q = cells({perm.count})")
+    if not perm.orbit.exact:
+        w.emit(f"tied = cells({perm.count})")
     if not is_last:
         w.emit(f"v = cells({perm.context.layout.cells})")
     _sort(w, perm)

@@ -182,7 +182,8 @@ class _Votes:
                 continue
             field = Part(f"p.{name}", type_, name)
             for carrier in argument.carriers.of_field("", field):
-                for voter in carrier.like(ir.RefT(roles.replicas.cls))[:1]:
+                if voters := carrier.like(ir.RefT(roles.replicas.cls)):
+                    voter = voters[0]
                     text = f"all({self._supports(voter.text, p.round)} {p.loop} if {p.pending} {carrier.loops})"
                     meaning = f"a candidate's {name}{carrier.case} holds only replicas that have voted for it"
                     if argument.offer(f"{name} were sent", meaning, "election tally", text):

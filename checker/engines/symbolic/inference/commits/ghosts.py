@@ -78,12 +78,16 @@ class Ghosts:
     def is_led(self, round_: str) -> str:
         """Return the condition that a round has had a leader. That of the initial state is not recorded."""
         has_author = f"{self.author}[{round_}] is not None"
-        return f"({round_} == {self.roles.first_round} or {has_author})" if self.roles.starts_led else has_author
+        if not self.roles.starts_led:
+            return has_author
+        return f"({round_} == {self.roles.first_round} or {has_author})"
 
     def is_author(self, process: str, round_: str) -> str:
         """Return the condition that an identity is that of a round's leader, as far as that is recorded."""
         is_recorded = f"{self.author}[{round_}] == {process}"
-        return f"({round_} == {self.roles.first_round} or {is_recorded})" if self.roles.starts_led else is_recorded
+        if not self.roles.starts_led:
+            return is_recorded
+        return f"({round_} == {self.roles.first_round} or {is_recorded})"
 
     def source(self) -> str:
         """Return the members as the body of a class."""
