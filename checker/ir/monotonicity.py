@@ -1,7 +1,15 @@
 """Monotonicity analysis: the direction in which a value changes when messages are added to the network.
 
+    len(heard(self, Vote(1))) >= 2    # UP: more messages can only make it true
+    not heard(self, Veto())           # DOWN
+    len(heard(self, Vote(1))) == 2    # ANY
+
 An abstract interpreter compares two runs of a function, the second with more messages. Message sets grow but their
 elements are immutable, so a variable that ranges over one is treated as constant.
+
+A search lets a state stand for those with fewer messages, and lets a guard hear every message. Both rest on this
+result. `ANY` is always safe: it refuses a guard, or turns the reduction off. A direction that is too narrow hides
+states. So an operation without a rule of its own gives `ANY` as soon as an operand changes.
 """
 
 from __future__ import annotations

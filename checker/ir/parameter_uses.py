@@ -1,4 +1,12 @@
-"""The uses of each parameter: what it limits, and whether a search can notice that it did."""
+"""The uses of each parameter: what it limits, and whether a search can notice that it did.
+
+    term: Annotated[int, Range(0, "terms")]    # FIELD: a step beyond it is pruned, and the search counts that
+    require(self.term < self.terms)            # GUARD: the step is merely disabled, which leaves no mark
+
+If a parameter only prunes and nothing was pruned, a result claims to hold for its higher values too. A missed use
+would make that claim false, whereas an extra one only costs a search. So code that is not compiled counts as a guard
+that reads every parameter.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,13 @@
-"""Classify a protocol's parameters, to decide which ones automatic bounds may raise."""
+"""Classify a protocol's parameters, to decide which ones automatic bounds may raise.
+
+    terms: int = 2     # in `Range(0, "terms")`: a `BOUND`, and a higher one is the same protocol
+    quorum: int = 2    # in `len(self.votes) >= self.quorum`: a `RULE`, which also fixes the size of the cluster
+
+Both errors have a price. Raising a rule checks another protocol, and can report a violation that the user's does not
+have. Fixing a bound can miss a bug behind a pass, which is worse. So a parameter that sizes a type is raised unless
+`explain_fixed` has a reason, and the result prints that reason. The functions that pick out rounds, lengths and voters
+only choose among larger runs: their errors waste work, and never make a claim false.
+"""
 
 from __future__ import annotations
 

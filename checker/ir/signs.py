@@ -1,4 +1,8 @@
-"""Sign analysis: which numbers are never negative."""
+"""Sign analysis: which numbers are never negative.
+
+`len(voters) * self.weight` grows with the voters only if `weight` is never negative. The monotonicity analysis relies
+on a yes, so a doubt means that the number may be negative.
+"""
 
 from __future__ import annotations
 

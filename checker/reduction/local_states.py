@@ -3,6 +3,9 @@
 A process's behaviour depends only on its own fields and the messages it receives. Offering it every possible message at
 all times therefore covers every real execution, and takes hundreds of local states where the whole system has millions
 of states.
+
+A local state too many keeps messages alive, which costs states. A missing one could make a live message look dead. So
+guards hear everything, every fault is possible at any time, and a step that fails or is pruned counts as an effect.
 """
 
 from __future__ import annotations

@@ -1,4 +1,11 @@
-"""Analyse which messages the checked properties observe, to decide whether the network can be reduced."""
+"""Analyse which messages the checked properties observe, to decide whether the network can be reduced.
+
+An invariant such as "no two `Accepted` messages disagree" can only turn false when messages are added. So a state with
+more messages may stand for one with fewer, provided that no `Accepted` is dropped as dead. "Every leader has sent a
+`Heartbeat`" can turn true, and gets a reason against the reduction.
+
+A needless reason or class costs states, and the result reports the reason. A missing one hides violations.
+"""
 
 from __future__ import annotations
 

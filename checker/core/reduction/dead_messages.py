@@ -1,4 +1,12 @@
-"""Dead-message reduction: prune messages on an unbounded network that can never affect their receiver."""
+"""Dead-message reduction: prune messages on an unbounded network that can never affect their receiver.
+
+A server in term 3 ignores `Vote(term=1)`, and its term never falls. So that vote is dead, and the states with and
+without it are the same. If a crash can reset the term, the vote stays live.
+
+Calling a dead message live only costs states. Calling a live one dead hides bugs. So a message is live in a local state
+that was not analysed, and whenever a property can read it. `Reduction.check` tests sampled states against the
+reference engine.
+"""
 
 from __future__ import annotations
 

@@ -3,6 +3,10 @@
 Identities and symbols support only equality, so permuting them preserves behaviour (Ip and Dill, "Better Verification
 Through Symmetry", 1996). The canonical form of a state is its smallest image among those in which the members of each
 orbit are sorted by signature (see `orbits`).
+
+With three servers, "only server 0 has voted" and "only server 2 has voted" have the same form. Giving two such states
+different forms only costs states. The form must always be an image of the state itself, or the search would go on from
+a state that no run reaches, and skip one that some run does.
 """
 
 from __future__ import annotations

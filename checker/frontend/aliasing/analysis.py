@@ -1,8 +1,14 @@
 """Alias analysis: reject a step or property if it can observe that a Python object is mutable or lazy.
 
+    self.backup = self.log
+    self.log.append(entry)    # Python changes `backup` too; the IR, which has only values, would not
+
 An abstract interpreter tracks which objects each variable may hold. Changing an object in place, or consuming an
 iterator, invalidates its other holders. Only a later read of such a holder is an error. The fields and the sent
 messages are read when the step ends.
+
+Seeing too much sharing only refuses a model. Seeing too little lets the compiled engines check another protocol than
+the one that Python runs. So paths that meet keep the objects of both, and a doubt means shared.
 """
 
 from __future__ import annotations

@@ -1,4 +1,13 @@
-"""Detect code that breaks the symmetry of processes or symbols."""
+"""Detect code that breaks the symmetry of processes or symbols.
+
+    self.leader = sender                        # any server could take the place of another
+    self.leader = max(self.votes, key=rank)     # the last server differs from the first
+
+The search merges states that differ by a permutation of a cluster or symbol class, unless this file records a use that
+tells its members apart. A needless record costs up to n! times the states, and the result names its line. A missing
+one merges states that behave differently, which hides bugs. So a value counts as a member of every cluster that it may
+come from. At run time, `Symmetry.check` compares sampled states with one of their images.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,15 @@
-"""Find results that depend on the iteration order of a collection."""
+"""Find results that depend on the iteration order of a collection.
+
+    for vote in self.votes:
+        self.best = max(self.best, vote.term)    # the same in every order
+        self.last = vote.term                    # a dependence
+
+The engines visit the items of a set in different orders, and each tries only its own. So a dependence on the order of
+a set or map is an error. One on the order of a cluster or symbol class is defined, and only turns symmetry off.
+
+A dependence that is not real refuses a model or costs states. A missed one hides every behaviour of the other orders.
+So code counts as dependent unless it has a form that is known to commute; `accumulate` lists those for loops.
+"""
 
 from __future__ import annotations
 

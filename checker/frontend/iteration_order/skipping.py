@@ -1,7 +1,10 @@
 """Find the loops and quantifiers that can stop before an item for which they would fail.
 
-Whether such a failure happens depends on the order of the items. An operation counts as one that may fail unless a
-test on the way to it shows otherwise.
+    any(self.log[index] == entry for index in self.acked)    # may stop before an index that is out of range
+
+Whether such a failure happens depends on the order of the items. Reporting too many makes the search evaluate more, or
+turns symmetry off; missing one can hide the failure. So an operation counts as one that may fail unless a test on the
+way to it shows otherwise.
 """
 
 from __future__ import annotations
