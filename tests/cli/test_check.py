@@ -343,6 +343,16 @@ def test_the_same_seed_gives_the_same_walks(quorate: Quorate) -> None:
     assert runs[0] == runs[1]
 
 
+@pytest.mark.parametrize(
+    ("stage", "wanted"),
+    [("kernels", "def act_proposers_prepare("), ("formulas", "  new acceptors[0].promised is 1: (")],
+)
+def test_ir_shows_a_later_stage(quorate: Quorate, stage: str, wanted: str) -> None:
+    result = quorate("ir", "paxos", "--stage", stage)
+    assert result.exit_code == 0
+    assert wanted in result.stdout
+
+
 def test_ir_shows_the_model(quorate: Quorate, folder: Path) -> None:
     result = quorate("ir", "counter.py", "-p", "limit=4")
     assert result.exit_code == 0

@@ -124,10 +124,10 @@ def _bounds(op: ir.ArithmeticOp, a: CellRange, b: CellRange) -> CellRange:
 
 
 def _absolute(f: InlineFrame, e: ir.Absolute) -> Value:
-    a = lower_int(f, e.value)
-    cell = f.writer.let(a.cell)
-    present = maximum(cell, sub(0, cell))
-    return make_int(present, *_abs_range(_range(a)), _estimate_range(_abs_range, a))
+    operand = lower_int(f, e.value)
+    cell = f.writer.let(operand.cell)
+    magnitude = maximum(cell, sub(0, cell))
+    return make_int(magnitude, *_abs_range(_range(operand)), _estimate_range(_abs_range, operand))
 
 
 def _abs_range(a: CellRange) -> CellRange:
