@@ -11,7 +11,7 @@ from quorate.checker.engines.symbolic.solving import minimize
 from quorate.checker.strategies import scheduler
 
 from .budgets import AMPLE
-from .manual import FILES, ROOT, assert_console_examples, list_saved_files, read, run, save
+from .manual import FILES, ROOT, assert_console_examples, blocks, list_saved_files, quoted, read, rows, run, save
 
 GUIDES = [
     "README.md",
@@ -31,6 +31,7 @@ GUIDES = [
     "docs/large-models.md#Keep the optimisations",
     "docs/cost.md",
     "docs/from-tla.md",
+    "docs/compiler.md",
 ]
 """The pages whose examples need only the saved files. The others have tests beside their features."""
 
@@ -67,3 +68,18 @@ def test_documented_fix_for_late_rejections_holds():
     Path("hint.py").write_text(FILES["hint.py"].replace("m.last_index + 1", fix))
     assert fix in Path("hint.py").read_text()
     assert run("check", "raft", "--with", "hint.py", "-p", "servers=2", "-p", "terms=3", "--quiet")[0] == 0
+
+
+def test_the_compiler_guide_quotes_the_present_code():
+    page = "docs/compiler.md"
+    linked = [ROOT / "docs" / path for path in re.findall(r"\]\((\.\./\S+\.py)\)", read(page))]
+    _, *excerpts = blocks(page, "python")
+    assert len(excerpts) == 3
+    for excerpt in excerpts:
+        assert any(excerpt in file.read_text() for file in linked), excerpt
+    examples = rows(f"{page}#6. Tests compare each stage with Python")
+    assert len(examples) == 5
+    for link, line, _ in examples:
+        assert quoted(line)[0] in (ROOT / quoted(link)[0]).read_text()
+    (commands,) = blocks(page, "sh")
+    assert all((ROOT / path).exists() for path in re.findall(r"tests/\S+", commands))
