@@ -123,7 +123,7 @@ def test_trace_suffixes_are_documented() -> None:
 
 
 def test_configuration_keys_are_documented() -> None:
-    assert set(documented_keys(f"{COMMAND_LINE}#Keys")) == set(KEYS)
+    assert set(documented_keys("docs/configuration.md#Keys")) == set(KEYS)
 
 
 def test_comparison_keys_are_documented() -> None:
