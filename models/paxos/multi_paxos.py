@@ -287,8 +287,8 @@ class Replica(StateMachine):
 
 def _has_current_leader(paxos: MultiPaxos, replica: Replica, senders: frozenset[Ref[Replica]]) -> bool:
     """Return whether a replica that is up leads the highest ballot, so that no other would suspect it."""
-    up = [candidate for candidate in paxos.replicas if not is_down(candidate)]
-    return any(candidate.leads() and candidate.epoch() == max(other.epoch() for other in up) for candidate in up)
+    up = [server for server in paxos.replicas if not is_down(server)]
+    return any(server.leads() and server.epoch() == max(other.epoch() for other in up) for server in up)
 
 
 class MultiPaxos(Protocol):

@@ -186,7 +186,7 @@ class SubsumptionExplorer(ReferenceExplorer):
                 yield step, failed
             else:
                 if tried is not None:
-                    yield (step, tried)
+                    yield step, tried
 
     def _check_transition(self, parent: State | None, step: Step, outcome: Outcome) -> State | None:
         """Visit an initial state, or record a transition for all states with the parent's control state."""

@@ -137,7 +137,7 @@ def _extreme(extreme: ir.Extreme) -> Builtin:
             items = ir.SeqOf(scope.place(node), ir.SeqT(body.type), body, generators)
             is_direct = isinstance(body, ir.Local) and body.name == ITEM
             if not is_direct:
-                (body, generators) = _iterate(scope.place(node), items, body.type)
+                body, generators = _iterate(scope.place(node), items, body.type)
             key = body
         key = key and order_key(key)
         if not key:

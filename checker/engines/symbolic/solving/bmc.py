@@ -141,7 +141,7 @@ class Unroller:
             self._solver.add(as_term(fact))
 
     def _step_violations(self, step: UnrolledStep) -> Iterator[ViolationCondition]:
-        if not (len(self.states) > 1):
+        if len(self.states) <= 1:
             return
         for property_ in self._step_properties:
             encoded = encode_property(property_, *self.states[-2:])

@@ -113,7 +113,7 @@ def select_element(f: InlineFrame, value: Flat, first: int, rep: Rep, count: int
         index = f.writer.let(add(add(value.at[1], first), multiply(position, rep.cells)))
         return at_memory(rep, value.at[0], index)
     parts = [value.cells[first + n * rep.cells : first + (n + 1) * rep.cells] for n in range(count)]
-    if not (count <= MAX_SELECT_CHAIN):
+    if count > MAX_SELECT_CHAIN:
         return _spill(f, parts, rep, position)
     return Flat(rep, _select_chain(parts, position))
 

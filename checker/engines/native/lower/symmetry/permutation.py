@@ -124,9 +124,9 @@ class OrbitPermutation:
     def _member(self, scalar: Scalar, index: int) -> PermutedIndex:
         lo = scalar.cell_ranges()[0][0]
         member = index + lo - self.first
-        if not (0 <= member < self.count):
-            return (index, ())
-        return (self.first - lo, (Summand(member, tuple(range(self.count))),))
+        if not 0 <= member < self.count:
+            return index, ()
+        return self.first - lo, (Summand(member, tuple(range(self.count))),)
 
     def _digits(self, items: Sequence[Rep], index: int) -> PermutedIndex:
         result: list[PermutedIndex] = []
