@@ -34,7 +34,7 @@ RAFT_BUGS = {
     "obeys-old-leaders": ('if message["term"] == self.term:', "if True:"),
 }
 
-VERSION_1 = [('"version": 2,', ""), ('each["value"]', '"x" if each == {"input": "request"} else 1 / 0')]
+VERSION_1 = [('"version": 2,', ""), ('event["value"]', '"x" if event == {"input": "request"} else 1 / 0')]
 
 
 class Voter(External):

@@ -35,9 +35,9 @@ LOYAL = " and is_up_to_date:", " and not self.log and not message['last'][1]:"
 CRASH = "            pass"
 QUEUES_FOR_EVER = [
     ('self.become("leader")', 'self.become("leader"); self.request("")'),
-    ('server.request(each["value"])', "server.heartbeat()"),
+    ('server.request(event["value"])', "server.heartbeat()"),
 ]
-ONLY_NOTES = 'server.request(each["value"])', "server.noted = True"
+ONLY_NOTES = 'server.request(event["value"])', "server.noted = True"
 WHOLE_OBJECT = "[server.role, server.votes, server.next_index, server.match_index]", "vars(server)"
 
 
@@ -49,10 +49,10 @@ def raft(*edits):
     ("edits", "words"),
     [
         ([NO_CRASH], 'the input "crash" never changed a node'),
-        ([('server.request(each["value"])', "pass")], 'the input "request" never'),
+        ([('server.request(event["value"])', "pass")], 'the input "request" never'),
         ([("server.timeout()", "pass")], 'the input "timeout" never'),
         ([("server.heartbeat()", "pass")], 'the input "heartbeat" never'),
-        ([('server.receive(each["from"], each["body"])', "pass")], 'the input "receive" never'),
+        ([('server.receive(event["from"], event["body"])', "pass")], 'the input "receive" never'),
         (QUEUES_FOR_EVER, "no leader committed a second entry"),
         ([ONLY_NOTES, WHOLE_OBJECT], 'the input "request" never'),
         ([NO_CRASH, WHOLE_OBJECT], 'the input "crash" never'),
@@ -159,7 +159,7 @@ def test_distinct_values_show_a_misplaced_entry_and_equal_ones_give_a_warning():
     newest = "entries=entries", 'entries=[{**each, "value": self.log[-1]["value"]} for each in entries]'
     found = check(raft(newest)(nodes=2, entries=2), go_on=True, threads=1)
     assert found.properties["log_matching"] is Verdict.VIOLATED
-    for edits in (VERSION_1, [('each["value"]', '"x"')]):
+    for edits in (VERSION_1, [('event["value"]', '"x"')]):
         result = check(raft(newest, *edits)(nodes=2, entries=2), threads=1)
         assert result.verdict is Verdict.HOLDS
         assert result.warnings[0].startswith('every request has the value "x"')
@@ -288,7 +288,7 @@ LATER_SEND = "value})\n        self.heartbeat()", "value})"
 @pytest.mark.parametrize(
     ("edits", "words"),
     [
-        ([ANY_LOG, ("for each in inputs:", "for each in []:")], '"timeout" never'),
+        ([ANY_LOG, ("for event in inputs:", "for event in []:")], '"timeout" never'),
         ([ANY_LOG, MUTE], "no message was delivered"),
         ([ANY_LOG, NO_COMMIT], "no leader committed"),
         ([LOYAL], "no leader was elected after a commit"),

@@ -23,7 +23,7 @@ def on_disconnect(statement):
     return ('"version": 2,', '"version": 2, "inputs": ["disconnect"],'), ("case unknown:", handler)
 
 
-RECONNECTS = on_disconnect('server.role == "leader" and server.replicate(each["peer"])')
+RECONNECTS = on_disconnect('server.role == "leader" and server.replicate(event["peer"])')
 
 
 @pytest.mark.parametrize(

@@ -118,7 +118,7 @@ def test_automatic_bounds_report_a_lost_reduction(model, name, source):
 @pytest.mark.parametrize("model", [Greeting, Limited])
 def test_too_many_local_states_names_the_widest_field(model, monkeypatch):
     monkeypatch.setattr(builder, "MAX_DELIVERIES", 1)
-    monkeypatch.setattr("quorate.checker.strategies.unbounded_network.tabulate", lambda *_: None)
+    monkeypatch.setattr("quorate.checker.engines.native.tabulation.tabulate", lambda *_: None)
     result = check(model(greeters=2), any_messages=True, engine="reference")
     assert (result.any_messages, bool(result.bounded)) == (False, model is Limited)
     assert_reported(result, "network_reduction", "heard: frozenset")
