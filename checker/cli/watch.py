@@ -19,6 +19,7 @@ from ...models.language import ModelError
 from ...models.language.bytecode import reject_stale_modules
 from ...traces import Replay, open_recording, write
 from ..core import Result
+from ..engines.native.engine.tables.linking import kernel_source
 from ..loading.changes import POLL_SECONDS, Stamps, files_read, have_changed, stamps_of, wait_for_change
 from ..loading.model import ModelSpec
 from ..pipeline.plan import validate
@@ -53,6 +54,7 @@ def command(spec: ModelSpec, request: CheckRequest, curves: Path | None, **repor
     for name in _DEFERRED_MODULES:
         import_module(f"..{name}", __package__)
     load_native_engine()
+    kernel_source(None, frozenset())  # It remembers the text of the kernels.
     reject_stale_modules()  # It remembers the modules that it has verified.
     _Watcher(spec, request, curves, report).run()
 

@@ -15,88 +15,16 @@ states. So an operation without a rule of its own gives `ANY` as soon as an oper
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from enum import Flag
 from functools import reduce
 from operator import or_
 from typing import NamedTuple
 
 from .. import ir
+from .blocks import Results, always_returns, assigned_names, find_jumps, list_returns, up_to_continue
 from .signs import Signs, arguments_of, assigned_values, bound_by
-
-
-class Monotonicity(Flag):
-    """The direction of change of a value. Booleans are ordered false to true, numbers by size and sets by inclusion.
-
-    A sequence goes up by gaining items anywhere. Values of other types are `SAME` or `ANY`. The `|` operator joins two
-    directions.
-    """
-
-    SAME = 0
-    UP = 1
-    DOWN = 2
-    ANY = 3
-
-    def invert(self) -> Monotonicity:
-        """Return the opposite direction."""
-        return {Monotonicity.UP: Monotonicity.DOWN, Monotonicity.DOWN: Monotonicity.UP}.get(self, self)
-
-
-SAME, UP, DOWN, ANY = Monotonicity.SAME, Monotonicity.UP, Monotonicity.DOWN, Monotonicity.ANY
-
-
-@dataclass(frozen=True)
-class Trend:
-    """The change of a value, or of whether some code runs. It is false if nothing changes."""
-
-    direction: Monotonicity = SAME
-    items: Monotonicity = SAME
-    """The change of each item of a sequence or tuple, or each value of a map, that both runs have."""
-    clusters: frozenset[str] = frozenset()
-    """The clusters whose members the messages can add to the value."""
-    cause: ir.Node | None = field(default=None, compare=False)
-    """The node to which an error should point."""
-
-    def __bool__(self) -> bool:
-        return bool(self.direction or self.items)
-
-    def __or__(self, other: Trend) -> Trend:
-        worse = max((self, other), key=lambda trend: (trend.direction | trend.items).value)
-        return Trend(
-            self.direction | other.direction, self.items | other.items, self.clusters | other.clusters, worse.cause
-        )
-
-    def rises(self) -> bool:
-        """Return whether the value never goes down."""
-        return DOWN not in self.direction and not self.items
-
-    def times(self, effect: Monotonicity, cause: ir.Node | None = None) -> Trend:
-        """Return the change of a value that moves in the direction `effect` when this one goes up."""
-        own = ANY if self.items else self.direction
-        direction = (own if UP in effect else SAME) | (own.invert() if DOWN in effect else SAME)
-        is_blamed = cause is not None and own is UP and direction is not UP
-        return Trend(direction, SAME, self.clusters, cause if is_blamed else self.cause)
-
-    def outline(self) -> Trend:
-        """Return the change of which items a collection has, whatever their values."""
-        return replace(self, items=SAME)
-
-    def item(self) -> Trend:
-        """Return the change of an item of a collection."""
-        return Trend(self.items, ANY if self.items is ANY else SAME, self.clusters, self.cause)
-
-    def as_item(self) -> Trend:
-        """Return the change of a collection whose items change like this value."""
-        return Trend(SAME, ANY if self.items else self.direction, self.clusters, self.cause)
-
-
-CONSTANT = Trend()
-
-
-def join(trends: Iterable[Trend]) -> Trend:
-    """Return the trend that covers all of these."""
-    return reduce(or_, trends, CONSTANT)
+from .trends import ANY, CONSTANT, DOWN, SAME, UP, Monotonicity, Trend, join
 
 
 class Context(NamedTuple):
@@ -118,7 +46,6 @@ class Context(NamedTuple):
 
 
 Locals = dict[str, Trend]
-Results = tuple[ir.Return, ...]
 
 
 @dataclass
@@ -184,13 +111,11 @@ class TrendAnalysis:
             if after is None or isinstance(stmt, ir.Continue):
                 break
             rest = tuple(body[number + 1 :])
-            if isinstance(stmt, ir.If) and _find_jumps([stmt], ir.Continue):
+            if isinstance(stmt, ir.If) and find_jumps([stmt], ir.Continue):
                 # With the rest of the iteration in both branches, `continue` merely ends one of them.
-                whole = stmt.replaced(
-                    then=_up_to_continue(*stmt.then, *rest), other=_up_to_continue(*stmt.other, *rest)
-                )
+                whole = stmt.replaced(then=up_to_continue(*stmt.then, *rest), other=up_to_continue(*stmt.other, *rest))
                 return self._statement(frame, whole, after, at)
-            later = _returns(rest) + (() if _always_returns(rest) else at.later)
+            later = list_returns(rest) + (() if always_returns(rest) else at.later)
             after = self._statement(frame, stmt, after, at._replace(later=later))
         return after
 
@@ -234,14 +159,14 @@ class TrendAnalysis:
         merged = _merge(ends[0], ends[1])
         if test:
             for branch, taken in sides:
-                for name in _assigned(branch):
+                for name in assigned_names(branch):
                     moved = taken.times(self._growth(frame.function, name, branch), stmt.test)
                     merged[name] = merged.get(name, CONSTANT) | variables.get(name, CONSTANT) | moved
         return merged
 
     def _for(self, frame: _Frame, loop: ir.For, source: Trend, variables: Locals, at: _Position) -> Locals:
         count = extra = source.outline()
-        outer, later, final = frame.breaks, _returns(loop.body) + at.later, _final_at_breaks(loop.body)
+        outer, later, final = frame.breaks, list_returns(loop.body) + at.later, _final_at_breaks(loop.body)
         known = None
         while known != (variables, count, frame.returned):
             known, frame.breaks = (variables, count, frame.returned), []
@@ -251,7 +176,7 @@ class TrendAnalysis:
             # If the messages decide where the loop stops, either run may have more iterations.
             count |= join(path for _, path in frame.breaks).times(ANY)
             if count:
-                for name in _assigned([loop]):
+                for name in assigned_names([loop]):
                     moved = (extra if name in final else count).times(self._growth(frame.function, name, [loop]))
                     variables[name] = variables.get(name, CONSTANT) | moved
         frame.breaks = outer
@@ -263,13 +188,13 @@ class TrendAnalysis:
         self, function: ir.Function, taken: Sequence[ir.Stmt], other: Sequence[ir.Stmt] | None, later: Results
     ) -> Monotonicity:
         """Return how the result moves if a run takes one block in place of another, and at least one returns."""
-        ours, theirs = _returns(taken), _returns(other or ())
+        ours, theirs = list_returns(taken), list_returns(other or ())
         if isinstance(function.returns, ir.NoneT) or not (ours or theirs):
             return SAME
         if not isinstance(function.returns, _ORDERED):
             return ANY
-        pairs = [(ours, theirs + (() if other and _always_returns(other) else later))]
-        if not _always_returns(taken):
+        pairs = [(ours, theirs + (() if other and always_returns(other) else later))]
+        if not always_returns(taken):
             pairs.append((later, theirs))
         values = ([[statement.value for statement in side if statement.value] for side in pair] for pair in pairs)
         return reduce(or_, (self.compare(function, *pair) for pair in values))
@@ -549,48 +474,12 @@ def _merge(*alternatives: Locals) -> Locals:
     return {name: join(alternative.get(name, CONSTANT) for alternative in alternatives) for name in names}
 
 
-def _assigned(body: Sequence[ir.Stmt]) -> list[str]:
-    nodes = list(ir.walk(*body))
-    targets = (name for node in nodes if isinstance(node, ir.For) for name in bound_by(node.target))
-    return list(dict.fromkeys([*targets, *(node.name for node in nodes if isinstance(node, ir.ToLocal))]))
-
-
-def _returns(body: Sequence[ir.Stmt]) -> Results:
-    return tuple(node for node in ir.walk(*body) if isinstance(node, ir.Return))
-
-
-def _always_returns(body: Sequence[ir.Stmt]) -> bool:
-    if not body or _find_jumps(body, ir.Break) or _find_jumps(body, ir.Continue):
-        return False
-    last = body[-1]
-    return isinstance(last, ir.Return) or (
-        isinstance(last, ir.If) and all(map(_always_returns, (last.then, last.other)))
-    )
-
-
-def _branches(body: Sequence[ir.Stmt]) -> Iterator[Sequence[ir.Stmt]]:
-    """Yield a block and the blocks in its conditionals, but not those in its loops."""
-    yield body
-    for stmt in body:
-        if isinstance(stmt, ir.If):
-            yield from (*_branches(stmt.then), *_branches(stmt.other))
-
-
-def _find_jumps(body: Sequence[ir.Stmt], kind: type[ir.Stmt]) -> list[Sequence[ir.Stmt]]:
-    """Return the statements that precede each `break` or `continue` of the enclosing loop in its own block."""
-    return [block[:i] for block in _branches(body) for i, stmt in enumerate(block) if isinstance(stmt, kind)]
-
-
-def _up_to_continue(*body: ir.Stmt) -> tuple[ir.Stmt, ...]:
-    return body[: next((i for i, stmt in enumerate(body) if isinstance(stmt, ir.Continue)), len(body))]
-
-
 def _final_at_breaks(body: Sequence[ir.Stmt]) -> set[str]:
     """Return the flags that have their final value at every `break`, as in `found = True; break`."""
     flags = set()
-    for name, constant in ((name, constant) for name in _assigned(body) for constant in (True, False)):
+    for name, constant in ((name, constant) for name in assigned_names(body) for constant in (True, False)):
         values = [value for node in ir.walk(*body) for value in assigned_values(node, ir.ToLocal, name)]
-        are_set = (before and assigned_values(before[-1], ir.ToLocal, name) for before in _find_jumps(body, ir.Break))
+        are_set = (before and assigned_values(before[-1], ir.ToLocal, name) for before in find_jumps(body, ir.Break))
         if values and all(_is_literal(value, constant) for value in values) and all(are_set):
             flags.add(name)
     return flags

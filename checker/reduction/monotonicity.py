@@ -11,10 +11,11 @@ from ..frontend.checks.identities import possible_names, symmetric_names
 from ..frontend.iteration_order.skipping import find_failures
 from ..ir.callgraph import reachable_functions
 from ..ir.features import functions_with
-from ..ir.monotonicity import CONSTANT, Context, Trend, TrendAnalysis, join
-from ..ir.monotonicity import Monotonicity as Monotonicity
+from ..ir.monotonicity import Context, TrendAnalysis
 from ..ir.quorums import countable
 from ..ir.signs import Signs
+from ..ir.trends import CONSTANT, Trend, join
+from ..ir.trends import Monotonicity as Monotonicity
 
 NETWORK_READS = (ir.UnderWay, ir.Sent)
 """The expressions that read the network."""

@@ -3,14 +3,17 @@ from __future__ import annotations
 import random
 import threading
 from collections import Counter
+from types import SimpleNamespace
 
 import pytest
 
 from quorate.checker.engines.native.dialect import Words, collect_globals, compile_module, source_of
-from quorate.checker.engines.native.engine.control import FIRST
+from quorate.checker.engines.native.engine.control import FIRST, SHARED
 from quorate.checker.engines.native.engine.kernels import table as kernels
 from quorate.checker.engines.native.engine.kernels.table import contains, fingerprint, insert, is_near_slot, mix, rehash
-from quorate.checker.engines.native.engine.memory import MemoryLimitExceeded, RegionAllocator, signed
+from quorate.checker.engines.native.engine.memory import AllocationSizes, MemoryLimitExceeded, RegionAllocator, signed
+from quorate.checker.engines.native.engine.pool import ThreadPool
+from quorate.checker.engines.native.engine.table import FingerprintTable
 
 KERNELS = (mix, fingerprint, insert, contains, rehash)
 SLOTS = 64
@@ -144,4 +147,14 @@ def test_a_region_holds_signed_words() -> None:
     region = memory.take(4, "table")
     region.write(1, [2**64 - 1, -2, 2**63])
     assert region.read(0, 4) == [0, -1, -2, -(2**63)]
+    memory.close()
+
+
+@pytest.mark.parametrize(("mebibytes", "slots"), [(40, 2**22), (24, 2**21)])
+def test_the_table_doubles_if_it_cannot_grow_fourfold(mebibytes, slots) -> None:
+    memory = RegionAllocator(mebibytes << 20, AllocationSizes(slots=2**20), whole=False)
+    program = SimpleNamespace(rehash=lambda *_: 0)  # the table is empty
+    table = FingerprintTable(program, memory, memory.take(SHARED, "desks"), slack=0)
+    table.grow(ThreadPool(1))
+    assert table.region.size == slots
     memory.close()

@@ -46,8 +46,7 @@ class GrowingFile:
         self._lock = threading.Lock()
         with translate_io_errors(self.folder):
             self.folder.mkdir(parents=True, exist_ok=True)
-            # The file stays open for the life of this object, so `with` does not fit.
-            self._file = (self.folder / name).open("xb+") if name else tempfile.TemporaryFile(dir=folder)  # noqa: SIM115
+            self._file = (self.folder / name).open("xb+") if name else tempfile.TemporaryFile(dir=folder)  # noqa: SIM115 (open for the life of this object)
             if name:
                 sync_folder(self.folder)
         self.handle = self._file.fileno()

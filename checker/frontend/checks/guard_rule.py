@@ -14,10 +14,11 @@ from ....models.semantics.facts import Limit
 from ... import ir
 from ...ir.callgraph import direct_callees, fields_written, walk_reachable
 from ...ir.features import HEARD, heard_class, hearing_functions
-from ...ir.monotonicity import CONSTANT, DOWN, UP, Trend, TrendAnalysis, is_always_true, join
+from ...ir.monotonicity import TrendAnalysis, is_always_true
 from ...ir.quorums import countable
 from ...ir.routes import sending_clusters
 from ...ir.signs import Signs
+from ...ir.trends import CONSTANT, DOWN, UP, Trend, join
 from ..errors import make_error
 from ..expressions.evaluation import deferred_parts
 from ..iteration_order.analysis import source_text

@@ -35,7 +35,6 @@ def load_native_engine() -> None:
     preload()
     for name in _LAZY_MODULES:
         import_module(f"{native.__name__}.{name}")
-    kernel_source(None, frozenset())
 
 
 def prepare_for_runs(query: SearchQuery) -> None:

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
+
 from .control import LOAD, MASK, OCCUPIED, STOP
-from .memory import Region, RegionAllocator
+from .memory import MemoryLimitExceeded, Region, RegionAllocator
 from .pool import ThreadPool
 from .program import NativeProgram
 
 _QUICK_SLOTS = 2**22
-"""Size up to which the table grows fourfold."""
+"""Size up to which the table grows fourfold, if the memory allows."""
 _SEGMENT = 2**17
 _LOAD = 3, 4
 _MAX_LOAD = 7, 8
@@ -54,13 +56,19 @@ class FingerprintTable:
         A segment of the old table moves to the same offset in each part of the new one, so the new table is touched no
         faster than in proportion to the old segments that are given back. Both together never exceed the new size.
         """
-        slots = self._slots * (4 if self._slots < _QUICK_SLOTS else 2)
-        while not _fits(slots, self._shared.cells[OCCUPIED] + self._slack):
-            slots *= 2
-        old, self.region = self.region, self._memory.enlarge(self.region, slots * self._width, "table")
+        old, self.region = self.region, self._allocate_larger()
         self._allow(_LOAD)
         pool.share(range(0, old.size // self._width, _SEGMENT), lambda first: self._move(old, first))
         self._memory.retire(old)
+
+    def _allocate_larger(self) -> Region:
+        slots = self._slots * 2
+        while not _fits(slots, self._shared.cells[OCCUPIED] + self._slack):
+            slots *= 2
+        if self._slots < _QUICK_SLOTS:
+            with suppress(MemoryLimitExceeded):  # twice the size may still fit
+                return self._memory.enlarge(self.region, max(slots, self._slots * 4) * self._width, "table")
+        return self._memory.enlarge(self.region, slots * self._width, "table")
 
     def _move(self, old: Region, first: int) -> None:
         last = min(first + _SEGMENT, old.size // self._width)
