@@ -90,9 +90,12 @@ def intern(pool: Words, key: Words, length: Word) -> Word:
     slot = digest & pool[INDEX_MASK]
     while index[slot] != 0:
         entry = index[slot] & ENTRY_MASK
-        if index[slot] >> 32 == digest and pool[entry + LENGTH] == length:  # noqa: SIM102
-            if compare(at(pool, entry), key, length) == 0:
-                return entry
+        if (
+            index[slot] >> 32 == digest
+            and pool[entry + LENGTH] == length
+            and compare(at(pool, entry), key, length) == 0
+        ):
+            return entry
         slot = slot + 1 & pool[INDEX_MASK]
     entry = pool[USED] + ENTRY_HEAD
     pool[USED] = entry + length
