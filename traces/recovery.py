@@ -19,8 +19,8 @@ from ..models.language.recovery import recovery_goals
 from ..models.semantics import Property, State, Step, System
 from ..models.semantics.inbox import Inbox
 from ..models.semantics.recovery import RecoveryChecker, RecoveryScope, Stuck
-from ..models.semantics.recovery.checker import Certainty
 from ..models.semantics.recovery.stall import Stall, find_stall
+from ..models.semantics.recovery.stuck import Certainty
 from ..models.semantics.timers.timing import declared_only, is_generated_file
 from .formatting import format_encoded, format_encoded_step
 from .moments import Reason

@@ -3,7 +3,8 @@
 `assert len(self.peers) == 2`, `only(self.peers)` and `NAMES[rank(self.id)]` fail in a larger cluster whatever happens
 in it. `self.log[index]` fails because of earlier steps.
 
-Blaming the sizes for a real bug would hide it, so every doubt means that the run is to blame.
+Blaming the sizes for a real bug would hide it, so every doubt means that the run is to blame. The answer is still
+only a suspicion, since a size may just have opened the branch of an operation that always fails.
 """
 
 from __future__ import annotations
@@ -39,6 +40,24 @@ def sizes_behind_assertion(program: ir.Program, place: Place, *, excuses_rank: b
     `assert rank(self.id) == 0` may mean "only the first node gets here", so a rank counts as a size only if
     `excuses_rank`.
     """
+    return _Inputs(program, is_lookup=False, excuses_rank=excuses_rank).sizes_behind(_assertions_at(program, place))
+
+
+def find_deciding_line(program: ir.Program, place: Place) -> Place:
+    """Return the line that decides whether an assertion fails: its own, or for a `raise` that of the test before it."""
+    for function, node in _assertions_at(program, place):
+        tests = _tests_before(function.body, node) if isinstance(node.condition, ir.Literal) else [node.condition]
+        if tests:
+            return Place(tests[0].place.file, tests[0].place.line, 0)
+    return Place(place.file, place.line, 0)
+
+
+def has_line(program: ir.Program, place: Place) -> bool:
+    """Return whether the line of a place was compiled."""
+    return bool(_at(place, _nodes(program), lambda _: True))
+
+
+def _assertions_at(program: ir.Program, place: Place) -> list[tuple[ir.Function, ir.Assert]]:
     earlier = [
         (function, node)
         for function, node in _nodes(program)
@@ -46,12 +65,11 @@ def sizes_behind_assertion(program: ir.Program, place: Place, *, excuses_rank: b
     ]
     # A statement may span several lines, and a helper is compiled once for each class that uses it.
     first_line = max((node.place.line for _, node in earlier), default=None)
-    found = [(function, node) for function, node in earlier if node.place.line == first_line]
-    return _Inputs(program, is_lookup=False, excuses_rank=excuses_rank).sizes_behind(found)
+    return [(function, node) for function, node in earlier if node.place.line == first_line]
 
 
 def sizes_behind_exception(program: ir.Program, place: Place) -> set[str]:
-    """Return the same for an operation that raises, such as a lookup."""
+    """Return the clusters and parameters that a failing operation reads, or none if it also reads the run."""
     return _Inputs(program, is_lookup=True, excuses_rank=True).sizes_behind(_at(place, _nodes(program), _may_fail))
 
 

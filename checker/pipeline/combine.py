@@ -12,6 +12,7 @@ from functools import cached_property
 
 from ..core import INTERRUPTED, Doubt, Result, Stop, StopReason, Verdict, Violation
 from ..core.results.verdict import restate
+from ..core.results.warning import distinct_causes
 from .phases import Phase, PhaseKind, PhaseResult
 from .plan import choose_bounds
 from .request import BoundsMode
@@ -120,7 +121,7 @@ def combine(ranking: Ranking, goals: Sequence[str]) -> Result:
         deciding.result,
         violations=violations,
         properties=dict(_verdicts(ranking)) | {violation.name: Verdict.VIOLATED for violation in violations},
-        warnings=tuple(dict.fromkeys((*warnings, *ran[0].phase.warnings))),
+        warnings=distinct_causes((*warnings, *ran[0].phase.warnings)),
         elapsed_seconds=sum(finished.result.elapsed_seconds for finished in ran),
         interrupted=any(finished.result.interrupted for finished in ran if finished.result is not guarantees),
         coverage=main.coverage,

@@ -116,12 +116,14 @@ class GoalCheck:
         explore = partial(explore_fixed_bounds, planned.main)
         return StuckSearch(GoalRunner(query, self._goal, scope, planned.main.engine, explore, schedule))
 
-    def finish(self) -> Result:
-        """Wait for the runs, and return their result."""
+    def finish(self, *, follows_violation: bool) -> Result:
+        """Wait for the runs, and return their result. The option is that of `StuckSearch.result`."""
         planned, statistics = self._planned, Statistics(within="recovery")
         log = self._scheduler.finish(self.work, lambda _: self._progress(statistics) if self._is_sampled else None)
         options = search_options(planned, planned.main, self._progress)
-        result = replace(self._search.result(log), elapsed_seconds=statistics.elapsed)
+        result = replace(
+            self._search.result(log, follows_violation=follows_violation), elapsed_seconds=statistics.elapsed
+        )
         result = confirm_precondition(result, self._compiled, self._goal, options)
         if result.violations and result.recovery:
             unlimited, begin = replace(options, limits=Limits()), TracePrefix.of(planned.request.begin)

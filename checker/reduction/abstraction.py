@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from itertools import pairwise
 
 from ...models.language import Bag, MessageSet, Protocol
@@ -23,8 +24,7 @@ from ...traces.partial_replay import PartialReplayer
 from ...traces.verify import retake
 from ..core import SelfCheckFailed, verify_and_explain
 from ..core.reduction.send_only import ends_in_violation
-
-_REPLAYABLE = "invariant", "step invariant", "assertion"
+from .resends import REPLAYABLE_KINDS, insert_resends
 
 
 def abstract_network(protocol: Protocol) -> Protocol | None:
@@ -78,17 +78,30 @@ def concretise_trace(trace: Trace, protocol: Protocol) -> Trace | None:
 
 
 def fit_trace(trace: Trace, protocol: Protocol) -> Trace | None:
-    """Concretise a trace, if need be with a higher literal capacity, or without duplicates that it does not need.
+    """Concretise a trace, if need be with a higher literal capacity, and with resends or nothing for its duplicates.
 
     Return None if the violation needs more duplicates than the network allows. Raises: as `concretise_trace`.
     """
+    fitted, network = _fit_without_resends(trace, protocol), type(protocol).network
+    if fitted is not None or not isinstance(network, Bag):
+        return fitted
+    resent = insert_resends(trace, partial(_list_duplicates, System(protocol), network))
+    return None if resent is trace else _fit_without_resends(resent, protocol)
+
+
+def _list_duplicates(system: System, network: Bag, trace: Trace) -> list[int]:
+    steps, _ = _bag_steps_and_bounds(trace, system, network)
+    return [number for number, step in enumerate(steps) if step.kind is Kind.DUPLICATE]
+
+
+def _fit_without_resends(trace: Trace, protocol: Protocol) -> Trace | None:
     if (exact := concretise_trace(trace, protocol)) is not None:
         return exact
     network = type(protocol).network
     if not isinstance(network, Bag):
         return None
     roomy = with_capacity(protocol, count_in_flight(trace, protocol))
-    if (exact := concretise_trace(trace, roomy)) is not None or trace.kind not in _REPLAYABLE:
+    if (exact := concretise_trace(trace, roomy)) is not None or trace.kind not in REPLAYABLE_KINDS:
         return exact
     loose = concretise_trace(trace, _on_network(protocol, replace(network, capacity=None, duplicates=trace.length)))
     own = System(_on_network(protocol, replace(network, capacity=None)), trace.system.without)

@@ -128,6 +128,8 @@ def _describe_recovery(recovery: RecoveryResult, safety: Parameters) -> str:
     if other:
         scope += f", {'only up to' if lower else 'with'} {format_bounds(other)}"
     parts = [f"{'all' if recovery.exhaustive else 'only the first'} {pluralise(recovery.states, 'state')}"]
+    if recovery.capacity is not None:
+        parts[0] += f" with up to {pluralise(recovery.capacity, 'message')} in flight"
     if recovery.sampled:
         sampled = recovery.sampled_parameters.items()
         higher = {name: value for name, value in sampled if recovery.parameters[name] not in (value, ANY)}

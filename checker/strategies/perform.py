@@ -7,11 +7,9 @@ from dataclasses import replace
 from functools import partial
 
 from ...models.language import ModelError
-from ...traces import Trace
 from ..core import (
     Doubt,
     LimitExceeded,
-    ModelFailed,
     NotReducible,
     Options,
     Problem,
@@ -29,12 +27,12 @@ from ..engines.reference import Walker
 from ..runtime.deadline import Deadline
 from ..runtime.meter import measuring
 from .bounds.choices import Bounds
-from .bounds.unsupported import InvalidBounds, blame_bounds, find_unsupported, list_remainders
+from .bounds.failures import Dismissal, FailureJudge, replay_on_declared_clusters
+from .bounds.remainders import list_remainders
 from .exhaustive import explore, run_on_engine
 from .problem import CompiledProblem
 from .query import SearchQuery
 from .scheduler import is_violation
-from .traces.declared_clusters import replay_with_sizes
 from .unbounded_network import SpuriousTrace, UnconfirmedTrace, check_unbounded, with_room
 
 SLOW_ANALYSIS = "the analysis of the processes takes too long at higher bounds"
@@ -48,7 +46,7 @@ class _NeedsReference(Exception):
 
 
 def perform(query: SearchQuery, run: Run, end: float) -> Outcome:
-    """Do a run by the `time.monotonic` value `end`. Raises: as `blame_bounds`."""
+    """Do a run by the `time.monotonic` value `end`. Raises: `ModelError` for an error that counts."""
     if run.allowance <= 0:
         return Outcome(run, share=0.0, is_skipped=True)
     is_metered = math.isfinite(run.allowance)
@@ -89,19 +87,22 @@ def _check_what_is_supported(query: SearchQuery, run: Run, end: float) -> Outcom
     outcome = _attempt(query, run, end)
     if isinstance(outcome, Outcome):
         return outcome
-    has_checked_rest = False
+    has_checked_rest, unrefuted = False, Outcome(run)
     for rest in list_remainders(query, run, outcome):
         other = _check_what_is_supported(rest.query, rest.run, end)
         if other.bounded and isinstance(rest.run, Search):
             bounded = replace(rest.run, any_messages=False, limit=rest.run.bounded_limit, capacity=other.needs)
-            other = _check_what_is_supported(rest.query, bounded, end)
+            suspect, other = other, _check_what_is_supported(rest.query, bounded, end)
+            if suspect.unconfirmed and not other.is_exhaustive:
+                unrefuted = suspect
         if is_violation(other, query.ignored) or other.unfinished or other.is_untraced:
             return replace(other, run=run)
         has_checked_rest = other.is_exhaustive and rest.query.without == query.without
-    return Outcome(run, invalid=outcome.warning, has_checked_rest=has_checked_rest)
+    skipped = Outcome(run, invalid=outcome.warning, has_checked_rest=has_checked_rest)
+    return replace(skipped, unconfirmed=unrefuted.unconfirmed, needs=unrefuted.needs)
 
 
-def _attempt(query: SearchQuery, run: Run, end: float) -> Outcome | InvalidBounds:
+def _attempt(query: SearchQuery, run: Run, end: float) -> Outcome | Dismissal:
     try:
         problem, left = query.problem_at(run.parameters), Deadline.until(end)
         limits = replace(query.options.limits, seconds=left.seconds, since=left.since)
@@ -119,24 +120,20 @@ def _attempt(query: SearchQuery, run: Run, end: float) -> Outcome | InvalidBound
     except _NeedsReference:
         return Outcome(run, lacks_native=True)
     except ModelError as error:
-        return _blame_bounds(query, run, error)
+        if dismissal := _judge(query).dismiss(error, run):
+            return dismissal
+        raise
     if _is_stopped_in_analysis(query, run, result):
         return Outcome(run, bounded=SLOW_ANALYSIS)
-    if unsupported := find_unsupported(query, run.parameters, result):
-        return unsupported
+    if result.violations and (dismissal := _judge(query).dismiss_all(result.violations, run)):
+        return dismissal
     if isinstance(run, Search) and run.stands_for is not None and result.violations:
         return _confirm_on_declared_clusters(query, run, result)
     return Outcome(run, result, is_untraced=not all(violation.found for violation in result.violations), share=share)
 
 
-def _blame_bounds(query: SearchQuery, run: Run, error: ModelError) -> InvalidBounds:
-    """As `blame_bounds`, but an error on shrunk clusters counts if the declared ones have it too."""
-    if isinstance(error, ModelFailed) and isinstance(run, Search) and run.stands_for is not None:
-        error.what += query.describe_changes(run.parameters)
-        if error.found and not error.is_overflow and _replay_on_declared_clusters(run, error.found):
-            raise error
-        return InvalidBounds.after(error)
-    return blame_bounds(error, Bounds.of(query.program, query.protocol), run.parameters)
+def _judge(query: SearchQuery) -> FailureJudge:
+    return FailureJudge(Bounds.of(query.program, query.protocol), query.properties, query.ignored)
 
 
 def _is_stopped_in_analysis(query: SearchQuery, run: Run, result: Result) -> bool:
@@ -150,19 +147,11 @@ def _is_brief(run: Run) -> bool:
     return not isinstance(run, Search) or (run.limit > 0 and not run.is_overtime)
 
 
-def _replay_on_declared_clusters(run: Run, trace: Trace) -> Trace | None:
-    """Return a counterexample on the clusters that a search `stands_for`, if the same steps give one."""
-    if not isinstance(run, Search) or run.stands_for is None:
-        return None
-    sizes = {name: value for name, value in run.stands_for.items() if value != run.parameters[name]}
-    return replay_with_sizes(trace, sizes)
-
-
 def _confirm_on_declared_clusters(query: SearchQuery, run: Search, result: Result) -> Outcome:
     violation = result.violations[0]
     if violation.found is None:
         return Outcome(run, UnconfirmedTrace(result).result, is_untraced=True)
-    trace = _replay_on_declared_clusters(run, violation.found)
+    trace = replay_on_declared_clusters(run, violation.found)
     if not trace:
         what = f"{violation.name} fails, but not by the same steps with the declared clusters"
         warning = f"skipped these bounds: {what}{query.describe_changes(run.parameters)}"

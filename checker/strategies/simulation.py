@@ -19,7 +19,7 @@ from ..engines.native.engine import NativeWalker
 from ..engines.reference import Walker
 from ..runtime.deadline import Deadline
 from .bounds.choices import Bounds
-from .bounds.unsupported import blame_bounds, find_unsupported
+from .bounds.failures import FailureJudge
 from .exhaustive import Engine, run_on_engine
 from .problem import CompiledProblem
 from .query import SearchQuery
@@ -32,18 +32,18 @@ WIDER_BOUNDS_COUNT = 3
 def run_simulation(query: SearchQuery, engine: Engine, walks: WalkOptions, *, wider: bool) -> Result:
     """Take random walks within the protocol's bounds and, if `wider`, within higher ones too."""
     bounds = Bounds.of(query.program, query.protocol, grows=query.begin is None)
+    judge = FailureJudge(bounds, query.properties, query.ignored)
 
     def perform(run: Run, end: float) -> Iterator[Outcome]:
         assert isinstance(run, Walks)
         try:
             result = _walk(query, engine, replace(walks, walks=run.count), query.problem_at(run.parameters))
         except ModelError as error:
-            yield Outcome(run, invalid=blame_bounds(error, bounds, run.parameters).warning)
-            return
-        if invalid := find_unsupported(query, run.parameters, result):
-            yield Outcome(run, invalid=invalid.warning)
+            if (dismissal := judge.dismiss(error, run)) is None:
+                raise
         else:
-            yield Outcome(run, result)
+            dismissal = judge.dismiss_all(result.violations, run)
+        yield Outcome(run, invalid=dismissal.warning) if dismissal else Outcome(run, result)
 
     if not wider:
         return _walk(query, engine, walks, query.problem_at(bounds.given))

@@ -110,6 +110,8 @@ def check_unbounded_with_fallback(
     """Run `check_unbounded`, falling back to bounded messages if it does not apply.
 
     `run` receives the reason for the fallback. A `known_reason` skips the unbounded attempt.
+
+    Raises: `SpuriousTrace` if the options have a target, since only the caller can pass over it.
     """
     if has_messages(compiled.program) and not known_reason:
         try:
@@ -117,11 +119,11 @@ def check_unbounded_with_fallback(
         except UnconfirmedTrace as stopped:
             return stopped.result  # respect the limit or interrupt: a bounded search might even pass
         except SpuriousTrace as spurious:
+            if options.is_target:
+                raise
             if spurious.real is not None and not options.go_on:
                 return spurious.real
-            if not options.is_target:
-                return _with_real(_search_own_network(compiled, run, options, spurious), spurious.real)
-            known_reason = str(spurious)
+            return _with_real(_search_own_network(compiled, run, options, spurious), spurious.real)
         except NotReducible as cause:
             known_reason = str(cause)
     return replace(run(compiled, options, known_reason), bounded=known_reason)

@@ -32,6 +32,15 @@ class OutOfDomainError(Exception):
         self.where = "a value"
         self.field = ""
 
+    @property
+    def excess(self) -> int:
+        """The amount by which a number or a length is too high, or 0 if the value is wrong in another way."""
+        if isinstance(self.domain, IntDomain) and type(self.value) is int:
+            return max(0, self.value - self.domain.hi)
+        if isinstance(self.domain, SequenceDomain) and type(self.value) is tuple:
+            return max(0, len(self.value) - self.domain.most)
+        return 0
+
 
 class Domain(ABC):
     """A finite set of values with a fixed order."""

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from bdb import BdbQuit
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import suppress
 from functools import partial
 from typing import Any, NamedTuple, NoReturn
 
 from ..language import ModelError, Ref
 from ..language.decorators import Disabled
+from ..language.fields import StorageClass
 from ..language.orders import in_every_order
 from ..language.process import Hear, Where
 from ..language.recovery import retransmissions_of
@@ -61,6 +63,9 @@ class LocalTransitions:
     A process sees only its own fields, and most states share the fields of most processes, so results are cached by
     local state. Whether a step is enabled may also depend on `inbox`, which a model that calls `heard` needs.
     `runs` counts the calls of model code, and `lookups` the cached steps that were tried against an inbox.
+
+    Two settings relax literal ranges, and must be made before the first step. A value may exceed its range by `slack`.
+    If it `spares_ghosts`, a ghost field keeps its value instead of leaving its range.
     """
 
     def __init__(self, shape: Shape, view: View, envelopes: EnvelopeIndex) -> None:
@@ -80,6 +85,7 @@ class LocalTransitions:
         }
         self._hear: Hear = _need_inbox
         self.runs = self.lookups = 0
+        self.slack, self.spares_ghosts = 0, False
         self._has_synced = False
         self._known: dict[str, dict[Locals, Locals]] = {}
         self._validated: set[int] = set()
@@ -222,6 +228,14 @@ class LocalTransitions:
         finally:
             seat.hear, seat.on_sync = _need_inbox, bool  # a system is pickled with its views
 
+    def list_receivers(self, step: Step, number: int, fields: Locals, inbox: Inbox | None) -> list[Ref[Any]]:
+        """Return the processes to which a step sends, even if it exceeds a bound or fails afterwards."""
+        self.runs += 1
+        with suppress(StepFailed):
+            if not self.call(step, number, fields, (inbox or Inbox()).hear(self._shape)):
+                return []
+        return [receiver for receiver, _ in self._view.processes[number]._seat.outbox]
+
     def resume(
         self,
         step: Step,
@@ -259,7 +273,10 @@ class LocalTransitions:
         outbox, cut = seat.outbox, seat.cut
         if left == fields and not outbox and not cut:
             return Effect(fields)  # the usual result of a stale message
-        after = self.same(self._shape.refs[number].cluster, freeze_value(left))
+        left = freeze_value(left)
+        if self.spares_ghosts:
+            left = self._keep_ghosts_in_range(number, fields, left)
+        after = self.same(self._shape.refs[number].cluster, left)
         # A loop over a set sends in arbitrary order. The stable sort preserves the order for each receiver.
         outbox.sort(key=lambda posted: self._numbers[posted[0]])
         freeze = self._shape.message_converter.freeze
@@ -274,6 +291,17 @@ class LocalTransitions:
             return Cut(bound)
         return Effect(after, sent, tuple(sorted(cut, key=self._numbers.__getitem__)))
 
+    def _keep_ghosts_in_range(self, number: int, before: Locals, after: Locals) -> Locals:
+        shape, kept = self._shapes[number], list(after)
+        for position, keeping in enumerate(shape.keeping):
+            if keeping is StorageClass.GHOST:
+                try:
+                    shape.fields[position].domain.check(after[position])
+                except OutOfDomainError as error:
+                    if error.excess:
+                        kept[position] = before[position]
+        return tuple(kept)
+
     def same(self, owner: str, fields: Locals) -> Locals:
         """Intern a tuple of fields, so that most comparisons succeed on identity.
 
@@ -286,16 +314,20 @@ class LocalTransitions:
         if id(after) in self._validated:
             return None
         named = self._shapes[number].fields
-        bound = check_changed_fields(step, named, fields, after)
+        bound = check_changed_fields(step, named, fields, after, self.slack)
         if bound is None and all(field.domain.contains(value) for field, value in zip(named, after, strict=True)):
             self._validated.add(id(after))
         return bound
 
     def _check_messages(self, step: Step, sent: tuple[Envelope, ...]) -> str | None:
-        try:
-            return next((bound for bound in map(self._envelopes.exceeded_bound, sent) if bound is not None), None)
-        except (OutOfDomainError, ModelError) as cause:
-            raise StepFailed(step, cause) from cause
+        for envelope in sent:
+            try:
+                if bound := self._envelopes.exceeded_bound(envelope):
+                    return bound
+            except (OutOfDomainError, ModelError) as cause:
+                if not (isinstance(cause, OutOfDomainError) and 0 < cause.excess <= self.slack):
+                    raise StepFailed(step, cause) from cause
+        return None
 
 
 def run_guarded(step: Step, method: Callable[..., None], arguments: tuple[Any, ...]) -> bool:
@@ -311,13 +343,20 @@ def run_guarded(step: Step, method: Callable[..., None], arguments: tuple[Any, .
     return True
 
 
-def check_changed_fields(step: Step, fields: Sequence[NamedDomain], old: Locals, new: Locals) -> str | None:
-    """Return the first parameter bound that a changed field exceeds. Raise `StepFailed` for an invalid value."""
+def check_changed_fields(
+    step: Step, fields: Sequence[NamedDomain], old: Locals, new: Locals, slack: int = 0
+) -> str | None:
+    """Return the first parameter bound that a changed field exceeds.
+
+    Raises: `StepFailed` for an invalid value, unless that exceeds a literal range by at most `slack`.
+    """
     for named, before, after in zip(fields, old, new, strict=True):
         if after is not before:
             try:
                 bound = named.domain.check(after)
             except OutOfDomainError as error:
+                if 0 < error.excess <= slack:
+                    continue
                 error.where = f"{step.process}.{named.name}" if step.process else named.name
                 error.field = named.name
                 raise StepFailed(step, error) from error

@@ -222,7 +222,7 @@ class System(Instance):
         processes = [freeze_value(view.locals(number)) for number in numbers]
         if shared is not left:
             view.load(state)  # a leftover set would compare equal to its frozenset and escape reloading
-        bound = check_changed_fields(step, self.shape.fields, state.shared, shared)
+        bound = check_changed_fields(step, self.shape.fields, state.shared, shared, self.moves.slack)
         if bound:
             return Cut(bound)
         after = state.with_shared(shared)
@@ -306,7 +306,7 @@ class System(Instance):
         if all(map(is_, left, outcome.state.shared)):  # most steps are not worth recording
             return outcome
         shared = self.same("", freeze_value(left))
-        bound = check_changed_fields(step, self.shape.fields, outcome.state.shared, shared)
+        bound = check_changed_fields(step, self.shape.fields, outcome.state.shared, shared, self.moves.slack)
         return Cut(bound) if bound else Outcome(outcome.state.with_shared(shared), outcome.sent)
 
     def broken_assumption(self, state: State) -> str | None:

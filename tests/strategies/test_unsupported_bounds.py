@@ -11,7 +11,7 @@ from quorate.checker.core.runs import Search, Walks
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir import Assert, walk
 from quorate.checker.ir.size_failures import sizes_behind_assertion
-from quorate.checker.strategies.bounds import unsupported
+from quorate.checker.strategies.bounds import remainders
 from quorate.checker.strategies.perform import perform
 
 from ..fuzz.verdicts.work import counted_work
@@ -103,7 +103,7 @@ def test_an_assertion_is_about_the_sizes_if_no_run_can_change_it(statements, exp
     ],
 )
 def test_a_size_is_skipped_only_for_what_cannot_run_there(parts, violated, run, tmp_path):
-    with counted_work(), patch.object(unsupported, "WALKS_PER_SEARCH", 512):
+    with counted_work(), patch.object(remainders, "WALKS_PER_SEARCH", 512):
         outcome = perform(query_of(model(tmp_path, **parts)()), run, math.inf)
     if violated is None:
         assert (outcome.result, outcome.invalid.startswith("skipped these bounds")) == (None, True)
@@ -118,7 +118,7 @@ def test_machine_code_keeps_a_failing_step_where_it_succeeds(tmp_path):
 
 
 def outcome_at(folder, seats, **parts):
-    with counted_work(), patch.object(unsupported, "WALKS_PER_SEARCH", 16):
+    with counted_work(), patch.object(remainders, "WALKS_PER_SEARCH", 16):
         return perform(query_of(model(folder, **parts)()), Search({"seats": seats}, ""), math.inf)
 
 
@@ -197,7 +197,7 @@ class Model(Protocol):
 
 def counted(folder, start="0", left="1", claim="True"):
     protocol = load(folder, COUNTER.format(start=start, left=left, claim=claim)).Model()
-    with counted_work(), patch.object(unsupported, "WALKS_PER_SEARCH", 16):
+    with counted_work(), patch.object(remainders, "WALKS_PER_SEARCH", 16):
         return perform(query_of(protocol), Search({"most": 2}, ""), math.inf)
 
 

@@ -8,7 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from ....traces import Trace
+from ....traces.formatting import format_encoded_step
 from ....traces.show import format_bounds, format_changes
+from ....traces.steps import encode_step
 from ..runs import Log, Outcome, Scope, Search, Walks, covers, is_within
 from .coverage import ANY, Coverage, Parameters
 from .warning import ENGINE_FALLBACKS, TaggedWarning, WarningKind, select_warnings
@@ -37,9 +40,43 @@ def list_gaps(log: Log) -> Iterator[str]:
         cause = (isinstance(outcome.invalid, TaggedWarning) and outcome.invalid.subject) or outcome.invalid
         skipped.setdefault(cause, []).append(outcome)
     yield from (_nearest(outcomes, log).invalid for outcomes in skipped.values())
+    yield from _list_unrefuted(log)
     if capped := [logged.capped for logged in log.outcomes if logged.capped and not logged.run.is_required]:
         yield f"{capped[0]} in {len(capped)} of the optional searches at higher bounds; they cover nothing"
     yield from (logged.run.shortfall for logged in log.outcomes if logged.run.shortfall and not logged.lacks_native)
+
+
+def _list_unrefuted(log: Log) -> Iterator[str]:
+    """Yield a warning for each property that fails at raised bounds, on a trace that no search has ruled out."""
+    suspects: dict[str, list[Outcome]] = {}
+    for number, outcome in enumerate(log.outcomes):
+        is_declared = isinstance(outcome.run, Search) and outcome.run.is_initial  # that is a doubt
+        if outcome.unconfirmed and not is_declared and is_unrefuted(outcome, log.outcomes[number:]):
+            suspects.setdefault(outcome.unconfirmed.violated, []).append(outcome)
+    for outcomes in suspects.values():
+        nearest = _nearest(outcomes, log)
+        assert nearest.unconfirmed is not None
+        changed = format_changes(nearest.run.parameters, log.outcomes[0].run.parameters)
+        yield describe_unrefuted(nearest.unconfirmed, changed)
+
+
+def describe_unrefuted(trace: Trace, changed: str) -> str:
+    """Return the warning for a trace of the unbounded network, if the protocol's own has too many states."""
+    name = trace.violated or "a step"
+    what = (
+        f"{name} fails{changed} if the network can repeat messages; no resend takes the place of the repeat, and the "
+        "protocol's own network has too many states"
+    )
+    advice = "let the handler ignore a repeat, or check those bounds with -p"
+    return describe_undecided(what, trace, advice, subject=f"repeats for {name}")
+
+
+def describe_undecided(what: str, trace: Trace, advice: str, subject: str) -> str:
+    """Return the warning for a failure that an experiment has neither confirmed nor removed, with its steps."""
+    steps = [format_encoded_step(encode_step(trace.system, moment.step)) for moment in trace.moments]
+    numbered = [f"({number}) {step}" for number, step in enumerate(steps) if number or trace.system.shape.initials]
+    run = f"The trace: {' '.join(numbered)}" if numbered else "That is in the initial state."
+    return TaggedWarning(f"skipped these bounds: {what}; {advice}. {run}", WarningKind.SKIPPED_BOUNDS, subject)
 
 
 def _nearest(outcomes: Sequence[Outcome], log: Log) -> Outcome:
@@ -108,14 +145,6 @@ def list_left_out(log: Log, scope: Scope, *, is_final: bool) -> Iterator[str]:
         elif not is_final:
             yield f"a second round: no exhaustive search had {scope.rounds}=2"
     yield from scope.unplanned
-    unrefuted = [outcome for number, outcome in enumerate(log.outcomes) if is_unrefuted(outcome, log.outcomes[number:])]
-    if unrefuted:
-        lowest = _nearest(unrefuted, log)
-        assert lowest.unconfirmed is not None
-        yield (
-            f"a search{format_changes(lowest.run.parameters, scope.given)}: {lowest.unconfirmed.violated or 'a step'} "
-            "fails there if the network can repeat messages, and the protocol's own network has too many states"
-        )
     reduced = [outcome.run.left_out for outcome in log.outcomes if outcome.run.left_out and not outcome.lacks_native]
     yield from list(dict.fromkeys(reduced))[:MAX_LISTED]
     if is_final:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from ....traces.show import format_bounds
+from ....traces.show import format_bounds, pluralise
 from .coverage import ANY, Parameters
 
 
@@ -34,6 +34,8 @@ class RecoveryResult:
     """The highest value of each bound among the sampled states."""
     fallback: str = ""
     """The reason that some states were checked on the slower reference engine, if machine code was wanted."""
+    capacity: int | None = None
+    """The most messages in flight, if the check had to leave the unbounded network and more would add states."""
 
     def __str__(self) -> str:
         if self.certain:
@@ -44,6 +46,8 @@ class RecoveryResult:
         scope = f"all {self.states:,} start states" if self.exhaustive else f"the first {self.states:,} start states"
         if bounds:
             scope += f" ({bounds})"
+        if self.capacity is not None:
+            scope += f" with up to {pluralise(self.capacity, 'message')} in flight"
         if self.sampled:
             scope += f", and {self.sampled:,} sampled at higher bounds"
         if self.fallback:

@@ -109,7 +109,7 @@ def _with_log(result: Result, log: Log, scope: Scope, *, has_failed: bool) -> Re
 def _doubts_about(log: Log, expected: str) -> Iterator[Doubt]:
     """Yield the reasons that these runs are no pass."""
     for number, outcome in enumerate(log.outcomes):
-        # At raised bounds, a trace that the protocol's own network forbids only leaves those bounds out.
+        # At raised bounds, a trace that the protocol's own network forbids is a warning.
         is_declared = isinstance(outcome.run, Search) and outcome.run.is_initial
         if is_declared and is_unrefuted(outcome, log.outcomes[number:]):
             yield doubt_unconfirmed(outcome)

@@ -16,6 +16,8 @@ class WarningKind(Enum):
     VACUOUS_PROPERTY = auto()
     UNTAKEN_LINE = auto()
     """A line that never ran, although it asserts something or changes what a property reads."""
+    SKIPPED_BOUNDS = auto()
+    """A failure at changed bounds that does not count. Its subject is the cause."""
     ENGINE_FALLBACK = auto()
     RARE_FALLBACK = auto()
     """Steps that the reference engine took because that was faster than starting again. No work was removed."""
@@ -48,6 +50,17 @@ class TaggedWarning(str):
 def select_warnings(warnings: Iterable[str], *kinds: WarningKind) -> list[TaggedWarning]:
     """Return the warnings of these kinds."""
     return [warning for warning in warnings if isinstance(warning, TaggedWarning) and warning.kind in kinds]
+
+
+def distinct_causes(warnings: Iterable[str]) -> tuple[str, ...]:
+    """Return the warnings without repeats, and with only the first of those that skip bounds for the same cause."""
+    kept: dict[object, str] = {}
+    for warning in warnings:
+        if isinstance(warning, TaggedWarning) and warning.kind is WarningKind.SKIPPED_BOUNDS and warning.subject:
+            kept.setdefault((warning.kind, warning.subject), warning)
+        else:
+            kept.setdefault(warning, warning)
+    return tuple(kept.values())
 
 
 def drop_warnings(warnings: Iterable[str], kind: WarningKind, subjects: Iterable[str]) -> tuple[str, ...]:

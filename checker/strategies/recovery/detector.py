@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from ....models.semantics import PropertyFailed, State
 from ....models.semantics.recovery import RecoveryChecker, Undecided
+from ....models.semantics.recovery.checker import UnknownStart
 from ....models.semantics.recovery.search import Effort
 from ...core import LimitExceeded, Stop, StopReason
 from ...core.stored_state import StateReader, StoredState
@@ -34,27 +35,22 @@ It goes on in between because a later state of the same stall is often easier to
 class StuckDetector:
     """The `is_target` of a run, which ends it once it `is_spent`. With `is_sample`, it may pass over states.
 
-    If the bounds `are_raised`, a state that is stuck at the end of a literal range shows only that the range is too
-    small for them. The run then ends, and `has_overflow` is set.
-
     `states` counts those that met the precondition. States that differ only in what recovery ignores count as one.
+    `unknown` counts those that need higher bounds, with which their fields are not known. `stuck` is the state at which
+    the latest search ended.
     """
 
-    def __init__(
-        self,
-        checker: RecoveryChecker,
-        is_spent: Callable[[], bool],
-        *,
-        is_sample: bool = False,
-        are_raised: bool = False,
-    ) -> None:
-        self._are_raised, self.has_overflow = are_raised, False
+    def __init__(self, checker: RecoveryChecker, is_spent: Callable[[], bool], *, is_sample: bool = False) -> None:
         self.checker, self._is_spent, self._is_sample = checker, is_spent, is_sample
         self._reads_network = checker.reads_network
-        self.states = self.offered = 0
+        self.states = self.offered = self.unknown = 0
+        self.stuck: State | None = None
+        self.passes_over: Callable[[State], bool] = lambda _: False
+        """Whether a stuck state is known not to end the search. Raises: as `RecoveryChecker.find_stuck`."""
         self.undecided: set[tuple[object, ...]] = set()
         self.example, self.example_number = "", 0
         """The first undecided state as text, and its number among those offered."""
+        self.example_state: State | None = None
         self.failure: PropertyFailed | None = None
         self._reader: StateReader | None = None
         self._checked: set[Hashable] = set()
@@ -74,6 +70,7 @@ class StuckDetector:
             raise LimitExceeded(Stop("the recovery check used up its budget", StopReason.STATES))
         if state.reader is not self._reader:  # the search has started again
             self._reader, self.states, self._checked, self._starts = state.reader, 0, set(), {}
+            self.unknown, self.stuck, self.failure = 0, None, None
             self._local_states = [set() for _ in state.reader.parts(state.stored)]
         if self._is_sample and not self._has_new_local_state(state) and self.offered % SAMPLE_INTERVAL:
             return False
@@ -95,7 +92,9 @@ class StuckDetector:
         """Return whether machine code shows that a state recovers, or need not."""
         first = None
         for number, search in enumerate(self.checker.list_first_searches()):
-            starts = self._starts_for(number, search, state.reader) if isinstance(search, SwitchingSearch) else None
+            if not (isinstance(search, SwitchingSearch) and search.system.states.only_pads):
+                return False
+            starts = self._starts_for(number, search, state.reader)
             dived = starts.check(state) if starts else None
             if dived is None:
                 return False
@@ -121,11 +120,10 @@ class StuckDetector:
         checker = self.checker
         applied, work, seconds = checker.applied, checker.work, work_done()
         try:
-            stuck = checker.find_stuck(state)
-            if stuck is not None and self._are_raised and stuck.meets_overflow():
-                self.has_overflow = True
-                raise LimitExceeded(Stop("a literal range is too small for these bounds", StopReason.STATES))
-            is_stuck = stuck is not None
+            is_stuck = checker.find_stuck(state) is not None and not self.passes_over(state)
+            charge(SECONDS_PER_STEP * (2 + checker.work - work))
+        except UnknownStart:
+            self.unknown, is_stuck = self.unknown + 1, False
             charge(SECONDS_PER_STEP * (2 + checker.work - work))
         except PropertyFailed as failed:
             self.failure, is_stuck = failed, True
@@ -134,6 +132,8 @@ class StuckDetector:
             charge(seconds - work_done())  # MAX_UNDECIDED limits this work, which must not crowd out the other states
             is_stuck = False
         self.states += checker.applied - applied
+        if is_stuck:
+            self.stuck = state
         if self.has_given_up:
             raise LimitExceeded(Stop("too many states are undecided", StopReason.STATES))
         return is_stuck
@@ -141,7 +141,7 @@ class StuckDetector:
     def _note_undecided(self, state: State, undecided: Undecided) -> None:
         if not self.undecided:
             self.example = describe_state(self.checker.system, state, undecided.down)
-            self.example_number = self.offered
+            self.example_number, self.example_state = self.offered, state
         self.undecided.add((state.shared, state.processes, state.network if self._reads_network else None))
         if len(self.undecided) >= THOROUGH_UNDECIDED:
             self.checker.efforts = Effort.SMALL, Effort.SEPARATE

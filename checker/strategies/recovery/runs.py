@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable
 from dataclasses import dataclass, replace
 from functools import partial
 from itertools import count
@@ -11,32 +10,34 @@ from typing import NamedTuple
 
 from ....models.language import ModelError
 from ....models.language.recovery import RecoveryGoal
-from ....models.semantics import System
-from ....models.semantics.recovery import RecoveryChecker, RecoveryScope
+from ....models.semantics import PropertyFailed, State, System
+from ....models.semantics.recovery import RecoveryChecker, RecoveryScope, Undecided
 from ....models.semantics.recovery.search import RecoverySearch
 from ....traces import Trace
-from ...core import COMPLETED, LimitExceeded, ModelFailed, Options, Result, Stop, StopReason, WalkOptions
+from ...core import COMPLETED, LimitExceeded, ModelFailed, Options, Result, Stop, StopReason, Violation, WalkOptions
+from ...core.results.omissions import describe_unrefuted
 from ...core.runs import Outcome, Search, Walks
 from ...core.stored_state import StoredState
 from ...engines.native.engine import NativeWalker
 from ...engines.reference import Walker
 from ...runtime.meter import charge, measuring, work_done
-from ..bounds.unsupported import find_unsupported
+from ..bounds.choices import Bounds
+from ..bounds.failures import Dismissal, Failure, FailureJudge
 from ..exhaustive import Engine, run_on_engine
 from ..problem import CompiledProblem
 from ..query import SearchQuery
-from .detector import StuckDetector
+from ..scheduler import is_violation
+from ..unbounded_network import SpuriousTrace
+from .detector import SECONDS_PER_STEP, StuckDetector
 from .machine_code import MachineSearches
 from .schedule import RecoverySchedule
+from .start_states import Explore, explore_start_states
 
 SETUP_SECONDS = 0.1
 """The nominal price of building the systems of a run."""
 
 LEAST_SECONDS = 0.2
 """The work that a run does however short the user's time budget is."""
-
-Explore = Callable[[CompiledProblem, Options], Result]
-"""Explore a state space, on the network that the goal allows."""
 
 
 class Checked(NamedTuple):
@@ -55,10 +56,16 @@ class Checked(NamedTuple):
     """An undecided state as text, and the trace to it."""
     obstacle: str = ""
     """The reason that it could not use machine code."""
-    has_overflow: bool = False
-    """Whether it ended because a state is stuck at the end of a literal range."""
+    used_up: frozenset[str] = frozenset()
+    """The silent bounds without which no timer would have fired in some state."""
+    unknown: int = 0
+    """The states that were not checked, because their fields at higher bounds are not known."""
+    capacity: int | None = None
+    """As in `Explored`."""
+    warning: str = ""
+    """The warning for a failure that does not count, or that is undecided."""
     error: ModelFailed | None = None
-    """The error that the goal raised."""
+    """The error that the goal raised or, at raised bounds, a step."""
 
 
 @dataclass(frozen=True)
@@ -81,9 +88,20 @@ class GoalRunner:
             except ModelError as error:
                 if isinstance(run, Search) and run.is_initial:
                     raise
-                # Whether the model has to support these bounds is a question for the safety check.
-                outcome = Outcome(run, invalid=error.what, detail=Checked())
+                outcome = self._after_error(run, error)
         return replace(outcome, cost=cost)
+
+    @property
+    def _judge(self) -> FailureJudge:
+        return FailureJudge(Bounds.of(self.query.program, self.query.protocol), (), self.query.ignored, self.goal)
+
+    def _after_error(self, run: Search | Walks, error: ModelError) -> Outcome:
+        dismissal = self._judge.dismiss(error, run)
+        if not isinstance(error, ModelFailed):  # no run has failed, and the bounds are just not claimed
+            return Outcome(run, invalid=error.what, detail=Checked())
+        if dismissal is None:
+            return Outcome(run, invalid=error.what, detail=Checked(error=error))
+        return _skip_bounds(run, dismissal, Checked())
 
     def _check(self, run: Search | Walks) -> Outcome:
         is_initial = isinstance(run, Search) and run.is_initial
@@ -91,27 +109,69 @@ class GoalRunner:
         searches = MachineSearches(self.query.protocol, options, is_running=not is_initial)
         make_search = RecoverySearch if self.engine == "reference" else searches.make
         checker = RecoveryChecker(System(problem.problem.system.protocol), self.goal, self.scope, make_search)
-        is_spent, are_raised = partial(self._is_spent, run), run.parameters != self.query.protocol.parameters
-        detector = StuckDetector(checker, is_spent, is_sample=isinstance(run, Walks), are_raised=are_raised)
-        result = self._explore(run, problem, replace(options, is_target=detector.is_stuck))
-        has_run_out = not result.exhaustive and self._is_spent(run)
-        checked = Checked(detector.states, len(detector.undecided), has_run_out=has_run_out)
-        checked = checked._replace(
-            needed=frozenset(checker.needed), obstacle=searches.obstacle, has_overflow=detector.has_overflow
+        detector = StuckDetector(checker, partial(self._is_spent, run), is_sample=isinstance(run, Walks))
+        outcome = self._find_stuck(run, problem, options, detector)
+        if outcome.invalid and outcome.detail.found is not None:  # another state may be stuck for a real reason
+            detector.passes_over = partial(_may_be_excused, checker)
+            other = self._find_stuck(run, problem, options, detector)
+            outcome = other if is_violation(other) else replace(outcome, detail=outcome.detail._replace(found=None))
+        return replace(outcome, detail=outcome.detail._replace(obstacle=searches.obstacle))
+
+    def _find_stuck(
+        self, run: Search | Walks, problem: CompiledProblem, options: Options, detector: StuckDetector
+    ) -> Outcome:
+        search, targeted = partial(self._explore, run), replace(options, is_target=detector.is_stuck)
+        explored = explore_start_states(search, self.engine, problem, _with_paths(run, targeted), detector)
+        result, checker = explored.result, detector.checker
+        checked = Checked(
+            explored.states,
+            len(detector.undecided),
+            has_run_out=not result.exhaustive and self._is_spent(run),
+            needed=frozenset(checker.needed),
+            used_up=checker.used_up,
+            unknown=detector.unknown,
+            capacity=explored.capacity,
         )
+        if explored.unrefuted is not None:
+            trace = replace(explored.unrefuted, violated=explored.unrefuted.violated or self.goal.name)
+            checked = checked._replace(warning=describe_unrefuted(trace, self.query.describe_changes(run.parameters)))
         if not result.violations:
-            has_own_limit = self.schedule is not None and result.stop_reason in (StopReason.STATES, StopReason.WALKS)
-            is_users_limit = options.limits.states is not None and not has_run_out
-            if not (result.exhaustive or detector.has_given_up or (has_own_limit and not is_users_limit)):
-                checked = checked._replace(stop=Stop(result.reason, result.stop_reason))
-            if detector.undecided:
-                trace = self._find_trace(run, detector.example_number, options)
-                checked = checked._replace(example=detector.example, example_trace=trace)
-        elif result.violations[0].kind == "run":
-            checked = self._with_target(checked, result, detector)
-        elif not is_initial and self._is_left_to_safety(result):
-            return Outcome(run, invalid=result.reason, detail=checked)
+            return Outcome(run, result, detail=self._with_ending(run, checked, result, detector, options))
+        return self._judge_ending(run, result, checked, detector.failure)
+
+    def _judge_ending(
+        self, run: Search | Walks, result: Result, checked: Checked, raised: PropertyFailed | None
+    ) -> Outcome:
+        """Return the outcome of a run that ended at an assertion, at a stuck state, or where the goal `raised`."""
+        violation = result.violations[0]
+        failure: Failure = violation
+        if violation.kind != "run":
+            if self.query.ignored and not (isinstance(run, Search) and run.is_initial):
+                return Outcome(run, invalid=result.reason, detail=checked)  # the safety check has to tell which it is
+        elif raised is not None:
+            failure = ModelFailed(violation.found, raised.cause, raised.name)
+            checked = checked._replace(error=failure)
+        elif violation.found is None:
+            stop = Stop("the search stopped before it had the trace to a stuck state", result.stop_reason)
+            return Outcome(run, result, detail=checked._replace(stop=stop))
+        else:
+            stuck = replace(violation.found, kind="stuck", violated=self.goal.name, recovery=self.scope)
+            checked, failure = checked._replace(found=stuck), Violation(self.goal.name, "stuck", stuck, False)
+        if dismissal := self._judge.dismiss(failure, run):
+            return _skip_bounds(run, dismissal, checked._replace(error=None))
         return Outcome(run, result, detail=checked)
+
+    def _with_ending(
+        self, run: Search | Walks, checked: Checked, result: Result, detector: StuckDetector, options: Options
+    ) -> Checked:
+        """Add the reason that a run without a violation ended early, and its first undecided state."""
+        has_own_limit = self.schedule is not None and result.stop_reason in (StopReason.STATES, StopReason.WALKS)
+        is_users_limit = options.limits.states is not None and not checked.has_run_out
+        if not (result.exhaustive or detector.has_given_up or (has_own_limit and not is_users_limit)):
+            checked = checked._replace(stop=Stop(result.reason, result.stop_reason))
+        if detector.undecided:
+            checked = checked._replace(example=detector.example, example_trace=self._find_trace(run, detector, options))
+        return checked
 
     def _options(self, run: Search | Walks) -> Options:
         options = replace(self.query.options, limits=self.query.options.limits.begun(), brief=True)
@@ -137,35 +197,46 @@ class GoalRunner:
             walks = WalkOptions(run.count, run.steps, run.seed)
             runners = partial(Walker, walks=walks), partial(NativeWalker, walks=walks)
             return run_on_engine(self.engine, problem, options, *runners, walks=True).result()
-        # A state limit makes the native engine record paths in its first pass.
-        return self.explore(
-            problem, replace(options, limits=replace(options.limits, states=options.limits.states or 2**62))
-        )
+        return self.explore(problem, options)
 
-    def _with_target(self, checked: Checked, result: Result, detector: StuckDetector) -> Checked:
-        trace = result.violations[0].found
-        if detector.failure is not None:
-            return checked._replace(error=ModelFailed(trace, detector.failure.cause, self.goal.name))
-        if trace is None:
-            return checked._replace(
-                stop=Stop("the search stopped before it had the trace to a stuck state", result.stop_reason)
-            )
-        return checked._replace(found=trace)
+    def _find_trace(self, run: Search | Walks, detector: StuckDetector, options: Options) -> Trace | None:
+        """Repeat a run up to its first undecided state, and return the trace to that."""
+        numbers, wanted = count(1), detector.example_state
 
-    def _is_left_to_safety(self, result: Result) -> bool:
-        """Return whether a failed assertion at raised bounds is expected, or says only that they are unsupported."""
-        return bool(self.query.ignored) or find_unsupported(self.query, result.parameters, result) is not None
+        def is_target(state: StoredState) -> bool:
+            if next(numbers) > detector.example_number:
+                raise LimitExceeded(Stop.at_states(detector.example_number))
+            return state.decode() == wanted
 
-    def _find_trace(self, run: Search | Walks, number: int, options: Options) -> Trace | None:
-        """Repeat a run up to the state that it offered with this number, and return the trace to it."""
-        numbers = count(1)
-
-        def is_target(_: StoredState) -> bool:
-            offered = next(numbers)
-            if offered > number:
-                raise LimitExceeded(Stop.at_states(number))
-            return offered == number
-
-        options = replace(options, is_target=is_target, limits=options.limits.uncounted)
-        result = self._explore(run, self.query.problem_at(run.parameters), options)
+        options = _with_paths(run, replace(options, is_target=is_target, limits=options.limits.uncounted))
+        try:
+            result = self._explore(run, self.query.problem_at(run.parameters), options)
+        except SpuriousTrace as spurious:
+            return spurious.trace
         return result.violations[0].found if result.violations else None
+
+
+def _with_paths(run: Search | Walks, options: Options) -> Options:
+    """Give a search a state limit, which makes the native engine record paths in its first pass."""
+    if isinstance(run, Walks):
+        return options
+    return replace(options, limits=replace(options.limits, states=options.limits.states or 2**62))
+
+
+def _skip_bounds(run: Search | Walks, dismissal: Dismissal, checked: Checked) -> Outcome:
+    return Outcome(run, invalid=dismissal.warning, detail=checked._replace(warning=dismissal.warning))
+
+
+def _may_be_excused(checker: RecoveryChecker, state: State) -> bool:
+    """Return whether a stuck state is not known to stay stuck with wider ranges, and without a step that fails."""
+    stuck = checker.find_stuck(state)
+    if stuck is None or not stuck.meets_failure:
+        return False
+    work = checker.with_wider_ranges.work
+    try:
+        stuck = checker.with_wider_ranges.find_stuck(state)
+    except (Undecided, PropertyFailed):
+        return True
+    finally:
+        charge(SECONDS_PER_STEP * (checker.with_wider_ranges.work - work))
+    return stuck is None or stuck.search.system.failure is not None

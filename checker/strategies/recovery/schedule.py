@@ -154,7 +154,7 @@ def _limit_lasting_crashes(bounds: Bounds) -> dict[str, int]:
 
 
 def _covers_its_bounds(outcome: Outcome) -> bool:
-    return outcome.is_exhaustive and not outcome.detail.undecided
+    return outcome.is_exhaustive and not (outcome.detail.undecided or outcome.detail.unknown)
 
 
 def _is_fruitless(latest: Sequence[Outcome], rows: int) -> bool:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from ....traces import Trace
+from ....models.semantics import System
 from ....traces.recovery import recovery_checker
 from ....traces.show import pluralise
 from ...core import (
@@ -24,8 +24,9 @@ from ...core import (
 from ...core.results.claims import highest
 from ...core.results.recovery import RecoveryResult
 from ...core.results.verdict import as_sample
-from ...core.results.warning import ENGINE_FALLBACKS, select_warnings
+from ...core.results.warning import ENGINE_FALLBACKS, distinct_causes, select_warnings
 from ...core.runs import Log, Outcome, Run, Search, Walks
+from ...core.symmetry.canonical import Symmetry
 from ..scheduler import Schedule, is_violation
 from .runs import Checked, GoalRunner
 from .undecided import ADVICE
@@ -54,8 +55,11 @@ class StuckSearch:
         assert isinstance(run, Search | Walks)
         yield self._runner.perform(run)
 
-    def result(self, log: Log) -> Result:
-        """Return the result of the initial search, with the verdict on the goal. Raises: `ModelFailed`."""
+    def result(self, log: Log, *, follows_violation: bool = False) -> Result:
+        """Return the result of the initial search, with the verdict on the goal.
+
+        Raises: `ModelFailed`. If the check `follows_violation`, a step that fails at raised bounds is no news.
+        """
         query = self._runner.query
         outcomes = log.outcomes or [Outcome(Search({}, ""), stop=log.stop)]
         initial = outcomes[0].result
@@ -70,18 +74,22 @@ class StuckSearch:
                 raise outcome.detail.error
             if outcome.detail.found is not None:
                 return self._report_stuck(initial, outcomes, outcome)
+        errors = [error for outcome in outcomes if (error := _checked(outcome).error)]
+        if errors and not follows_violation:
+            raise errors[0]
         return self._conclude(initial, outcomes, log)
 
     def _summarise(self, initial: Result, outcomes: Sequence[Outcome]) -> Result:
         """Return the initial result with the coverage of all runs, and no verdict."""
-        best = next((outcome for outcome in reversed(outcomes) if outcome.is_exhaustive), outcomes[0])
+        whole = [outcome for outcome in outcomes if outcome.is_exhaustive and not _checked(outcome).unknown]
+        best = whole[-1] if whole else outcomes[0]
         others = [
             outcome
             for outcome in outcomes
-            if outcome.result is not None and not outcome.is_exhaustive and outcome is not best
+            if outcome.result is not None and outcome is not best and all(outcome is not other for other in whole)
         ]
         undecided = sum(_checked(outcome).undecided for outcome in outcomes)
-        is_exhaustive = best.is_exhaustive and not _checked(best).undecided
+        is_exhaustive = bool(whole) and not _checked(best).undecided
         sampled = [outcome.run.parameters for outcome in others if _checked(outcome).states]
         report = RecoveryResult(
             self._name,
@@ -92,12 +100,13 @@ class StuckSearch:
             undecided,
             sampled_parameters=highest(sampled) if sampled else {},
             fallback=next(filter(None, (_checked(outcome).obstacle for outcome in outcomes)), ""),
+            capacity=_checked(best).capacity,
         )
         fallbacks = tuple(select_warnings(initial.warnings, *ENGINE_FALLBACKS))
         return replace(as_sample(initial), warnings=fallbacks, recovery=(report,))
 
     def _report_stuck(self, initial: Result, outcomes: Sequence[Outcome], found: Outcome) -> Result:
-        name, trace = self._name, self._as_stuck(found.detail.found)
+        name, trace = self._name, verify_and_explain(found.detail.found)
         assert found.result is not None
         is_shortest = found.result.violations[0].shortest
         # A violation ends the other runs wherever they happen to be, so their counts would vary with the load.
@@ -116,11 +125,8 @@ class StuckSearch:
         found = _checked(outcome).found
         if outcome.result is None or found is None or found.length > violation.trace.length:
             return None
-        shorter = Violation(self._name, "stuck", self._as_stuck(found), outcome.result.violations[0].shortest)
+        shorter = Violation(self._name, "stuck", verify_and_explain(found), outcome.result.violations[0].shortest)
         return replace(result, violations=(shorter,), parameters=dict(found.system.protocol.parameters))
-
-    def _as_stuck(self, trace: Trace) -> Trace:
-        return verify_and_explain(replace(trace, kind="stuck", violated=self._name, recovery=self._runner.scope))
 
     def _conclude(self, initial: Result, outcomes: Sequence[Outcome], log: Log) -> Result:
         name, stop = self._name, _find_stop(outcomes, log)
@@ -144,21 +150,34 @@ class StuckSearch:
         result = replace(result, reason=str(report), exhaustive=initial.exhaustive, warnings=warnings)
         return decide(result, passes_on_sample=self._runner.schedule is not None)
 
+    def _has_symmetry(self) -> bool:
+        """Return whether `--symmetry` would merge any states."""
+        query = self._runner.query
+        return bool(Symmetry(System(query.protocol), query.program.asymmetric).orbits)
+
     def _list_caveats(self, outcomes: Sequence[Outcome]) -> Iterator[str]:
         """Yield the warnings for a pass."""
         name, schedule, initial = self._name, self._runner.schedule, _checked(outcomes[0])
         if schedule is not None and schedule.is_cut_short(outcomes):
             yield _SHORT_WARNING
         elif initial.has_run_out:
+            options = "--exactly --symmetry --recovery" if self._has_symmetry() else "--exactly --recovery"
             yield (
                 f"{name} was checked in only the first {initial.states:,} states within the initial bounds; "
-                "to check all, add --exactly --symmetry --recovery, or give a longer --time"
+                f"to check all, add {options}, or give a longer --time"
             )
-        if overflowing := [outcome for outcome in outcomes if _checked(outcome).has_overflow]:
-            changed = self._runner.query.describe_changes(overflowing[0].run.parameters)
+        if initial.unknown:
             yield (
-                f"skipped these bounds: {name} is unreachable because a step would exceed a literal range{changed}; "
-                "if the protocol itself has that limit it is stuck, and otherwise give the range a parameter"
+                f"{name} was not checked in {pluralise(initial.unknown, 'state')} that need higher bounds to recover: "
+                "the model stores values that depend on those bounds, and has too many states to replay each run; "
+                "check it with lower bounds too"
+            )
+        yield from distinct_causes(filter(None, (_checked(outcome).warning for outcome in outcomes)))
+        if used_up := tuple(sorted({name for outcome in outcomes for name in _checked(outcome).used_up})):
+            yield (
+                f"some states reached {name} only because a timer fired after a sender had used up "
+                f"{' or '.join(used_up)}; if only the search has that limit they are stuck, and "
+                f"headroom={used_up!r} in @recovery_goal shows how"
             )
         if needed := tuple(sorted({name for outcome in outcomes for name in _checked(outcome).needed})):
             yield (

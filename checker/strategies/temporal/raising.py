@@ -12,7 +12,7 @@ from ...core.runs import Outcome, Run, Search
 from ...ir.roles import ParameterRole
 from ...runtime.deadline import Deadline
 from ..bounds.choices import Bounds
-from ..bounds.unsupported import blame_bounds
+from ..bounds.failures import FailureJudge
 from ..scheduler import Schedule, Scheduler, Work
 
 FIRST_ROUND_STATES = 500_000
@@ -129,7 +129,9 @@ class TemporalSearch:
         try:
             result = self._check(run.parameters, self._open_names, limits)
         except ModelError as error:
-            yield Outcome(run, invalid=blame_bounds(error, self._bounds, run.parameters).warning)
+            if (dismissal := FailureJudge(self._bounds, properties=()).dismiss(error, run)) is None:
+                raise
+            yield Outcome(run, invalid=dismissal.warning)
             return
         if is_users and result.stop_reason is StopReason.STATES:
             yield Outcome(run, result, capped=Stop.at_states(self._state_limit))

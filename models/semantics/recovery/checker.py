@@ -2,69 +2,32 @@
 
 from __future__ import annotations
 
-from collections import deque
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from contextlib import suppress
-from dataclasses import dataclass, field, replace
-from functools import cached_property
-from itertools import combinations, islice
-from typing import NamedTuple
+from dataclasses import replace
+from functools import cached_property, partial
+from itertools import combinations, filterfalse
 
 from ...language import ModelError, Protocol
 from ...language.faults import byzantine_parameters
 from ...language.parameters import Derived, parameter_type
 from ...language.recovery import RecoveryGoal
 from ..properties import PropertyFailed
+from ..raised_states import NotExtendable
 from ..state import State
 from ..system import System
 from .predicates import Down
 from .scope import UNRESTRICTED, RecoveryScope
 from .search import Effort, RecoverySearch, Undecided
-from .system import OVERFLOW, Point, RecoverySystem
+from .stuck import Certainty, Stuck, leads_to_trap
+from .system import FAILED_STEP, OVERFLOW, Point, RecoverySystem
 
 HEADROOM = 3
 """The amount by which bounds are raised. A state counts as stuck only if twice this amount does not help."""
 
-LATER_STATES = 30
-"""The number of later states that are tried in order to rule out a bound as the cause."""
 
-
-class Certainty(NamedTuple):
-    """Whether a bound could be the reason that a state is stuck.
-
-    It `is_certain` if the state leads to a closed set of states that no bound limits. Otherwise, raising `bounds` by
-    `headroom` did not help, and `doubts` names the other limits that were not ruled out.
-    """
-
-    is_certain: bool
-    headroom: int
-    bounds: tuple[str, ...]
-    doubts: tuple[str, ...]
-
-
-@dataclass(frozen=True)
-class Stuck:
-    """Evidence that a goal is unreachable from a state while the processes in `down` stay down.
-
-    `start` is the state of `search` at which recovery starts.
-    """
-
-    down: Down
-    search: RecoverySearch = field(compare=False, repr=False)
-    start: Point = field(compare=False, repr=False)
-    assess: Callable[[], Certainty] = field(compare=False, repr=False)
-
-    @cached_property
-    def certainty(self) -> Certainty:
-        """The result of `assess`. That takes many searches, which only the state that is reported is worth."""
-        return self.assess()
-
-    def meets_overflow(self) -> bool:
-        """Return whether one of the next steps is left out because it would exceed a literal range."""
-        pruned = self.search.system.pruned
-        pruned.clear()
-        deque(islice(self.search.later_points(self.start), LATER_STATES), 0)
-        return OVERFLOW in pruned
+class UnknownStart(Undecided):
+    """A state needs higher bounds to recover, and it is not known which state its runs reach with them."""
 
 
 class RecoveryChecker:
@@ -73,6 +36,11 @@ class RecoveryChecker:
     The goal's `headroom` and the bounds that prune a step are raised in every search. Silent bounds are raised only for
     a state that does not recover otherwise, since a larger instance is slower and can behave differently. `needed`
     collects those with which such a state did recover. `efforts` are the means that a complete search may use.
+
+    A silent bound that `headroom` does not name may be a limit of the protocol, such as a number of retries. So it may
+    silence a sender after all if a state does not recover otherwise, and `used_up` then names it.
+
+    Values may exceed their literal ranges by `slack`.
     """
 
     def __init__(
@@ -81,19 +49,36 @@ class RecoveryChecker:
         goal: RecoveryGoal,
         scope: RecoveryScope = UNRESTRICTED,
         make_search: Callable[[RecoverySystem], RecoverySearch] = RecoverySearch,
+        slack: int = 0,
     ) -> None:
         self.goal = goal
         self.scope = scope
         self.applied = 0
         self.system = system
         self.efforts = tuple(Effort)
-        self._make_search = make_search
+        self._make_search, self._slack = make_search, slack
         self._kept = byzantine_parameters(type(system.protocol)).union(scope.bounds.thresholds if scope.bounds else ())
         self._raised = set(goal.headroom) - self._kept
         self.needed: set[str] = set()
-        self._searches: dict[tuple[int, frozenset[str]], RecoverySearch] = {}
+        self.used_up: frozenset[str] = frozenset()
+        self._on_senders = self._find_bounds_on_senders()
+        self._searches: dict[tuple[int, frozenset[str], frozenset[str]], RecoverySearch] = {}
         self._earlier_work = 0
         self._known: dict[tuple[object, ...], Stuck | None] = {}
+
+    def _find_bounds_on_senders(self) -> frozenset[str]:
+        """Return the bounds that could let a timer fire by silencing a sender, although they prune no step."""
+        known = self.scope.bounds
+        if self.goal.resets_timer is None:
+            return frozenset()
+        if known is None:
+            return frozenset(self._raised)
+        return known.on_senders & (self._raised if self.goal.headroom else known.counters)
+
+    @cached_property
+    def with_wider_ranges(self) -> RecoveryChecker:
+        """The same test with room above each literal range. Machine code has none, so it uses the reference engine."""
+        return RecoveryChecker(self.system, self.goal, self.scope, slack=2 * HEADROOM)
 
     @property
     def work(self) -> int:
@@ -114,16 +99,69 @@ class RecoveryChecker:
 
     def find_stuck(self, state: State) -> Stuck | None:
         """Return evidence that the state is stuck, or None if it recovers. Raises: `Undecided`, `PropertyFailed`."""
-        near = self._search_with(HEADROOM)
         key = state.shared, state.processes, state.faults, state.network if self.reads_network else None
         if key not in self._known:
-            starts = near.system.starts(state, self.list_choices_of_down(state))
-            self.applied += bool(starts)
-            suspects = [down for down, start in starts.items() if not near.finds_goal_quickly(start)]
-            if self.needed:  # the usual reason for a suspect by now, and cheaper than a complete search
-                suspects = [down for down in suspects if not self._recovers_with(self.needed, state, down)]
-            self._known[key] = self._examine(state, suspects)
+            try:
+                self._known[key] = self._decide(state)
+            except NotExtendable:
+                self._known[key] = self._decide_without_headroom(state)
         return self._known[key]
+
+    def _decide(self, state: State) -> Stuck | None:
+        starts = self._list_starts(self._search_with(HEADROOM), state, self.list_choices_of_down(state))
+        if self.goal.headroom or self.used_up or not self._on_senders:
+            stuck = self._examine(state, self._list_suspects(state, starts))
+        else:
+            stuck = self._examine_limits_on_senders(state, starts)
+        self.applied += bool(starts)
+        return stuck
+
+    def _examine_limits_on_senders(self, state: State, starts: dict[Down, list[Point]]) -> Stuck | None:
+        suspects = self._list_suspects(state, starts)
+        with suppress(Undecided):
+            if self._examine(state, suspects) is None:
+                return None
+        self.used_up, is_shown = self._on_senders, False
+        try:
+            stuck = self._examine(state, suspects)
+            is_shown = stuck is None
+            return stuck
+        finally:
+            if not is_shown:
+                self.used_up = frozenset()
+
+    def _decide_without_headroom(self, state: State) -> None:
+        """Return None if dives reach the goal within the state's own bounds. Raises: `UnknownStart`."""
+        search = self._search_with(0)
+        starts = search.system.starts(state, self.list_choices_of_down(state))
+        for down, start in starts.items():
+            if not search.finds_goal_quickly(start):
+                raise UnknownStart(down)
+        self.applied += bool(starts)
+
+    def _list_suspects(self, state: State, starts: dict[Down, list[Point]]) -> list[Down]:
+        near = self._search_with(HEADROOM)
+        suspects = [down for down, points in starts.items() if not all(map(near.finds_goal_quickly, points))]
+        if self.needed:  # the usual reason for a suspect by now, and cheaper than a complete search
+            return [down for down in suspects if not self._recovers_with(self.needed, state, down)]
+        return suspects
+
+    def _list_starts(self, search: RecoverySearch, state: State, choices: Iterable[Down]) -> dict[Down, list[Point]]:
+        """Return the points of a search that the runs to a state reach, for each choice that meets the precondition.
+
+        Raises: `NotExtendable` if they are not known, unless every guess recovers.
+        """
+        states, are_reached = search.system.states.translate(state, with_messages=self.reads_network)
+        choices, starts = list(choices), dict[Down, list[Point]]()
+        for raised in states:
+            for down, start in search.system.starts(raised, choices).items():
+                if not (are_reached or search.finds_goal_quickly(start)):
+                    raise NotExtendable
+                starts.setdefault(down, []).append(start)
+        return starts
+
+    def _starts_with(self, search: RecoverySearch, state: State, down: Down) -> list[Point]:
+        return self._list_starts(search, state, [down]).get(down, [])
 
     def list_choices_of_down(self, state: State) -> Iterator[Down]:
         """Yield each set of processes that may stay down, whatever the precondition says."""
@@ -135,10 +173,10 @@ class RecoveryChecker:
     def is_stuck_with_messages(self, state: State, down: Down) -> bool:
         """Return whether a state is certain to stay stuck if the messages in flight are not lost."""
         other = RecoveryChecker(self.system, replace(self.goal, reliable=True), self.scope, self._make_search)
-        other.efforts = Effort.SMALL, Effort.SEPARATE
+        other.efforts, other.used_up = (Effort.SMALL, Effort.SEPARATE), self._on_senders - set(self.goal.headroom)
         try:
             return other._examine(state, [down]) is not None
-        except (Undecided, PropertyFailed):
+        except (Undecided, NotExtendable, PropertyFailed):
             return False
 
     def _examine(self, state: State, suspects: list[Down]) -> Stuck | None:
@@ -158,21 +196,24 @@ class RecoveryChecker:
     def _confirm(self, state: State, down: Down, effort: Effort) -> Stuck | None:
         """Search completely at both headrooms, after adding any bound that prunes a step to those raised."""
         near, far = self._search_with(HEADROOM), self._search_with(2 * HEADROOM)
-        near_start, far_start = near.system.start(state, down), far.system.start(state, down)
-        if near_start is None or far_start is None or far.finds_goal_quickly(far_start):
+        near_starts, far_starts = self._starts_with(near, state, down), self._starts_with(far, state, down)
+        if not near_starts or all(map(far.finds_goal_quickly, far_starts)):
             return None
-        for search, start in ((near, near_start), (far, far_start)):
+        stuck_starts = []
+        for search, starts in ((near, near_starts), (far, far_starts)):
             try:
-                if search.can_recover(start, effort):
-                    return None
+                stuck_start = next(filterfalse(partial(search.can_recover, effort=effort), starts), None)
             except Undecided:
                 if self._raise_also(search.system.pruned):
                     return self._confirm(state, down, effort)
                 if self._recovers_with(self._silent_bounds(near), state, down):
                     return None
                 raise
+            if stuck_start is None:
+                return None
             if self._raise_also(search.system.pruned):
                 return self._confirm(state, down, effort)
+            stuck_starts.append(stuck_start)
         silent, raised = self._silent_bounds(near), set(self._raised)
         recovers = self._recovers_with(silent, state, down, is_thorough=True)
         if recovers:
@@ -180,7 +221,7 @@ class RecoveryChecker:
         if raised != self._raised:
             return self._confirm(state, down, effort)
         widest = self._search_with(2 * HEADROOM, silent) if recovers is False else far
-        return self._build_evidence(down, near_start, widest)
+        return self._build_evidence(down, stuck_starts[0], widest)
 
     def _build_evidence(self, down: Down, start: Point, widest: RecoverySearch) -> Stuck:
         """Describe the complete searches from `start` that found no goal, of which `widest` had the highest bounds."""
@@ -189,14 +230,15 @@ class RecoveryChecker:
         is_closed = not near.system.pruned and not far.system.pruned and near.closure == far.closure
 
         def assess() -> Certainty:
-            is_trapped = is_closed or _leads_to_trap(near, far, start)
+            is_trapped = is_closed or leads_to_trap(near, far, start)
             limits = {*(() if is_trapped else pruned), *silent, *(known.silent if known else ())}
             given, highest = self.system.protocol.parameters, widest.system.system.protocol.parameters
             tried = {name for name in limits if name in given and highest[name] >= given[name] + 2 * HEADROOM}
             is_certain = is_trapped and known is not None and not limits
             return Certainty(is_certain, 2 * HEADROOM, tuple(sorted(tried)), tuple(sorted(limits - tried)))
 
-        return Stuck(down, near, start, assess)
+        meets_failure = not {FAILED_STEP, OVERFLOW}.isdisjoint(far.system.pruned | widest.system.pruned)
+        return Stuck(down, near, start, assess, meets_failure)
 
     def _silent_bounds(self, search: RecoverySearch) -> frozenset[str]:
         """Return the bounds that a search may have used up without pruning a step, and that are not raised yet."""
@@ -221,13 +263,13 @@ class RecoveryChecker:
         for headroom in (HEADROOM, 2 * HEADROOM):
             try:
                 search = self._search_with(headroom, silent)
-                start = search.system.start(state, down)
-                if start is None:
+                starts = self._starts_with(search, state, down)
+                if not starts:
                     answer = None
                     continue
-                recovers = search.finds_goal_quickly(start)
+                recovers = all(map(search.finds_goal_quickly, starts))
                 if not recovers and is_thorough and answer is False:
-                    recovers = _can_recover_cheaply(search, start)
+                    recovers = all(_can_recover_cheaply(search, start) for start in starts)
                     if not recovers and self._raise_also(search.system.pruned):
                         return None
                 if recovers:
@@ -248,10 +290,13 @@ class RecoveryChecker:
         return bool(new)
 
     def _search_with(self, headroom: int, silent: Collection[str] = ()) -> RecoverySearch:
-        key = headroom, frozenset(silent)
+        key = headroom, frozenset(silent), self.used_up
         if key not in self._searches:
             protocol = raise_bounds(self.system.protocol, sorted(self._raised.union(silent)), headroom)
-            self._searches[key] = self._make_search(RecoverySystem(protocol, self.goal, self.scope.without))
+            unlimited = sorted(self._on_senders - self.used_up)
+            wider = raise_bounds(protocol, unlimited, HEADROOM) if unlimited else None
+            system = RecoverySystem(protocol, self.goal, self.scope, self.system, wider, self._slack)
+            self._searches[key] = self._make_search(system)
         return self._searches[key]
 
 
@@ -260,22 +305,6 @@ def _can_recover_cheaply(search: RecoverySearch, start: Point) -> bool:
         return search.can_recover(start, Effort.SMALL)
     except Undecided:
         return search.can_recover(start, Effort.SEPARATE)
-
-
-def _leads_to_trap(near: RecoverySearch, far: RecoverySearch, start: Point) -> bool:
-    """Return whether some later state has a search that hits no bound and does not grow with the headroom."""
-    for point in islice(near.later_points(start), LATER_STATES):
-        same = far.system.translate(point, near.system)
-        if _is_closed(near, point) and _is_closed(far, same) and near.closure == far.closure:
-            return True
-    return False
-
-
-def _is_closed(search: RecoverySearch, point: Point) -> bool:
-    try:
-        return not search.can_recover(point, Effort.SMALL) and not search.system.pruned
-    except Undecided:
-        return False
 
 
 def raise_bounds(protocol: Protocol, names: list[str], headroom: int) -> Protocol:

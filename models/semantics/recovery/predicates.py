@@ -14,6 +14,7 @@ from ..properties import PropertyFailed, evaluate_predicate
 from ..state import State, freeze_value
 from ..system import System
 from ..views import View
+from .down import DownFields
 from .watched_view import Read, WatchedView
 
 Down = tuple[Ref[Any], ...]
@@ -23,10 +24,10 @@ Down = tuple[Ref[Any], ...]
 class GoalPredicates:
     """The predicates of a goal. Each takes a state and the processes that stay down. Raises: `PropertyFailed`."""
 
-    def __init__(self, system: System, goal: RecoveryGoal, view: type[View] = View) -> None:
+    def __init__(self, system: System, goal: RecoveryGoal, down_fields: DownFields, view: type[View] = View) -> None:
         cls = type(system.protocol)
         self.ghosts = frozenset(name for name, field in cls._declared.items() if field.keeping is StorageClass.GHOST)
-        self._goal = goal
+        self._goal, self._down_fields = goal, down_fields
         self._down: Collection[Ref[Any]] = ()
         self._view = view(system.shape, system.sent, system.under_way, lambda _, ref: ref in self._down, system.faulty)
         self._shape = system.shape
@@ -35,7 +36,7 @@ class GoalPredicates:
     def load(self, state: State, down: Collection[Ref[Any]]) -> View:
         """Return the view on which the predicates run."""
         self._down = down
-        self._view.load(state)
+        self._view.load(self._down_fields.show(state, down))
         return self._view
 
     def is_reached(self, state: State, down: Collection[Ref[Any]]) -> bool:
@@ -76,8 +77,8 @@ class GoalPredicates:
 class WatchedPredicates(GoalPredicates):
     """The predicates of a goal, which also tell what they have read."""
 
-    def __init__(self, system: System, goal: RecoveryGoal) -> None:
-        super().__init__(system, goal, WatchedView)
+    def __init__(self, system: System, goal: RecoveryGoal, down_fields: DownFields) -> None:
+        super().__init__(system, goal, down_fields, WatchedView)
 
     def take_reads(self) -> list[Read]:
         """Return the fields that were read since the last call, in order and with repetitions."""

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from ..raised_states import StoredBounds
+
 
 class RecoveryBounds(NamedTuple):
     """The parameters that can hinder recovery, as an analysis of the model's IR finds them."""
@@ -18,6 +20,9 @@ class RecoveryBounds(NamedTuple):
     """Pairs of a cluster or derived bound under which pruned steps are counted, and a bound to raise for it."""
     thresholds: frozenset[str] = frozenset()
     """The numbers of Byzantine processes and the quorums that follow from them, which are never raised."""
+    on_senders: frozenset[str] = frozenset()
+    """The silent bounds that can stop a process from sending without pruning its action."""
+    stored: StoredBounds | None = None
 
 
 class RecoveryScope(NamedTuple):

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from enum import Enum, auto
-from functools import cache, cached_property, reduce
+from functools import cache, cached_property, partial, reduce
 from itertools import chain, combinations, tee
 from operator import or_
 from typing import Any, NamedTuple
@@ -17,16 +17,20 @@ from ...language import Bag, Fifo, ModelError, Protocol, Ref
 from ...language.errors import place_of
 from ...language.fields import StorageClass
 from ...language.recovery import RecoveryGoal
-from ..domains import OutOfDomainError
+from ..domains import Domain, IntDomain, OutOfDomainError, SequenceDomain
 from ..faults import ByzantineSemantics
 from ..inbox import Guarded
 from ..local_transitions import Attempt, Effect
+from ..raised_states import RaisedStates
 from ..state import Envelope, Locals, State, pad_maps
 from ..steps import Cut, Outcome, Step, StepFailed
 from ..system import System
+from .down import DownFields
 from .hearing import DEAF, HeardSets, Hearing, Pending
 from .interned import Interned
 from .predicates import Down, GoalPredicates, WatchedPredicates
+from .scope import UNRESTRICTED, RecoveryScope
+from .silenced import SilencedSenders
 from .steps import RecoveryStep, list_recovery_steps
 
 Node = tuple[int, ...]
@@ -94,15 +98,34 @@ Actions = list[tuple[RecoveryStep, Move | Cut]]
 class RecoverySystem:
     """The steps of a protocol that may lead to a goal. `pruned` collects the bounds that removed a step.
 
+    `failure` is the first step that raised an error, other than by exceeding a literal range.
+
     A request counts as accepted once it changes a field that is not a ghost, directly or through the messages that it
     causes. `has_idle_request` is set when one was enabled and changed none directly.
+
+    `origin` is the system whose states it starts from, and `states` translates them. `wider` is as in
+    `SilencedSenders`. Values may exceed their literal ranges by `slack`.
     """
 
-    def __init__(self, protocol: Protocol, goal: RecoveryGoal, without: Iterable[str] = ()) -> None:
-        self.system = System(protocol, without)
+    def __init__(
+        self,
+        protocol: Protocol,
+        goal: RecoveryGoal,
+        scope: RecoveryScope = UNRESTRICTED,
+        origin: System | None = None,
+        wider: Protocol | None = None,
+        slack: int = 0,
+    ) -> None:
+        self.system = System(protocol, scope.without)
+        self.system.moves.slack = slack
+        self.system.moves.spares_ghosts = _has_ghost_with_literal_range(self.system)
         self.goal = goal
-        self.predicates = GoalPredicates(self.system, goal)
         self.steps = list_recovery_steps(self.system, goal)
+        origin, stored = origin or self.system, scope.bounds.stored if scope.bounds else None
+        self.states = RaisedStates(origin, self.system, stored)
+        self.silenced = SilencedSenders(self.system, goal, wider, stored)
+        self.down_fields = DownFields(self.system, origin, has_protocol_steps=bool(self.steps[-1]))
+        self.predicates = GoalPredicates(self.system, goal, self.down_fields)
         network = type(protocol).network
         self.is_ordered = isinstance(network, Fifo)
         self.keeps_messages = self.is_ordered or goal.reliable
@@ -110,13 +133,14 @@ class RecoverySystem:
         copies = network.copies if isinstance(network, Bag) else 1
         self.copies = None if self.is_ordered or copies is None else count(copies, 1)[0]
         self.pruned: set[str] = set()
+        self.failure: StepFailed | None = None
         self.has_idle_request = False
         self.locals, self.messages = Interned[Local](), Interned[Pending]()
         self._shared = len(self.system.refs)
         self._initial = [self.system.shape.shapes[ref.cluster].initial for ref in self.system.refs]
         self._ends = cache(self._find_ends)
         self.lift = cache(self._lift_fields)
-        self._blank = cache(lambda number: self.lift(number, self._initial[number], Status.DOWN))
+        self._take_down = cache(self._lift_down)
         self._hears = self.system.shape.hears
         self.heard_sets, self._deaf = HeardSets(self.system.refs), (DEAF,) * self._shared
         self._heard_bit = cache(lambda message: self.heard_sets.mask([self.messages.value[message]]))
@@ -125,16 +149,20 @@ class RecoverySystem:
         self._own_actions = cache(self._run_actions)
         self._own_receipt = cache(self._run_handler)
         self._receivers = cache(self._find_receivers)
+        self.silenced_receivers = cache(self._find_silenced_receivers)
         self._takes_requests = cache(self._try_requests)
         self.is_goal = cache(self._evaluate_goal)
 
     @cached_property
     def watched_predicates(self) -> WatchedPredicates:
         """The same as `predicates`, but slower, and with a record of the fields that they read."""
-        return WatchedPredicates(self.system, self.goal)
+        return WatchedPredicates(self.system, self.goal, self.down_fields)
 
     def starts(self, state: State, choices: Iterable[Down]) -> dict[Down, Point]:
-        """Return the point at which recovery starts, for each choice that meets the goal's precondition."""
+        """Return the point at which recovery starts, for each choice that meets the goal's precondition.
+
+        The state must be one of this system, except that its maps may lack keys which have the default.
+        """
         faulty = self.system.faulty(state)
         statuses = (Status.FAULTY if ref in faulty else Status.FRESH for ref in self.system.refs)
         lifted = map(self.lift, range(self._shared), state.processes, statuses)
@@ -147,9 +175,8 @@ class RecoverySystem:
         return self.starts(state, [down]).get(down)
 
     def _start(self, state: State, node: Node, down: Down) -> Point:
-        # Nothing depends on the fields of a process that is down, so resetting them merges many start states.
-        blank = {self.system.number(ref) for ref in down}
-        node = tuple(self._blank(i) if i in blank else n for i, n in enumerate(node))
+        absent = {self.system.number(ref) for ref in down}
+        node = tuple(self._take_down(local) if number in absent else local for number, local in enumerate(node))
         held = self.system.network_semantics.contents(state.network) if self.keeps_messages else ()
         point = self._post(node, (), tuple(self.messages[Pending(envelope)] for envelope in held))
         if self.goal.forwarded:
@@ -158,6 +185,10 @@ class RecoverySystem:
             )
             point = (*point[0][:-1], self._add_heard(point[0][-1], signatures)), point[1]
         return point[0], self.normalise(point[1])
+
+    def _lift_down(self, local: int) -> int:
+        number, fields, _, _ = self.locals.value[local]
+        return self.lift(number, self.down_fields.take_down(number, fields), Status.DOWN)
 
     def _find_signatures(self, state: State, node: Node, down: Down) -> Iterator[Envelope]:
         """Yield every signature, real or forged, of the messages that the goal says are forwarded."""
@@ -247,23 +278,36 @@ class RecoverySystem:
     def is_timer_reset(self, node: Node, number: int, with_fewer_senders: bool = False) -> bool:
         """Return whether the goal's timer rule disables the timers of a process.
 
-        With the option, it must also do so for each subset of the senders, which hearing less could leave.
+        With the option, it must also do so for each subset of the senders, which hearing less could leave. Reaching a
+        bound must not let a timer fire, so the rule is also asked about the senders that a bound has silenced.
         """
         if self.goal.resets_timer is None or number == self._shared:
             return False
-        reached = zip(self.system.refs, node, map(self._receivers, node, self.hearings(node)), strict=False)
-        senders = [ref for ref, local, receivers in reached if local != node[number] and number in receivers]
-        state, down = self.decode(node), self.down(node)
-        least = 0 if with_fewer_senders and self._hears else len(senders)
-        for count in range(least, len(senders) + 1):
-            for some in combinations(senders, count):
-                if not self.predicates.resets_timer(state, down, number, frozenset(some)):
-                    return False
-        return True
+        hearings = self.hearings(node)
+        senders = self._list_senders(node, number, map(self._receivers, node, hearings))
+        resets = partial(self.predicates.resets_timer, self.decode(node), self.down(node), number)
+        if with_fewer_senders and self._hears:
+            subsets = (some for count in range(len(senders) + 1) for some in combinations(senders, count))
+            return all(resets(frozenset(some)) for some in subsets)
+        if resets(frozenset(senders)):
+            return True
+        silenced = self._list_senders(node, number, map(self.silenced_receivers, node, hearings))
+        return not set(silenced) <= set(senders) and resets(frozenset([*senders, *silenced]))
+
+    def _list_senders(self, node: Node, number: int, receivers: Iterable[set[int]]) -> list[Ref[Any]]:
+        reached = zip(self.system.refs, node, receivers, strict=False)
+        return [ref for ref, local, targets in reached if local != node[number] and number in targets]
 
     def _find_receivers(self, local: int, hearing: Hearing) -> set[int]:
         moves = (move for _, move in self._own_actions(local, hearing) if isinstance(move, Move))
         return {self._ends(message)[1] for move in moves for message in move.sent}
+
+    def _find_silenced_receivers(self, local: int, hearing: Hearing) -> set[int]:
+        number, fields, status, _ = self.locals.value[local]
+        is_pruned = any(isinstance(move, Cut) for _, move in self._own_actions(local, hearing))
+        if status in _ABSENT or not (is_pruned or self.silenced.has_silent_bounds):
+            return set()
+        return self.silenced.find_receivers(number, fields, hearing.inbox, takes_requests=status not in _BUSY)
 
     def _unless_pruned(self, move: Move | Cut | None) -> Move | None:
         if isinstance(move, Cut):
@@ -340,12 +384,18 @@ class RecoverySystem:
         relays: bool = False,
     ) -> Move | Cut:
         if not isinstance(effect, Effect):
-            return effect if isinstance(effect, Cut) else _prune(effect)
+            return effect if isinstance(effect, Cut) else self._prune(effect)
         if status in _BUSY and not self._takes_requests(number, effect.fields, hearing):
             status = _RELEASED[status]
         sent = tuple([self.messages[Pending(envelope, relays)] for envelope in effect.sent])
         local = self.locals[Local(number, effect.fields, status)]
         return Move(step, number, local, sent, tuple(map(self.system.number, effect.cut)))
+
+    def _prune(self, failed: StepFailed) -> Cut:
+        if isinstance(failed.cause, OutOfDomainError) and failed.cause.excess:
+            return Cut(OVERFLOW)
+        self.failure = self.failure or failed
+        return Cut(FAILED_STEP)
 
     def _try_requests(self, number: int, fields: Locals, hearing: Hearing) -> bool:
         probes = (step.step for step in self.steps[number] if step.is_probe)
@@ -364,7 +414,7 @@ class RecoverySystem:
         self.system.moves.runs += 1
         tried = self.system.run_protocol_step(self.decode(node), action.step)
         if isinstance(tried, StepFailed):
-            return _prune(tried)
+            return self._prune(tried)
         if not isinstance(tried, Outcome):
             return tried
         local = self.lift_shared(tried.state.shared, status, heard)
@@ -434,5 +484,15 @@ class RecoverySystem:
         return tuple(m for at, m in enumerate(ordered) if copies is None or at < copies or ordered[at - copies] != m)
 
 
-def _prune(failed: StepFailed) -> Cut:
-    return Cut(OVERFLOW if isinstance(failed.cause, OutOfDomainError) else FAILED_STEP)
+def _has_ghost_with_literal_range(system: System) -> bool:
+    for shape in system.shape.shapes.values():
+        for field, keeping in zip(shape.fields, shape.keeping, strict=True):
+            if keeping is StorageClass.GHOST and _has_literal_range(field.domain):
+                return True
+    return False
+
+
+def _has_literal_range(domain: Domain) -> bool:
+    if isinstance(domain, IntDomain | SequenceDomain) and domain.bound is None:
+        return True
+    return any(map(_has_literal_range, domain.parts))

@@ -53,15 +53,18 @@ APPLICABLE = 56
 """A digest of the choices that met the precondition in the last start state, or 0 if none did."""
 LOSSES = 57
 """Zero, or a random number that selects the messages which the next `deliver_all` holds back."""
+HAS_SILENT_BOUNDS, SPARES_GHOSTS = 58, 59
+"""These describe the model, as `SilencedSenders.has_silent_bounds` and `LocalTransitions.spares_ghosts` do."""
 PRUNED = 64
 """A flag for each status with which a step was left out."""
 
 # The reasons in STOPPED.
 IS_FULL, NEEDS_REFERENCE, IS_ABORTED = 1, 2, 3
 
-# A row of OWNERS. GHOSTS has a flag for each cell, and BLANK is the initial record.
-BASE, MOVES, MOVE_COUNT, BLANK, GHOSTS = range(5)
-OWNER_CELLS = 5
+# A row of OWNERS. GHOSTS has a flag for each cell, and BLANK is the initial record. KEPT flags the cells that
+# a process keeps while it is down, and is 0 if there are none.
+BASE, MOVES, MOVE_COUNT, BLANK, GHOSTS, KEPT = range(6)
+OWNER_CELLS = 6
 
 # A move is an action with its arguments. POSITION is its index in `RecoverySystem.steps`.
 METHOD, ROLES, ARGUMENTS, POSITION = range(4)
@@ -115,7 +118,7 @@ IS_REACHED, APPLIES, FORWARDED, RESETS_TIMER = range(4)
 READ_OWNER_AT, READ_OFFSET_AT, READ_MASK = 40, 20, (1 << 20) - 1
 
 # Requests to Python.
-EVALUATE, CHECK_STEP, CHECK_DIVE, RENAME, POLL = range(5)
+EVALUATE, CHECK_STEP, CHECK_DIVE, RENAME, LIST_SILENCED, POLL = range(6)
 
 # The modes of a complete search.
 POOLED, SYNCHRONOUS, INTERLEAVED = range(3)

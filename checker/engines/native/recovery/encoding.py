@@ -47,8 +47,17 @@ class Encoding:
         else:
             shape = self._system.system.shape.shapes[self._refs[owner].cluster]
             is_ghost = [keeping is StorageClass.GHOST for keeping in shape.keeping]
+        return self._flag_cells(owner, is_ghost)
+
+    def list_kept_cells(self, owner: int) -> list[int]:
+        """Return a flag for each cell that a process keeps while it is down, or nothing for the protocol."""
+        if owner == len(self._refs):
+            return []
+        return self._flag_cells(owner, self._system.down_fields.kept[self._refs[owner].cluster])
+
+    def _flag_cells(self, owner: int, of_fields: Sequence[bool]) -> list[int]:
         flags = []
-        for flag, (_, rep) in zip(is_ghost, self.layouts[owner].fields.values(), strict=True):
+        for flag, (_, rep) in zip(of_fields, self.layouts[owner].fields.values(), strict=True):
             flags += rep.cells * [int(flag)]
         return flags
 

@@ -164,6 +164,8 @@ class Machine:
             return self._evaluate(point, first, second)
         if request == cells.RENAME:
             return self._permutations.rename(first, second)
+        if request == cells.LIST_SILENCED:
+            return self._list_silenced(point, first)
         if request == cells.CHECK_STEP:
             self._crosscheck.compare_step(point, first, second, third, hears_requests=not self._notes[note.IGNORED])
         elif request == cells.CHECK_DIVE:
@@ -175,6 +177,12 @@ class Machine:
             self._options.limits.time.check(Statistics())
             self._options.progress(Statistics(within="recovery"))
         return 0
+
+    def _list_silenced(self, point: int, number: int) -> int:
+        charge(2 * SECONDS_PER_REQUEST)
+        node, _ = self.encoding.read_point(point)
+        receivers = self.system.silenced_receivers(node[number], self.system.hearings(node)[number])
+        return sum(1 << receiver for receiver in receivers)
 
     def _evaluate(self, point: int, question: int, senders: int) -> int:
         """Return the answer of a predicate, and list the fields that it read."""

@@ -44,6 +44,8 @@ def describe_system(system: RecoverySystem, compiled: CompiledSteps, workspace: 
         cells.NEEDS_PROBE: goal.probe,
         cells.HAS_PRECONDITION: goal.when is not None,
         cells.HAS_TIMER_RULE: goal.resets_timer is not None,
+        cells.HAS_SILENT_BOUNDS: system.silenced.has_silent_bounds,
+        cells.SPARES_GHOSTS: system.system.moves.spares_ghosts,
         cells.FORWARDS: goal.forwarded is not None,
         cells.COPIES: system.copies or 0,
     }
@@ -98,6 +100,8 @@ def _list_owners(
             moves += method, roles, workspace.store(_flatten_arguments(compiled, step)), position
         ghosts = workspace.store(encoding.list_ghost_cells(owner))
         yield from (bases[owner], workspace.store(moves), len(steps), encoding.lift(owner, blanks[owner]), ghosts)
+        kept = encoding.list_kept_cells(owner)
+        yield workspace.store(kept) if any(kept) else 0
 
 
 def _find_method(compiled: CompiledSteps, cluster: str, method: str | int) -> int:

@@ -30,6 +30,8 @@ from ..cells import (
     IS_FAULTY,
     IS_REPLAYED,
     KEEPS_MESSAGES,
+    KEPT,
+    KEY,
     LENGTH,
     LOCALS,
     LOG_LENGTH,
@@ -89,7 +91,7 @@ def begin_recovery(c: Words, start: Words, point: Words) -> Word:
     """Reset the processes that stay down, and add the messages that are kept or forwarded."""
     for number in range(c[PROCESSES]):
         if c[DOWN] >> number & 1:
-            point[LOCALS + number] = owner_cell(c, number, BLANK) << STATUS_BITS | IS_DOWN
+            point[LOCALS + number] = take_down(c, number, start[START_RECORDS + number]) << STATUS_BITS | IS_DOWN
     point[SIZE] = c[QUEUE]
     point[HEARD_ENTRY] = 0
     forwarded = ask(c, point, FORWARDED, 0) if c[FORWARDS] else 0
@@ -110,6 +112,20 @@ def begin_recovery(c: Words, start: Words, point: Words) -> Word:
             add_heard(c, content << CONTENT_AT | c[content] >> TAG_BITS << KIND_AT, c[FAULTY])
     close_heard(c, point)
     return normalise(c, point, c[COPIES])
+
+
+@kernel
+def take_down(c: Words, number: Word, record: Word) -> Word:
+    """Return the record of a process after it has gone down."""
+    blank = owner_cell(c, number, BLANK)
+    kept = owner_cell(c, number, KEPT)
+    if kept == 0:
+        return blank
+    key = at(c, c[KEY])
+    key[0] = c[record]
+    for cell in range(1, c[record + LENGTH]):
+        key[cell] = c[record + cell] if c[kept + cell - 1] else c[blank + cell]
+    return intern(c, key, c[record + LENGTH])
 
 
 @kernel
@@ -188,4 +204,4 @@ def advance(c: Words, depth: Word, after: Words) -> Word:
     return 0
 
 
-KERNELS = (check_start, begin_recovery, is_listed, finds_goal_quickly, dive, advance)
+KERNELS = (check_start, begin_recovery, take_down, is_listed, finds_goal_quickly, dive, advance)

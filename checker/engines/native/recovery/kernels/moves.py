@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ...contract import HASH_TWO, LOCAL_DISABLED, LOCAL_UNSURE
+from ...contract import HASH_TWO, LOCAL_DISABLED, LOCAL_FAILED, LOCAL_UNSURE
 from ...dialect.intrinsics import Word, Words, at, copy, kernel, lshr, mul, urem
 from ...recovery_notes import RELAYS
 from ..cells import (
@@ -14,16 +14,20 @@ from ..cells import (
     FIRST_TIMER,
     FRESH,
     HAS_IDLE_REQUEST,
+    HAS_SILENT_BOUNDS,
     HAS_TIMER_RULE,
     HEARS,
     IS_RESET,
     KEEPS_MESSAGES,
+    KEY,
     LENGTH,
+    LIST_SILENCED,
     LOCALS,
     LOG,
     LOG_LENGTH,
     LOSSES,
     LUCK,
+    MARK,
     MAX_DELIVERIES,
     MAY_FIRE,
     MESSAGES,
@@ -38,6 +42,7 @@ from ..cells import (
     PROBED,
     PROCESSES,
     PRUNED,
+    QUESTION,
     QUEUE,
     RECEIVERS,
     RELAYED,
@@ -46,16 +51,18 @@ from ..cells import (
     ROLES,
     SERVED,
     SIZE,
+    SPARES_GHOSTS,
     STATUS,
     STATUS_BITS,
     STOPPED,
+    TAG_BITS,
     TIMER,
     TIMERS,
     TURN,
 )
 from .effects import list_candidates, receipt_effect, receiver_of, run_step
 from .network import close_heard, disconnect_peers, is_absent, is_blocked, normalise, open_heard, post, remove_message
-from .pool import is_stopped, stop
+from .pool import call_python, intern, is_stopped, stop
 from .questions import ask, has_accepted
 
 MAX_LOG = 2**15
@@ -73,6 +80,8 @@ def resolve(c: Words, point: Words, record: Word, step: Word, cached: Word) -> W
     effect = run_step(c, point, record, step, 0) if cached == ASKS else cached
     # To leave such a step out could let a timer fire, or release a process for another request.
     if effect == LOCAL_UNSURE:
+        stop(c, NEEDS_REFERENCE)
+    if effect == LOCAL_FAILED and c[SPARES_GHOSTS]:  # the cause may be the range of a ghost field
         stop(c, NEEDS_REFERENCE)
     return effect
 
@@ -175,6 +184,39 @@ def sends_to(c: Words, point: Words, sender: Word, receiver: Word) -> Word:
 
 
 @kernel
+def has_pruned_action(c: Words, point: Words, number: Word) -> Word:
+    """Return whether an action of a process exceeds a bound or fails."""
+    record = point[LOCALS + number] >> STATUS_BITS
+    candidates = list_candidates(c, point, record)
+    for pair in range(c[candidates + LENGTH] >> 1):
+        move = c[candidates + 1 + 2 * pair]
+        if c[move + ROLES] & PROBE == 0 or is_busy(point[LOCALS + number] & STATUS) == 0:
+            effect = resolve(c, point, record, move, c[candidates + 2 + 2 * pair])
+            if effect < FIRST_ENTRY and effect != LOCAL_DISABLED:
+                return 1
+    return 0
+
+
+@kernel
+def silenced_receivers(c: Words, point: Words, number: Word) -> Word:
+    """Return the mask of the processes to which one would send, were it not for a bound."""
+    if (c[HAS_SILENT_BOUNDS] == 0 and has_pruned_action(c, point, number) == 0) or is_stopped(c):
+        return 0
+    if c[HEARS]:
+        return call_python(c, LIST_SILENCED, point, number, 0, 0)
+    key = at(c, c[KEY])
+    key[0] = point[LOCALS + number] >> STATUS_BITS << TAG_BITS | QUESTION
+    key[1] = is_busy(point[LOCALS + number] & STATUS)
+    entry = intern(c, key, 2)
+    if c[entry + MARK] == 0:
+        receivers = call_python(c, LIST_SILENCED, point, number, 0, 0)
+        if is_stopped(c):
+            return 0
+        c[entry + MARK] = ~receivers
+    return ~c[entry + MARK]
+
+
+@kernel
 def is_timer_reset(c: Words, point: Words, number: Word) -> Word:
     """Return whether the timer rule disables the timers of a process."""
     if c[HAS_TIMER_RULE] == 0 or number == c[PROCESSES]:
@@ -189,7 +231,13 @@ def is_timer_reset(c: Words, point: Words, number: Word) -> Word:
         if some == 0 or c[MODE] != POOLED or c[HEARS] == 0:
             return 1
         some = some - 1 & senders
-    return 0
+    if c[MODE] == POOLED and c[HEARS]:
+        return 0
+    silenced = 0
+    for other in range(c[PROCESSES]):
+        if other != number and is_absent(point, other) == 0 and senders >> other & 1 == 0:
+            silenced |= (silenced_receivers(c, point, other) >> number & 1) << other
+    return silenced != 0 and ask(c, point, RESETS_TIMER + number, senders | silenced) != 0
 
 
 @kernel
@@ -286,5 +334,6 @@ def deliver_all(c: Words, point: Words) -> Word:
 
 KERNELS = (
     *(is_busy, resolve, is_taken, takes_requests, apply_effect, continue_step, take_action),
-    *(sends_to, is_timer_reset, log_step, begin_frame, next_action, deliver, deliver_all),
+    *(sends_to, has_pruned_action, silenced_receivers, is_timer_reset),
+    *(log_step, begin_frame, next_action, deliver, deliver_all),
 )

@@ -1,0 +1,272 @@
+"""Decide whether a failure at changed bounds counts, or says only that the model is not meant for those bounds.
+
+    only(self.peers)     # fails with three nodes, and succeeds with the declared two: the size is to blame
+    votes[len(votes)]    # fails in a tie, which the declared three voters never have: it counts
+
+The source can only suggest an explanation. A failure is dismissed once an experiment has removed it, and every other
+counts as it would at the declared bounds. If the experiment is undecided, the warning shows the trace.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from ....models.language import ModelError, Place, Protocol, rank
+from ....models.language.never import NeverInvariant
+from ....models.language.protocol import as_instance_of, with_never
+from ....models.language.recovery import RecoveryGoal
+from ....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, System
+from ....models.semantics.evaluator import violated_properties
+from ....models.semantics.properties import properties
+from ....models.semantics.recovery import Undecided
+from ....traces import Trace
+from ....traces.recovery import recovery_checker
+from ....traces.show import format_bounds, format_changes
+from ...core import ModelFailed, Parameters, Violation, assertion_place
+from ...core.results.omissions import describe_undecided
+from ...core.results.warning import TaggedWarning, WarningKind
+from ...core.runs import Run, Search
+from ...frontend import compile_model
+from ...ir import Program
+from ...ir.size_failures import (
+    find_deciding_line,
+    has_line,
+    is_explicit_failure,
+    sizes_behind_assertion,
+    sizes_behind_assignment,
+    sizes_behind_exception,
+)
+from ...reduction.abstraction import abstract_network
+from ..traces.declared_clusters import replay_with_sizes
+from .choices import Bounds
+from .experiments import OperationSearch, find_violation_with_wider_ranges
+
+FITS_HINT = "if the model is not meant for them, declare that with @fits"
+
+STEPS_AT_DECLARED_BOUNDS, STEPS_AT_OTHER_BOUNDS = 40_000, 4_000
+"""The limits of the search for an operation. With other bounds raised, it would seldom reach all states."""
+
+Failure = ModelError | Violation
+
+
+class Dismissal(NamedTuple):
+    """The warning for bounds at which a failure does not count."""
+
+    warning: str
+    traces: tuple[Trace, ...] = ()
+    """The runs in which a step or property fails."""
+
+
+class _Site(NamedTuple):
+    """An operation that fails in a run at `parameters`, and the `sizes` that may be to blame."""
+
+    what: str
+    place: Place
+    operation: Place
+    """The code that must run at the declared sizes. For a `raise`, that is the test before it."""
+    sizes: Collection[str]
+    parameters: Parameters
+    trace: Trace | None
+    is_only_suspected: bool = False
+    """Whether the operation may also depend on the run."""
+
+
+@dataclass(frozen=True)
+class FailureJudge:
+    """The judge of the runs of one check. That has these `properties`, or a `goal`, and expects the `ignored` one."""
+
+    bounds: Bounds
+    properties: Collection[str] | None = None
+    ignored: str = ""
+    goal: RecoveryGoal | None = None
+
+    def dismiss(self, failure: Failure, run: Run) -> Dismissal | None:
+        """Return the reason that a failure in a run does not count, or None if it does.
+
+        The message of an error gains the changed bounds.
+        """
+        changed = format_changes(run.parameters, self.bounds.given)
+        if not changed:
+            return None
+        if isinstance(failure, Violation):
+            return self._dismiss_violation(failure, changed)
+        if not isinstance(failure, ModelFailed):  # the model cannot even be built
+            return _skip(f"{failure.what}{changed}", failure.code)
+        failure.what += changed
+        if isinstance(run, Search) and run.stands_for is not None:
+            if failure.found and not failure.is_overflow and replay_on_declared_clusters(run, failure.found):
+                return None
+            return _skip(f"{failure.what}; {FITS_HINT}", failure.place, failure.found)
+        if failure.is_overflow:
+            return self._widen_range(failure)
+        return self._run_at_declared_sizes(self._locate_error(failure, failure.found, run.parameters))
+
+    def dismiss_all(self, violations: Collection[Violation], run: Run) -> Dismissal | None:
+        """Return one dismissal for those violations of a run that do not count. Its remainder finds any others."""
+        dismissals, has_counting = [], False
+        for violation in violations:
+            if dismissal := self.dismiss(violation, run):
+                dismissals.append(dismissal)
+            elif violation.name != self.ignored:
+                has_counting = True
+        # The remainder of a run leaves out the step of an assertion, which another violation may need.
+        has_assertion = any(trace.kind == "assertion" for dismissal in dismissals for trace in dismissal.traces)
+        if not dismissals or (has_counting and has_assertion):
+            return None
+        return Dismissal(dismissals[0].warning, tuple(trace for dismissal in dismissals for trace in dismissal.traces))
+
+    def _dismiss_violation(self, violation: Violation, changed: str) -> Dismissal | None:
+        trace = violation.found
+        if trace is None:
+            return None
+        if trace.kind == "stuck":
+            return self._recover_with_wider_ranges(trace, changed)
+        if trace.kind == "assertion":
+            place = assertion_place(trace)
+            if place is None or violation.name == self.ignored:
+                return None
+            what, parameters = f"an assertion about the sizes fails{changed}", trace.system.protocol.parameters
+            program = self.bounds.program
+            sizes = self._changed(parameters, self._sizes_behind_assertion(program, place, trace))
+            if not sizes and _fails_in_every_initial_state(trace):
+                sizes = self._changed(parameters, parameters)
+            site = _Site(what, place, find_deciding_line(program, place), sizes, parameters, trace)
+            return self._run_at_declared_sizes(site)
+        # The check has evaluated it in the initial states of the declared bounds, where it holds.
+        if _fails_in_every_initial_state(trace):
+            cause = f"{violation.name} fails in every initial state"
+            return _skip(f"{cause}{changed}; {FITS_HINT}", cause, trace)
+        return None
+
+    def _widen_range(self, error: ModelFailed) -> Dismissal | None:
+        """Dismiss an overflow, unless the value that does not fit would violate a property."""
+        if error.found and (violated := find_violation_with_wider_ranges(error.found, self.properties, self.ignored)):
+            error.because = f"a wider range would not help: {violated} is then violated"
+            error.instead = "correct the steps that lead to this value"
+            return None
+        return _skip(error.what, error.place, error.found)
+
+    def _recover_with_wider_ranges(self, trace: Trace, changed: str) -> Dismissal | None:
+        """Dismiss a stuck state if a step fails on the way to the goal, and only because of the bounds."""
+        name, state = trace.violated, trace.moments[-1].state
+        assert state is not None
+        checker = recovery_checker(trace.system, name, trace.recovery)
+        stuck = checker.find_stuck(state)
+        if stuck is None or not stuck.meets_failure:
+            return None
+        advice = "if the protocol itself has that limit it is stuck, and otherwise give the range a parameter"
+        try:
+            stuck = checker.with_wider_ranges.find_stuck(state)
+        except (Undecided, PropertyFailed):
+            what = f"{name} is unreachable{changed}, and the search with wider literal ranges did not finish"
+            return Dismissal(describe_undecided(what, trace, advice, subject=f"wider ranges for {name}"))
+        if stuck is None:
+            return _skip(f"{name} is unreachable because a step would exceed a literal range{changed}; {advice}", name)
+        if (failed := stuck.search.system.failure) is None:
+            return None
+        error = ModelFailed(None, failed.cause, failed.step.name)
+        error.what += changed
+        return self._run_at_declared_sizes(self._locate_error(error, trace, trace.system.protocol.parameters))
+
+    def _locate_error(self, error: ModelFailed, trace: Trace | None, parameters: Parameters) -> _Site | None:
+        place, given = error.place, self.bounds.given
+        if place is None:
+            return None
+        program, site = self.bounds.program, _Site(error.what, place, place, (), parameters, trace)
+        if trace is not None and trace.kind == "run":  # it ends in a state in which the goal raises the error
+            if (with_goal := self._compile_goal(place)) is None:
+                return site._replace(sizes=self._changed(parameters, self.bounds.clusters), is_only_suspected=True)
+            program = with_goal
+        is_explicit = is_explicit_failure(program, place)
+        if is_explicit:
+            sizes = self._sizes_behind_assertion(program, place, trace)
+            site = site._replace(operation=find_deciding_line(program, place))
+        elif error.is_underflow:
+            sizes = sizes_behind_assignment(program, place)
+            site = site._replace(operation=Place(place.file, place.line, 0))
+        else:
+            sizes = sizes_behind_exception(program, place)
+        if not is_explicit:
+            # Code that takes the first of its peers is not written for a single node, whatever else it reads.
+            sizes |= {name for name in self.bounds.clusters if parameters[name] < given[name]}
+        if trace is not None and trace.kind == "error" and _fails_in_every_initial_state(trace):
+            sizes = set(parameters)
+        return site._replace(sizes=self._changed(parameters, sizes))
+
+    def _compile_goal(self, place: Place) -> Program | None:
+        """Return the program with the part of the goal that has a place as an invariant, if that is possible."""
+        protocol = self.bounds.protocol
+        assert self.goal is not None
+        for name in (self.goal.name, getattr(self.goal.when, "__name__", "")):
+            with suppress(ModelError):
+                extended = with_never(type(protocol), NeverInvariant(f"self.{name}()"))
+                program = compile_model(as_instance_of(extended, protocol))
+                if has_line(program, place):
+                    return program
+        return None
+
+    def _sizes_behind_assertion(self, program: Program, place: Place, trace: Trace | None) -> set[str]:
+        process = trace.moments[-1].step.process if trace else None
+        is_added = process is not None and rank(process) >= self.bounds.given[process.cluster]
+        return sizes_behind_assertion(program, place, excuses_rank=is_added)
+
+    def _changed(self, parameters: Parameters, names: Collection[str]) -> list[str]:
+        return [name for name, value in self.bounds.given.items() if name in names and parameters[name] != value]
+
+    def _run_at_declared_sizes(self, site: _Site | None) -> Dismissal | None:
+        """Dismiss a failure if the same operation runs, and succeeds, once the sizes that it reads are as declared."""
+        if site is None or not site.sizes:
+            return None
+        declared = {name: self.bounds.given[name] for name in site.sizes}
+        protocol = self._with_sizes(site.parameters, declared)
+        system = System(abstract_network(protocol) or protocol)
+        is_declared = not self._changed(protocol.parameters, set(protocol.parameters) - set(self.bounds.on_messages))
+        search = OperationSearch(system, site.operation, site.place, self.goal)
+        succeeds = search.succeeds(site.trace, STEPS_AT_DECLARED_BOUNDS if is_declared else STEPS_AT_OTHER_BOUNDS)
+        if succeeds is False:
+            return None
+        if (succeeds and not site.is_only_suspected) or site.trace is None:
+            return _skip(f"{site.what}; {FITS_HINT}", site.place, site.trace)
+        doubt = "the sizes may not be the cause" if succeeds else f"no run with {format_bounds(declared)} got there"
+        warning = describe_undecided(
+            f"{site.what} at {site.place}, and {doubt}", site.trace, FITS_HINT, str(site.place)
+        )
+        return Dismissal(warning, (site.trace,))
+
+    def _with_sizes(self, parameters: Parameters, sizes: Parameters) -> Protocol:
+        """Return the protocol with some bounds set, or with all as declared if it does not allow that."""
+        lowered = self.bounds.update(parameters, sizes)
+        if any(lowered[name] != size for name, size in sizes.items()):
+            return self.bounds.protocol
+        return type(self.bounds.protocol)(**lowered)
+
+
+def _skip(text: str, subject: object, trace: Trace | None = None) -> Dismissal:
+    warning = TaggedWarning(f"skipped these bounds: {text}", WarningKind.SKIPPED_BOUNDS, str(subject or ""))
+    return Dismissal(warning, (trace,) if trace else ())
+
+
+def replay_on_declared_clusters(run: Search, trace: Trace) -> Trace | None:
+    """Return a counterexample on the clusters that a search `stands_for`, if the same steps give one."""
+    assert run.stands_for is not None
+    sizes = {name: value for name, value in run.stands_for.items() if value != run.parameters[name]}
+    return replay_with_sizes(trace, sizes)
+
+
+def _fails_in_every_initial_state(trace: Trace) -> bool:
+    """Return whether a failure is in an initial state, and no choice of `@initial` avoids it."""
+    if trace.length:
+        return False
+    system = trace.system
+    failing = [checked.name for checked in properties(system.shape) if checked.name == trace.violated]
+    evaluator = PropertyEvaluator(system, failing)
+    for step, tried in system.attempts(None):
+        with suppress(PropertyFailed):
+            if not isinstance(tried, Outcome) or not system.within(tried.state):
+                continue
+            if not list(violated_properties(system, evaluator, None, step, tried.state)):
+                return False
+    return True
