@@ -24,6 +24,7 @@ from ...models.language.fields import StorageClass
 from ...models.language.memo import once_per_check
 from ...models.language.parameters import Derived, dependent_parameters
 from ...models.semantics.timers.timing import is_generated_file
+from .budgets import find_budgets
 from .callgraph import fields_read, reachable_functions
 from .durations import TimeRole, classify_time_parameters
 from .expressions import (
@@ -82,10 +83,11 @@ def explain_fixed(program: Program, indirect: Collection[str] = ()) -> dict[str,
     roles = _roles(program) | dict.fromkeys(indirect, ParameterRole.BOUND)
     reasons: dict[str, str] = {}
     resized = _resized_by_presets(program, roles)
-    for group, constant, place in loose_thresholds(program, tuple(indirect)):
+    for group, constant, place, is_position in loose_thresholds(program, tuple(indirect)):
         if group not in resized:
             where = f"{os.path.basename(place.file)}:{place.line}"
-            reasons.setdefault(group, f"{where} compares a count of them with the constant {constant}")
+            compared = "the position of one" if is_position else "a count"
+            reasons.setdefault(group, f"{where} compares {compared} of them with the constant {constant}")
     for limit in program.limits:
         if limit.most is not None:
             reasons[limit.parameter] = limit.because
@@ -99,7 +101,7 @@ def explain_fixed(program: Program, indirect: Collection[str] = ()) -> dict[str,
 
 @once_per_check
 def loose_thresholds(program: Program, indirect: tuple[str, ...] = ()) -> list[Threshold]:
-    """Return the comparisons of a count of voters with a constant that neither `derived` nor `@fits` relates to them.
+    """Return where a count or position of voters meets a constant that neither `derived` nor `@fits` relates to them.
 
     Voters are processes, or the members of a range or symbol of which no step computes a majority.
     """
@@ -292,6 +294,8 @@ def _is_search_bound(program: Program, name: str, role: ParameterRole) -> bool:
     names = dependent_parameters(model, [name])
     if any(isinstance(type_, MapT) and names & _names(_bounds(type_.key)) for type_ in _types(program)):
         return True  # It numbers processes or slots.
+    if any(_is_bounded_by(budget.type, names) for budget in find_budgets(program)):
+        return True
     growing, shrinking = set[str](), set[str]()
     for step in set(program.steps) - set(program.initial):
         functions = list(reachable_functions(program, step))
@@ -312,10 +316,12 @@ def _assignments(functions: Iterable[Node], bounds: frozenset[str]) -> Iterator[
         if not isinstance(node, Assign):
             continue
         for target, value in zip(node.targets, node.values, strict=True):
-            if isinstance(target, ToField) and any(
-                bounds & _names(_bounds(part)) for part in _walk_types([target.type])
-            ):
+            if isinstance(target, ToField) and _is_bounded_by(target.type, bounds):
                 yield target.name, value
+
+
+def _is_bounded_by(type_: Type, bounds: frozenset[str]) -> bool:
+    return any(bounds & _names(_bounds(part)) for part in _walk_types([type_]))
 
 
 def _frees_capacity(value: Expr) -> bool:

@@ -19,6 +19,7 @@ from ...models.language.parameters import dependent_parameters
 from ...models.semantics.traversal import BreadthFirst
 from .. import ir
 from .callgraph import reachable_functions
+from .positions import Positions
 from .quorums import counted_types, processes_in
 from .routes import sending_clusters
 from .value_flow import Value, ValueFlow
@@ -27,19 +28,31 @@ _REARRANGEMENTS = ir.Enumerate, ir.MapPairs, ir.MapValues, ir.Reversed, ir.Slice
 
 
 class Threshold(NamedTuple):
-    """A comparison of a `constant` with a count of a `group`: a cluster, or the size of a range or symbol."""
+    """A comparison of a `constant` with a count of a `group`: a cluster, or the size of a range or symbol.
+
+    With `is_position`, the constant meets the position of one process instead.
+    """
 
     group: str
     constant: str
     place: Place
+    is_position: bool = False
 
 
 def find_thresholds(program: ir.Program, constants: Collection[str], bounds: Collection[str]) -> Iterator[Threshold]:
-    """Yield the comparisons of these constants with counts. A number within one of the `bounds` counts no voters."""
+    """Yield the comparisons of these constants with counts and positions. A number within the `bounds` is no count."""
     if not constants:
         return
-    counts = _Counts(program, bounds)
+    flow = ValueFlow(program, ())
+    counts = _Counts(program, flow, bounds)
     dependents = {name: dependent_parameters(program.cls, [name]) for name in sorted(constants)}
+    positions = Positions(program, flow, set[str]().union(*dependents.values()), counts.enumerated)
+
+    def list_thresholds(groups: set[str], read: set[str], place: Place, *, is_position: bool) -> Iterator[Threshold]:
+        for constant, names in dependents.items():
+            if names & read:
+                yield from (Threshold(group, constant, place, is_position) for group in sorted(groups))
+
     limits = [limit for checked in program.properties for limit in _limits_of(program.functions[checked.function])]
     for name, function in program.functions.items():
         if name in program.rules:  # `@fits` only relates the parameters
@@ -50,9 +63,9 @@ def find_thresholds(program: ir.Program, constants: Collection[str], bounds: Col
                 if limit is node:
                     groups -= counts.groups_behind(counts.inputs(name, [count]))
             read = {number.expr.name for number in numbers if isinstance(number.expr, ir.Parameter)}
-            for constant, names in dependents.items():
-                if names & read:
-                    yield from (Threshold(group, constant, node.place) for group in sorted(groups))
+            yield from list_thresholds(groups, read, node.place, is_position=False)
+            for clusters, met in positions.meetings(name, node):
+                yield from list_thresholds(clusters, met, node.place, is_position=True)
 
 
 def _limits_of(function: ir.Function) -> Iterator[tuple[ir.Order, ir.Expr]]:
@@ -74,8 +87,8 @@ def _limits_of(function: ir.Function) -> Iterator[tuple[ir.Order, ir.Expr]]:
 class _Counts:
     """The numbers in a program that count the members of a group."""
 
-    def __init__(self, program: ir.Program, bounds: Collection[str]) -> None:
-        self._program, self._bounds, self._flow = program, set(bounds), ValueFlow(program, ())
+    def __init__(self, program: ir.Program, flow: ValueFlow, bounds: Collection[str]) -> None:
+        self._program, self._bounds, self._flow = program, set(bounds), flow
         self._clusters = {cluster.name for cluster in program.clusters}
         self._tallies: dict[tuple[str, str], set[str]] = defaultdict(set)
         """The clusters that a variable or field counts one by one, by its function, or "" for a field, and its name."""
@@ -85,7 +98,7 @@ class _Counts:
         for name, function in program.functions.items():
             for loop in ir.walk(*function.body):
                 if isinstance(loop, ir.For):
-                    self._note_tallies(name, loop.body, self._enumerated(Value(name, loop.iterable)), ir.Target)
+                    self._note_tallies(name, loop.body, self.enumerated(Value(name, loop.iterable)), ir.Target)
 
     def _steps_of_voters(self) -> Iterator[tuple[str, set[str]]]:
         """Yield each step that is about one other process, with the clusters to which that may belong."""
@@ -124,10 +137,10 @@ class _Counts:
                 numbers = self.inputs(function, [left, right])
                 return numbers, self.groups_behind(numbers)
             case ir.SeqItem(value=items, index=index):  # as in `sorted(matches)[-self.quorum]`
-                return self.inputs(function, [index]), self._enumerated(Value(function, items))
+                return self.inputs(function, [index]), self.enumerated(Value(function, items))
             case ir.Slice(value=items, lo=start, hi=end):
                 ends = [index for index in (start, end) if index is not None]
-                return self.inputs(function, ends), self._enumerated(Value(function, items))
+                return self.inputs(function, ends), self.enumerated(Value(function, items))
         return [], set()
 
     def inputs(self, function: str, numbers: Iterable[ir.Expr]) -> list[Value]:
@@ -142,19 +155,16 @@ class _Counts:
     def groups_behind(self, numbers: Collection[Value]) -> set[str]:
         """Return the groups that some of these numbers count."""
         groups = set[str]()
-        is_cyclic = any(_is_remainder_by_parameter(number.expr) for number in numbers)
         for function, number in numbers:
             if isinstance(number.type, ir.Int):
                 groups |= _upper_end(number.type) & self._clusters
             match number:
                 case ir.Length(value=items) | ir.Count(value=items):
-                    groups |= self._enumerated(Value(function, items))
+                    groups |= self.enumerated(Value(function, items))
                 case ir.Sum():
-                    groups |= self._enumerated(Value(function, number))
+                    groups |= self.enumerated(Value(function, number))
                 case ir.Parameter(name=name) if name in self._clusters:
                     groups.add(name)
-                case ir.Rank(ref=process) if is_cyclic:  # `rank(self.id) == view % self.size`
-                    groups |= processes_in(self._program, process.type)
                 case ir.Local() | ir.ReadField() if not isinstance(number.type, ir.SeqT):
                     groups |= self._tallied(Value(function, number))
             for members in counted_types([number]):
@@ -162,7 +172,7 @@ class _Counts:
                 groups.update(names_in(size or 0))
         return groups
 
-    def _enumerated(self, collection: Value) -> set[str]:
+    def enumerated(self, collection: Value) -> set[str]:
         """Return the clusters for whose members a collection may have an item each."""
         groups = set[str]()
         for value in BreadthFirst([collection], self._built_from):
@@ -213,8 +223,3 @@ def _upper_end(type_: ir.Type) -> set[str]:
 
 def _is_number(type_: ir.Type) -> bool:
     return isinstance(type_.item if isinstance(type_, ir.OptionalT) else type_, ir.Int)
-
-
-def _is_remainder_by_parameter(number: ir.Expr) -> bool:
-    is_remainder = isinstance(number, ir.Arithmetic) and number.op is ir.ArithmeticOp.REMAINDER
-    return is_remainder and any(isinstance(operand, ir.Parameter) for operand in ir.children(number))

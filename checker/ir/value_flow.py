@@ -33,6 +33,7 @@ class ValueFlow:
         for function in program.functions.values():
             for node in ir.walk(*function.body):
                 self._note(program, function, node)
+        self._processes = list(dict.fromkeys(owner for owner, _ in self.stored if isinstance(owner, ir.ProcessT)))
 
     def _note(self, program: ir.Program, function: ir.Function, node: ir.Node) -> None:
         name = function.name
@@ -97,6 +98,10 @@ class ValueFlow:
     def operands(self, value: Value) -> list[Value]:
         """Return those from which a number is computed directly."""
         match value.expr:
+            case ir.ReadField(owner=ir.Expr(type=ir.ProcessT(classes=classes)), name=name):
+                # `@initial` and properties can name the processes of several classes at once.
+                owners = (owner for owner in self._processes if not set(classes).isdisjoint(owner.classes))
+                return [stored for owner in owners for stored in self.stored.get((owner, name), ())]
             case ir.ReadField(owner=owner, name=name) | ir.RecordItem(value=owner, name=name):
                 return self.stored[owner.type, name]
             case ir.Length():
