@@ -10,6 +10,7 @@ from ...models.language.errors import suggest_names
 from ...models.language.memo import unchanging_models
 from ...models.language.never import NeverInvariant
 from ...models.language.protocol import as_instance_of, reject_assignments, with_never
+from ...models.language.recovery import recovery_goals
 from ...models.language.temporal import temporal_declarations
 from ...models.semantics import PropertyEvaluator, System
 from ...models.semantics.properties import properties
@@ -139,6 +140,14 @@ def validate_names(system: System, names: list[str]) -> list[str]:
 
 
 def _no_property_error(program: Program) -> ModelError:
+    if goals := [goal.name for goal in recovery_goals(program.cls)]:
+        return ModelError(
+            "no-property",
+            f"{program.name} has no property to check except the recovery goal {goals[0]}",
+            place=program.place,
+            because="this command leaves recovery goals out, so it would pass vacuously",
+            instead="run quorate check with --recovery (in Python, recovery=True), or add an @invariant",
+        )
     lemmas = [lemma.name for lemma in program.lemmas]
     named = f"name a lemma, --property {lemmas[0]}, or " if lemmas else ""
     return ModelError(
