@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ...models.language import ModelError, Place
+from ...models.language import ModelError, Place, Ref
 from ...models.semantics import OutOfDomainError
 from ...models.semantics.domains import IntDomain
 from ...models.semantics.locate import locate_assignment, locate_method
@@ -59,6 +59,11 @@ def _is_below_range(cause: Exception | None) -> bool:
     return isinstance(cause.value, int) and cause.value < cause.domain.lo
 
 
+def _takes_identity_for_process(cause: Exception | None) -> bool:
+    # The attribute `obj` would be lost on the way from a worker.
+    return isinstance(cause, AttributeError) and str(cause).startswith(f"'{Ref.__name__}' object has no attribute")
+
+
 def _code(cause: Exception | None) -> str:
     return "outside-domain" if isinstance(cause, OutOfDomainError) else "failed-step"
 
@@ -77,6 +82,10 @@ def _because(cause: Exception | None) -> str:
         return "its declared type does not include None"
     if isinstance(cause, OutOfDomainError):
         return "a literal bound is an assertion; only a bound that names a parameter prunes the search"
+    if _takes_identity_for_process(cause):
+        return (
+            "senders are identities, as is every Ref; an identity has neither the fields nor the methods of a process"
+        )
     return "every step is tried in every reachable state; the trace shows how to reach this one"
 
 
@@ -90,6 +99,8 @@ def _instead(cause: Exception | None) -> str:
             return "test the length first: require(index < len(self.log))"
         case KeyError():
             return "test with `in` first, or use get or discard; a Map has only the keys of its domain"
+        case AttributeError() if _takes_identity_for_process(cause):
+            return "get the process from its cluster, as in self.servers[sender], or test `server.id in senders`"
         case AttributeError() if "NoneType" in str(cause):
             return "test for None first: require(self.x is not None)"
     return ""

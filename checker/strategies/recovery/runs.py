@@ -145,7 +145,7 @@ class GoalRunner:
     def _with_target(self, checked: Checked, result: Result, detector: StuckDetector) -> Checked:
         trace = result.violations[0].found
         if detector.failure is not None:
-            return checked._replace(error=ModelFailed(trace, detector.failure.cause, self.goal.name))
+            return checked._replace(error=ModelFailed(trace, detector.failure.cause, detector.failure.name))
         if trace is None:
             return checked._replace(
                 stop=Stop("the search stopped before it had the trace to a stuck state", result.stop_reason)

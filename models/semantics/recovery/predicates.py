@@ -65,12 +65,19 @@ class GoalPredicates:
                     what = f"forwarded=... returns {unsigned!r}, which is not a signed message"
                     raise ModelError("recovery-goal", what, place=place_of(self._goal.forwarded))
         except Exception as cause:
-            raise PropertyFailed(self._goal.name, cause) from cause
+            raise PropertyFailed(self._name_of(self._goal.forwarded), cause) from cause
         frozen = (freeze_value(self._shape.message_converter.freeze(message)) for message in messages)
         return frozenset(message for message in frozen if self._shape.resolver.record(type(message)).contains(message))
 
     def _evaluate(self, function: Callable[..., bool], *arguments: object) -> bool:
-        return evaluate_predicate(self._goal.name, _call_strictly, function, *arguments)
+        return evaluate_predicate(self._name_of(function), _call_strictly, function, *arguments)
+
+    def _name_of(self, function: Callable[..., object]) -> str:
+        """Return the name under which an error in the goal, or in one of its options, is reported."""
+        if function is self._goal.method:
+            return self._goal.name
+        name = getattr(function, "__name__", "<lambda>")
+        return f"a lambda of {self._goal.name}" if name == "<lambda>" else name
 
 
 class WatchedPredicates(GoalPredicates):
