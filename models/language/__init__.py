@@ -148,6 +148,7 @@ __all__ = [
 _LATER_NAMES = (
     "Byzantine",
     "Clocks",
+    "Member",
     "RestoredDisk",
     "Timer",
     "has_lost_writes",
@@ -156,7 +157,7 @@ _LATER_NAMES = (
     "outlasts",
     "sync",
 )
-"""The names that a model may have defined for itself before the language had them."""
+"""The names that a model may have defined for itself before the language had them, or that suit a process."""
 
 if not TYPE_CHECKING:
     _EXPORTED = globals().pop("__all__")

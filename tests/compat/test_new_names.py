@@ -99,6 +99,12 @@ def test_a_star_import_gives_the_new_names_that_a_module_lacks():
     assert [name for name in language.__all__ if scope[name] is not getattr(language, name)] == ["sync"]
 
 
+def test_a_star_import_keeps_a_process_named_member():
+    scope = {}
+    exec(f"from quorate.models.language import Process\nclass Member(Process): pass\n{IMPORT}", scope)
+    assert issubclass(scope["Member"], language.Process)
+
+
 def test_disk_faults_leave_the_names_of_fields_free(tmp_path):
     names = {use: f"own_{use}" for use in (*USES, *GLOBALS, "invariant")}
     names |= {"field": "has_backup", "method": "lost_writes", "mixin": "backup_has_backup"}
