@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
-from types import CodeType, FunctionType, GeneratorType
+from types import CodeType, FrameType, FunctionType, GeneratorType
 from typing import Any
 
 from ...models.language import Process
@@ -158,6 +158,16 @@ def make_function_scope(function: FunctionType, arguments: Mapping[str, Any]) ->
     outer = inspect.getclosurevars(function).nonlocals
     names = bind_super({**function.__globals__, **outer, **arguments})
     return EvaluationScope(load_source_text(function.__code__), names, sentences=explanations_of(function))
+
+
+def make_frame_scope(frame: FrameType) -> EvaluationScope:
+    """Return the scope of a running function, with the assignments to local names that precede its current line."""
+    scope = EvaluationScope(load_source_text(frame.f_code), bind_super({**frame.f_globals, **frame.f_locals}))
+    for node in ast.walk(find_function_node(frame.f_code, scope.source)):
+        match node:
+            case ast.Assign(targets=[ast.Name(id=name)], value=value) if node.lineno < frame.f_lineno:
+                scope.definitions[name] = value, scope
+    return scope
 
 
 def bind_super(names: dict[str, Any]) -> dict[str, Any]:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import ast
-from collections.abc import Iterator
 from dataclasses import fields
 from types import FrameType
 from typing import Any
@@ -11,7 +10,7 @@ from typing import Any
 from ...models import language
 from ..moments import Reason
 from .blame import blame
-from .scope import EvaluationScope, bind_super, find_function_node, load_source_text
+from .scope import EvaluationScope, make_frame_scope
 
 
 def explain_field(frame: FrameType | None, message: Any, field: str) -> Reason | None:
@@ -24,8 +23,7 @@ def explain_field(frame: FrameType | None, message: Any, field: str) -> Reason |
     if frame is None:
         return None
     try:
-        scope = EvaluationScope(load_source_text(frame.f_code), bind_super({**frame.f_globals, **frame.f_locals}))
-        scope.definitions.update(_find_assignments(frame, scope))
+        scope = make_frame_scope(frame)
         value = getattr(message, field)
         return blame(_find_field_argument(frame, scope, message, field), scope, bool(value))[-1]
     except Exception:
@@ -44,13 +42,3 @@ def _find_field_argument(frame: FrameType, scope: EvaluationScope, message: Any,
 
 def _is_at(node: ast.expr, line: int) -> bool:
     return node.lineno <= line <= (node.end_lineno or 0)
-
-
-def _find_assignments(
-    frame: FrameType, scope: EvaluationScope
-) -> Iterator[tuple[str, tuple[ast.expr, EvaluationScope]]]:
-    """Yield assignments to local names that precede the frame's current line."""
-    for node in ast.walk(find_function_node(frame.f_code, scope.source)):
-        match node:
-            case ast.Assign(targets=[ast.Name(id=name)], value=value) if node.lineno < frame.f_lineno:
-                yield name, (value, scope)

@@ -1,0 +1,157 @@
+"""The guards and handlers that a stall names, and the errors in the options of a goal."""
+
+from __future__ import annotations
+
+from typing import Literal
+
+import pytest
+
+from quorate.checker import check
+from quorate.models.language import (
+    Cluster,
+    MessageSet,
+    ModelError,
+    Process,
+    Protocol,
+    Ref,
+    action,
+    cluster,
+    durable,
+    heard,
+    message,
+    receive,
+    recovery_goal,
+    require,
+    timer,
+)
+
+Door = Literal["front", "back"]
+
+
+@message
+class Knock:
+    door: Door
+
+
+@message
+class Answer:
+    pass
+
+
+class Guest(Process):
+    is_inside: bool = durable(False)
+
+    def has_entered(self) -> bool:
+        return self.is_inside
+
+    @action
+    @timer
+    def knock(self) -> None:
+        self.broadcast(Knock("back"), to=Host)
+
+    @action
+    def sit(self) -> None:
+        require(self.is_inside)
+
+    @action
+    def eat(self) -> None:
+        require(self.has_entered())
+
+    @receive
+    def on_answer(self, m: Answer) -> None:
+        pass
+
+
+class Host(Process):
+    door: Door = durable("front")
+    is_open: bool = durable(False)
+
+    @receive
+    def on_knock(self, m: Knock, sender: Ref[Guest]) -> None:
+        if m.door != self.door:
+            return
+        self.is_open = True
+
+
+class Visit(Protocol):
+    guests: Cluster[Guest] = cluster(1)
+    hosts: Cluster[Host] = cluster(1)
+    network = MessageSet()
+
+    @recovery_goal()
+    def opens(self) -> bool:
+        return all(host.is_open for host in self.hosts)
+
+
+class Refusing(Host):
+    def on_knock(self, m: Knock, sender: Ref[Guest]) -> None:
+        require(m.door == self.door)
+        self.is_open = True
+
+
+class Answering(Host):
+    def on_knock(self, m: Knock, sender: Ref[Guest]) -> None:
+        is_right = m.door == self.door
+        if is_right:
+            self.is_open = True
+        self.send(sender, Answer())
+
+
+class Counting(Host):
+    @action
+    def open(self, door: Door) -> None:
+        require(len(heard(self, Knock(door))) > 1)
+        self.is_open = True
+
+    def on_knock(self, m: Knock, sender: Ref[Guest]) -> None:
+        pass
+
+
+def recover(model):
+    return check(model(), recovery=True, exactly=True, engine="reference")
+
+
+def bindings_with(label, model):
+    return [dict(reason.bindings) for reason in recover(model).violation.trace.why if label in dict(reason.bindings)]
+
+
+@pytest.mark.parametrize(("host", "label"), [(Host, "ignores"), (Refusing, "refuses"), (Answering, "only answers")])
+def test_a_stall_shows_the_test_that_turns_a_message_down(host, label):
+    (shown,) = bindings_with(label, Visit if host is Host else Visit.with_process(host))
+    assert shown.pop(label).startswith("hosts[0] on_knock(")
+    assert shown == {"m.door": "back", "self.door": "front"}
+
+
+def test_actions_that_fail_alike_share_one_reason():
+    assert [shown["blocks"] for shown in bindings_with("blocks", Visit)] == ["guests[0] sit(), guests[0] eat()"]
+
+
+def test_a_stall_names_the_argument_that_is_nearest_to_a_quorum():
+    assert "hosts[0] open(back)" in [shown["blocks"] for shown in bindings_with("blocks", Visit.with_process(Counting))]
+
+
+def test_a_model_with_only_a_goal_is_told_to_check_it():
+    with pytest.raises(ModelError) as raised:
+        check(Visit(), exactly=True, engine="reference")
+    assert (raised.value.code, "--recovery" in raised.value.instead) == ("no-property", True)
+
+
+@pytest.mark.parametrize("option", ["when", "resets_timer", "forwarded"])
+def test_an_error_in_an_option_has_the_name_of_its_function(option):
+    def mistaken(self):
+        return any(host.id.is_open for host in self.hosts)
+
+    def mistaken_rule(self, process, senders):
+        return mistaken(self)
+
+    function = mistaken_rule if option == "resets_timer" else mistaken
+
+    class Mistaken(Visit):
+        @recovery_goal(**{option: function})
+        def opens(self) -> bool:
+            return False
+
+    with pytest.raises(ModelError) as raised:
+        recover(Mistaken)
+    assert raised.value.what.startswith(f"{function.__name__} raised AttributeError")
+    assert "senders are identities" in raised.value.because

@@ -1,0 +1,247 @@
+"""The tests at which a recovery stalls: the guards of actions, and those by which handlers turn messages down."""
+
+from __future__ import annotations
+
+import ast
+import builtins
+import inspect
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import replace
+from functools import partial
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from ..models.language import heard
+from ..models.language.decorators import Disabled
+from ..models.language.fields import ParameterDescriptor
+from ..models.semantics import Kind, Step, System
+from ..models.semantics.recovery import Stuck
+from ..models.semantics.recovery.stall import Stall
+from ..models.semantics.recovery.system import Move, Node, Point, RecoverySystem
+from ..models.semantics.timers.timing import is_generated_file
+from .moments import Reason
+from .show import format_source_path, show
+from .why import StopSite, explain_guard
+from .why.last_test import explain_last_test
+
+MAX_GUARDS = 5
+MAX_REFUSALS = 3
+
+_MODELS = Path(__file__).parent.parent / "models"
+
+
+class _Blocked(NamedTuple):
+    """A step whose guard fails, with the number of `senders` that it has heard on the way."""
+
+    step: Step
+    site: StopSite
+    senders: int
+
+    @property
+    def progress(self) -> tuple[tuple[int, ...], int]:
+        """A key that is higher for a later guard, and at the same guard for a step that is nearer to its quorum."""
+        return self.site.progress, self.senders
+
+    @property
+    def reason(self) -> Reason:
+        """The deciding part of the guard."""
+        return (
+            self.site.because[0] if self.site.because else Reason(self.site.statement, self.site.file, self.site.line)
+        )
+
+
+class _Delivery(NamedTuple):
+    """A step that receives a message in the state `node`. It has no `move` if the handler is disabled."""
+
+    step: Step
+    node: Node
+    move: Move | None
+
+    @property
+    def handler(self) -> tuple[object, str]:
+        """The receiver, and the name of its method."""
+        return self.step.process, self.step.name
+
+    @property
+    def changes_state(self) -> bool:
+        """Whether the receiver has another state afterwards."""
+        return self.move is not None and self.move.local != self.node[self.move.number]
+
+
+def list_guards(stuck: Stuck, stall: Stall) -> Iterator[Reason]:
+    """Yield the failing guards in the user's code or, failing that, those of actions that no process can take.
+
+    Each action has one: that of the process and the arguments that get furthest. Those that fail alike share it.
+    """
+    system, node = stuck.search.system, stall.ends[0]
+    furthest: dict[tuple[str, bool], _Blocked] = {}
+    enabled, reset = set[str](), []
+    absent = {*stuck.down, *system.system.faulty(system.decode(node))}
+    for number, steps in enumerate(system.steps):
+        for action in steps:
+            if action.step.process in absent:
+                continue
+            blocked = _find_failed_guard(system, node, action.step)
+            if blocked is not None and is_generated_file(blocked.site.file):
+                continue  # the expiry of a timer that does not run
+            if blocked is not None:
+                key = action.step.title, _is_bundled(blocked.site)
+                is_further = key not in furthest or blocked.progress > furthest[key].progress
+                if is_further and _may_read_field(system.system, action.step, blocked.site):
+                    furthest[key] = blocked
+            elif action.is_timer and system.is_timer_reset(node, number):
+                reset.append(str(action.step.process))
+            else:
+                enabled.add(action.step.title)
+    guards = [guard for guard in furthest.values() if guard.step.title not in enabled]
+    own = [guard for guard in furthest.values() if not _is_bundled(guard.site)]
+    own.sort(key=lambda guard: guard not in guards)
+    for alike in _group_by_test(own or guards)[:MAX_GUARDS]:
+        calls = ", ".join(_format_call(system.system, guard.step) for guard in alike)
+        yield replace(alike[0].reason, bindings=(("blocks", calls), *alike[0].reason.bindings))
+    if reset:
+        yield Reason(f"the timers of {', '.join(dict.fromkeys(reset))} are reset before they fire", "", 0)
+
+
+def _group_by_test(guards: Iterable[_Blocked]) -> list[list[_Blocked]]:
+    """Group the guards of a process that fail on the same values, as do all those that need a leader."""
+    groups: dict[object, list[_Blocked]] = defaultdict(list)
+    for guard in guards:
+        innermost = guard.site.because[-1] if guard.site.because else guard.reason
+        groups[guard.step.process, innermost.bindings or innermost.expression].append(guard)
+    return list(groups.values())
+
+
+def list_refusals(stuck: Stuck, stall: Stall) -> Iterator[Reason]:
+    """Yield the tests by which handlers turn down the messages of the stalled attempt.
+
+    Each handler of a process has that of its last message. One that has changed the process during the attempt is left
+    out: what it ignores is mostly late or repeated.
+    """
+    system = stuck.search.system
+    deliveries = list(_list_deliveries(stuck, stall))
+    effective = {delivery.handler for delivery in deliveries if delivery.changes_state}
+    latest = {delivery.handler: delivery for delivery in deliveries if delivery.handler not in effective}
+    lines: set[tuple[str, int]] = set()
+    for delivery in latest.values():
+        reason = _explain_refusal(system, delivery)
+        if reason is not None and (reason.file, reason.line) not in lines:
+            lines.add((reason.file, reason.line))
+            yield reason
+        if len(lines) == MAX_REFUSALS:
+            return
+
+
+def _list_deliveries(stuck: Stuck, stall: Stall) -> Iterator[_Delivery]:
+    """Yield the deliveries of the attempt, and then those after each action that is still enabled, such as a resend."""
+    system = stuck.search.system
+    deliveries, point = _deliver_all(stuck, stuck.start)
+    yield from deliveries
+    for step in stall.steps:
+        if step.kind is Kind.ACTION:
+            move = next(move for move in system.actions(point[0]) if move.step == step)
+            deliveries, point = _deliver_all(stuck, system.apply(*point, move))
+            yield from deliveries
+    for move in list(system.actions(point[0])):
+        deliveries, _ = _deliver_all(stuck, system.apply(*point, move))
+        yield from (delivery for delivery in deliveries if not delivery.changes_state)
+
+
+def _deliver_all(stuck: Stuck, start: Point) -> tuple[list[_Delivery], Point]:
+    """Return the deliveries from a point on, with those that stay disabled, and the point after them."""
+    system = stuck.search.system
+    moves, end = stuck.search.deliver_all(start)
+    deliveries, (node, queue) = [], start
+    for move in moves:
+        deliveries.append(_Delivery(move.step, node, move))
+        node, queue = system.apply(node, queue, move)
+    delivered = {move.step.envelope for move in moves}
+    for message in queue:
+        envelope = system.messages.value[message].envelope
+        if envelope not in delivered:
+            step = system.system.moves.delivery_step(system.system.number(envelope.target), envelope)
+            deliveries.append(_Delivery(step, node, None))
+    return deliveries, end
+
+
+def _explain_refusal(system: RecoverySystem, delivery: _Delivery) -> Reason | None:
+    step, node, move = delivery
+    if move is None:
+        blocked = _find_failed_guard(system, node, step)
+        reason = blocked.reason if blocked else None
+        label = "refuses"
+    else:
+        reason = explain_last_test(_bind_step(system, node, step, []))
+        label = "only answers" if move.sent else "ignores"
+    if reason is None:
+        return None
+    return replace(reason, bindings=((label, _format_call(system.system, step)), *reason.bindings))
+
+
+def _format_call(system: System, step: Step) -> str:
+    arguments = system.shape.thaw_arguments(step.process, step.name, step.arguments)
+    return f"{step.process or ''} {step.name}({', '.join(map(show, arguments))})".lstrip()
+
+
+def _may_read_field(system: System, step: Step, site: StopSite) -> bool:
+    """Return whether a guard may depend on the state. One such as `to != self.id` fails in every state alike."""
+    owner = type(system.protocol) if step.process is None else system.shape.classes[step.process.cluster]
+    method = inspect.unwrap(getattr(owner, step.name))
+    own, *arguments = inspect.signature(method).parameters
+    constants = {**vars(builtins), **method.__globals__}
+    expression = site.because[0].expression if site.because else site.statement
+    for node in ast.walk(ast.parse(f"({expression})")):
+        match node:
+            case ast.Attribute(value=ast.Name(id=name), attr=attribute) if name == own:
+                is_parameter = isinstance(getattr(owner, attribute, None), ParameterDescriptor)
+                if attribute not in ("id", "peers") and not is_parameter:
+                    return True
+            case ast.Name(id=name) if name not in (own, *arguments):
+                if constants.get(name, heard) is heard:  # a local variable may hold the value of a field
+                    return True
+            case ast.Call(args=passed) if any(
+                isinstance(argument, ast.Name) and argument.id == own for argument in passed
+            ):
+                return True
+    return False
+
+
+def _is_bundled(site: StopSite) -> bool:
+    inside = site.file.removeprefix(f"{format_source_path(str(_MODELS))}/")
+    return inside != site.file and not inside.startswith("mutants/")
+
+
+def _find_failed_guard(system: RecoverySystem, node: Node, step: Step) -> _Blocked | None:
+    counts: list[int] = []
+    try:
+        _bind_step(system, node, step, counts)()
+    except Disabled as disabled:
+        senders = sum(counts)  # the explanation calls `heard` again
+        site = explain_guard(disabled)
+        return _Blocked(step, site, senders) if site else None
+    except Exception:  # a failing step is no guard; the safety search reports it
+        return None
+    return None
+
+
+def _bind_step(recovery: RecoverySystem, node: Node, step: Step, counts: list[int]) -> Callable[[], object]:
+    """Return a call of a step on a copy of a state. It adds the number of senders of each `heard` to `counts`."""
+    system, state = recovery.system, recovery.decode(node)
+    view = system.new_view()
+    protocol = view.load(state)
+    arguments = system.shape.thaw_arguments(step.process, step.name, step.arguments)
+    if step.process is None:
+        return partial(getattr(protocol, step.name), *arguments)
+    number = system.number(step.process)
+    process = view.lend(number, state.processes[number])
+    if inbox := recovery.hearings(node)[number].inbox:
+        hear = inbox.hear(system.shape)
+
+        def count_senders(*question: Any) -> Any:
+            senders = hear(*question)
+            counts.append(len(senders))
+            return senders
+
+        process._seat.hear = count_senders
+    return partial(getattr(process, step.name), *arguments)
