@@ -13,12 +13,14 @@ from ..core.results.warning import WarningKind, select_warnings
 from ..ir import walk
 from ..ir.changes import changed_functions
 from ..strategies.problem import CompiledProblem
+from ..strategies.vacuity.overlap import warn_about_overlap
 from ..strategies.vacuity.search import OtherViolation, WitnessSearch
 from ..strategies.vacuity.tautologies import list_tautologies
 from ..strategies.vacuity.untaken import LineSearch
 from .commands import follow_up_arguments
 from .phases import PhaseResult
 from .plan import Plan
+from .request import BoundsMode
 
 IN_MEMORY_STATES = 10_000_000
 """The generated states after which the repetition of a search on disk or on a cluster gives up."""
@@ -41,6 +43,9 @@ def warn_about_vacuity(result: Result, main: PhaseResult, search: Callable[[Plan
         witnesses = WitnessSearch(compiled.program, compiled.problem.system, names, idle)
         seek = None if plan.request.is_brief else lambda never: search(_plan_search(plan, never))
         warnings = witnesses.warnings(seek, compiled.problem.samples)
+        if seek is not None:
+            is_raised = plan.main.bounds is BoundsMode.AUTOMATIC
+            warnings += warn_about_overlap(compiled.program, compiled.problem.system, names, seek, is_raised=is_raised)
         if not plan.request.is_brief and plan.request.never is None:
             warnings += _look_at_the_source(compiled, main.result, names, idle, (*result.warnings, *warnings))
     except KeyboardInterrupt:

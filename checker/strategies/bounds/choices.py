@@ -41,9 +41,9 @@ FIXED_BY_FAULTS = "the number of Byzantine members cannot rise with it"
 class Bounds:
     """A protocol's parameters and the role of each.
 
-    Protocol constants and single-process clusters never change. A bound is lowered only if it merely prunes, and the
-    user did not set it. With `any_messages`, parameters that only bound messages are ignored. Cluster sizes change only
-    if `grows` is set, which it cannot be when a start state fixes the set of processes.
+    Protocol constants and single-process clusters never change, except for a `lone_client`. A bound is lowered only if
+    it merely prunes, and the user did not set it. With `any_messages`, parameters that only bound messages are ignored.
+    Cluster sizes change only if `grows` is set, which it cannot be when a start state fixes the set of processes.
     """
 
     program: ir.Program = field(repr=False)
@@ -127,9 +127,25 @@ class Bounds:
         return tuple(name for name in self.names_with_role(ParameterRole.RULE) if name not in raised)
 
     @cached_property
+    def lone_client(self) -> str | None:
+        """The cluster of the only process whose operations are recorded. It takes a second one for two to overlap."""
+        clusters = self.program.clusters
+        # Only a `RecordedClient` has this attribute. Importing that class would slow the start of every check.
+        clients = [cluster.name for cluster in clusters if hasattr(cluster.process.classes[0], "_recorded_types")]
+        if sum(self.given[name] for name in clients) != 1:
+            return None
+        return next(name for name in clients if self.given[name])
+
+    def _is_single(self, cluster: str) -> bool:
+        """Return whether a cluster stands for one particular process, such as a coordinator."""
+        return self.given[cluster] <= 1 and cluster != self.lone_client
+
+    @cached_property
     def order(self) -> tuple[str, ...]:
         """The raisable parameters, most cost-effective first. Excludes faults that the protocol does not tolerate."""
-        clusters = (name for name in self.names_with_role(ParameterRole.CLUSTER) if self.grows and self.given[name] > 1)
+        clusters = (
+            name for name in self.names_with_role(ParameterRole.CLUSTER) if self.grows and not self._is_single(name)
+        )
         others = (ParameterRole.FAULTS, ParameterRole.CAPACITY, ParameterRole.BOUND, ParameterRole.SYMBOLS)
         return (*(name for role in others for name in self.names_with_role(role)), *clusters)
 
@@ -279,7 +295,7 @@ class Bounds:
             else:
                 yield name, "a constant"
         for name in self.names_with_role(ParameterRole.CLUSTER):
-            if self.given[name] == 1:
+            if self.given[name] == 1 and self._is_single(name):
                 yield name, "a single process"
 
     def _limiting_literals(self, search: Result) -> tuple[str, ...]:

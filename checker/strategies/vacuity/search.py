@@ -43,6 +43,29 @@ class OtherViolation(Exception):
         self.result = result
 
 
+def seek_witness(seek: Seek, never: NeverInvariant) -> Result | None:
+    """Return the result of a search for the witness that `never` denies, or None if that cannot be compiled.
+
+    Raises: `OtherViolation`, `ModelFailed`, `KeyboardInterrupt`.
+    """
+    try:
+        result = seek(never)
+    except ModelFailed:
+        raise
+    except ModelError:
+        return None
+    if result.interrupted:
+        raise KeyboardInterrupt
+    if any(violation.name != str(never) for violation in result.violations):
+        raise OtherViolation(result)
+    return result
+
+
+def is_decisive(result: Result) -> bool:
+    """Return whether a search that found no witness has covered as much as a pass does."""
+    return result.exhaustive and (result.coverage is None or result.coverage.minimum_met)
+
+
 class WitnessSearch:
     """The derived witnesses of the named properties, except those that declare their own.
 
@@ -139,19 +162,11 @@ class WitnessSearch:
     def _search(self, seek: Seek) -> bool:
         """Search for the open witnesses until none is found. Return whether that search finished."""
         while sought := self._open():
-            never = never_any(self._given, sought)
-            try:
-                result = seek(never)
-            except ModelFailed:
-                raise
-            except ModelError:  # the expression may be outside the compiled subset
+            result = seek_witness(seek, never_any(self._given, sought))
+            if result is None:
                 return False
-            if result.interrupted:
-                raise KeyboardInterrupt
-            if any(violation.name != str(never) for violation in result.violations):
-                raise OtherViolation(result)
             if not result.violations:
-                return result.exhaustive and (result.coverage is None or result.coverage.minimum_met)
+                return is_decisive(result)
             trace = result.violations[0].found
             if trace is not None and (state := trace.moments[-1].state) is not None:
                 self._observe(trace.system, state)
