@@ -70,6 +70,12 @@ def test_documented_fix_for_late_rejections_holds():
     assert run("check", "raft", "--with", "hint.py", "-p", "servers=2", "-p", "terms=3", "--quiet")[0] == 0
 
 
+def test_documented_fix_for_the_hung_leader_holds():
+    (fix,) = re.findall(r"add `(require\(.+?)` to `heartbeat`", read("docs/liveness.md"))
+    Path("standby.py").write_text(FILES["standby.py"].replace("self.broadcast(", f"{fix}; self.broadcast("))
+    assert run("check", "watched_standby.py", "--exactly", "--recovery", "--engine", "reference")[0] == 0
+
+
 def test_the_compiler_guide_quotes_the_present_code():
     page = "docs/compiler.md"
     linked = [ROOT / "docs" / path for path in re.findall(r"\]\((\.\./\S+\.py)\)", read(page))]
