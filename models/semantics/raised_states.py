@@ -209,6 +209,13 @@ class RaisedStates:
     def _changes_messages(self) -> bool:
         return any(list(theirs) != [ours] for ours, theirs in self._sample.messages.items())
 
+    @cached_property
+    def _has_same_defaults(self) -> bool:
+        low, high = self._low.shape, self._high.shape
+        return low.initial == high.initial and all(
+            shape.initial == high.shapes[cluster].initial for cluster, shape in low.shapes.items()
+        )
+
     @property
     def only_pads(self) -> bool:
         """Whether every state stays as it is, apart from new keys of its maps, which have the default."""
@@ -219,15 +226,25 @@ class RaisedStates:
 
         Their messages are right only `with_messages`. Raises: `NotExtendable`.
         """
-        if not self.only_pads:
-            if with_messages and self._changes_messages:
-                return self._look_up(state), True
-            if reached := self._sample.pairs.get((state.shared, state.processes)):
-                fields = dict.fromkeys((high.shared, high.processes) for high in reached)
-                return [state._replace(shared=shared, processes=processes) for shared, processes in fields], True
+        if self.only_pads:
+            return [self.pad(state)], True
+        if with_messages and self._changes_messages:
+            return self._look_up(state), True
+        if reached := self._sample.pairs.get((state.shared, state.processes)):
+            fields = dict.fromkeys((high.shared, high.processes) for high in reached)
+            return [state._replace(shared=shared, processes=processes) for shared, processes in fields], True
         clusters = ["", *(ref.cluster for ref in self._low.refs)]
         guesses = _combine(list(map(self.extend, clusters, (state.shared, *state.processes))))
         return [state._replace(shared=fields[0], processes=fields[1:]) for fields in guesses], len(guesses) == 1
+
+    def pad(self, state: State) -> State:
+        """Give the maps of a state their new keys, with the default."""
+        if self._has_same_defaults:
+            return state
+        shape = self._high.shape
+        defaults = (shape.shapes[ref.cluster].initial for ref in shape.refs)
+        processes = tuple(tuple(map(pad_maps, *pair)) for pair in zip(state.processes, defaults, strict=True))
+        return state._replace(shared=tuple(map(pad_maps, state.shared, shape.initial)), processes=processes)
 
     def _look_up(self, state: State) -> list[State]:
         if state not in self._sample.of_state:

@@ -17,11 +17,12 @@ from ....models.language import Bag, Fifo, ModelError, Protocol
 from ....models.language.parameters import without_derived
 from ....models.language.protocol import as_instance_of
 from ....models.semantics import Cut, Outcome, PropertyFailed, State, Step, System
-from ....models.semantics.state import pad_maps
+from ....models.semantics.raised_states import NotExtendable, RaisedStates
 from ....models.semantics.temporal import Atom, TemporalSpecification
 from ...core.labelled_graph import GOAL, OUTSIDE, PRUNED, LabelledGraph
 from ...ir import Program
 from ...ir.callgraph import fields_read
+from ...ir.stored_bounds import find_stored_bounds
 from .outlines import Outlines
 
 MAX_NEW_STATES = 5_000
@@ -48,15 +49,18 @@ class BeyondBounds:
     ) -> None:
         self.graph, self._program, self.poll = graph, program, poll
         self.system = _widen(graph.system, names)
+        self._raised = RaisedStates(graph.system, self.system, find_stored_bounds(program))
         self._specification = TemporalSpecification(self.system)
         self._indexes: dict[Hashable, dict[Hashable, list[int]]] = {}
 
     def state(self, node: int) -> State:
-        """Return the state of a node, with the keys that its maps have at the higher bounds."""
-        state, shape = self.graph.state(node), self.system.shape
-        blanks = (shape.shapes[ref.cluster].initial for ref in shape.refs)
-        processes = tuple(tuple(map(pad_maps, *pair)) for pair in zip(state.processes, blanks, strict=True))
-        return state._replace(shared=tuple(map(pad_maps, state.shared, shape.initial)), processes=processes)
+        """Return a state that the runs to a node reach at the higher bounds, or else its own with padded maps."""
+        state = self.graph.state(node)
+        try:
+            raised, _ = self._raised.translate(state, with_messages=True)
+        except NotExtendable:  # whatever follows from this state is undecided, or has a warning
+            return self._raised.pad(state)
+        return raised[0]
 
     def edges(self, node: int) -> EdgeList:
         """Return the steps of a node within the bounds, and their targets."""
