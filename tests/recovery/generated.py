@@ -80,7 +80,7 @@ class _Draft(Random):
             lines.append(f"require({self.choice(QUESTIONS)})")
         lines += self.sample(changes, self.choice([0, 1, 1, 2]))
         if self.chance(0.2):
-            lines.append("self.count = 1")
+            lines.append(self.choice(["self.count = 1", "self.count += 1"]))
         if self.chance(sends):
             lines.append(self.send())
         return lines or ["pass"]
@@ -88,6 +88,8 @@ class _Draft(Random):
     def methods(self):
         changes = [*CHANGES, "self.level += 1"]
         yield ["action"], "start(self)", [*self.body(changes, 0), "self.broadcast(Ping(self.level))"]
+        if self.chance(0.4):
+            yield ["action"], "beat(self)", ["self.level += 1", "self.broadcast(Ping(self.level))"]
         yield ["action", "from_client"], "request(self)", self.body(changes, 0.7)
         yield ["action", "timer"], "expire(self)", self.body(changes)
         if self.hears:
@@ -122,6 +124,8 @@ class _Draft(Random):
                 f"    require({self.choice(GOALS[2:5]).replace(' or is_down(n) or is_faulty(n)', '')})",
                 "    self.stage = 1",
             ]
+        if self.chance(0.3):
+            lines += ["@initial", "def begin(self, first: Ref[Node]) -> None:", "    self.nodes[first].level = 1"]
         choices = {
             "probe=True": self.has_probe,
             "idle=True": not self.has_probe and self.chance(0.3),

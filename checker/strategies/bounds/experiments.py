@@ -186,8 +186,10 @@ class OperationSearch:
             return frozenset()
         if code not in self._offsets:
             offsets = []
-            for number, (line, _, column, _) in enumerate(code.co_positions()):
-                if line == place.line and (not place.column or column is None or column + 1 == place.column):
+            for number, (line, last_line, column, end) in enumerate(code.co_positions()):
+                # An enclosing expression may begin at the same column.
+                span = (column or 0) + 1, (end or 0) + 1 if last_line == line else 0
+                if line == place.line and (not place.column or span == (place.column, place.end)):
                     offsets.append(2 * number)
             self._offsets[code] = frozenset(offsets)
         return self._offsets[code]

@@ -29,6 +29,7 @@ from ...core import ModelFailed, Parameters, Violation, assertion_place
 from ...core.results.omissions import describe_undecided
 from ...core.results.warning import TaggedWarning, WarningKind
 from ...core.runs import Run, Search
+from ...core.source_files import locate_exception
 from ...frontend import compile_model
 from ...ir import Program
 from ...ir.size_failures import (
@@ -189,6 +190,8 @@ class FailureJudge:
             site = site._replace(operation=Place(place.file, place.line, 0))
         else:
             sizes = sizes_behind_exception(program, place)
+            if place != locate_exception(error.__cause__):  # no single instruction has raised it
+                site = site._replace(operation=Place(place.file, place.line, 0))
         if not is_explicit:
             # Code that takes the first of its peers is not written for a single node, whatever else it reads.
             sizes |= {name for name in self.bounds.clusters if parameters[name] < given[name]}

@@ -131,7 +131,7 @@ class StuckDetector:
             self._note_undecided(state, undecided)
             charge(seconds - work_done())  # MAX_UNDECIDED limits this work, which must not crowd out the other states
             is_stuck = False
-        self.states += checker.applied - applied
+        self.states += checker.applied > applied
         if is_stuck:
             self.stuck = state
         if self.has_given_up:

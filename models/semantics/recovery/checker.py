@@ -31,7 +31,7 @@ class UnknownStart(Undecided):
 
 
 class RecoveryChecker:
-    """A test of one goal in the states of a system. `applied` counts the states that met the precondition.
+    """A test of one goal in the states of a system. `applied` counts the tests that met the precondition.
 
     The goal's `headroom` and the bounds that prune a step are raised in every search. Silent bounds are raised only for
     a state that does not recover otherwise, since a larger instance is slower and can behave differently. `needed`
@@ -64,7 +64,7 @@ class RecoveryChecker:
         self._on_senders = self._find_bounds_on_senders()
         self._searches: dict[tuple[int, frozenset[str], frozenset[str]], RecoverySearch] = {}
         self._earlier_work = 0
-        self._known: dict[tuple[object, ...], Stuck | None] = {}
+        self._known: dict[tuple[object, ...], tuple[Stuck | None, bool]] = {}
 
     def _find_bounds_on_senders(self) -> frozenset[str]:
         """Return the bounds that could let a timer fire by silencing a sender, although they prune no step."""
@@ -104,17 +104,19 @@ class RecoveryChecker:
             try:
                 self._known[key] = self._decide(state)
             except NotExtendable:
-                self._known[key] = self._decide_without_headroom(state)
-        return self._known[key]
+                self._known[key] = None, self._dive_without_headroom(state)
+        stuck, applies = self._known[key]
+        self.applied += applies
+        return stuck
 
-    def _decide(self, state: State) -> Stuck | None:
+    def _decide(self, state: State) -> tuple[Stuck | None, bool]:
+        """Return the evidence, and whether the state meets the precondition."""
         starts = self._list_starts(self._search_with(HEADROOM), state, self.list_choices_of_down(state))
         if self.goal.headroom or self.used_up or not self._on_senders:
             stuck = self._examine(state, self._list_suspects(state, starts))
         else:
             stuck = self._examine_limits_on_senders(state, starts)
-        self.applied += bool(starts)
-        return stuck
+        return stuck, bool(starts)
 
     def _examine_limits_on_senders(self, state: State, starts: dict[Down, list[Point]]) -> Stuck | None:
         suspects = self._list_suspects(state, starts)
@@ -130,14 +132,14 @@ class RecoveryChecker:
             if not is_shown:
                 self.used_up = frozenset()
 
-    def _decide_without_headroom(self, state: State) -> None:
-        """Return None if dives reach the goal within the state's own bounds. Raises: `UnknownStart`."""
+    def _dive_without_headroom(self, state: State) -> bool:
+        """Return whether a state meets the precondition. Raises: `UnknownStart` unless it recovers as it is."""
         search = self._search_with(0)
         starts = search.system.starts(state, self.list_choices_of_down(state))
         for down, start in starts.items():
             if not search.finds_goal_quickly(start):
                 raise UnknownStart(down)
-        self.applied += bool(starts)
+        return bool(starts)
 
     def _list_suspects(self, state: State, starts: dict[Down, list[Point]]) -> list[Down]:
         near = self._search_with(HEADROOM)

@@ -24,7 +24,9 @@ Down = tuple[Ref[Any], ...]
 class GoalPredicates:
     """The predicates of a goal. Each takes a state and the processes that stay down. Raises: `PropertyFailed`."""
 
-    def __init__(self, system: System, goal: RecoveryGoal, down_fields: DownFields, view: type[View] = View) -> None:
+    def __init__(
+        self, system: System, goal: RecoveryGoal, down_fields: DownFields | None = None, view: type[View] = View
+    ) -> None:
         cls = type(system.protocol)
         self.ghosts = frozenset(name for name, field in cls._declared.items() if field.keeping is StorageClass.GHOST)
         self._goal, self._down_fields = goal, down_fields
@@ -36,7 +38,7 @@ class GoalPredicates:
     def load(self, state: State, down: Collection[Ref[Any]]) -> View:
         """Return the view on which the predicates run."""
         self._down = down
-        self._view.load(self._down_fields.show(state, down))
+        self._view.load(self._down_fields.show(state, down) if self._down_fields else state)
         return self._view
 
     def is_reached(self, state: State, down: Collection[Ref[Any]]) -> bool:

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from .....models.semantics import Outcome
+from .....models.semantics import Outcome, Step
 from .....models.semantics.inbox import Inbox, audible
-from .....models.semantics.local_transitions import Effect
+from .....models.semantics.local_transitions import Done, Effect
 from .....models.semantics.recovery.steps import RecoveryStep
 from .....models.semantics.recovery.system import Point, RecoverySystem
 from ....core import SelfCheckFailed
@@ -30,27 +30,31 @@ class CrossCheck:
 
     def compare_step(self, address: int, record: int, step: int, effect: int, *, hears_requests: bool) -> None:
         """Compare the effect of a move or a delivery, given the point whose messages it could hear."""
-        system, encoding = self._system.system, self._encoding
-        owner, key = encoding.owner(record), self._workspace.key(self._workspace.known, effect)
+        encoding, key = self._encoding, self._workspace.key(self._workspace.known, effect)
         sent = tuple(encoding.pending(word).envelope for word in key[cells.MESSAGES :])
         native = Effect(encoding.fields(key[cells.NEW_RECORD]), sent, encoding.members(key[cells.PEERS]))
+        label, reference = self.repeat_step(address, record, step, hears_requests=hears_requests)
+        if native != reference:
+            what = f"{label.title} during recovery: {native} and {reference}, from {encoding.fields(record)}"
+            raise SelfCheckFailed(f"the machine code and the reference engine disagree on {what}")
+
+    def repeat_step(self, address: int, record: int, step: int, *, hears_requests: bool) -> tuple[Step, Done]:
+        """Return a move or a delivery, and its result on the reference engine."""
+        system, encoding = self._system.system, self._encoding
+        owner = encoding.owner(record)
         if step > 0:
             label = self._action(step)[1].step
         else:
             label = system.moves.delivery_step(owner, encoding.pending(~step).envelope)
-        reference: object
         if label.process is None:
-            reference = system.run_protocol_step(self._system.decode(encoding.read_point(address)[0]), label)
-            if isinstance(reference, Outcome):
-                reference = Effect(encoding.fields(encoding.lift(owner, reference.state.shared)))
-        else:
-            heard = encoding.heard_messages(self._workspace.read(address, cells.LOCALS)[cells.HEARD_ENTRY])
-            envelopes = [envelope for envelope, carries_request in heard if hears_requests or not carries_request]
-            inbox = Inbox(audible(envelopes, label.process))
-            reference = system.moves.execute(label, owner, encoding.fields(record), inbox=inbox)
-        if native != reference:
-            what = f"{label.title} during recovery: {native} and {reference}, from {encoding.fields(record)}"
-            raise SelfCheckFailed(f"the machine code and the reference engine disagree on {what}")
+            tried = system.run_protocol_step(self._system.decode(encoding.read_point(address)[0]), label)
+            if isinstance(tried, Outcome):
+                return label, Effect(encoding.fields(encoding.lift(owner, tried.state.shared)))
+            return label, tried
+        heard = encoding.heard_messages(self._workspace.read(address, cells.LOCALS)[cells.HEARD_ENTRY])
+        envelopes = [envelope for envelope, carries_request in heard if hears_requests or not carries_request]
+        inbox = Inbox(audible(envelopes, label.process))
+        return label, system.moves.execute(label, owner, encoding.fields(record), inbox=inbox)
 
     def replay_dive(self, start: Point) -> None:
         """Take the steps in the log, and require that they reach the goal."""

@@ -10,6 +10,7 @@ from .....models.language.fields import StorageClass
 from .....models.language.records import is_signed
 from .....models.semantics import Envelope
 from .....models.semantics.domains import NamedDomain
+from .....models.semantics.local_transitions import Effect
 from .....models.semantics.recovery.hearing import Pending
 from .....models.semantics.recovery.system import Local, Point, RecoverySystem, Status
 from .....models.semantics.state import Locals
@@ -121,6 +122,14 @@ class Encoding:
         target = self._refs[word >> cells.CHANNEL_AT & cells.PROCESS_MASK]
         content = self.decode_content(word >> 1 & cells.CONTENT_MASK)
         return Pending(Envelope(source, target, content), bool(word & note.RELAYS))
+
+    def effect(self, record: int, effect: Effect) -> int:
+        """Intern the effect of a process's step from a record. Raises: `NotEncodable`."""
+        owner = self.owner(record)
+        changes = self._system.changes(owner, self.fields(record), effect)
+        receivers = self.mask({envelope.target for envelope in effect.sent})
+        head = cells.EFFECT, self.record(owner, effect.fields), int(changes), receivers, self.mask(effect.cut)
+        return self._workspace.intern(self._workspace.known, [*head, *map(self.message, effect.sent)])
 
     def list_of(self, items: Iterable[int]) -> int:
         """Intern a list."""

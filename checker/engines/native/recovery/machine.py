@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection
 
-from .....models.semantics import PropertyFailed
+from .....models.semantics import Cut, PropertyFailed
+from .....models.semantics.local_transitions import Effect
 from .....models.semantics.recovery import Undecided
 from .....models.semantics.recovery.system import FAILED_STEP, Point, RecoverySystem
 from ....core import Options, Statistics
 from ....runtime.meter import charge
 from .. import recovery_notes as note
-from ..contract import LOCAL_CUT, LOCAL_FAILED
+from ..contract import LOCAL_CUT, LOCAL_DISABLED, LOCAL_FAILED, LOCAL_UNSURE
 from . import cells
 from .crosscheck import CrossCheck
 from .encoding import Encoding, NotEncodable
@@ -166,6 +167,8 @@ class Machine:
             return self._permutations.rename(first, second)
         if request == cells.LIST_SILENCED:
             return self._list_silenced(point, first)
+        if request == cells.REPEAT_STEP:
+            return self._repeat_failed_step(point, first, second)
         if request == cells.CHECK_STEP:
             self._crosscheck.compare_step(point, first, second, third, hears_requests=not self._notes[note.IGNORED])
         elif request == cells.CHECK_DIVE:
@@ -183,6 +186,16 @@ class Machine:
         node, _ = self.encoding.read_point(point)
         receivers = self.system.silenced_receivers(node[number], self.system.hearings(node)[number])
         return sum(1 << receiver for receiver in receivers)
+
+    def _repeat_failed_step(self, point: int, record: int, step: int) -> int:
+        """Return the effect or status of a step that may have failed only by exceeding the range of a ghost field."""
+        _, done = self._crosscheck.repeat_step(point, record, step, hears_requests=not self._notes[note.IGNORED])
+        if isinstance(done, Effect):
+            return self.encoding.effect(record, done)
+        if isinstance(done, Cut):
+            bounds = self._compiled.code.bounds
+            return LOCAL_CUT + bounds.index(done.bound) if done.bound in bounds else LOCAL_UNSURE
+        return LOCAL_DISABLED if done is None else LOCAL_FAILED
 
     def _evaluate(self, point: int, question: int, senders: int) -> int:
         """Return the answer of a predicate, and list the fields that it read."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ...contract import LOCAL_DISABLED, LOCAL_DISABLED_LATE, LOCAL_DONE
+from ...contract import LOCAL_DISABLED, LOCAL_DISABLED_LATE, LOCAL_DONE, LOCAL_FAILED
 from ...dialect.intrinsics import Word, Words, at, copy, invoke, kernel, pointer
 from ...recovery_notes import ASKED, DISCONNECTED, HEARD, IGNORED, IS_NOVEL, RELAYS, SENT
 from ..cells import (
@@ -26,6 +26,7 @@ from ..cells import (
     GHOSTS,
     HANDLERS,
     HEARD_ENTRY,
+    HEARS,
     KEY,
     KINDS,
     LENGTH,
@@ -46,11 +47,14 @@ from ..cells import (
     PROCESSES,
     RECEIPT,
     RECEIVERS,
+    REPEAT_STEP,
     SCRATCH,
     SEEN,
     SOURCE_AT,
+    SPARES_GHOSTS,
     STATUS_BITS,
     STEP,
+    STOPPED,
     STRIDE,
     TAG_BITS,
     WORK,
@@ -108,6 +112,10 @@ def run_step(c: Words, point: Words, record: Word, step: Word, ignored: Word) ->
     status = invoke(c[STEP], m, number, method, at(c, given), ~step >> SOURCE_AT)
     if number == c[PROCESSES]:
         notes[ASKED] = 1
+    if status == LOCAL_FAILED and c[SPARES_GHOSTS] and number < c[PROCESSES]:
+        notes[ASKED] |= c[HEARS]
+        repeated = call_python(c, REPEAT_STEP, point, record, step, 0)
+        return LOCAL_DISABLED if c[STOPPED] else repeated
     if status != LOCAL_DONE:
         return LOCAL_DISABLED if status == LOCAL_DISABLED_LATE else status
     effect = intern_effect(c, record, fields, notes)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ...contract import HASH_TWO, LOCAL_DISABLED, LOCAL_FAILED, LOCAL_UNSURE
+from ...contract import HASH_TWO, LOCAL_DISABLED, LOCAL_UNSURE
 from ...dialect.intrinsics import Word, Words, at, copy, kernel, lshr, mul, urem
 from ...recovery_notes import RELAYS
 from ..cells import (
@@ -51,7 +51,6 @@ from ..cells import (
     ROLES,
     SERVED,
     SIZE,
-    SPARES_GHOSTS,
     STATUS,
     STATUS_BITS,
     STOPPED,
@@ -80,8 +79,6 @@ def resolve(c: Words, point: Words, record: Word, step: Word, cached: Word) -> W
     effect = run_step(c, point, record, step, 0) if cached == ASKS else cached
     # To leave such a step out could let a timer fire, or release a process for another request.
     if effect == LOCAL_UNSURE:
-        stop(c, NEEDS_REFERENCE)
-    if effect == LOCAL_FAILED and c[SPARES_GHOSTS]:  # the cause may be the range of a ghost field
         stop(c, NEEDS_REFERENCE)
     return effect
 
