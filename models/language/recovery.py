@@ -19,7 +19,7 @@ _ROLE = "__quorate_recovery_role__"
 _RETRANSMITS = "__quorate_retransmits__"
 
 TimerRule = Callable[[Any, Any, frozenset[Ref[Any]]], bool]
-"""A predicate over the protocol, a process, and the processes that have an enabled action which sends to it."""
+"""A predicate over the protocol, a process, and the identities of those that would send to it."""
 
 
 @dataclass(frozen=True)
@@ -63,8 +63,9 @@ def recovery_goal(
 
     Bounds that prune a step are raised during recovery. So are those in a guard or in the range of an argument, with a
     warning unless `headroom` names them. `resets_timer(protocol, process, senders)` disables the `@timer` actions of a
-    process while it is true; `senders` are the processes that have an enabled action which sends to it. Messages in
-    flight are lost when recovery starts, unless the network is a `Fifo` or `reliable` is set.
+    process while it is true; `senders` are the identities of those that have an action which sends to it, and that is
+    enabled or only stopped by a bound. Messages in flight are lost when recovery starts, unless the network is a
+    `Fifo` or `reliable` is set.
 
     Byzantine processes stay silent during recovery. `forwarded(protocol)` returns the signed messages for which a
     correct process holds a certificate when recovery starts. All signatures on those can be heard, also faulty ones.

@@ -117,7 +117,7 @@ def test_the_declared_cluster_is_searched_if_such_a_counterexample_does_not_repl
         search_affordable([shrunk], bounds, Known()), lambda run: unconfirmed if run.stands_for else ended(run)
     )
     assert (declared.parameters, declared.limit > shrunk.limit) == (bounds.given, True)
-    assert list(list_gaps(Log([unconfirmed, ended(declared, exhaustive=finishes)]))) == (
+    assert list(list_gaps(Log([unconfirmed, ended(declared, exhaustive=finishes)]), bounds.scope())) == (
         [] if finishes else ["skipped"]
     )
 

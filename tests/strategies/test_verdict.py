@@ -113,11 +113,13 @@ def test_only_a_search_at_its_bounds_with_enough_room_refutes_a_counterexample(c
     assert (result.verdict, result.unconfirmed is trace) == (verdict, verdict != "holds")
 
 
-def test_at_raised_bounds_such_a_counterexample_only_leaves_those_bounds_out():
+def test_at_raised_bounds_such_a_counterexample_is_a_warning_with_its_steps():
     trace = check(Climb(height=6), engine="reference").violation.trace
     result = decided(Outcome(Search({"height": 3}, "", any_messages=True), bounded="spurious", unconfirmed=trace))
     assert result.verdict == "holds"
-    assert result.coverage.left_out[0].startswith("a search (with height=3): low fails there if the network can repeat")
+    (warning,) = [warning for warning in result.warnings if "if the network can repeat messages" in warning]
+    assert warning.startswith("skipped these bounds: low fails (with height=3)")
+    assert f"({trace.length}) " in warning
 
 
 def test_a_doubt_withdraws_every_property_and_stays():

@@ -5,6 +5,7 @@ import pytest
 from quorate.checker import Verdict, check, check_for
 from quorate.checker.strategies.temporal import beyond_bounds
 
+from ..native.lowering import load
 from . import bounded
 
 CUT_OFF = [
@@ -77,3 +78,36 @@ def test_engines_agree(protocol):
 
 def test_automatic_bounds_do_not_pass_a_loop_that_they_cut_off():
     assert check_for(bounded.GhostCounter(), 3).verdict is Verdict.INCONCLUSIVE
+
+
+SEALED = """\
+from __future__ import annotations
+from typing import Annotated
+from quorate.models.language import *
+
+Slot = Annotated[int, Range(0, "slots")]
+
+class Model(Protocol):
+    slots: int = 1
+    is_sealed: Map[Slot, bool] = shared(every(False))
+    is_used: bool = shared(False)
+    fairness: Fairness = (WeakFairness("use"),)
+
+    @action
+    def seal(self) -> None:
+        self.is_sealed = every(True)
+
+    @action
+    def use(self, slot: Slot) -> None:
+        require(not self.is_sealed[slot])
+        self.is_used = True
+
+    @eventually
+    def has_use(self) -> bool:
+        return self.is_used
+"""
+
+
+def test_a_map_that_was_filled_enables_no_step_at_higher_bounds(tmp_path):
+    result = explore(load(tmp_path, SEALED).Model())
+    assert (result.verdict, [warning for warning in result.warnings if "disables" in warning]) == ("violated", [])

@@ -30,7 +30,7 @@ def list_fallbacks(log: Log) -> Iterator[str]:
             yield TaggedWarning(reason, WarningKind.NETWORK_FALLBACK, str(reason), place)
 
 
-def list_gaps(log: Log) -> Iterator[str]:
+def list_gaps(log: Log, scope: Scope) -> Iterator[str]:
     """Yield a warning for each part of the required work that did not run."""
     skipped: dict[str, list[Outcome]] = {}
     for outcome in log.outcomes:
@@ -40,13 +40,13 @@ def list_gaps(log: Log) -> Iterator[str]:
         cause = (isinstance(outcome.invalid, TaggedWarning) and outcome.invalid.subject) or outcome.invalid
         skipped.setdefault(cause, []).append(outcome)
     yield from (_nearest(outcomes, log).invalid for outcomes in skipped.values())
-    yield from _list_unrefuted(log)
+    yield from _list_unrefuted(log, scope)
     if capped := [logged.capped for logged in log.outcomes if logged.capped and not logged.run.is_required]:
         yield f"{capped[0]} in {len(capped)} of the optional searches at higher bounds; they cover nothing"
     yield from (logged.run.shortfall for logged in log.outcomes if logged.run.shortfall and not logged.lacks_native)
 
 
-def _list_unrefuted(log: Log) -> Iterator[str]:
+def _list_unrefuted(log: Log, scope: Scope) -> Iterator[str]:
     """Yield a warning for each property that fails at raised bounds, on a trace that no search has ruled out."""
     suspects: dict[str, list[Outcome]] = {}
     for number, outcome in enumerate(log.outcomes):
@@ -56,7 +56,7 @@ def _list_unrefuted(log: Log) -> Iterator[str]:
     for outcomes in suspects.values():
         nearest = _nearest(outcomes, log)
         assert nearest.unconfirmed is not None
-        changed = format_changes(nearest.run.parameters, log.outcomes[0].run.parameters)
+        changed = format_changes(nearest.run.parameters, scope.given)
         yield describe_unrefuted(nearest.unconfirmed, changed)
 
 

@@ -93,7 +93,7 @@ def _with_log(result: Result, log: Log, scope: Scope, *, has_failed: bool) -> Re
     warnings = list(list_fallbacks(log))
     if not has_failed:
         result = merge_usage(result, log, scope)
-        warnings += list_gaps(log)
+        warnings += list_gaps(log, scope)
         if not result.doubts:
             warnings += list_unfinished(log)
     if not result.violations:

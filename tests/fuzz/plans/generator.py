@@ -237,7 +237,86 @@ def window(random):
     return _source("", node, f"\nnodes: Cluster[Node] = cluster(1)\nkept: int = {length}\n")
 
 
-TRAPS = [voters, rounds, crashes, queue, symbols, overtaking, window]
+def resend(random):
+    """From the second epoch on, a parcel arrives after a long relay. Each hop needs a signal that was used before."""
+    hops, signals = random.choice([(11, 7), (12, 8), (13, 9)])
+    top = f"""
+        Signal = Annotated[int, Range(0, {signals - 1})]
+
+        @message
+        class Parcel:
+            hops: Annotated[int, Range(0, {hops})]
+
+        @message
+        class Switch:
+            signal: Signal
+
+        class Tower(Process):
+            epoch: Annotated[int, Range(0, "epochs")] = durable(0)
+
+            @action
+            def begin_epoch(self) -> None:
+                self.epoch += 1
+                if self.epoch == 2:
+                    self.broadcast(Parcel(0), to=Node)
+
+            @action
+            def switch(self, signal: Signal) -> None:
+                self.broadcast(Switch(signal), to=Node)
+        """
+    node = f"""
+        signal: Signal = durable(0)
+        has_parcel: bool = durable(False)
+
+        @receive
+        def on_switch(self, m: Switch) -> None:
+            self.signal = m.signal
+
+        @receive
+        def on_parcel(self, m: Parcel) -> None:
+            self.has_parcel = m.hops == {hops}
+            if m.hops < {hops} and self.signal == 5 * m.hops % {signals}:
+                self.send(self.id, Parcel(m.hops + 1))
+
+        def is_sound(self) -> bool:
+            return not self.has_parcel
+        """
+    model = """
+        nodes: Cluster[Node] = cluster(1)
+        towers: Cluster[Tower] = cluster(1)
+        epochs: int = 1
+        network = Bag()
+        """
+    return _source(top, node, model)
+
+
+def tie(random):
+    """A false assertion reads only sizes, in a branch that needs an even cluster."""
+    claim = random.choice(["len(self.nodes) == 0", "len(self.nodes) % 2 == 1 and len(self.nodes) < 0"])
+    node = """
+        is_left: bool = durable(False)
+
+        @action
+        def move(self) -> None:
+            self.is_left = True
+
+        def is_sound(self) -> bool:
+            return self.is_left or not self.is_left
+        """
+    model = f"""
+        nodes: Cluster[Node] = cluster({random.choice([3, 3, 5])})
+        is_counted: bool = shared(False)
+
+        @action
+        def count(self) -> None:
+            self.is_counted = True
+            if 2 * sum(node.is_left for node in self.nodes) == len(self.nodes):
+                assert {claim}
+        """
+    return _source("", node, model)
+
+
+TRAPS = [voters, rounds, crashes, queue, symbols, overtaking, window, resend, tie]
 
 
 def generate(seed):

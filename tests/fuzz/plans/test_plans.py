@@ -1,7 +1,10 @@
 """A seeded sample of the twins of a default check, and a test that the comparison notices a lost violation."""
 
+from functools import cache
+
 import pytest
 
+from . import checking
 from .campaign import compare
 from .checking import Check, Checked
 from .generator import TRAPS, generate
@@ -26,6 +29,22 @@ def source_of(trap):
 def test_no_twin_turns_a_violation_into_a_pass(trap, expected):
     counts, failures = compare(source_of(trap), dict.fromkeys(name.partition(":")[0] for name in expected))
     assert (failures, counts) == ({}, {"models": 1, **expected})
+
+
+@pytest.mark.parametrize("trap", ["resend", "tie"])
+def test_no_violation_that_a_run_found_vanishes(trap):
+    source, run = source_of(trap), cache(checking.run)
+    assert (compare(source, ["dismissed"], run)[1], run(Check(source)).status) == ({}, 1)
+
+
+@pytest.mark.parametrize(("summary", "failures"), [("", ["dismissed: a violation became a pass"]), ("The trace:", [])])
+def test_a_dismissed_violation_is_noticed(summary, failures):
+    source, runs = source_of("tie"), [{"outcome": "skipped these bounds", "parameters": {"nodes": 4}}]
+
+    def run(check):
+        return Checked(int(check != Check(source)), summary, {"coverage": {"complete": False, "runs": runs}})
+
+    assert list(compare(source, ["dismissed"], run)[1]) == failures
 
 
 @pytest.mark.parametrize(

@@ -14,6 +14,8 @@ from .checking import Check
 PAUSE_SECONDS = 13
 """A pause that is longer than any wait of the scheduler."""
 
+MAX_DISMISSED = 3
+
 
 class Pair(NamedTuple):
     """Two checks. The second may pass if its summary has the `excuse`, and it does not claim to be complete."""
@@ -116,6 +118,18 @@ def rewrite(source, _):
             yield Pair(Check(source), Check(other))
 
 
+def repeat_dismissed(source, plain):
+    """Check the bounds of each run whose failure a pass has dismissed. Only a warning with the trace excuses it."""
+    if plain.status != 0:
+        return
+    failed = []
+    for run in plain.result["coverage"]["runs"]:
+        if run["outcome"].startswith("skipped these bounds") or "must not be repeated" in run["outcome"]:
+            failed.append(tuple(f"--parameter={name}={value}" for name, value in run["parameters"].items()))
+    for bounds in list(dict.fromkeys(failed))[:MAX_DISMISSED]:
+        yield Pair(Check(source, (*bounds, "--time", "20")), Check(source), "The trace:")
+
+
 def pause(source, _):
     """Stop the check for a while. That must change the verdict in neither direction."""
     paused = Check(source, ("--no-cache",), PAUSE_SECONDS)
@@ -130,5 +144,6 @@ TWINS = {
     "property": add_property,
     "timer": add_timer,
     "spelling": rewrite,
+    "dismissed": repeat_dismissed,
     "pause": pause,
 }
