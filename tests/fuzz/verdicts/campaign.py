@@ -16,7 +16,7 @@ from ..reducer import reduce_protocol
 from ..running import Timeout, cpu_limit, save, summarise
 from .case import Case
 from .claims import generator as claims
-from .comparison import Comparison, Failure, choose_modes, choose_twin_modes, compare
+from .comparison import Comparison, Failure, choose_modes, choose_recovery_modes, choose_twin_modes, compare
 from .disks import generator as disks
 from .disks.system import SplitCase
 from .logs import generator as logs
@@ -25,6 +25,7 @@ from .modes import MODES
 from .oracle.system import ERROR
 from .quorums import generator as quorums
 from .quorums.system import InboxCase
+from .recovery import generator as recovery
 from .starts import generator as starts
 from .timers import generator as timers
 from .timers.case import TimedCase
@@ -37,6 +38,7 @@ FAMILIES = {
     "disks": (disks.generate, SplitCase, {}),
     "logs": (logs.generate, Case, {}),
     "quorums": (quorums.generate, InboxCase, {}),
+    "recovery": (recovery.generate, Case, {}),
     "starts": (starts.generate, Case, {}),
     "timers": (timers.generate, TimedCase, {}),
 }
@@ -100,7 +102,8 @@ def _models(options):
             yield f"{seed}.py", generate_balanced(family, seed), seed, choose_twin_modes(seed), family
         else:
             family = options.family or "general"
-            yield f"{seed}.py", FAMILIES[family][0](seed), seed, choose_modes(seed), family
+            choose = choose_recovery_modes if family == "recovery" else choose_modes
+            yield f"{seed}.py", FAMILIES[family][0](seed), seed, choose(seed), family
 
 
 def _cpu_seconds():

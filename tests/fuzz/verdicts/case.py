@@ -7,12 +7,10 @@ from quorate.checker.core import Verdict
 
 from ...native.lowering import load
 from ..differential import MismatchError
-from .oracle.language import Byzantine, marks, run_module
-from .oracle.recovery import recovers
+from .oracle.goals import GoalOracle
+from .oracle.language import Byzantine, run_module
 from .oracle.search import MAX_STATES, search
 from .oracle.system import ASSERTION, ERROR, System, default_parameters, marked
-
-HEADROOMS = (0, 3, 6)
 
 
 class Case:
@@ -29,6 +27,8 @@ class Case:
         self.numbers, self.sizes = default_parameters(self.plain.Model)
         self.goals = marked(self.plain.Model, "recovery_goal")
         self._search = cache(lambda items: search(self.system_class(self.plain, dict(items))))
+        self._recovery = cache(lambda goal, items, **options: GoalOracle(self, goal, dict(items), **options))
+        self._with_capacity = cache(self._with_capacity)
 
     @cached_property
     def model(self):
@@ -102,11 +102,12 @@ class Case:
     def confirm_resilience(self, bounds):
         """Confirm that bounds which the product chose have more faulty processes only if they have more processes."""
         if all(bounds[name] <= size for name, size in self.sizes.items()):
-            for name in self._fault_limits():
+            for name in self.fault_limits():
                 if bounds[name] > self.numbers[name]:
                     raise MismatchError("raises the number of faulty processes alone", show(bounds))
 
-    def _fault_limits(self):
+    def fault_limits(self):
+        """Return the parameters that count Byzantine processes."""
         limits = [each.at_most for each in self.plain.Model.faults if isinstance(each, Byzantine)]
         return [name for name in limits if name in self.numbers]
 
@@ -115,11 +116,24 @@ class Case:
 
     def confirm_trace(self, name, trace, bounds):
         """Confirm a finding at the bounds of its trace, if it has one. The trace may have raised a literal capacity."""
-        case, own = self, self.plain.Model.network.capacity
-        used = getattr(type(trace.system.protocol).network, "capacity", None) if trace else own
-        if type(own) is int and used != own:
-            case = type(self)(self.original.replace(f"capacity={own}", f"capacity={used}"), self.folder)
-        case.confirm_finding(name, trace.system.protocol.parameters if trace else bounds)
+        if trace:
+            self.on_network_of(trace).confirm_finding(name, trace.system.protocol.parameters)
+        else:
+            self.confirm_finding(name, bounds)
+
+    def on_network_of(self, trace):
+        """Return the case with the literal capacity that a trace has."""
+        return self.with_capacity(getattr(type(trace.system.protocol).network, "capacity", None))
+
+    def with_capacity(self, capacity):
+        """Return the case with another capacity, if its own is a literal."""
+        own = self.plain.Model.network.capacity
+        if type(own) is not int or capacity == own:
+            return self
+        return self._with_capacity(own, capacity)
+
+    def _with_capacity(self, own, capacity):
+        return type(self)(self.original.replace(f"capacity={own}", f"capacity={capacity}"), self.folder)
 
     def confirm(self, result):
         """Compare the safety verdict of a check with the oracle's, at the bounds that the result names."""
@@ -147,22 +161,10 @@ class Case:
             details = f"{result.distinct_states} states at {show(result.parameters)}, the oracle has {sorted(counts)}"
             raise MismatchError("wrong number of states", details)
 
-    def confirm_recovery(self, report, is_pass):
-        """Compare the verdict on a goal. The oracle raises every bound, so it needs no analysis of what limits what."""
-        (goal,) = [each for each in self.goals if each.__name__ == report.goal]
-        states, options = self.truth(report.parameters).states, marks(goal)["recovery_goal"]
-        names = [name for name in self.numbers if name not in self._fault_limits()]
-
-        def recovers_with(headroom):
-            system = self.system_class(self.plain, self.raised(report.parameters, names, headroom), is_recovering=True)
-            return recovers(system, states, goal, is_generous=is_pass)
-
-        where = f"{report.goal}({options and ', '.join(options)}) at {show(report.parameters)}"
-        if is_pass and all(recovers_with(headroom) is False for headroom in HEADROOMS):
-            raise MismatchError("wrong pass, misses a stuck state", where)
-        is_known = self.truth(report.parameters).exhaustive
-        if report.certain is not None and is_known and all(map(recovers_with, HEADROOMS[1:])):
-            raise MismatchError("untrue certain" if report.certain else "false alarm, stuck", where)
+    def recovery(self, goal, bounds, **options):
+        """Return the oracle for the goal with this name. The options are those of `GoalOracle`."""
+        (method,) = [method for method in self.goals if method.__name__ == goal]
+        return self._recovery(method, tuple(self.raised(bounds, (), 0).items()), **options)
 
 
 def show(bounds):

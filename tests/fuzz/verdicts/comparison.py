@@ -22,6 +22,8 @@ VARIANT_MODES = ("exactly", "exactly", "unbounded", "prove", "symmetry", "automa
 """The modes that run on variants, each as often as it is listed."""
 TWIN_MODES = ("native", "native-unbounded", "native-symmetry", "command", "command")
 """The costly modes, of which each twin gets one. A twin with other states gets the first."""
+RECOVERY_MODES = ("recovery-unbounded", "recovery-automatic")
+"""The modes that only the `recovery` family gets by default."""
 
 
 class Failure(NamedTuple):
@@ -124,8 +126,18 @@ def _describe(error):
 def choose_modes(seed):
     """Return the modes for a seed. Machine code takes longer to compile than all the others take to run."""
     native = [mode for mode in MODES if mode.startswith("native")]
-    cheap = [mode for mode in MODES if not mode.startswith(("native", "command", "starved"))]
+    cheap = [mode for mode in MODES if not mode.startswith(("native", "command", "starved", *RECOVERY_MODES))]
     return [*cheap, *VARIANTS, *[*native, "starved"][seed % 24 :][:1]]
+
+
+def choose_recovery_modes(seed):
+    """Return the modes for a seed of the `recovery` family."""
+    modes = ["exactly", "recovery", *RECOVERY_MODES]
+    if seed % 4 == 0:
+        modes.append("recovery-native")
+    if seed % 24 == 1:
+        modes.append("native-automatic-recovery")
+    return modes
 
 
 def choose_twin_modes(seed):

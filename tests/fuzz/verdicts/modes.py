@@ -42,6 +42,8 @@ from .claims import modes as claims
 from .command import command
 from .oracle.search import MAX_STATES
 from .oracle.system import ERROR, marked
+from .recovery.claims import confirm_goals
+from .work import brief_goal_checks
 
 PROOF_SECONDS = 5
 """The solver's limit. A proof that reaches it is only counted."""
@@ -211,30 +213,26 @@ def shrink(case, bounds):
     return result.verdict.value
 
 
-def recovery(case, bounds):
-    return _confirm_goals(case, _check(case, bounds, recovery=True))
+def recovery(case, bounds, any_messages=False):
+    result = _check(case, bounds, recovery=True, any_messages=any_messages)
+    return confirm_goals(case, result)
 
 
 def native_recovery(case, bounds):
     with patch.object(machine_code, "REFERENCE_WORK", 0):
         result = _check(case, bounds, "native", recovery=True, symmetry=len(case.source) % 2 == 0)
-    return _confirm_goals(case, result)
+    return confirm_goals(case, result)
 
 
 def automatic_recovery(case, _):
     """Check the goals alone, with the raised bounds and the walks of a default check."""
     result = check_for(case.model(), properties=[goal.__name__ for goal in case.goals], threads=1)
-    for report in result.recovery:
-        is_pass = report.exhaustive and result.verdict is Verdict.HOLDS
-        if is_pass or report.certain is not None:
-            case.confirm_recovery(report, is_pass)
-    return result.verdict.value
+    return confirm_goals(case, result, is_automatic=True)
 
 
-def _confirm_goals(case, result):
-    for report in result.recovery:
-        case.confirm_recovery(report, result.properties.get(report.goal) is Verdict.HOLDS)
-    return result.verdict.value
+def brief_automatic_recovery(case, bounds):
+    with brief_goal_checks():
+        return automatic_recovery(case, bounds)
 
 
 def automatic(case, _):
@@ -330,6 +328,10 @@ def _has_messages(case):
     return "network" in vars(case.plain.Model)
 
 
+def _has_goals(case):
+    return bool(case.goals)
+
+
 def _has_crash_bound(case):
     return _has_messages(case) and any(isinstance(getattr(each, "times", 0), str) for each in case.model.faults)
 
@@ -363,7 +365,9 @@ MODES = {
     "symmetry": (symmetry, _has_groups),
     "unbounded": (unbounded, _has_messages),
     "any-crashes": (any_crashes, _has_crash_bound),
-    "recovery": (recovery, lambda case: bool(case.goals)),
+    "recovery": (recovery, _has_goals),
+    "recovery-unbounded": (partial(recovery, any_messages=True), lambda case: _has_goals(case) and _has_messages(case)),
+    "recovery-automatic": (brief_automatic_recovery, _has_goals),
     "shrink": (shrink, lambda case: "is_faulty(" in case.source or "heard(" in case.source),
     "automatic": (automatic, _stays_small),
     "starved": (starved, _stays_small),
@@ -385,8 +389,8 @@ MODES = {
     "native-any-crashes": (partial(any_crashes, engine="native"), _has_crash_bound),
     "native-ceiling": (ceiling, lambda case: bool(case.numbers)),
     "native-sampled": (sampled, _has_messages),
-    "recovery-native": (native_recovery, lambda case: bool(case.goals)),
-    "native-automatic-recovery": (automatic_recovery, lambda case: bool(case.goals) and _stays_small(case)),
+    "recovery-native": (native_recovery, _has_goals),
+    "native-automatic-recovery": (automatic_recovery, lambda case: _has_goals(case) and _stays_small(case)),
     "native-walks": (walks, _always),
     "command": (command, _has_violation),
     "command-pass": (command, lambda case: not case.truth({}).findings and _stays_small(case)),
@@ -395,6 +399,7 @@ MODES = {
 
 RAISE_BOUNDS = (
     "automatic",
+    "recovery-automatic",
     "native-automatic-recovery",
     "starved",
     "prove",

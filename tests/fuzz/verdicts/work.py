@@ -14,12 +14,16 @@ from quorate.checker.pipeline.proving import goal as proof_goal
 from quorate.checker.pipeline.proving import search as proof_search
 from quorate.checker.strategies import exhaustive, perform, problem
 from quorate.checker.strategies.auto_bounds import driver
+from quorate.checker.strategies.recovery import schedule
 from quorate.checker.strategies.vacuity import probes
 
 from ...programs import compile_once
 
 STATES, WALKS = 800, 4
 """The limits of one run. The plan and the decision are those of a user's check."""
+
+GOAL_SECONDS = {"RECOVERY_RAISING_SECONDS": 0.8, "RECOVERY_WALKS_SECONDS": 0.0, "WALK_SECONDS": 0.12}
+"""The nominal work for a goal above the declared bounds. Setting up a run counts as 0.1."""
 
 
 def _perform_briefly(query, run, end):
@@ -44,6 +48,22 @@ def _remember_hints(get_type_hints):
         if isinstance(owner, type) and not scopes
         else get_type_hints(owner, *scopes, **options)
     )
+
+
+@contextmanager
+def brief_goal_checks():
+    """Check goals on the reference engine, with little work above the declared bounds."""
+    plan_enumeration = goal_check.plan_enumeration
+
+    def plan_on_reference(*arguments):
+        plan = plan_enumeration(*arguments)
+        return replace(plan, main=replace(plan.main, engine="reference"))
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(goal_check, "plan_enumeration", plan_on_reference)
+        for name, seconds in GOAL_SECONDS.items():
+            patch.setattr(schedule, name, seconds)
+        yield
 
 
 @contextmanager

@@ -46,7 +46,10 @@ class SplitSystem(System):
 
     def _steps(self, state):
         for step in super()._steps(state):
-            yield from self._parts(state, step.marks, *step.result) if isinstance(step.result, Call) else [step]
+            if isinstance(step.result, Call):
+                yield from (part._replace(name=step.name) for part in self._parts(state, step.marks, *step.result))
+            else:
+                yield step
 
     def _parts(self, start, kind, run, method, arguments):
         certain = len(run.outbox)

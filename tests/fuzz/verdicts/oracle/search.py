@@ -14,6 +14,8 @@ class Truth:
 
     states: list = field(default_factory=list)
     """The states that satisfy every constraint."""
+    parents: dict = field(default_factory=dict)
+    """For each state, the one before it in its trace, or None, and the step from there."""
     findings: set = field(default_factory=set)
     """The names of the violated properties, `ASSERTION` and `ERROR`."""
     assertions: set = field(default_factory=set)
@@ -38,7 +40,9 @@ def search(system):
             truth.findings.add(ERROR)
         return bool(answer)
 
-    def visit(state):
+    def visit(parent, step):
+        state = step.result
+        truth.parents[state] = parent, step
         views[state] = system.view(state)
         truth.findings.update([each.__name__ for each in invariants if not holds(each, state)])
         for name in [name for name in truth.vacuous if holds(witnesses[name]["test"], state)]:
@@ -46,9 +50,9 @@ def search(system):
         if all(holds(each, state) for each in marked(model, "constraint")):
             truth.states.append(state)
 
-    for initial in system.initials:
-        if all(each(system.view(initial)) for each in marked(model, "assume")):
-            visit(initial)
+    for step in system.first_steps():
+        if step.result not in views and all(each(system.view(step.result)) for each in marked(model, "assume")):
+            visit(None, step)
     for state in truth.states:  # grows while it is read
         if len(views) > MAX_STATES * system.effort or steps > MAX_STEPS * system.effort:
             return truth
@@ -60,7 +64,7 @@ def search(system):
                     truth.assertions.add(step.result.line)
                 continue
             if step.result not in views:
-                visit(step.result)
+                visit(state, step)
             for each in step_invariants:
                 is_exempt = "crash" in step.marks and "between_crashes" in marks(each)
                 if not is_exempt and not holds(each, state, step.result):

@@ -6,7 +6,7 @@ from traceback import walk_tb
 from typing import NamedTuple, get_args
 
 from .language import Cluster, Declared, Disabled, Fifo, LostDisk, MessageSet, Partition, identity, marks
-from .values import Domains, Pruned, freeze, thaw
+from .values import Domains, Overflow, Pruned, freeze, thaw
 
 STORAGE = ("durable", "volatile", "ghost", "shared")
 ASSERTION, ERROR, PRUNED = "an assertion", "an error", "pruned"
@@ -34,7 +34,17 @@ class Step(NamedTuple):
 
     marks: dict
     result: State | str
-    has_sent: bool = False
+    receivers: frozenset = frozenset()
+    name: tuple = ()
+    """What identifies the step at other bounds too. Steps that differ in a choice of the oracle may share a name."""
+
+
+class Action(NamedTuple):
+    """The name of an action. Its `actor` is None if it belongs to the protocol."""
+
+    actor: object
+    method: object
+    arguments: tuple
 
 
 @lru_cache
@@ -75,14 +85,14 @@ class System:
     effort = 1
     """The factor on the limits of a search."""
 
-    def __init__(self, module, changes, is_recovering=False):
+    def __init__(self, module, changes, is_recovering=False, is_widened=False):
         self.module, self.model, self.is_recovering = module, module.Model, is_recovering
         numbers, self.sizes = default_parameters(self.model)
         self.parameters = {**numbers, **self.sizes, **changes}
         for name, rule in declared(self.model, "derived").items():
             self.parameters.setdefault(name, eval(rule.value, dict(self.parameters)))
         self.classes = {}
-        self.domains = Domains(module.names, self.parameters, self.classes)
+        self.domains = Domains(module.names, self.parameters, self.classes, is_widened)
         for name in self.sizes:
             (cls,) = get_args(self.domains.hints(self.model)[name])
             self.classes |= {identity(name, index): cls for index in range(self.parameters[name])}
@@ -97,13 +107,17 @@ class System:
 
     @property
     def initials(self):
-        starts = []
+        return list(dict.fromkeys(step.result for step in self.first_steps()))
+
+    def first_steps(self):
+        """Return a step for each way to reach an initial state."""
+        steps = []
         for method in marked(self.model, "initial"):
             for arguments in product(*map(self.domains.values, self.domains.hints(method).values())):
-                starts.append(attempt(self._start, method, arguments))
-        if not starts:
-            return [self.initial]
-        return [start for start in dict.fromkeys(starts) if start not in (None, PRUNED)]
+                steps.append(Step({}, attempt(self._start, method, arguments), name=(method, arguments)))
+        if not steps:
+            return [Step({}, self.initial)]
+        return [step for step in steps if step.result not in (None, PRUNED)]
 
     def _start(self, method, arguments):
         processes = [self._process(number, fields) for number, fields in enumerate(self.initial.fields[:-1])]
@@ -125,14 +139,22 @@ class System:
 
     def _load(self, number, fields, /, **others):
         owner = self.owners[number]()
-        vars(owner).update(zip(self.storage[number], map(thaw, fields), strict=True), **others)
+        vars(owner).update(zip(self.storage[number], map(thaw, fields), strict=True), _loaded=fields, **others)
         return owner
 
     def _store(self, number, owner):
-        hints = self.domains.hints(type(owner))
-        for name in self.storage[number]:
-            self.domains.check(getattr(owner, name), hints[name])
-        return tuple(freeze(getattr(owner, name)) for name in self.storage[number])
+        hints, fields = self.domains.hints(type(owner)), []
+        for (name, field), before in zip(self.storage[number].items(), owner._loaded, strict=True):
+            value = self.domains.initial(getattr(owner, name), hints[name])
+            try:
+                self.domains.check(value, hints[name])
+            except Overflow:
+                if not (self.is_recovering and field.kind == "ghost"):
+                    raise
+                # A real process has no ghosts, so the step goes on. Stopping the ghost keeps the search finite.
+                value = before
+            fields.append(freeze(value))
+        return tuple(fields)
 
     def _process(self, number, fields, is_down=False, is_faulty=False):
         given = {name: self.parameters[p.value] for name, p in declared(self.owners[number], "parameter").items()}
@@ -169,10 +191,13 @@ class System:
 
     def _steps(self, state):
         for method, arguments in self._actions[-1]:
-            yield Step(marks(method), attempt(self._run_protocol, state, [(method, arguments)]))
+            result = attempt(self._run_protocol, state, [(method, arguments)])
+            yield Step(marks(method), result, name=Action(None, method, arguments))
         for number, ref in enumerate(self.refs):
             for method, arguments in () if ref in state.down else self._actions[number]:
-                yield self._process_step(state, number, method, arguments)
+                step = self._process_step(state, number, method, arguments)
+                if step.result is not None:
+                    yield step._replace(name=Action(ref, method, arguments))
         for index in range(len(state.network)):
             yield from self._deliveries(state, index)
         if not self.is_recovering:
@@ -197,7 +222,9 @@ class System:
             return Step(marks(method), effect)
         fields, outbox = effect
         state = state._replace(fields=_replaced(state.fields, number, fields))
-        return Step(marks(method), self._send(state, outbox) if outbox else state, bool(outbox))
+        if not outbox:
+            return Step(marks(method), state)
+        return Step(marks(method), self._send(state, outbox), frozenset(sent.to for sent in outbox))
 
     def _send(self, state, outbox):
         # The messages of a step use the new connection, even those that precede the disconnect.
@@ -225,41 +252,54 @@ class System:
             if isinstance(m, accepted):
                 arguments = (m, sender) if others else (m,)
                 deliver = partial(self._process_step, number=self.refs.index(to), method=handler, arguments=arguments)
+                name = (handler, *_place(state.network, index))
                 if isinstance(self.network, MessageSet) or marks(handler)["receive"].get("keeps"):
-                    yield deliver(state)
+                    yield deliver(state)._replace(name=name)
                     continue
-                yield deliver(state._replace(network=state.network[:index] + state.network[index + 1 :]))
+                others_in_flight = state.network[:index] + state.network[index + 1 :]
+                yield deliver(state._replace(network=others_in_flight))._replace(name=name)
                 if state.budgets[0] and not self.is_recovering:
-                    yield deliver(_spend(state, 0))
+                    yield deliver(_spend(state, 0))._replace(name=("duplicate", *name))
 
     def _losses(self, state):
         for index, first in enumerate(state.network if self.network.loses else ()):
             later = state.network[index + 1 :]
             kept = (each for each in later if not isinstance(self.network, Fifo) or each[:2] != first[:2])
-            yield Step({}, state._replace(network=(*state.network[:index], *kept)))
+            name = ("loss", *_place(state.network, index))
+            yield Step({}, state._replace(network=(*state.network[:index], *kept)), name=name)
 
     def _partitions(self, state, index, _):
         if state.side:
-            yield Step({}, state._replace(side=frozenset()))
+            yield Step({}, state._replace(side=frozenset()), name=("partition", ()))
         elif state.budgets[index]:
             for size in range(1, len(self.refs)):
                 for side in combinations(self.refs[1:], size):
-                    yield Step({}, _spend(state, index)._replace(side=frozenset(side)))
+                    yield Step({}, _spend(state, index)._replace(side=frozenset(side)), name=("partition", side))
 
     def _crashes(self, state, index, fault):
         lost = ("volatile", "durable") if isinstance(fault, LostDisk) else ("volatile",)
         for number, (ref, cls) in enumerate(self.classes.items()):
             if state.budgets[index] and issubclass(cls, fault.of) and ref not in state.down:
-                values = zip(
-                    self.storage[number].values(), self.initial.fields[number], state.fields[number], strict=True
-                )
-                fields = tuple(default if field.kind in lost else value for field, default, value in values)
-                after = _spend(state, index)._replace(fields=_replaced(state.fields, number, fields))
+                after = self.reset(_spend(state, index), ref, declared(cls, *lost))
                 if fault.stays_down:
                     after = after._replace(down=state.down | {ref})
                 elif restart := marked(cls, "restart"):
                     after = self._process_step(after, number, restart[0], ()).result
-                yield Step({"crash": {}}, after)
+                yield Step({"crash": {}}, after, name=("crash", index, ref))
+
+    def reset(self, state, ref, names):
+        """Return the state with the defaults in some fields of a process."""
+        number = self.refs.index(ref)
+        values = zip(self.storage[number], self.initial.fields[number], state.fields[number], strict=True)
+        fields = tuple(default if name in names else value for name, default, value in values)
+        return state._replace(fields=_replaced(state.fields, number, fields))
+
+
+def _place(network, index):
+    """Identify a message in flight without its contents, which may depend on the bounds."""
+    sender, to, m = network[index]
+    earlier = sum(other[:2] == (sender, to) and type(other.message) is type(m) for other in network[:index])
+    return sender, to, type(m), earlier
 
 
 def _replaced(items, index, item):

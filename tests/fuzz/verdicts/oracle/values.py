@@ -14,6 +14,10 @@ class Pruned(Exception):
     """A value exceeds a bound that names a parameter."""
 
 
+class Overflow(ValueError):
+    """A value exceeds a literal bound."""
+
+
 class _List(tuple):
     pass
 
@@ -47,9 +51,13 @@ def thaw(value):
 
 
 class Domains:
-    """The meaning of annotations at given parameters. `classes` has the class of each process."""
+    """The meaning of annotations at given parameters. `classes` has the class of each process.
 
-    def __init__(self, names, parameters, classes):
+    If it `is_widened`, a value may exceed a literal bound. `exceeded` collects the other bounds that a value did.
+    """
+
+    def __init__(self, names, parameters, classes, is_widened=False):
+        self._is_widened, self.exceeded = is_widened, set()
         self.names, self._parameters, self._classes = names, parameters, classes
         self.hints, self.bound = cache(self._hints), cache(self._bound)
 
@@ -87,7 +95,7 @@ class Domains:
         return [hint(*fields) for fields in product(*map(self.values, self.hints(hint).values()))]
 
     def initial(self, default, hint):
-        """Return the value of a default, which may be `every(...)`."""
+        """Return the value of a default or an assignment, which may be `every(...)`."""
         if not isinstance(default, Declared):
             return default
         key, item = get_args(hint)
@@ -124,5 +132,8 @@ class Domains:
 
     def _check_range(self, number, lo, hi):
         for is_outside, bound in ((number < self.bound(lo), lo), (number > self.bound(hi), hi)):
-            if is_outside:
-                raise Pruned if isinstance(bound, str) else ValueError(f"{number} exceeds {bound}")
+            if is_outside and isinstance(bound, str):
+                self.exceeded.add(bound)
+                raise Pruned
+            if is_outside and not self._is_widened:
+                raise Overflow(f"{number} exceeds {bound}")

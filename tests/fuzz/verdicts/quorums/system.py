@@ -31,10 +31,10 @@ class InboxSystem(System):
         super().__init__(*arguments, **options)
         self._lies, self._effects, self.may_forge = cache(self._lies), cache(self._effects), cache(self.may_forge)
 
-    @cached_property
-    def initials(self):
+    def first_steps(self):
         choices = [list(self._placements(each)) for each in self.model.faults if isinstance(each, Byzantine)]
-        return [self.initial._replace(faulty=frozenset().union(*chosen)) for chosen in product(*choices)]
+        placements = (frozenset().union(*chosen) for chosen in product(*choices))
+        return [Step({}, self.initial._replace(faulty=faulty), name=(faulty,)) for faulty in placements]
 
     def _placements(self, fault):
         refs = [ref for ref, cls in self.classes.items() if issubclass(cls, fault.of)]

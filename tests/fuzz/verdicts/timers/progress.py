@@ -14,7 +14,7 @@ from quorate.checker.strategies.recovery import machine_code
 
 from ....native.lowering import load
 from ..disks.system import SplitCase
-from ..oracle.recovery import recovers
+from ..oracle.recovery import MAX_UNDECIDED, Instance, Lockstep
 from ..oracle.search import search
 from ..oracle.system import State
 from .generator import situation_of
@@ -52,6 +52,15 @@ def _can_stay(system, graph, is_fair):
     return False
 
 
+def _has_stuck_state(lockstep, states):
+    for state in states:
+        if lockstep.recovers([state], state.down) is False:
+            return True
+        if lockstep.undecided >= MAX_UNDECIDED:
+            break
+    return False
+
+
 def compare_progress(steps, seed, folder, engine="reference"):
     """Assert that no property passes wrongly. Return their number by kind, verdict and whether the oracle agrees."""
     random, counts, plain = Random(seed), Counter(), SplitCase.load_plain(steps)
@@ -69,7 +78,7 @@ def compare_progress(steps, seed, folder, engine="reference"):
             method = "    @recovery_goal(reliable=True)\n" + method
             marked = SplitCase.load_plain(steps + method).Model.recovery
             recovering = FreeSystem(plain, {}, is_recovering=True)
-            broken[name] = recovers(recovering, truth.states, marked, is_generous=True) is False
+            broken[name] = _has_stuck_state(Lockstep([Instance(recovering, marked)], is_generous=True), truth.states)
         else:
             predicate = getattr(SplitCase.load_plain(steps + method).Model, name)
             within = [state for state in graph if not predicate(system.view(state))]

@@ -1,0 +1,100 @@
+"""Hold the verdict on a recovery goal to what it claims."""
+
+import re
+from itertools import combinations
+
+from quorate.checker.core import Verdict
+
+from ...differential import MismatchError
+from ..case import show
+from ..oracle.language import marks
+
+MORE_MESSAGES, MORE_DUPLICATES = 2, 1
+"""The room that the oracle adds to test a claim about any number of messages."""
+
+
+def confirm_goals(case, result, is_automatic=False):
+    """Compare the verdict on each goal with the oracle's, and return that of the whole check."""
+    for report in result.recovery:
+        if report.certain is not None:
+            _confirm_stuck(case, result, report)
+        elif result.properties.get(report.goal) is Verdict.HOLDS:
+            # With automatic bounds, a goal may pass on a sample of the states.
+            if report.exhaustive or not is_automatic:
+                _confirm_pass(case, result, report)
+            _confirm_skipped_bounds(case, result, report)
+    return result.verdict.value
+
+
+def _confirm_stuck(case, result, report):
+    for violation in result.violations:
+        if violation.name == report.goal:
+            case = case.on_network_of(violation.found)
+    oracle = case.recovery(report.goal, report.parameters, is_generous=False)
+    # A goal that names its bounds leaves the others out on purpose.
+    names = () if oracle.options.get("headroom") else oracle.raisable
+    if oracle.all_recover(names):
+        kind = "untrue certain" if report.certain else "false alarm, stuck"
+        raise MismatchError(kind, f"{report.goal} at {show(report.parameters)}")
+
+
+def _confirm_pass(case, result, report):
+    _refute("misses a stuck state", case, report.goal, report.parameters, result.warnings)
+    if roomier := _claimed_network(case, result, report):
+        other_case, bounds = roomier
+        _refute("misses a stuck state with more messages", other_case, report.goal, bounds, result.warnings)
+
+
+def _claimed_network(case, result, report):
+    """Return the case and the bounds for a pass that claims more messages than its bounds name, or None."""
+    free = [name for name, value in report.parameters.items() if type(value) is not int]
+    bounds, capacity = case.raised(report.parameters, free, MORE_DUPLICATES), _claimed_capacity(case, result, report)
+    if capacity is None:
+        return (case, bounds) if free else None
+    if (declared := case.plain.Model.network.capacity) in bounds:
+        bounds[declared] = capacity
+    return case.with_capacity(capacity), bounds
+
+
+def _claimed_capacity(case, result, report):
+    """Return the capacity at which to test a pass, or None if its bounds say it all."""
+    if (capacity := getattr(report, "capacity", None)) is not None:
+        return capacity
+    declared = case.plain.Model.network.capacity
+    if declared in report.parameters and type(report.parameters[declared]) is not int:
+        return case.numbers[declared] + MORE_MESSAGES
+    # A goal that keeps the messages in flight needs to know them, so it never has the unbounded network.
+    is_reliable = marks(getattr(case.plain.Model, report.goal))["recovery_goal"].get("reliable")
+    if type(declared) is int and result.any_messages and not is_reliable:
+        return declared + MORE_MESSAGES
+    return None
+
+
+def _confirm_skipped_bounds(case, result, report):
+    """Confirm that bounds which were skipped because of a literal range have no state that is stuck without it."""
+    for warning in result.warnings:
+        if report.goal in warning and "literal range" in warning:
+            bounds = {name: int(value) for name, value in re.findall(r"\b(\w+)=(\d+)", warning)}
+            bounds = {name: value for name, value in bounds.items() if name in report.parameters}
+            others = [other for other in result.warnings if other != warning]
+            _refute("skips a stuck state", case, report.goal, bounds, others, is_widened=True)
+
+
+def _refute(what, case, goal, bounds, warnings, **options):
+    oracle = case.recovery(goal, bounds, is_generous=True, **options)
+    if stuck := oracle.find_stuck(_allowed_raises(oracle, warnings)):
+        state, down = stuck
+        details = f"{goal} at {show(bounds)}, with {sorted(map(str, down))} down, from {state.fields}"
+        raise MismatchError(f"wrong pass, {what}", details)
+
+
+def _allowed_raises(oracle, warnings):
+    """Return the sets of bounds of which one may be raised, besides those in `headroom` and those that prune a step.
+
+    The code does not show whether a bound in a guard is a constant of the protocol, so a pass may leave it as it is.
+    But then a sender that runs into it lets a timer fire, so with a timer rule a warning has to name the bound.
+    """
+    if "resets_timer" not in oracle.options:
+        return [frozenset(), oracle.raisable]
+    warned = sorted(oracle.raisable.intersection(re.findall(r"\w+", " ".join(warnings))))
+    return [oracle.raisable.difference(kept) for size in range(len(warned) + 1) for kept in combinations(warned, size)]
