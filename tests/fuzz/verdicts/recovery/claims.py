@@ -23,19 +23,28 @@ def confirm_goals(case, result, is_automatic=False):
             if report.exhaustive or not is_automatic:
                 _confirm_pass(case, result, report)
             _confirm_skipped_bounds(case, result, report)
+        elif report.exhaustive and not report.states and "when" not in _options(case, report):
+            raise MismatchError("no start state, without a precondition", result.reason)
     return result.verdict.value
+
+
+def _options(case, report):
+    return marks(getattr(case.plain.Model, report.goal))["recovery_goal"]
 
 
 def _confirm_stuck(case, result, report):
     for violation in result.violations:
         if violation.name == report.goal:
             case = case.on_network_of(violation.found)
-    oracle = case.recovery(report.goal, report.parameters, is_generous=False)
-    # A goal that names its bounds leaves the others out on purpose.
-    names = () if oracle.options.get("headroom") else oracle.raisable
-    if oracle.all_recover(names):
+    if _all_recover(case, report.goal, report.parameters):
         kind = "untrue certain" if report.certain else "false alarm, stuck"
         raise MismatchError(kind, f"{report.goal} at {show(report.parameters)}")
+
+
+def _all_recover(case, goal, bounds):
+    oracle = case.recovery(goal, bounds, is_generous=False)
+    # A goal that names its bounds leaves the others out on purpose.
+    return oracle.all_recover(() if oracle.options.get("headroom") else oracle.raisable)
 
 
 def _confirm_pass(case, result, report):
@@ -64,20 +73,21 @@ def _claimed_capacity(case, result, report):
     if declared in report.parameters and type(report.parameters[declared]) is not int:
         return case.numbers[declared] + MORE_MESSAGES
     # A goal that keeps the messages in flight needs to know them, so it never has the unbounded network.
-    is_reliable = marks(getattr(case.plain.Model, report.goal))["recovery_goal"].get("reliable")
-    if type(declared) is int and result.any_messages and not is_reliable:
+    if type(declared) is int and result.any_messages and not _options(case, report).get("reliable"):
         return declared + MORE_MESSAGES
     return None
 
 
 def _confirm_skipped_bounds(case, result, report):
-    """Confirm that bounds which were skipped because of a literal range have no state that is stuck without it."""
+    """Confirm that bounds were skipped only for states that a literal range, and nothing else, keeps from the goal."""
     for warning in result.warnings:
         if report.goal in warning and "literal range" in warning:
             bounds = {name: int(value) for name, value in re.findall(r"\b(\w+)=(\d+)", warning)}
             bounds = {name: value for name, value in bounds.items() if name in report.parameters}
             others = [other for other in result.warnings if other != warning]
             _refute("skips a stuck state", case, report.goal, bounds, others, is_widened=True)
+            if not case.truth(bounds).findings and _all_recover(case, report.goal, bounds):
+                raise MismatchError("skips bounds at which all states recover", warning)
 
 
 def _refute(what, case, goal, bounds, warnings, **options):

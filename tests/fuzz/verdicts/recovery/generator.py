@@ -10,10 +10,10 @@ from . import parts
 PARTS = {
     parts.heartbeats: 6,
     parts.roles: 3,
-    parts.lock: 3,
-    parts.slots: 4,
-    parts.toggle: 3,
-    parts.election: 3,
+    parts.lock: 2,
+    parts.slots: 3,
+    parts.toggle: 4,
+    parts.election: 4,
     parts.mirror: 3,
     parts.retries: 2,
 }

@@ -227,21 +227,22 @@ def toggle(draft):
     """A switch that a repeated message would jam, and a burst of jobs that may not fit the declared network."""
     draft.add_network(*SMALL_BAGS)
     client, switch = draft.add_process("Client", 1), draft.add_process("Switch", 1)
-    jobs, count = draft.choice([2, 3, 3]), "Annotated[int, Range(0, 2)]"
+    jobs, up_to_two = draft.choice([2, 3, 3, 3]), "Annotated[int, Range(0, 2)]"
     draft.add_message("Toggle")
     draft.add_message("Job", f"number: Annotated[int, Range(1, {jobs})]")
-    draft.add_field(client, "stage", count, 0, "durable")
-    draft.add_field(switch, "toggles", count, 0, "durable")
+    draft.add_field(client, "stage", up_to_two, 0, "durable")
+    draft.add_field(switch, "toggles", up_to_two, 0, "durable")
     draft.add_field(switch, "jobs", f"set[Annotated[int, Range(1, {jobs})]]", "set()", "durable")
     send = "self.broadcast(Toggle(), to=Switch)"
     _action(client, "toggle", "require(self.stage == 0)", "self.stage = 1", send)
-    burst = [f"self.broadcast(Job({number}), to=Switch)" for number in range(1, jobs + 1)]
-    _action(client, "submit", "require(self.stage == 1)", "self.stage = 2", *burst)
+    burst = "for number in range(1, count + 1):\n    self.broadcast(Job(number), to=Switch)"
+    sizes = f"count: Annotated[int, Range({draft.choice([1, 1, 1, jobs])}, {jobs})]"
+    _action(client, "submit", "require(self.stage == 1)", "self.stage = 2", burst, parameters=[sizes])
     if draft.chance(0.15):
         client.steps.append(Step("resend", ["retransmission"], body=["require(self.stage == 1)", send]))
     _handler(switch, "Toggle", draft.choice(["self.toggles = min(2, self.toggles + 1)"] * 3 + ["self.toggles = 1"]))
     _handler(switch, "Job", "self.jobs.add(m.number)")
-    if draft.chance(0.4):
+    if draft.chance(0.3):
         _action(switch, "drain", "self.jobs = set()")
     draft.conditions.append(switch.every(f"self.toggles < 2 and len(self.jobs) < {jobs}"))
 
@@ -254,11 +255,11 @@ def election(draft):
     draft.add_field(candidate, "term", "Term", 0, "durable")
     draft.add_field(candidate, "leads", "bool", False)
     time_out = _action(candidate, "time_out", "self.term += 1", "self.leads = False", marks=["timer"])
-    can_win = draft.choice([f"< {terms + 1}", f"< {terms + 1}", f"< {terms}", f"> {terms + 1}", "% 2 == 0", "% 3 == 0"])
+    can_win = draft.choice([*[f"< {terms + 1}"] * 3, f"< {terms}", f"> {terms + 1}", "% 2 == 0", "% 3 == 0"])
     _action(candidate, "win", f"require(not self.leads and self.term {can_win})", "self.leads = True")
     if draft.chance(0.8):
         storage = draft.choice(["ghost", "ghost", "durable"])
-        _count_in(draft, candidate, time_out, storage, terms + draft.choice([0, 1, 2]))
+        _count_in(draft, candidate, time_out, storage, terms + draft.choice([0, 1, 1, 2, 2]))
     _maybe_name(draft, "terms")
     draft.conditions.append(candidate.some("self.leads or is_down(self)"))
 
