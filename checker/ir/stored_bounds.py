@@ -14,14 +14,33 @@ from ...models.language.arithmetic import names_in
 from ...models.language.memo import once_per_check
 from ...models.semantics.raised_states import StoredBounds
 from .callgraph import walk_reachable
-from .expressions import Call, Domain, Every, Expr, Local, Parameter, ReadField
+from .expressions import (
+    Call,
+    Conditional,
+    Domain,
+    Equal,
+    Every,
+    Expr,
+    Local,
+    MakeRecord,
+    MakeTuple,
+    MapItem,
+    MapUpdate,
+    Parameter,
+    ReadField,
+    Replace,
+    Widen,
+)
 from .fits import parts
 from .frozen import Node
 from .printer import show_expr
 from .program import Program
-from .statements import Assert, Assign, Broadcast, Require, Send, ToField
+from .statements import Assert, Assign, Broadcast, Require, Return, Send, ToField
 from .types import Int, MapT, SeqT, SymbolT, Type
 from .walk import children, walk
+
+_IGNORES_KEYS = Assign, Call, Conditional, Equal, MakeRecord, MakeTuple, MapItem, MapUpdate, Replace, Return, Widen
+"""The nodes that pass on or look into a map, and do the same however many keys it has."""
 
 
 @once_per_check
@@ -52,6 +71,10 @@ def find_stored_bounds(program: Program) -> StoredBounds:
             parameters.add(node.name)
         elif isinstance(node, Domain) or (isinstance(node, Every) and id(node) not in refills):
             parameters.update(_sizes_of(node.type))
+        elif not isinstance(node, _IGNORES_KEYS):  # such as a loop over a map, or its length
+            for operand in children(node):
+                if isinstance(operand, Expr) and type(operand.type) is MapT:
+                    parameters.update(_sizes_of(operand.type))
     return StoredBounds(frozenset(parameters), frozenset(filled))
 
 

@@ -14,12 +14,12 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Hashable, Iterator
 from functools import cached_property
-from itertools import islice, product
+from itertools import islice, product, starmap
 from random import Random
 from typing import Any, NamedTuple
 
 from ..language import Map
-from .domains import NamedDomain
+from .shape import ProcessShape, Shape
 from .state import Envelope, Locals, State, pad_maps
 from .steps import Outcome, Step
 from .system import System
@@ -35,6 +35,9 @@ MAX_GUESSES = 16
 """The most states that may stand for one that the sample lacks."""
 
 Pair = tuple[State, State]
+
+Field = tuple[str, str]
+"""A cluster, which is empty for the protocol, and the name of one of its fields."""
 
 
 class StoredBounds(NamedTuple):
@@ -82,22 +85,28 @@ class _Extension(NamedTuple):
 
 
 class _Sample:
-    """The pairs of states that two systems reach by the same steps, and the differences within them."""
+    """The pairs of states that two systems reach by the same steps, and the differences within them.
 
-    def __init__(self, low: System, high: System) -> None:
-        self._low, self._high = low, high
+    The shortest run to a state counts. A longer one may go on counting where `low` has stopped, and so use up the
+    higher bounds too. It counts only if it gives other values to the new keys of a map that is `filled`.
+    """
+
+    def __init__(self, low: System, high: System, filled: frozenset[str]) -> None:
+        self._low, self._high, self._filled = low, high, filled
+        self._owners = ["", *(ref.cluster for ref in low.refs)]
         self.steps = 0
         self.is_complete = True
-        self.pairs: dict[Hashable, dict[State, None]] = defaultdict(dict)
-        """The states at the higher bounds, by the fields of the other state."""
-        self.locals: dict[tuple[str, Locals, Locals], None] = {}
-        """The cluster, which is empty for the protocol, with the fields on both sides."""
+        self.by_state: dict[State, dict[Hashable, State]] = defaultdict(dict)
+        self.by_fields: dict[Hashable, dict[Hashable, State]] = defaultdict(dict)
+        """The states at the higher bounds, by the other state or its fields, and then by their fills."""
+        self.values: dict[Field, dict[Any, dict[Hashable, Any]]] = defaultdict(lambda: defaultdict(dict))
+        """The same for the values of each field."""
+        self.differences: dict[tuple[Field, Any, Any], None] = {}
         self.messages: dict[Envelope, dict[Envelope, None]] = defaultdict(dict)
-        self.of_state: dict[State, dict[State, None]] = defaultdict(dict)
 
     def explore(self) -> None:
         starts = self._list_starts()
-        for pair in BreadthFirst(starts, self._successors):
+        for pair in BreadthFirst(starts, self._successors, lambda pair: (pair[0], self._list_fills(pair))):
             self._note(pair)
             if self.steps > SEARCH_STEPS:
                 self.is_complete = False
@@ -156,13 +165,30 @@ class _Sample:
             arguments = (envelope.message, *step.arguments[1:]) if step.arguments else ()
             yield step._replace(envelope=envelope, arguments=arguments)
 
+    def _list_values(self, pair: Pair) -> Iterator[tuple[Field, Any, Any]]:
+        """Yield each field with its values on both sides."""
+        low, high = ((state.shared, *state.processes) for state in pair)
+        for cluster, ours, theirs in zip(self._owners, low, high, strict=True):
+            for field, own, other in zip(_shape_of(self._low, cluster).fields, ours, theirs, strict=True):
+                yield (cluster, field.name), own, other
+
+    def _fill_of(self, field: Field, low: Any, high: Any) -> Hashable:
+        if field[1] in self._filled and isinstance(low, Map) and isinstance(high, Map):
+            return frozenset(item for item in high.items() if item[0] not in low)
+        return None
+
+    def _list_fills(self, pair: Pair) -> Hashable:
+        return tuple(starmap(self._fill_of, self._list_values(pair))) if self._filled else ()
+
     def _note(self, pair: Pair) -> None:
-        low, high = pair
-        self.pairs[low.shared, low.processes][high] = None
-        self.of_state[low][high] = None
-        self.locals["", low.shared, high.shared] = None
-        for ref, ours, theirs in zip(self._low.refs, low.processes, high.processes, strict=True):
-            self.locals[ref.cluster, ours, theirs] = None
+        (low, high), fills = pair, self._list_fills(pair)
+        self.by_state[low].setdefault(fills, high)
+        if fills not in self.by_fields[low.shared, low.processes]:
+            self.by_fields[low.shared, low.processes][fills] = high
+            for field, ours, theirs in self._list_values(pair):
+                self.values[field][ours].setdefault(self._fill_of(field, ours, theirs), theirs)
+                if ours != theirs:
+                    self.differences[field, ours, theirs] = None
 
 
 class RaisedStates:
@@ -174,52 +200,46 @@ class RaisedStates:
         raised = {name for name, value in high.protocol.parameters.items() if value != given[name]}
         self._needs_sample = bool(raised if stored is None else raised & stored.parameters)
         self._filled = stored.filled if stored else frozenset()
+        self._defaults = _list_defaults(high)
+        self._resized = {field for field, default in _list_defaults(low).items() if default != self._defaults[field]}
 
     @cached_property
     def _sample(self) -> _Sample:
-        sample = _Sample(self._low, self._high)
+        sample = _Sample(self._low, self._high, self._filled)
         if self._needs_sample:
             sample.explore()
         return sample
 
-    def _describe(self, cluster: str, system: System) -> Iterator[tuple[NamedDomain, Any]]:
-        """Yield the fields of a cluster or of the protocol, each with its default."""
-        shape = system.shape.shapes[cluster] if cluster else system.shape
-        return zip(shape.fields, shape.initial, strict=True)
+    @cached_property
+    def _unpadded(self) -> set[Field]:
+        """The fields for which new keys with the default do not explain all pairs."""
+        differences = self._sample.differences
+        return {field for field, low, high in differences if pad_maps(low, self._defaults[field]) != high}
 
     @cached_property
-    def _extensions(self) -> dict[tuple[str, str], dict[_Extension, None]]:
-        """The extensions of each field that padding alone does not explain. It has none if they are unknown."""
-        found: dict[tuple[str, str], dict[_Extension, None]] = defaultdict(dict)
-        for cluster, ours, theirs in self._sample.locals:
-            for (field, default), low, high in zip(self._describe(cluster, self._high), ours, theirs, strict=True):
-                found[cluster, field.name][_Extension.between(low, high, default)] = None
-        extensions = {key: seen for key, seen in found.items() if list(seen) != [_Extension()]}
-        if not self._sample.is_complete:  # the step that fills a map may lie beyond the sample
-            for cluster, name in found:
-                if name in self._filled and self._gains_keys(cluster, name):
-                    extensions.setdefault((cluster, name), {})
-        return extensions
+    def _unknown(self) -> set[Field]:
+        """The maps that a step beyond the sample may fill."""
+        if self._sample.is_complete:
+            return set()
+        return {field for field in self._resized - self._unpadded if field[1] in self._filled}
 
-    def _gains_keys(self, cluster: str, name: str) -> bool:
-        pairs = zip(self._describe(cluster, self._low), self._describe(cluster, self._high), strict=True)
-        return any(field.name == name and low != high for (field, low), (_, high) in pairs)
+    @cached_property
+    def _extensions(self) -> dict[Field, list[_Extension]]:
+        extensions = {}
+        for field in self._unpadded:
+            pairs = ((low, high) for low, highs in self._sample.values[field].items() for high in highs.values())
+            found = (_Extension.between(low, high, self._defaults[field]) for low, high in pairs)
+            extensions[field] = list(dict.fromkeys(found))
+        return extensions
 
     @cached_property
     def _changes_messages(self) -> bool:
         return any(list(theirs) != [ours] for ours, theirs in self._sample.messages.items())
 
-    @cached_property
-    def _has_same_defaults(self) -> bool:
-        low, high = self._low.shape, self._high.shape
-        return low.initial == high.initial and all(
-            shape.initial == high.shapes[cluster].initial for cluster, shape in low.shapes.items()
-        )
-
     @property
     def only_pads(self) -> bool:
         """Whether every state stays as it is, apart from new keys of its maps, which have the default."""
-        return not self._extensions and not self._changes_messages
+        return not (self._unpadded or self._unknown or self._changes_messages)
 
     def translate(self, state: State, *, with_messages: bool) -> tuple[list[State], bool]:
         """Return the states at the higher bounds, and whether a run has each of them. If not, a run has one of them.
@@ -230,16 +250,15 @@ class RaisedStates:
             return [self.pad(state)], True
         if with_messages and self._changes_messages:
             return self._look_up(state), True
-        if reached := self._sample.pairs.get((state.shared, state.processes)):
-            fields = dict.fromkeys((high.shared, high.processes) for high in reached)
-            return [state._replace(shared=shared, processes=processes) for shared, processes in fields], True
+        if reached := self._sample.by_fields.get((state.shared, state.processes)):
+            return [state._replace(shared=high.shared, processes=high.processes) for high in reached.values()], True
         clusters = ["", *(ref.cluster for ref in self._low.refs)]
         guesses = _combine(list(map(self.extend, clusters, (state.shared, *state.processes))))
         return [state._replace(shared=fields[0], processes=fields[1:]) for fields in guesses], len(guesses) == 1
 
     def pad(self, state: State) -> State:
         """Give the maps of a state their new keys, with the default."""
-        if self._has_same_defaults:
+        if not self._resized:
             return state
         shape = self._high.shape
         defaults = (shape.shapes[ref.cluster].initial for ref in shape.refs)
@@ -247,9 +266,9 @@ class RaisedStates:
         return state._replace(shared=tuple(map(pad_maps, state.shared, shape.initial)), processes=processes)
 
     def _look_up(self, state: State) -> list[State]:
-        if state not in self._sample.of_state:
+        if state not in self._sample.by_state:
             raise NotExtendable
-        return list(self._sample.of_state[state])
+        return list(self._sample.by_state[state].values())
 
     def extend(self, cluster: str, fields: Locals) -> list[Locals]:
         """Return the possible fields of a process, or of the protocol if `cluster` is empty.
@@ -257,13 +276,32 @@ class RaisedStates:
         Raises: `NotExtendable`.
         """
         choices = []
-        for (field, default), low in zip(self._describe(cluster, self._high), fields, strict=True):
-            if (cluster, field.name) not in self._extensions:
-                choices.append([pad_maps(low, default)])
-                continue
-            values = dict.fromkeys(extension.apply(low, default) for extension in self._extensions[cluster, field.name])
-            choices.append([value for value in values if field.domain.contains(value)])
+        for declared, low in zip(_shape_of(self._high, cluster).fields, fields, strict=True):
+            values = self._extend_value((cluster, declared.name), low)
+            choices.append([value for value in dict.fromkeys(values) if declared.domain.contains(value)])
         return _combine(choices)
+
+    def _extend_value(self, field: Field, low: Any) -> list[Any]:
+        if field in self._unknown:
+            raise NotExtendable
+        if field not in self._unpadded:
+            return [pad_maps(low, self._defaults[field])]
+        if low in self._sample.values[field]:
+            return list(self._sample.values[field][low].values())
+        return [extension.apply(low, self._defaults[field]) for extension in self._extensions[field]]
+
+
+def _shape_of(system: System, cluster: str) -> Shape | ProcessShape:
+    return system.shape.shapes[cluster] if cluster else system.shape
+
+
+def _list_defaults(system: System) -> dict[Field, Any]:
+    defaults = {}
+    for cluster in ("", *system.shape.shapes):
+        shape = _shape_of(system, cluster)
+        for field, default in zip(shape.fields, shape.initial, strict=True):
+            defaults[cluster, field.name] = default
+    return defaults
 
 
 def _combine(choices: list[list[Any]]) -> list[tuple[Any, ...]]:

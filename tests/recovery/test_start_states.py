@@ -243,6 +243,35 @@ def test_new_keys_have_the_values_that_the_run_gives_them(parts, verdict, tmp_pa
     assert recover(tmp_path, pages(**parts)).verdict == verdict
 
 
+COUNTER = """
+Level = Annotated[int, Range(0, "top")]
+
+class Model(Protocol):
+    top: int = 1
+    level: Level = shared(0)
+    marks: Map[Level, bool] = shared(every(False))
+
+    @action
+    @from_client
+    def request(self) -> None:
+        self.level = {level}
+        self.marks[self.level] = True
+
+    @recovery_goal(probe=True)
+    def serves(self) -> bool:
+        return self.level > 0
+"""
+
+
+@pytest.mark.parametrize(
+    ("level", "verdict"),
+    [("min(self.level + 1, self.top)", "holds"), ("max(self.marks)", "violated"), ("len(self.marks) - 1", "violated")],
+    ids=["saturates", "last key", "length"],
+)
+def test_the_shortest_run_decides_what_is_left_of_a_bound(level, verdict, tmp_path):
+    assert recover(tmp_path, COUNTER.format(level=level)).verdict == verdict
+
+
 @pytest.fixture
 def tiny_sample(monkeypatch):
     monkeypatch.setattr(raised_states, "SEARCH_STEPS", 1)

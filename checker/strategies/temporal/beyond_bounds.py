@@ -75,21 +75,34 @@ class BeyondBounds:
         return {step: end if isinstance(end, State) else None for step, end in ends if end != state}
 
     def blocked(self, node: int) -> list[Step]:
-        """Return the fair steps that a node would have at the higher bounds, in addition to its own."""
-        state, own = self.state(node), {step for step, _ in self.edges(node)}
+        """Return the fair steps that a node would have at the higher bounds, in addition to its own.
+
+        Such a step excuses a stall, so it must be enabled both in the node's own state and in its counterpart.
+        """
+        own = {step for step, _ in self.edges(node)}
+        padded, raised = self._padded(node), self.state(node)
+        steps = [step for step in self._list_fair_steps(padded) if step not in own]
+        if steps and raised != padded:
+            also = set(self._list_fair_steps(raised))
+            return [step for step in steps if step in also]
+        return steps
+
+    def _list_fair_steps(self, state: State) -> list[Step]:
         self.poll()
         return [
             step
             for step, end in self._specification.attempts(state)
-            if step not in own
-            and not step.is_optional
+            if not step.is_optional
             and self.graph.specification.is_fair(step.title)
             and (isinstance(end, Cut) or (isinstance(end, Outcome) and end.state != state))
         ]
 
     def changes(self, node: int, step: Step, target: int) -> bool:
         """Return whether a step within the bounds is disabled at the higher ones, or has another result."""
-        return self.successors(self.state(node)).get(step) != self.state(target)
+        return self.successors(self._padded(node)).get(step) != self._padded(target)
+
+    def _padded(self, node: int) -> State:
+        return self._raised.pad(self.graph.state(node))
 
     def follow(self, goal: Atom, allowed: int, pending: Iterable[int], unblocks: bool) -> Continuation | None:
         """Continue the behaviours that leave the bounds from the `pending` nodes while in the `allowed` set.

@@ -67,8 +67,8 @@ def _claimed_network(case, result, report):
 
 def _claimed_capacity(case, result, report):
     """Return the capacity at which to test a pass, or None if its bounds say it all."""
-    if (capacity := getattr(report, "capacity", None)) is not None:
-        return capacity
+    if report.capacity is not None:
+        return report.capacity
     declared = case.plain.Model.network.capacity
     if declared in report.parameters and type(report.parameters[declared]) is not int:
         return case.numbers[declared] + MORE_MESSAGES
