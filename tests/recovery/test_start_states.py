@@ -7,7 +7,7 @@ import pytest
 from quorate.checker import check
 from quorate.checker.reporting import brief
 from quorate.checker.strategies.recovery import machine_code, start_states
-from quorate.models.semantics import raised_states
+from quorate.models.semantics import paired_runs
 
 from ..native.lowering import load
 
@@ -274,8 +274,8 @@ def test_the_shortest_run_decides_what_is_left_of_a_bound(level, verdict, tmp_pa
 
 @pytest.fixture
 def tiny_sample(monkeypatch):
-    monkeypatch.setattr(raised_states, "SEARCH_STEPS", 1)
-    monkeypatch.setattr(raised_states, "WALKS", 0)
+    monkeypatch.setattr(paired_runs, "SEARCH_STEPS", 1)
+    monkeypatch.setattr(paired_runs, "WALKS", 0)
 
 
 def test_a_state_beyond_the_sample_is_extended_like_those_in_it(tiny_sample, tmp_path):
@@ -287,6 +287,56 @@ def test_a_fill_beyond_the_sample_is_a_warning_and_no_claim(tiny_sample, tmp_pat
     result = recover(tmp_path, pages(meddle="require(self.page == 1)\nself.is_blank = every(False)"))
     assert (result.verdict, result.recovery[0].exhaustive) == ("holds", False)
     assert any("was not checked in" in warning for warning in result.warnings)
+
+
+REPORT = """
+Page = Annotated[int, Range(0, "pages")]
+
+@message
+class Report:
+    is_free: Map[Page, bool]
+
+class Keeper(Process):
+    is_free: Map[Page, bool] = durable(every(True))
+    has_reported: bool = durable(False)
+
+    @action
+    @operator_action
+    def use(self, page: Page) -> None:
+        require(not self.has_reported)
+        self.is_free[page] = False
+
+    @action
+    def report(self) -> None:
+        require(not self.has_reported)
+        self.has_reported = True
+        self.broadcast(Report(self.is_free), to=Reader)
+
+class Reader(Process):
+    has_room: bool | None = durable(None)
+
+    @receive
+    def on_report(self, m: Report) -> None:
+        self.has_room = any(m.is_free.values())
+
+class Model(Protocol):
+    keepers: Cluster[Keeper] = cluster(1)
+    readers: Cluster[Reader] = cluster(1)
+    pages: int = 1
+    network = Fifo()
+
+    @recovery_goal(headroom=("pages",), when=lambda model: all(r.has_room is None for r in model.readers))
+    def finds_room(self) -> bool:
+        return all(reader.has_room is True for reader in self.readers)
+"""
+
+
+@pytest.mark.parametrize("steps", [3, paired_runs.SEARCH_STEPS], ids=["beyond the sample", "within it"])
+def test_a_map_in_a_message_in_flight_gains_keys_too(steps, tmp_path, monkeypatch):
+    monkeypatch.setattr(paired_runs, "SEARCH_STEPS", steps)
+    monkeypatch.setattr(paired_runs, "WALKS", 0)
+    result = recover(tmp_path, REPORT)
+    assert (result.verdict, result.recovery[0].exhaustive) == ("holds", True)
 
 
 GHOST = """

@@ -15,9 +15,7 @@ def list_hints(bounds: Bounds, found: Parameters) -> Iterator[str]:
         size, declared = found[name], bounds.given[name]
         if size < declared:
             advice = "if the model needs more"
-        elif size > declared and name == bounds.lone_client:
-            advice = "if the model is meant for a single client"
-        elif size > declared + 1 and name not in (*bounds.majorities, *bounds.byzantine):
+        elif size > declared + 1 and name not in (*bounds.majorities, *bounds.byzantine, bounds.lone_client):
             advice = "if the model is meant for fewer"
         else:
             continue

@@ -92,7 +92,8 @@ class StuckDetector:
         """Return whether machine code shows that a state recovers, or need not."""
         first = None
         for number, search in enumerate(self.checker.list_first_searches()):
-            if not (isinstance(search, SwitchingSearch) and search.system.states.only_pads):
+            is_padded = search.system.states.only_pads(with_messages=self._reads_network)
+            if not (is_padded and isinstance(search, SwitchingSearch)):
                 return False
             starts = self._starts_for(number, search, state.reader)
             dived = starts.check(state) if starts else None

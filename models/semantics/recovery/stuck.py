@@ -51,7 +51,9 @@ class Stuck:
 
 def leads_to_trap(near: RecoverySearch, far: RecoverySearch, start: Point) -> bool:
     """Return whether some later state has a search that hits no bound and does not grow with the headroom."""
-    if not far.system.states.only_pads:  # a later state has no known counterpart
+    if not far.system.states.only_pads(
+        with_messages=far.system.keeps_messages
+    ):  # a later state has no known counterpart
         return False
     for point in islice(near.later_points(start), LATER_STATES):
         same = far.system.translate(point, near.system)
