@@ -62,6 +62,12 @@ class StuckDetector:
         """Whether too many states are undecided."""
         return len(self.undecided) >= MAX_UNDECIDED
 
+    @property
+    def meets_failure(self) -> bool:
+        """Whether a step fails during the recovery from the state at which the latest search ended."""
+        evidence = self.stuck and self.checker.find_stuck(self.stuck)
+        return evidence is not None and evidence.meets_failure
+
     def is_stuck(self, state: StoredState) -> bool:
         """Return whether a state is stuck, or the goal raises an error in it. Raises: `LimitExceeded` to give up."""
         self.offered += 1

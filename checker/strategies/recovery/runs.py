@@ -137,13 +137,11 @@ class GoalRunner:
             checked = checked._replace(warning=describe_unrefuted(trace, self.query.describe_changes(run.parameters)))
         if not result.violations:
             return Outcome(run, result, detail=self._with_ending(run, checked, result, detector, options))
-        return self._judge_ending(run, result, checked, detector.failure)
+        return self._judge_ending(run, result, checked, detector)
 
-    def _judge_ending(
-        self, run: Search | Walks, result: Result, checked: Checked, raised: PropertyFailed | None
-    ) -> Outcome:
-        """Return the outcome of a run that ended at an assertion, at a stuck state, or where the goal `raised`."""
-        violation = result.violations[0]
+    def _judge_ending(self, run: Search | Walks, result: Result, checked: Checked, detector: StuckDetector) -> Outcome:
+        """Return the outcome of a run that ended at an assertion, at a stuck state, or at an error of the goal."""
+        violation, raised = result.violations[0], detector.failure
         failure: Failure = violation
         if violation.kind != "run":
             if self.query.ignored and not (isinstance(run, Search) and run.is_initial):
@@ -157,6 +155,8 @@ class GoalRunner:
         else:
             stuck = replace(violation.found, kind="stuck", violated=self.goal.name, recovery=self.scope)
             checked, failure = checked._replace(found=stuck), Violation(self.goal.name, "stuck", stuck, False)
+            if not detector.meets_failure:  # the judge would have to repeat the searches to learn that
+                return Outcome(run, result, detail=checked)
         if dismissal := self._judge.dismiss(failure, run):
             return _skip_bounds(run, dismissal, checked._replace(error=None))
         return Outcome(run, result, detail=checked)

@@ -51,10 +51,8 @@ class Stuck:
 
 def leads_to_trap(near: RecoverySearch, far: RecoverySearch, start: Point) -> bool:
     """Return whether some later state has a search that hits no bound and does not grow with the headroom."""
-    if not far.system.states.only_pads(
-        with_messages=far.system.keeps_messages
-    ):  # a later state has no known counterpart
-        return False
+    if not far.system.states.only_pads(with_messages=far.system.keeps_messages):
+        return False  # a later state has no known counterpart
     for point in islice(near.later_points(start), LATER_STATES):
         same = far.system.translate(point, near.system)
         if _is_closed(near, point) and _is_closed(far, same) and near.closure == far.closure:
