@@ -158,7 +158,7 @@ def test_signal_during_machine_code_raises_afterwards(monkeypatch, capsys):
 
     monkeypatch.setattr(workspace.Workspace, "_call_back", interrupted)
     recovery = RecoverySystem(Mirroring(), *recovery_goals(Mirroring))
-    start = recovery.start(next(recovery.system.initial())[1].state, ())
+    start = recovery.starts(next(recovery.system.initial())[1].state, [()])[()]
     with pytest.raises(KeyboardInterrupt):
         MachineSearches(Mirroring()).start_machine(recovery).finds_goal_quickly(start)
     assert capsys.readouterr().err == ""

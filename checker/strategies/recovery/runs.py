@@ -27,11 +27,11 @@ from ..exhaustive import Engine, run_on_engine
 from ..problem import CompiledProblem
 from ..query import SearchQuery
 from ..scheduler import is_violation
-from ..unbounded_network import SpuriousTrace
+from ..unbounded_network import Explore, SpuriousTrace
 from .detector import SECONDS_PER_STEP, StuckDetector
 from .machine_code import MachineSearches
 from .schedule import RecoverySchedule
-from .start_states import Explore, explore_start_states
+from .start_states import explore_start_states
 
 SETUP_SECONDS = 0.1
 """The nominal price of building the systems of a run."""

@@ -5,7 +5,7 @@ Such a state decides nothing. Another run may reach it without the duplicate, an
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable
+from collections.abc import Hashable
 from dataclasses import replace
 from typing import NamedTuple
 
@@ -17,7 +17,7 @@ from ....traces.network_usage import find_repeats
 from ...core import Options, Result
 from ..exhaustive import Engine, explore
 from ..problem import CompiledProblem
-from ..unbounded_network import CHEAP_SEARCH, SpuriousTrace, with_room
+from ..unbounded_network import CHEAP_SEARCH, Explore, SpuriousTrace, with_room
 from .detector import StuckDetector
 
 MAX_DOUBLINGS = 3
@@ -25,9 +25,6 @@ MAX_DOUBLINGS = 3
 
 MAX_PASSED_OVER = 8
 """The times that the search of the unbounded network starts again, to pass over another kind of state."""
-
-Explore = Callable[[CompiledProblem, Options], Result]
-"""Explore a state space, on the network that the goal allows. Raises: `SpuriousTrace`."""
 
 
 class Explored(NamedTuple):
@@ -44,7 +41,10 @@ class Explored(NamedTuple):
 def explore_start_states(
     first: Explore, engine: Engine, problem: CompiledProblem, options: Options, detector: StuckDetector
 ) -> Explored:
-    """Search until the detector accepts a state that the protocol's own network allows."""
+    """Search until the detector accepts a state that the protocol's own network allows.
+
+    `first` searches the network that the goal allows, and raises `SpuriousTrace`.
+    """
     try:
         return Explored(first(problem, options), detector.states)
     except SpuriousTrace as error:

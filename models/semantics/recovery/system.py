@@ -170,10 +170,6 @@ class RecoverySystem:
         allowed = self.predicates.select_applicable(self.decode(node), choices)
         return {down: self._start(state, node, down) for down in allowed}
 
-    def start(self, state: State, down: Down) -> Point | None:
-        """Return the point at which recovery starts, or None if the goal's precondition is false."""
-        return self.starts(state, [down]).get(down)
-
     def _start(self, state: State, node: Node, down: Down) -> Point:
         absent = {self.system.number(ref) for ref in down}
         node = tuple(self._take_down(local) if number in absent else local for number, local in enumerate(node))
