@@ -118,6 +118,16 @@ def test_otherwise_it_may_be_a_limit_of_the_protocol_and_is_a_warning(spelling, 
     assert ["headroom=('renewals',)" in warning for warning in result.warnings if "used up" in warning] == [True]
 
 
+def test_naming_another_bound_keeps_that_warning(tmp_path):
+    source = lease(*SILENT["guard"], ("terms",)).replace("    network =", "    terms: int = 1\n    network =")
+    assert any("headroom=('terms', 'renewals')" in warning for warning in recover(tmp_path, source).warnings)
+
+
+def test_a_literal_range_ends_it(tmp_path):
+    source = lease(*SILENT["guard"]).replace('Range(0, "renewals")', "Range(0, 1)")
+    assert [warning for warning in recover(tmp_path, source).warnings if "used up" in warning] == []
+
+
 def test_a_sender_that_stops_by_itself_has_no_warning(tmp_path):
     result = recover(tmp_path, lease("require(not self.is_hung)\n" + SILENT["guard"][0]))
     assert (result.verdict, [warning for warning in result.warnings if "used up" in warning]) == ("holds", [])

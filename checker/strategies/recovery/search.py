@@ -177,7 +177,8 @@ class StuckSearch:
             yield (
                 f"some states reached {name} only because a timer fired after a sender had used up "
                 f"{' or '.join(used_up)}; if only the search has that limit they are stuck, and "
-                f"headroom={used_up!r} in @recovery_goal shows how"
+                f"headroom={(*self._runner.goal.headroom, *used_up)!r} in @recovery_goal shows how; if the protocol "
+                "has it too, give the counter a literal range"
             )
         if needed := tuple(sorted({name for outcome in outcomes for name in _checked(outcome).needed})):
             yield (

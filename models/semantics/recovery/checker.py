@@ -62,6 +62,7 @@ class RecoveryChecker:
         self.needed: set[str] = set()
         self.used_up: frozenset[str] = frozenset()
         self._on_senders = self._find_bounds_on_senders()
+        self._unnamed = self._on_senders - self._raised
         self._searches: dict[tuple[int, frozenset[str], frozenset[str]], RecoverySearch] = {}
         self._earlier_work = 0
         self._known: dict[tuple[object, ...], tuple[Stuck | None, bool]] = {}
@@ -73,7 +74,7 @@ class RecoveryChecker:
             return frozenset()
         if known is None:
             return frozenset(self._raised)
-        return known.on_senders & (self._raised if self.goal.headroom else known.counters)
+        return known.on_senders & (known.counters | self._raised)
 
     @cached_property
     def with_wider_ranges(self) -> RecoveryChecker:
@@ -112,7 +113,7 @@ class RecoveryChecker:
     def _decide(self, state: State) -> tuple[Stuck | None, bool]:
         """Return the evidence, and whether the state meets the precondition."""
         starts = self._list_starts(self._search_with(HEADROOM), state, self.list_choices_of_down(state))
-        if self.goal.headroom or self.used_up or not self._on_senders:
+        if self.used_up or not self._unnamed:
             stuck = self._examine(state, self._list_suspects(state, starts))
         else:
             stuck = self._examine_limits_on_senders(state, starts)
@@ -123,7 +124,7 @@ class RecoveryChecker:
         with suppress(Undecided):
             if self._examine(state, suspects) is None:
                 return None
-        self.used_up, is_shown = self._on_senders, False
+        self.used_up, is_shown = self._unnamed, False
         try:
             stuck = self._examine(state, suspects)
             is_shown = stuck is None
@@ -175,7 +176,7 @@ class RecoveryChecker:
     def is_stuck_with_messages(self, state: State, down: Down) -> bool:
         """Return whether a state is certain to stay stuck if the messages in flight are not lost."""
         other = RecoveryChecker(self.system, replace(self.goal, reliable=True), self.scope, self._make_search)
-        other.efforts, other.used_up = (Effort.SMALL, Effort.SEPARATE), self._on_senders - set(self.goal.headroom)
+        other.efforts, other.used_up = (Effort.SMALL, Effort.SEPARATE), self._unnamed
         try:
             return other._examine(state, [down]) is not None
         except (Undecided, NotExtendable, PropertyFailed):
