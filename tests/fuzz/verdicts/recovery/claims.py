@@ -81,7 +81,7 @@ def _claimed_capacity(case, result, report):
 def _confirm_skipped_bounds(case, result, report):
     """Confirm that bounds were skipped only for states that a literal range, and nothing else, keeps from the goal."""
     for warning in result.warnings:
-        if report.goal in warning and "literal range" in warning:
+        if report.goal in warning and "would exceed a literal range" in warning:
             bounds = {name: int(value) for name, value in re.findall(r"\b(\w+)=(\d+)", warning)}
             bounds = {name: value for name, value in bounds.items() if name in report.parameters}
             others = [other for other in result.warnings if other != warning]
