@@ -123,8 +123,8 @@ class Shaky(Climb):
         return self.height < 4
 
 
-class Strict(Climb):
-    """A literal range that overflows only above the default bounds."""
+class Masked(Climb):
+    """A literal range that overflows before `low` is violated."""
 
     shadow: Annotated[int, Range(0, 2)] = shared(0)
 
@@ -132,6 +132,14 @@ class Strict(Climb):
     def climb(self) -> None:
         self.up += 1
         self.shadow += 1
+
+
+class Strict(Masked):
+    """A safe model with a literal range that overflows only above the default bounds."""
+
+    @invariant
+    def low(self) -> bool:
+        return self.up <= self.height
 
 
 class Endless(Ladders):

@@ -20,7 +20,7 @@ from quorate.checker.strategies.perform import perform
 from quorate.models.classic.peterson import Peterson
 from quorate.models.language import Protocol
 
-from .models import Climb, Counting, Dividing, Endless, Forgetful, Ladders, Shaky, Strict
+from .models import Climb, Counting, Dividing, Endless, Forgetful, Ladders, Masked, Shaky, Strict
 from .plans import NO_MEMORY, intercept, keep_only
 
 AMPLE_SECONDS = 600.0
@@ -81,6 +81,12 @@ def test_literal_range_overflow_at_wider_bounds_is_a_warning() -> None:
     result = check_for(Strict(), AMPLE_SECONDS)
     assert (result.verdict, result.parameters) == (Verdict.HOLDS, {"height": 2})
     assert any(re.search(r"shadow\b.*\b3\b.*height=", warning) for warning in result.warnings)
+
+
+def test_literal_range_overflow_that_hides_a_violation_is_an_error() -> None:
+    with pytest.raises(ModelFailed, match="shadow becomes 3") as raised:
+        check_for(Masked(), AMPLE_SECONDS)
+    assert "low is then violated" in raised.value.because
 
 
 @pytest.mark.usefixtures("a_few_bounds")

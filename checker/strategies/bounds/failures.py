@@ -143,10 +143,10 @@ class FailureJudge:
         return None
 
     def _widen_range(self, error: ModelFailed) -> Dismissal | None:
-        """Dismiss an overflow, unless the value that does not fit would violate a property."""
+        """Dismiss an overflow, unless it hides a violation."""
         if error.found and (violated := find_violation_with_wider_ranges(error.found, self.properties, self.ignored)):
             error.because = f"a wider range would not help: {violated} is then violated"
-            error.instead = "correct the steps that lead to this value"
+            error.instead = "widen the range to get that counterexample, and correct the protocol"
             return None
         return _skip(error.what, error.place, error.found)
 
