@@ -101,7 +101,9 @@ class Stage:
 
     def _recover(self, runner):
         return SimpleNamespace(
-            schedule=nothing, result=lambda log: self._recovered(runner.goal), find_shorter=lambda _: None
+            schedule=nothing,
+            result=lambda log, follows_violation: self._recovered(runner.goal),
+            find_shorter=lambda _: None,
         )
 
     def _recovered(self, goal):

@@ -75,7 +75,7 @@ def test_a_failure_that_does_not_end_the_check_hides_no_deeper_one(monkeypatch, 
 def test_an_early_failure_that_its_phase_does_not_repeat_is_no_pass(endless_higher_bounds, monkeypatch, seconds):
     holds = execute.run_check(mirror.Mirroring(), CheckRequest(exactly=True, recovery=True, engine="reference"))
     assert holds.verdict == "holds"
-    monkeypatch.setattr(goal_check.GoalCheck, "finish", lambda self: holds)
+    monkeypatch.setattr(goal_check.GoalCheck, "finish", lambda self, follows_violation: holds)
     assert execute.run_check(mirror.Lossy(), CheckRequest(seconds=seconds)).verdict == "inconclusive"
 
 
