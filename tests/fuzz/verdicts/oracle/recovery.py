@@ -1,4 +1,4 @@
-"""What it means to recover: the start, the steps and the goal, and a search at several bounds in lockstep.
+"""The oracle's recovery check: a search for the goal that takes each step at several bounds in lockstep.
 
 A primary numbers its heartbeats up to a bound. Once it gets there, it falls silent and the timer of its standby fires.
 At a higher bound the same steps leave the timer disabled, so that run is no recovery.

@@ -36,7 +36,7 @@ class Step(NamedTuple):
     result: State | str
     receivers: frozenset = frozenset()
     name: tuple = ()
-    """What identifies the step at other bounds too. Steps that differ in a choice of the oracle may share a name."""
+    """The key that matches the step across bounds. Steps that differ only in a choice of the oracle may share it."""
 
 
 class Action(NamedTuple):
