@@ -145,7 +145,7 @@ class FailureJudge:
     def _widen_range(self, error: ModelFailed) -> Dismissal | None:
         """Dismiss an overflow, unless it hides a violation."""
         if error.found and (violated := find_violation_with_wider_ranges(error.found, self.properties, self.ignored)):
-            error.because = f"a wider range would not help: {violated} is then violated"
+            error.because = f"the overflow hides a bug: if the range is widened, {violated} is then violated"
             error.instead = "widen the range to get that counterexample, and correct the protocol"
             return None
         return _skip(error.what, error.place, error.found)
