@@ -2,6 +2,9 @@
 name: quorate
 description: Model-check consensus protocols and annotate pull requests with counterexamples
 inputs:
+  compare:
+    description: Fail if a check is weaker than at the merge base with this revision. An empty string turns that off
+    default: ${{ github.base_ref && format('origin/{0}', github.base_ref) || '' }}
   changed-since:
     description: Skip checks whose inputs are unchanged since the merge base with this revision, such as origin/main
     default: ""
@@ -31,11 +34,24 @@ runs:
           exit 2
         fi
         pip install "$GITHUB_ACTION_PATH"
+    - name: Fetch the history
+      shell: bash
+      env:
+        COMPARE: ${{ inputs.compare }}
+      run: |
+        if [ -z "$COMPARE" ] || git merge-base -- "$COMPARE" HEAD > /dev/null 2>&1; then
+          exit 0
+        fi
+        whole=$([ "$(git rev-parse --is-shallow-repository)" = true ] && echo --unshallow || true)
+        git fetch --quiet --no-tags $whole origin "+refs/heads/*:refs/remotes/origin/*" ||
+          echo "::warning::The history could not be fetched. Give actions/checkout the option fetch-depth: 0."
     - name: Check the protocols
       shell: bash
       env:
+        COMPARE: ${{ inputs.compare }}
         CHANGED_SINCE: ${{ inputs.changed-since }}
         ARGUMENTS: ${{ inputs.arguments }}
       run: |
         set -o noglob  # split the arguments on whitespace without expanding wildcards
-        quorate ci --report github ${CHANGED_SINCE:+"--changed-since=$CHANGED_SINCE"} $ARGUMENTS
+        quorate ci --report github ${COMPARE:+"--compare=$COMPARE"} \
+          ${CHANGED_SINCE:+"--changed-since=$CHANGED_SINCE"} $ARGUMENTS

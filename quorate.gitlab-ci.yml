@@ -4,7 +4,7 @@ quorate:
   variables:
     QUORATE: ./third_party/quorate # pip requirement: a copy of quorate, a wheel or a git+https URL
     QUORATE_ARGUMENTS: "" # extra arguments for `quorate ci`, such as --keep-going
-    GIT_DEPTH: "0" # --changed-since needs the full history
+    GIT_DEPTH: "0" # --compare and --changed-since need the full history
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
     - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
@@ -13,6 +13,7 @@ quorate:
     - set -o noglob # split the arguments on whitespace without expanding wildcards
     - >-
       quorate ci --report gitlab=quorate.json --report junit=quorate.xml
+      ${CI_MERGE_REQUEST_DIFF_BASE_SHA:+"--compare=$CI_MERGE_REQUEST_DIFF_BASE_SHA"}
       ${CI_MERGE_REQUEST_DIFF_BASE_SHA:+"--changed-since=$CI_MERGE_REQUEST_DIFF_BASE_SHA"} $QUORATE_ARGUMENTS
   artifacts:
     when: always

@@ -21,10 +21,12 @@ from ..checker.pipeline.request import CheckRequest, NetworkMode
 from ..checker.pipeline.rules import waived_rules
 from ..checker.reporting import coverage_text
 from ..checker.reporting.formats import CaseOutcome, ReportCase
+from ..checker.workflows.ci.stops import check_stop
 from ..checker.workflows.saved_traces import find_trace_files, read_saved_trace
 from ..models.language import ModelError, Protocol
 from ..models.language.external import node_arguments
 from ..models.language.protocol import explicit_parameters
+from ..traces import Replay
 from .budget import BUDGET
 from .failures import report_failure, report_warnings
 
@@ -113,6 +115,8 @@ def _replay_all(
                 ["quorate", "replay", str(file.path), *options_for(loaded.name), *node_arguments(model)]
             )
             replayed = follow(recording, model, checked=checked)
+            if replayed.outcome is Replay.FIXED and (warning := check_stop(file.path, replayed)):
+                replayed = replace(replayed, warnings=(*replayed.warnings, warning))
             yield ReportCase(str(file.path), command, replayed, time.monotonic() - started)
 
 

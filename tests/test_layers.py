@@ -14,7 +14,7 @@ LAYERS = [
     ["models", "traces", "checker/ir", "checker/nodes"],
     ["checker/plots"],
     ["logs", "checker/frontend", "checker/core"],
-    ["checker/engines", "checker/reduction", "checker/loading"],
+    ["checker/engines", "checker/reduction", "checker/loading", "checker/definitions"],
     ["checker/strategies", "checker/reporting"],
     ["checker/pipeline"],
     ["checker/workflows"],

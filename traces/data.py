@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from decimal import Decimal
 from functools import cached_property
-from typing import Any
+from typing import Any, NamedTuple
 
 from ..models.language.phases import Phase
 from ..models.language.protocol import source_class, substituted_processes
@@ -22,6 +22,13 @@ from .times import NO_TIMES, find_times
 from .watching import WatchList
 
 
+class StoredDefinition(NamedTuple):
+    """The parts of a property when its trace was saved. Only the checker reads them, and only if it knows `scheme`."""
+
+    scheme: int
+    parts: tuple[tuple[str, str, str, str], ...]
+
+
 @dataclass(frozen=True)
 class TraceData:
     """The fields of `Trace`, which adds the export methods."""
@@ -36,6 +43,7 @@ class TraceData:
     watched: tuple[str, ...] = ()
     loop: int | None = None
     recovery: RecoveryScope = UNRESTRICTED
+    definition: StoredDefinition | None = field(default=None, compare=False, repr=False)
 
     @property
     def from_anywhere(self) -> bool:

@@ -27,7 +27,7 @@ def read(source: Source, system: System) -> Trace:
     except TraceError as error:
         raise error.inside(recording.file) from error
     trace = Trace(system, moments, header.kind, header.violated, recording.why, header.model, header.assumes or ())
-    trace = replace(trace, loop=header.loop, recovery=RecoveryScope(header.without))
+    trace = replace(trace, loop=header.loop, recovery=RecoveryScope(header.without), definition=header.definition)
     return _restore_truth_values(trace) if trace.why and trace.kind != "error" else trace
 
 

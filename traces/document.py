@@ -161,7 +161,7 @@ def _describe_error(error: ValidationError) -> str:
             return f"expected one of {', '.join(wanted)}, found {actual}"
         case "minimum":
             return f"expected at least {wanted}, found {actual}"
-        case "minItems":
+        case "minItems" if wanted == 1:
             return "expected an initial state, found nothing"
         case "required":
             return next(f"{name} is missing" for name in wanted if name not in instance)

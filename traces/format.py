@@ -14,7 +14,7 @@ from ..models.language import Protocol
 from ..models.language.never import NEVER_PREFIX
 from ..models.semantics import System
 from . import document
-from .data import TraceData
+from .data import StoredDefinition, TraceData
 from .errors import Json, TraceError, join_pointer, make_mismatch_error
 from .moments import Kind, Reason
 from .show import printable
@@ -27,6 +27,7 @@ class Header:
     `model` is the command-line name; `module` and `name` locate the class. All three are hints and never trigger an
     import. `length` counts steps. `assumes` lists the properties assumed in every state but the last, or is None if the
     trace starts in an initial state. `loop` is as in `Trace`. `without` lists the steps that a stuck state may not use.
+    `definition` is as in `Trace`, and `removed` lists the steps that a fix has deleted from the model.
     """
 
     model: str
@@ -40,6 +41,8 @@ class Header:
     assumes: tuple[str, ...] | None = None
     loop: int | None = None
     without: tuple[str, ...] = ()
+    definition: StoredDefinition | None = None
+    removed: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -60,7 +63,7 @@ class Recording:
             length = self.header.length - (self.steps[-1]["state"] is None)
             there = f"it has states after steps 0 to {length}" if length >= 0 else "it has no state at all"
             raise TraceError(f"there is no state after step {step}", file=self.file, because=there)
-        header = replace(self.header, kind="run", violated="", length=step, loop=None, without=())
+        header = replace(self.header, kind="run", violated="", length=step, loop=None, without=(), definition=None)
         return replace(self, header=header, steps=self.steps[: step + 1], why=())
 
 
@@ -113,7 +116,11 @@ def _decode_header(data: dict[str, Any]) -> Header:
     about = (data["parameters"], data["kind"], data["violated"], data["length"], data["tool"])
     assumes = tuple(data["assumes"]) if "assumes" in data else None
     ending = data.get("loop"), tuple(map(printable, data.get("without", ())))
-    return Header(printable(model["name"]), model["module"], model["class"], *about, assumes, *ending)
+    definition = None
+    if "definition" in data:
+        definition = StoredDefinition(data["definition"]["scheme"], tuple(map(tuple, data["definition"]["parts"])))
+    changes = definition, tuple(data.get("removed", ()))
+    return Header(printable(model["name"]), model["module"], model["class"], *about, assumes, *ending, *changes)
 
 
 def write(trace: TraceData) -> str:
@@ -131,7 +138,7 @@ def write_recording(recording: Recording) -> str:
 
 def _encode_trace(trace: TraceData) -> dict[str, Any]:
     if trace.violated.startswith(NEVER_PREFIX):
-        trace = replace(trace, kind="run", violated="", why=())
+        trace = replace(trace, kind="run", violated="", why=(), definition=None)
     header = Header(
         trace.name,
         trace.module,
@@ -144,6 +151,7 @@ def _encode_trace(trace: TraceData) -> dict[str, Any]:
         trace.assumes if trace.from_anywhere else None,
         trace.loop,
         tuple(trace.recovery.without),
+        trace.definition,
     )
     return _encode_recording(Recording(header, trace.steps, trace.why))
 
@@ -162,8 +170,14 @@ def _encode_recording(recording: Recording) -> dict[str, Any]:
         "length": header.length,
         **({"loop": header.loop} if header.kind == "temporal" else {}),
         **({"without": list(header.without)} if header.kind == "stuck" and header.without else {}),
+        **({"removed": list(header.removed)} if header.removed else {}),
         "steps": recording.steps,
+        **({"definition": _encode_definition(header.definition)} if header.definition else {}),
     }
+
+
+def _encode_definition(definition: StoredDefinition) -> dict[str, Any]:
+    return {"scheme": definition.scheme, "parts": [list(map(str, part)) for part in definition.parts]}
 
 
 def encode_parameters(system: System) -> dict[str, bool | int | str]:

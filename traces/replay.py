@@ -35,10 +35,12 @@ from .matching import (
 from .moments import ASSUMED, Moment
 from .moved_cuts import MAX_PLACEMENTS, Placement, list_placements
 from .replayed import Replay, Replayed, stale
-from .similarity import agree, describe_differences, describe_missing_name, is_as_recorded
+from .similarity import agree, describe_differences, describe_missing_name
 from .states import encode_state
+from .steps import title_of
 from .times import NO_TIMES
 from .trace import Trace
+from .unchanged import compare_with_recording
 from .verify import retake
 from .violations import ExpectedViolation, InductionHypothesis, explained
 from .why import explain_failure
@@ -68,10 +70,12 @@ def replay(source: Source, system: System, bounds: RecoveryBounds | None = None,
     try:
         with unchanging_models():
             replayed = _replay_placements(recording, system, bounds)
-            is_unchanged = _has_recorded_states(recording, replayed)
+            is_unchanged, has_behaviour = compare_with_recording(recording, replayed)
             if detours and _may_have_shifted(recording, replayed):
                 replayed = _replay_detours(recording, system, bounds, replayed)
-            return replace(replayed, is_as_recorded=is_unchanged and replayed.outcome is Replay.FIXED)
+            if replayed.outcome is not Replay.FIXED:
+                return replayed
+            return replace(replayed, is_as_recorded=is_unchanged, has_recorded_behaviour=has_behaviour)
     except TraceError as error:
         raise error.inside(recording.file) from error
 
@@ -92,28 +96,6 @@ def _replay_placements(recording: Recording, system: System, bounds: RecoveryBou
                 result = replace(other, recorded_length=result.recorded_length)
         placements += replayer.placements
     return result
-
-
-def _has_recorded_states(recording: Recording, replayed: Replayed) -> bool:
-    """Return whether a trace seems fixed although the protocol does just what it did before."""
-    if replayed.outcome is not Replay.FIXED or replayed.reason or replayed.trace is None:
-        return False
-    if recording.header.assumes is not None:  # a lemma is meant to be changed until it is inductive
-        return False
-    if replayed.kind not in ("invariant", "step invariant", "temporal"):
-        return False
-    if replayed.differs_from is not None or replayed.trace.length != recording.header.length:
-        return False
-    if replayed.kind == "temporal":
-        lasso = Lasso(replace(replayed.trace, violated=replayed.violated, loop=recording.header.loop))
-        if not lasso.satisfies():  # the loop has become unfair, which a new step can cause
-            return False
-    for recorded, moment in zip(recording.steps, replayed.trace.moments, strict=True):
-        assert moment.state is not None
-        now = encode_state(replayed.trace.system, moment.state)
-        if not all(is_as_recorded(recorded["state"][part], now[part]) for part in ("shared", "processes", "network")):
-            return False
-    return True
 
 
 def _may_have_shifted(recording: Recording, replayed: Replayed) -> bool:
@@ -173,8 +155,7 @@ def _judge_detours(
 
 
 def _has_action(system: System, recorded: Mapping[str, Any]) -> bool:
-    cluster = recorded["process"].partition("[")[0]
-    return f"{cluster}.{recorded['action']}" in system.titles()
+    return title_of(recorded) in system.titles()
 
 
 def _describe_missing_property(recording: Recording, system: System) -> str:
@@ -228,6 +209,8 @@ class _Replayer:
             except StepPruned as cut:
                 return replace(self._build_result(Replay.STALE, number, cut.reason), cut_by=cut.bound)
             except StaleStep as unknown:
+                if title_of(recorded) in self._recording.header.removed and not _has_action(self._system, recorded):
+                    return self._build_result(Replay.FIXED, number, "a fix has removed it from the model")
                 return self._build_result(Replay.STALE, number, unknown.reason)
             except Undecided:
                 return self._build_result(Replay.STALE, number, "recovery was neither found nor ruled out")

@@ -55,6 +55,7 @@ class Replayed:
         detours_reach: The step that no detour gets past, if that is later than `step`.
         lacks_message: Whether the `reason` is a message that is not in the network.
         is_as_recorded: Whether the property now holds although every state is the recorded one.
+        has_recorded_behaviour: The same, apart from ghost fields, and also for a goal or an assertion.
         tight_bound: A bound that pruned a detour, although the recorded steps fit.
     """
 
@@ -78,6 +79,7 @@ class Replayed:
     detours_reach: int = 0
     lacks_message: bool = field(default=False, compare=False, repr=False)
     is_as_recorded: bool = field(default=False, compare=False, repr=False)
+    has_recorded_behaviour: bool = field(default=False, compare=False, repr=False)
     tight_bound: str = field(default="", compare=False, repr=False)
 
     def __str__(self) -> str:

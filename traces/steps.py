@@ -169,3 +169,9 @@ def get_expected_parameters(system: System, step: Step, has_arguments: bool) -> 
 def get_restart_parameters(system: System, process: Ref[Any], stays_down: bool = False) -> tuple[NamedDomain, ...]:
     """Return the parameters of the restart method, which does not run in a process that `stays_down`."""
     return () if stays_down else system.shape.shapes[process.cluster].restart_parameters
+
+
+def title_of(recorded: Mapping[str, Any]) -> str:
+    """Return the title of a recorded action or handler, such as `servers.timeout`."""
+    cluster = (recorded["process"] or "").partition("[")[0]
+    return f"{cluster}.{recorded['action']}".removeprefix(".")

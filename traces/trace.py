@@ -28,6 +28,7 @@ class Trace(TraceData):
         watched: Expressions over the protocol to show at each step, such as `max(s.term for s in self.servers)`.
         loop: For a temporal property, the step whose state equals the last one. Any steps after it repeat forever.
         recovery: For a stuck state, the conditions under which it cannot recover.
+        definition: For a saved counterexample, digests of all that decided its property.
     """
 
     def __str__(self) -> str:

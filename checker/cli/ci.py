@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Generator, Iterable, Iterator, Sequence
 from contextlib import closing
 from dataclasses import replace
 from pathlib import Path
@@ -10,14 +10,16 @@ from pathlib import Path
 import click
 
 from ...models.language import ModelError
+from ...traces.show import printable
 from ..core import Result
 from ..reporting.cases import format_case_table, format_counterexamples, format_replay_details
 from ..reporting.console import print_stderr, print_stdout
-from ..reporting.formats import CaseOutcome, ReportCase
+from ..reporting.formats import CaseOutcome, ChangeReview, ReportCase
 from ..reporting.trace_files import save_counterexamples
 from ..reporting.wrapping import fit_terminal
-from ..workflows.ci.changes import changed_since
-from ..workflows.ci.configuration import Configuration, load_configuration
+from ..runtime.cache import caching_on_disk
+from ..workflows.ci.changes import changed_since, find_merge_base
+from ..workflows.ci.configuration import Configuration, find_repository, load_configuration
 from ..workflows.ci.entry import ConfiguredCheck
 from ..workflows.ci.regression_traces import orphan_traces
 from ..workflows.ci.scheduler import run_configured_checks
@@ -41,23 +43,37 @@ _FAILURES = (CaseOutcome.VIOLATED, CaseOutcome.ERROR, CaseOutcome.INCONCLUSIVE)
     metavar="REV",
     help="Skip checks that are unchanged since the merge base with REV, such as origin/main.",
 )
+@click.option(
+    "--compare",
+    "base",
+    metavar="REV",
+    help="Fail if a check is weaker than at the merge base with REV, such as origin/main.",
+)
 @options.strict
 @options.reports
 def command(
-    only_kept: bool, keep_going: bool, revision: str | None, strict: bool, reports: Sequence[ReportTarget]
+    only_kept: bool,
+    keep_going: bool,
+    revision: str | None,
+    base: str | None,
+    strict: bool,
+    reports: Sequence[ReportTarget],
 ) -> None:
     """Replay the saved counterexamples, then run every configured check.
 
     Stops at the first violation and saves its counterexample in the check's trace folder, so that the next run replays
-    it first. The exit status is that of the worst outcome.
+    it first. With --compare, it also fails on a change that weakens a property, a premise, the configuration or a saved
+    trace. The exit status is that of the worst outcome.
     """
     configuration = load_configuration(Path())
     entries = configuration.entries if revision is None else changed_since(revision, configuration)
     if strict:
         entries = [replace(entry, is_strict=True) for entry in entries]
     cases = orphan_traces(configuration)
+    comparisons = _compare_with(base, configuration)
     try:
-        _run_checks(entries, cases, keep_going, only_kept)
+        with closing(comparisons):
+            _run_checks(entries, cases, keep_going, only_kept, comparisons)
     except KeyboardInterrupt:
         if _status(cases) is not ExitStatus.VIOLATED:
             raise
@@ -72,7 +88,30 @@ def command(
     raise click.exceptions.Exit(_status(cases))
 
 
-def _run_checks(entries: Sequence[ConfiguredCheck], cases: list[ReportCase], keep_going: bool, only_kept: bool) -> None:
+def _compare_with(revision: str | None, configuration: Configuration) -> Generator[ReportCase]:
+    """Return the comparisons with a revision, which run when they are read. Raises: `ModelError` if it is unknown."""
+    if revision is not None:
+        find_merge_base(find_repository(configuration.file.parent), revision)
+
+    def compare() -> Generator[ReportCase]:
+        if revision is None:
+            return
+        from ..workflows.ci.base import check_out_base  # a run without them starts sooner
+        from ..workflows.ci.gate import compare_with_base
+
+        with check_out_base(revision, configuration) as base:
+            yield from compare_with_base(configuration, base)
+
+    return compare()
+
+
+def _run_checks(
+    entries: Sequence[ConfiguredCheck],
+    cases: list[ReportCase],
+    keep_going: bool,
+    only_kept: bool,
+    comparisons: Iterable[ReportCase],
+) -> None:
     """Run the checks, appending to `cases` as they finish so that an interrupt loses no results."""
     with show_progress("auto", "ci") as progress:
 
@@ -80,7 +119,7 @@ def _run_checks(entries: Sequence[ConfiguredCheck], cases: list[ReportCase], kee
             progress.show_line(lambda: f"checking {', '.join(names)}; {len(cases)} done")
 
         # Closing the generator cancels the checks that are still running.
-        with closing(run_configured_checks(entries, look, keep_going, only_kept)) as outcomes:
+        with closing(run_configured_checks(entries, look, keep_going, only_kept, comparisons)) as outcomes:
             for case in outcomes:
                 cases.append(case)
 
@@ -97,7 +136,7 @@ def _skipped_checks(
 
 def _print_details(cases: Sequence[ReportCase], entries: Sequence[ConfiguredCheck]) -> None:
     """Print errors, warnings and counterexamples, and save the new counterexamples."""
-    folders = {entry.name: entry.traces for entry in entries}
+    by_name = {entry.name: entry for entry in entries}
     for case in cases:
         if details := "\n".join(format_replay_details(case)):
             print_stdout(fit_terminal(f"{details}\n"))
@@ -105,7 +144,7 @@ def _print_details(cases: Sequence[ReportCase], entries: Sequence[ConfiguredChec
         for steps in format_counterexamples(case):
             print_stdout(fit_terminal(f"{steps}\n"))
         if case.new_traces and case.lenient_outcome is not CaseOutcome.PASSED:
-            _save_traces(case, folders[case.name])
+            _save_traces(case, by_name[case.name])
 
 
 def _print_diagnostics(case: ReportCase) -> None:
@@ -113,6 +152,8 @@ def _print_diagnostics(case: ReportCase) -> None:
         report_failure(case.found, show_traceback=False)
     for warning in case.warnings:
         print_stderr(fit_terminal(f"warning: {case.name}: {relativise_paths(warning)}", stderr=True))
+    if isinstance(case.found, ChangeReview) and case.found.open:  # its tables are for copying, so no line is wrapped
+        print_stdout("\n".join([f"{case.name}:", *map(printable, case.found.explain()), ""]))
     if isinstance(case.found, Result) and case.found.diagnosis:
         print_stdout(fit_terminal(f"{case.name}: {case.found.diagnosis}\n"))
 
@@ -122,7 +163,9 @@ def _status(cases: Sequence[ReportCase]) -> ExitStatus:
     return next((outcome.status for outcome in _FAILURES if outcome in outcomes), ExitStatus.HOLDS)
 
 
-def _save_traces(case: ReportCase, folder: Path) -> None:
+def _save_traces(case: ReportCase, entry: ConfiguredCheck) -> None:
     """Save counterexamples for the next run to replay."""
-    for line in save_counterexamples(case.new_traces, None, folder):
+    with entry.imported.activate(), caching_on_disk(not entry.request.no_cache):  # it reads the property's source
+        lines = save_counterexamples(case.new_traces, None, entry.traces)
+    for line in lines:
         print_stdout(fit_terminal(f"{line}\n"))

@@ -50,7 +50,7 @@ GRACE_SECONDS = 20.0
 @click.option(
     "--fail-on-weakening",
     is_flag=True,
-    help="Exit with 1 if the change removes or alters a property, adds an assumption or lowers a bound.",
+    help="Exit with 1 if the change removes or alters a property, narrows a premise or lowers a bound.",
 )
 @options.reporting
 def command(

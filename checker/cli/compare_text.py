@@ -59,9 +59,10 @@ def summary(comparison: Comparison) -> str:
 
 
 def describe_weakenings(comparison: Comparison) -> str:
-    """Return the last line of a comparison that fails because the change weakens the check."""
+    """Return the last lines of a comparison that fails because the change weakens the check."""
     label = format_label("weakened", ExitStatus.VIOLATED)
-    return f"{label}  {comparison.candidate.model}: {'; '.join(comparison.weakenings)}"
+    details = [f"  {line}" for weakening in comparison.review.weakenings for line in weakening.details]
+    return "\n".join([f"{label}  {comparison.candidate.model}: {'; '.join(comparison.weakenings)}", *details])
 
 
 def _status(comparison: Comparison, width: int = 0) -> str:
@@ -190,6 +191,7 @@ def _coverage(comparison: Comparison) -> Iterator[tuple[str, str]]:
             "ignored",
             f"the new default of {', '.join(comparison.ignored_defaults)} (both use the bounds of the base)",
         )
+    yield from (("excused", sentence) for sentence in comparison.review.excused)
     yield from (("warning", warning) for warning in comparison.warnings)
     for name in comparison.newly_violated:
         result, violation = next((r, v) for r in comparison.candidate_results for v in r.violations if v.name == name)

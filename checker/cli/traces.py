@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
@@ -10,7 +10,7 @@ import click
 
 from ...models.language import ModelError
 from ...models.language.external import Implementation
-from ...traces import Recording, Replay, name_of, open_recording, write
+from ...traces import Recording, Replay, Replayed, name_of, open_recording, write
 from ...traces.show import pluralise
 from .. import Refound, refind
 from ..loading.model_errors import relativize_error
@@ -20,7 +20,7 @@ from ..reporting.output import write_into
 from ..reporting.trace_files import save_as
 from ..reporting.wrapping import fit_terminal
 from ..runtime.exit_status import ExitStatus
-from ..workflows.ci.stops import move_stops
+from ..workflows.ci.stops import forget_stops, move_stops
 from ..workflows.saved_traces import ModelResolver, TracePath, UnrelatedTrace, find_trace_files, read_saved_trace
 from . import options
 from .command import Subcommand
@@ -55,6 +55,12 @@ def _parse_renames(context: click.Context, option: click.Parameter, texts: tuple
     metavar="OLD=NEW",
     help="A rename that cannot be inferred. Repeatable.",
 )
+@click.option(
+    "--removed",
+    multiple=True,
+    metavar="STEP",
+    help="An action or handler that a fix has deleted, if a new one could be taken for it. Repeatable.",
+)
 def update(
     traces: tuple[Path, ...],
     model: str | None,
@@ -62,23 +68,26 @@ def update(
     candidates: tuple[str, ...],
     parameters: dict[str, str],
     renames: dict[str, str],
+    removed: tuple[str, ...],
 ) -> None:
-    """Migrate stale traces after renames in the model.
+    """Migrate stale traces after renames in the model, or after a fix that deletes a step.
 
     A trace whose bug is fixed keeps its steps under the new names. Files that are current, unreadable or cannot be
     migrated stay unchanged. The exit status is 2 if a trace is still stale or invalid, and 0 otherwise.
     """
     models = ModelResolver(model, candidates, parameters, node)
-    statuses = {_update(file, models, renames) for file in find_trace_files(traces)}
+    statuses = {_update(file, models, renames, removed) for file in find_trace_files(traces)}
     raise click.exceptions.Exit(
         ExitStatus.HOLDS if statuses <= {ExitStatus.HOLDS, None} != {None} else ExitStatus.ERROR
     )
 
 
-def _update(file: TracePath, models: ModelResolver, renames: Mapping[str, str]) -> ExitStatus | None:
+def _update(
+    file: TracePath, models: ModelResolver, renames: Mapping[str, str], removed: Sequence[str]
+) -> ExitStatus | None:
     """Migrate one file and print the outcome. Return None if it belongs to another model."""
     try:
-        status, message = _migrate(file, models, renames)
+        status, message = _migrate(file, models, renames, removed)
     except UnrelatedTrace as other:
         status, message = None, f"skipped: {other}"
     except ModelError as error:
@@ -88,25 +97,37 @@ def _update(file: TracePath, models: ModelResolver, renames: Mapping[str, str]) 
     return status
 
 
-def _migrate(file: TracePath, models: ModelResolver, renames: Mapping[str, str]) -> tuple[ExitStatus, str]:
+def _migrate(
+    file: TracePath, models: ModelResolver, renames: Mapping[str, str], removed: Sequence[str]
+) -> tuple[ExitStatus, str]:
     """Migrate a trace if it is stale. Raises: `ModelError`, `UnrelatedTrace`."""
     recording = read_saved_trace(file.path)
     loaded = models.model_among(recording)[0] if file.among else models.model(recording)
     model = with_recorded_proofs(loaded.model, recording)
-    migration = refind(recording, model, models.given(recording, loaded), renames=renames)
+    migration = refind(recording, model, models.given(recording, loaded), renames=renames, removed=removed)
     if migration.found is not None:
         text = write(replace(migration.found, model=loaded.name))
     elif migration.rewritten:
         text = migration.rewritten
     elif migration.replayed.outcome is Replay.STALE:
-        advice = "  if something was renamed, add --rename OLD=NEW; if it was changed on purpose, remove the file"
-        return ExitStatus.ERROR, f"migration failed: {migration.replayed}\n{advice}"
+        return ExitStatus.ERROR, f"migration failed: {migration.replayed}\n  {_advise(migration.replayed)}"
     else:
         return ExitStatus.HOLDS, f"unchanged: {migration.replayed}"
     saved, lines = _replace(file.path, recording, text), _summary_lines(migration)
+    if migration.removed != recording.header.removed:
+        forget_stops(saved)
     if saved != file.path:
         lines.append(f"  renamed to {saved}")
     return ExitStatus.HOLDS, "\n".join(lines)
+
+
+def _advise(stale: Replayed) -> str:
+    if stale.is_as_recorded or stale.has_recorded_behaviour:
+        return "if the bug is fixed, undo the fix and run this again; if it was no bug, remove the file"
+    return (
+        "if something was renamed, add --rename OLD=NEW; if a fix has deleted the step, add --removed STEP; "
+        "if the trace no longer applies, remove the file"
+    )
 
 
 def _replace(path: Path, recording: Recording, text: str) -> Path:
@@ -122,6 +143,10 @@ def _replace(path: Path, recording: Recording, text: str) -> Path:
 
 def _summary_lines(migration: Refound) -> list[str]:
     first = "updated: the same steps, with the names of the current model"
+    if migration.removed:
+        first = f"updated: fixed by the removal of {', '.join(migration.removed)}; it fails again if that returns"
+    elif migration.replayed.outcome is not Replay.STALE and not migration.renamed:
+        first = "updated: the same steps, with the current definition of the property"
     if migration.found is not None:
         length, before = migration.found.length, migration.replayed.recorded_length
         instead = f" instead of {before:,}" if length != before else ""

@@ -20,7 +20,15 @@ from ...models.language.bytecode import reject_stale_modules
 from ...traces import Replay, open_recording, write
 from ..core import Result
 from ..engines.native.engine.tables.linking import kernel_source
-from ..loading.changes import POLL_SECONDS, Stamps, files_read, have_changed, stamps_of, wait_for_change
+from ..loading.changes import (
+    POLL_SECONDS,
+    Stamps,
+    files_read,
+    have_changed,
+    list_searched_folders,
+    stamps_of,
+    wait_for_change,
+)
 from ..loading.model import ModelSpec
 from ..pipeline.plan import validate
 from ..pipeline.request import CheckRequest
@@ -118,7 +126,7 @@ class _Watcher:
             with files_read(report_file):
                 self.spec.protocol()
         except ModelError:
-            report(stamps_of(folders))  # it may need a file that does not exist yet
+            report(stamps_of([*folders, *list_searched_folders()]))  # it may need a file that does not exist yet
             raise
 
     def _check(self, report: Callable[[Stamps], None]) -> Iterator[str]:

@@ -78,6 +78,12 @@ def files_read(report: Callable[[Stamps], None]) -> Iterator[None]:
         is_recording = False
 
 
+def list_searched_folders() -> list[str]:
+    """Return the user's folders in which Python has looked for a module, such as a package without `__init__.py`."""
+    folders = [os.path.abspath(folder) for folder in sys.path_importer_cache]
+    return [folder for folder in folders if _is_users(os.path.join(folder, "module.py"))]
+
+
 def _is_users(path: str) -> bool:
     is_installed = "site-packages" in path or path.startswith(_BUNDLED)
     is_generated = path.endswith(".pyc") or os.path.basename(path).startswith("<")

@@ -12,7 +12,7 @@ from ..core import Result, Verdict
 from ..core.results.proof import Proof
 from ..core.results.result import describe_assumptions
 from . import coverage_text
-from .formats import CaseOutcome, ReportCase
+from .formats import CaseOutcome, ChangeReview, ReportCase
 from .proof_text import describe_scope, format_proof_counterexample, reason
 from .text import format_counterexample, format_titled_trace
 from .verdicts import format_label
@@ -23,7 +23,7 @@ _LABEL_WIDTH = max(len(outcome.value) for outcome in CaseOutcome)
 def format_case_table(cases: Sequence[ReportCase], skipped: Iterable[tuple[str, str]]) -> str:
     """Format one row per case and skipped check. Passing saved traces share a single row."""
     replays = [case for case in cases if _is_passing_replay(case)]
-    rows = [(_label(case.outcome), case.name, summarise_case(case)) for case in cases if not _is_passing_replay(case)]
+    rows = [(_label_of(case), case.name, summarise_case(case)) for case in cases if not _is_passing_replay(case)]
     if replays:
         count = pluralise(len(replays), "trace")
         rows.insert(0, (_label(CaseOutcome.PASSED), "saved traces", f"{count} replayed, as expected"))
@@ -46,6 +46,12 @@ def _is_passing_replay(case: ReportCase) -> bool:
     return isinstance(case.found, Replayed) and case.outcome is CaseOutcome.PASSED
 
 
+def _label_of(case: ReportCase) -> str:
+    if isinstance(case.found, ChangeReview) and case.found.open:
+        return format_label("weakened", case.outcome.status, _LABEL_WIDTH)
+    return _label(case.outcome)
+
+
 def _label(outcome: CaseOutcome) -> str:
     return format_label(outcome.label, outcome.status, _LABEL_WIDTH)
 
@@ -57,7 +63,7 @@ def summarise_case(case: ReportCase) -> str:
     match case.found:
         case ModelError():
             return case.found.what
-        case Replayed():
+        case Replayed() | ChangeReview():
             return str(case.found)
         case Proof():
             return _summarise_proof(case.found)

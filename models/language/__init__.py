@@ -4,9 +4,6 @@ A model is a `Protocol` with clusters of processes. Values are immutable; steps 
 quorate explores every interleaving of the declared actions, message deliveries and faults.
 """
 
-import sys
-from typing import TYPE_CHECKING
-
 from . import star_imports
 from .decorators import (
     action,
@@ -159,12 +156,4 @@ _LATER_NAMES = (
 )
 """The names that a model may have defined for itself before the language had them, or that suit a process."""
 
-if not TYPE_CHECKING:
-    _EXPORTED = globals().pop("__all__")
-
-    def __getattr__(name: str) -> list[str]:
-        """Compute `__all__` for the importing module, so that `import *` does not replace its own later names."""
-        if name != "__all__":
-            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-        later = {export: globals()[export] for export in _LATER_NAMES}
-        return star_imports.list_exports({export: globals()[export] for export in _EXPORTED}, sys._getframe(1), later)
+star_imports.protect(globals(), _LATER_NAMES)

@@ -1,20 +1,37 @@
-"""Keep the names that later releases add to the language from replacing a model's own through `import *`."""
+"""Keep the names that later releases add from replacing a model's own through `import *`."""
 
 from __future__ import annotations
 
 import sys
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from types import FrameType
+from typing import Any
+
+_later: dict[str, object] = {}
+"""The protected names of all modules, each with our own object."""
 
 
-def list_exports(offered: Mapping[str, object], caller: FrameType, later: Mapping[str, object]) -> list[str]:
+def protect(module: dict[str, Any], later: Iterable[str]) -> None:
+    """Make a module compute its `__all__` for each importer, without the `later` names that the importer has."""
+    exported = {name: module[name] for name in module.pop("__all__")}
+    _later.update({name: exported[name] for name in later})
+
+    def find_attribute(name: str) -> list[str]:
+        if name != "__all__":
+            raise AttributeError(f"module {module['__name__']!r} has no attribute {name!r}")
+        return _list_exports(exported, sys._getframe(1))
+
+    module["__getattr__"] = find_attribute
+
+
+def _list_exports(offered: Mapping[str, object], caller: FrameType) -> list[str]:
     """Return the names that an importing module may take. It then passes them on with the same care."""
     importer = caller.f_globals
     if _is_module(caller):
-        importer.setdefault("__getattr__", _Relay(importer, later))
+        importer.setdefault("__getattr__", _Relay(importer))
     names = []
     for name, value in offered.items():
-        is_ours = name in later and value is later[name]
+        is_ours = name in _later and value is _later[name]
         if not is_ours or importer.get(name, value) is value:
             names.append(name)
     return names
@@ -28,13 +45,12 @@ def _is_module(frame: FrameType) -> bool:
 class _Relay:
     """The `__getattr__` of a user's module. Python asks it for `__all__` only if the module has none."""
 
-    def __init__(self, namespace: Mapping[str, object], later: Mapping[str, object]) -> None:
+    def __init__(self, namespace: Mapping[str, object]) -> None:
         self._namespace = namespace
-        self._later = later
 
     def __call__(self, name: str) -> list[str]:
         caller = sys._getframe(1)
         if name != "__all__" or not _is_module(caller):  # other code must see that there is none
             raise AttributeError(f"module {self._namespace.get('__name__')!r} has no attribute {name!r}")
         public = {exported: value for exported, value in self._namespace.items() if not exported.startswith("_")}
-        return list_exports(public, caller, self._later)
+        return _list_exports(public, caller)

@@ -11,6 +11,7 @@ from .html import html
 from .jsonl import jsonl
 from .junit import junit
 from .markdown import markdown
+from .review import ChangeReview, WeakeningReport
 from .sarif import sarif
 
 REPORTS: dict[str, Callable[[Sequence[ReportCase]], str]] = {

@@ -13,9 +13,10 @@ from ...core.results.proof import Proof, ProofOutcome
 from ...runtime.exit_status import ExitStatus
 from ..proof_text import PROOF_STATUSES, describe_scope
 from ..verdicts import STATUSES
+from .review import ChangeReview
 
-CaseResult = Result | Proof | Replayed | ModelError
-"""The result of a check, proof or replay, or the error that prevented it. A stale trace counts as an error."""
+CaseResult = Result | Proof | Replayed | ChangeReview | ModelError
+"""The result of a check, proof, replay or comparison, or the error that prevented it. A stale trace is an error."""
 
 
 class CaseOutcome(Enum):
@@ -81,7 +82,7 @@ class ReportCase:
     @property
     def warnings(self) -> tuple[str, ...]:
         """The warnings of a check, proof or replay."""
-        return () if isinstance(self.found, ModelError) else self.found.warnings
+        return () if isinstance(self.found, ModelError | ChangeReview) else self.found.warnings
 
     @property
     def fails_on_warnings(self) -> bool:
@@ -131,6 +132,8 @@ def _outcome(found: CaseResult) -> CaseOutcome:
             return CaseOutcome.ERROR
         case Replayed():
             return CaseOutcome.VIOLATED if found.shows_violation else CaseOutcome.PASSED
+        case ChangeReview():
+            return CaseOutcome.VIOLATED if found.open else CaseOutcome.PASSED
         case Proof():
             return CaseOutcome.of(found.outcome)
         case Result(verdict=Verdict.HOLDS, interrupted=True):  # it skipped searches that could have failed it

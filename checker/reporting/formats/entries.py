@@ -19,6 +19,7 @@ from ...core.results.proof import Proof
 from ..proof_text import describe_scope, reason
 from .attribution import locate_violation, repository_path
 from .case import CaseOutcome, ReportCase
+from .review import ChangeReview
 
 
 @dataclass(frozen=True)
@@ -70,6 +71,10 @@ def report_entries(case: ReportCase) -> tuple[ReportEntry, ...]:
             return _apply_expectation(case, entries) if case.known else entries
         case Proof() as proof:
             return tuple(_proof_entries(proof))
+        case ChangeReview() as review:
+            table = replace(review.place, file=repository_path(review.place.file))
+            message = f"weakened: {review}" if review.open else str(review)
+            return (ReportEntry("weakening", case.outcome, printable(message), place=table),)
     replayed = case.found
     trace = replayed.trace if case.outcome is CaseOutcome.VIOLATED else None
     name, place = printable(replayed.violated) or replayed.kind, locate_violation(trace) if trace else None

@@ -14,6 +14,7 @@ from ...core import Result
 from ...core.results.proof import Proof
 from .case import CaseOutcome, ReportCase
 from .entries import ReportEntry, report_entries
+from .review import ChangeReview
 from .truncation import MAX_LINE_LENGTH, elide_middle, truncate
 
 MAX_COMMENT_CHARS = 60_000
@@ -128,6 +129,8 @@ def _explain(case: ReportCase, entry: ReportEntry) -> list[str]:
     """Return the error message or the explanation of the violation."""
     if isinstance(case.found, ModelError):
         return str(case.found).splitlines()
+    if isinstance(case.found, ChangeReview):
+        return list(case.found.explain())
     reasons = entry.trace.why if entry.trace else ()
     lines = [line.strip() for reason in reasons for line in format_reason_lines(reason)]
     return [f"because {entry.explanation}", *lines] if entry.explanation else lines

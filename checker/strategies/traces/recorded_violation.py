@@ -13,8 +13,8 @@ from ....traces.matching import StepDisabled, match_step
 from ....traces.states import decode_state, encode_state
 from ....traces.violations import ExpectedViolation
 from ...frontend.declarations.source import SourceIndex
-from ...ir import Assert, Function, Parameter, Program, walk
-from ...ir.callgraph import fields_read, reachable_functions, walk_reachable
+from ...ir import Function, Parameter, Program, walk
+from ...ir.callgraph import fields_read, reachable_functions
 from ...ir.roles import protocol_constants
 
 
@@ -40,7 +40,8 @@ def forbids_last_step(recording: Recording, program: Program, system: System, na
 def is_fixed_through_shared_code(recording: Recording, program: Program) -> bool:
     """Return whether the property has its recorded text, and relies on a rule or constant that the steps use too.
 
-    A fix of a quorum rule can make such a property true without changing a single state.
+    A fix of a quorum rule can make such a property true without changing a single state. This is the test for a trace
+    that has no definition of its property.
     """
     declared = [
         recorded for recorded in (*program.properties, *program.temporal) if recorded.name == recording.header.violated
@@ -80,23 +81,6 @@ def _list_required(node: ast.AST) -> Iterator[str]:
     if not (isinstance(node, ast.BoolOp) and isinstance(node.op, ast.Or)):
         for child in ast.iter_child_nodes(node):
             yield from _list_required(child)
-
-
-def describe_lost_guard(recording: Recording, program: Program, system: System) -> str:
-    """Return a warning if the recorded violation would no longer be one, or an empty string."""
-    header = recording.header
-    consequence = "so the trace would not notice if its bug came back"
-    if header.assumes is not None:
-        return ""
-    is_invariant = header.kind in ("invariant", "step invariant")
-    is_accepted = is_invariant and forbids_last_step(recording, program, system, header.violated) is False
-    if is_accepted and not is_fixed_through_shared_code(recording, program):
-        return f"{header.violated} no longer forbids the recorded violation, {consequence}"
-    if header.kind == "assertion":
-        steps = [program.functions[name] for name in (*program.steps, *program.histories)]
-        if not any(isinstance(node, Assert) for node in walk_reachable(program, *steps)):
-            return f"the model has no assertion any more, {consequence}"
-    return ""
 
 
 def _decode(system: System, recorded: Mapping[str, Any], needed: frozenset[str]) -> State:

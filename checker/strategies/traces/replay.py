@@ -23,7 +23,7 @@ from ...loading.trace_matching import with_recorded_proofs
 from ...nodes.lifetime import closing_nodes
 from ...reduction.abstraction import with_capacity
 from ..recovery.bounds import recovery_bounds
-from .recorded_violation import describe_lost_guard, is_fixed_through_shared_code
+from .property_changes import blame_the_property, judge_fixed
 from .shortest_trace import search_similar_length
 
 NO_PARAMETERS: Mapping[str, object] = MappingProxyType({})
@@ -120,7 +120,7 @@ def _replay_on(recording: Recording, protocol: Protocol, given: Container[str]) 
         with closing_nodes():
             raisable = [name for name in bound_names(protocol) if name not in given]
             replayed = _raise_bounds(lambda raised: replay_on_nodes(recording, System(raised)), protocol, raisable)
-        return _blame_the_property(replayed) if replayed.is_as_recorded else replayed
+        return blame_the_property(replayed) if replayed.is_as_recorded else replayed
     program = compile_model(protocol)
     bounds = recovery_bounds(program, protocol) if recording.header.kind == "stuck" else None
     roles, limits = classify_parameters(program), (ParameterRole.CAPACITY, ParameterRole.BOUND)
@@ -130,7 +130,7 @@ def _replay_on(recording: Recording, protocol: Protocol, given: Container[str]) 
         return follow(recording, System(instance), bounds, detours=True)
 
     replayed = _raise_bounds(attempt, protocol, raisable)
-    protocol = protocol.with_parameters(**replayed.raised)
+    recorded, protocol = protocol, protocol.with_parameters(**replayed.raised)
     capacity = program.network.capacity if isinstance(program.network, Bag) else None
     if capacity and capacity not in protocol._defaults and replayed.cut_by in ("capacity", *names_in(capacity)):
         # A check raises a capacity that is no parameter for a counterexample, so its replay must too.
@@ -141,15 +141,7 @@ def _replay_on(recording: Recording, protocol: Protocol, given: Container[str]) 
     system = System(protocol)
     if again := _search_nearby(recording, system, replayed):
         return again
-    if replayed.is_as_recorded and not is_fixed_through_shared_code(recording, program):
-        return _blame_the_property(replayed)
-    warning = describe_lost_guard(recording, program, system)
-    return replace(replayed, warnings=(*replayed.warnings, warning)) if warning else replayed
-
-
-def _blame_the_property(replayed: Replayed) -> Replayed:
-    reason = f"the states are as recorded, so {replayed.violated} holds only because it has changed"
-    return replace(replayed, outcome=Replay.STALE, action="", reason=reason)
+    return judge_fixed(recording, replayed, recorded, program, system)
 
 
 def _search_nearby(recording: Recording, system: System, fixed: Replayed) -> Replayed | None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
 from difflib import SequenceMatcher
 from types import MappingProxyType
@@ -20,8 +20,11 @@ from ....models.semantics.properties import properties
 from ....traces import Recording, Replay, Replayed, Source, Trace, open_recording, recorded_parameters, retrace, write
 from ....traces.format import write_recording
 from ....traces.renaming import SIMILAR, follow_renames, has_obsolete_names
+from ....traces.steps import title_of
 from ...core import verify_and_explain
+from ...definitions.stored import describe_property, find_edits, list_recorded_steps, with_definition
 from ...frontend import compile_model
+from .property_changes import CHANGED_PROPERTY
 from .recorded_violation import forbids_last_step
 from .replay import NO_PARAMETERS, replay
 from .shortest_trace import search_similar_length
@@ -34,13 +37,15 @@ class Refound:
     """The result of migrating a trace.
 
     `replayed` is the replay of the old trace. If that is stale, `found` may hold a new trace. If its bug is fixed,
-    `rewritten` may hold its text with today's names. `renamed` maps each obsolete name to its replacement.
+    `rewritten` may hold its text with today's names. `renamed` maps each obsolete name to its replacement, and
+    `removed` has the steps that the model no longer has at all.
     """
 
     replayed: Replayed
     found: Trace | None = None
     renamed: Mapping[str, str] = field(default_factory=dict)
     rewritten: str = ""
+    removed: tuple[str, ...] = ()
 
 
 def refind(
@@ -49,37 +54,76 @@ def refind(
     parameters: Mapping[str, object] = NO_PARAMETERS,
     *,
     renames: Mapping[str, str] = NO_RENAMES,
+    removed: Collection[str] = (),
 ) -> Refound:
     """Migrate a stale trace: match its steps under new names, or else search for a trace of similar length.
 
-    If the violation is gone, only the names change. `renames` has those that cannot be inferred. A migrated trace is
-    verified by replay. Raises: as `replay`; `KeyboardInterrupt`.
+    If the violation is gone, only the names change. `renames` has those that cannot be inferred, and `removed` the
+    actions and handlers that a fix has deleted, if new ones could be taken for them. A migrated trace is verified by
+    replay. Raises: as `replay`; `KeyboardInterrupt`.
     """
     recording = open_recording(trace)
     replayed = replay(recording, model, parameters)
-    if replayed.outcome is Replay.REPRODUCED:
-        return Refound(replayed)
+    if replayed.outcome is Replay.REPRODUCED or any(CHANGED_PROPERTY in warning for warning in replayed.warnings):
+        return Refound(replayed, rewritten=_renew_definition(recording, replayed, model, parameters))
     names = _match_parameters(recording, model, renames)
     renamed = _rename_parameters(recording, names)
     system = System(_instantiate(renamed, model, parameters))
-    if replayed.outcome is Replay.FIXED and not has_obsolete_names(renamed, system):
+    if replayed.outcome is Replay.FIXED and (recording.header.removed or not has_obsolete_names(renamed, system)):
         return Refound(replayed)
     migrated = retrace(renamed, system) or search_similar_length(renamed, system)
     again = None if migrated is None else replay(write(migrated), model, parameters)
     if migrated is not None and again is not None and again.trace and again.outcome is Replay.REPRODUCED:
         migrated = replace(migrated, recovery=again.trace.recovery)
-        return Refound(replayed, verify_and_explain(migrated), {**names, **_match_step_names(renamed, migrated)})
-    renamed, step_names = follow_renames(renamed, system, renames)
-    names |= step_names
-    header = renamed.header
+        found = with_definition(verify_and_explain(migrated))
+        return Refound(replayed, found, {**names, **_match_step_names(renamed, migrated)})
+    gone = _list_removed(renamed, system, removed, renames)
+    header = replace(renamed.header, removed=gone)
+    kept = {name: value for name, value in header.parameters.items() if name in system.protocol.parameters}
+    renamed = replace(renamed, header=replace(header, parameters=kept))
+    # What only the removed steps used is gone too, and must keep its name for their return.
+    if not gone or replay(renamed, model, parameters).outcome is Replay.STALE:
+        actions = {title.rpartition(".")[2] for title in gone}
+        renamed, step_names = follow_renames(renamed, system, {**renames, **{name: name for name in actions}})
+        names |= {old: new for old, new in step_names.items() if old != new}
     if successor := _match_property(renamed, system, renames):
         names[header.violated] = successor
-        header = replace(header, violated=successor)
-    kept = {name: value for name, value in header.parameters.items() if name in system.protocol.parameters}
-    text = write_recording(replace(renamed, header=replace(header, parameters=kept)))
-    if has_obsolete_names(renamed, system) or replay(text, model, parameters).outcome is Replay.STALE:
+        renamed = replace(renamed, header=replace(renamed.header, violated=successor))
+    text = write_recording(renamed)
+    if (not gone and has_obsolete_names(renamed, system)) or replay(text, model, parameters).outcome is Replay.STALE:
         return Refound(replayed)
-    return Refound(replayed, renamed=names, rewritten=text)
+    return Refound(replayed, renamed=names, rewritten=text, removed=gone)
+
+
+def _renew_definition(
+    recording: Recording, replayed: Replayed, model: type[Protocol], parameters: Mapping[str, object]
+) -> str:
+    """Return the text of a trace with today's definition of its property, or an empty string if it has that."""
+    header = recording.header
+    if replayed.trace is None or header.definition is None:
+        return ""
+    protocol, last = _instantiate(recording, model, parameters), replayed.trace.moments[-1].step
+    edits = find_edits(recording, protocol, header.violated, last)
+    if edits is not None and not edits.changes.own:
+        return ""
+    definition = describe_property(protocol, header.kind, header.violated, last)
+    return write_recording(replace(recording, header=replace(header, definition=definition)))
+
+
+def _list_removed(
+    recording: Recording, system: System, given: Collection[str], renames: Mapping[str, str]
+) -> tuple[str, ...]:
+    """Return the recorded steps that the model has lost, if the user says so or no new step could be their new name."""
+    before, titles = list_recorded_steps(recording), system.titles()
+    has_new_steps = before is None or any(title not in before for title in system.step_names())
+    removed = []
+    for step in recording.steps:
+        title = title_of(step)
+        if step["kind"] not in ("action", "receive", "duplicate") or title in titles or step["action"] in renames:
+            continue
+        if title in (*given, *recording.header.removed) or step["action"] in given or not has_new_steps:
+            removed.append(title)
+    return tuple(dict.fromkeys(removed))
 
 
 def _match_property(recording: Recording, system: System, renames: Mapping[str, str]) -> str:
@@ -95,6 +139,10 @@ def _match_property(recording: Recording, system: System, renames: Mapping[str, 
         return ""
     if header.violated in renames:
         return renames[header.violated]
+    first = next(iter(system.initial()))[0]  # only an assertion needs its step
+    for name in known:
+        if (edits := find_edits(recording, system.protocol, name, first)) and not edits.changes.own:
+            return name
     similarity = {name: SequenceMatcher(None, header.violated, name).ratio() for name in known}
     can_evaluate = header.kind in ("invariant", "step invariant") and not is_external(system.protocol)
     for name in sorted(known, key=similarity.__getitem__, reverse=True):

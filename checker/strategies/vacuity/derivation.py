@@ -8,6 +8,7 @@ from enum import Enum
 from typing import NamedTuple
 
 from ....models.language import Map, Place
+from ....models.language.fields import StorageClass
 from ....models.language.records import is_record_like, record_fields
 from ....models.semantics import State, System
 from ....models.semantics.domains import Domain, EnumDomain, MapDomain
@@ -122,6 +123,11 @@ def declared_fields(program: ir.Program, witness: DerivedWitness) -> list[ir.Fie
     return [field for field in fields if field.name == witness.field]
 
 
+def is_ghost(program: ir.Program, witness: DerivedWitness) -> bool:
+    """Return whether the field of a witness is a ghost field."""
+    return all(field.keeping is StorageClass.GHOST for field in declared_fields(program, witness))
+
+
 def cases_of(domain: Domain) -> list[Enum]:
     """Return the members of the enums and `Literal` types within a domain."""
     if isinstance(domain, EnumDomain):
@@ -176,6 +182,16 @@ class Assignments:
             elif not all(isinstance(origin, ir.Literal) for origin in origins):
                 others.append(value)
         return [*named, *others]
+
+    def list_constant_ghosts(self, witness: DerivedWitness) -> list[DerivedWitness]:
+        """Return the ghost fields that no line assigns, although each function that sets a ghost witness reads them."""
+        common: set[DerivedWitness] | None = None
+        for value in self.setters(witness) if is_ghost(self._program, witness) else ():
+            nodes = list(walk_reachable(self._program, self._program.functions[value.function]))
+            read = set(_fields_read(self._program, nodes))
+            common = read if common is None else common & read
+        constants = [other for other in common or () if is_ghost(self._program, other) and not self.setters(other)]
+        return sorted(constants, key=lambda other: other.field)
 
     def may_have_run(self, witness: DerivedWitness) -> bool:
         """Return whether a step that was taken has such an assignment."""

@@ -17,13 +17,12 @@ from random import Random
 from typing import Any
 
 from ....models.language import Map
-from ....models.language.fields import StorageClass
 from ....models.semantics import Envelope, PropertyEvaluator, PropertyFailed, State, Step, System
 from ....models.semantics import domains as d
 from ....models.semantics.network import NetworkFull
 from ... import ir
 from ...ir.callgraph import fields_read, reachable_functions
-from .derivation import DerivedWitness, Slot, declared_fields
+from .derivation import DerivedWitness, Slot, is_ghost
 from .lines import Reads
 
 SAMPLES = 400
@@ -154,7 +153,7 @@ class Relevance:
                     is_local = is_local or self._breaks(step, _reset(state, others), slot, value)
         if not failed:
             return False
-        is_private = self._is_ghost(witness) or (is_local and not self._is_read(witness))
+        is_private = is_ghost(self._program, witness) or (is_local and not self._is_read(witness))
         if not is_premise and (failed == tried or is_private):
             return True
         self.may_be_forbidden.add(witness)
@@ -180,9 +179,6 @@ class Relevance:
         except PropertyFailed:
             return False
 
-    def _is_ghost(self, witness: DerivedWitness) -> bool:
-        return all(field.keeping is StorageClass.GHOST for field in declared_fields(self._program, witness))
-
     def _is_read(self, witness: DerivedWitness) -> bool:
         """Return whether a test in some step reads the field, which makes it a part of the protocol."""
         program, tests = self._program, list[ir.Expr]()
@@ -195,10 +191,16 @@ class Relevance:
     def _all_slots(self) -> list[Slot]:
         return list({(slot.process, slot.position): slot for own in self._slots.values() for slot in own}.values())
 
-    def needed(self, unseen: Collection[DerivedWitness]) -> list[DerivedWitness]:
-        """Return unseen witnesses of which the property needs one in order to fail, or none if it is not vacuous."""
+    def needed(
+        self, unseen: Collection[DerivedWitness], impossible: Collection[DerivedWitness]
+    ) -> list[DerivedWitness]:
+        """Return unseen witnesses of which the property needs one in order to fail, or none if it is not vacuous.
+
+        No statement can bring about an `impossible` witness, so it is missing even if it is an error flag.
+        """
         # A property may name a case only to forbid it, and then fails whenever that case is present.
-        missing = [witness for witness in self._slots if witness in unseen and witness in self._tolerated]
+        harmless = self._tolerated.union(impossible)
+        missing = [witness for witness in self._slots if witness in unseen and witness in harmless]
         if not self._failing or any(present.isdisjoint(missing) for present in self._failing):
             return []
         for witness in missing:

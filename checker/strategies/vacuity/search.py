@@ -104,7 +104,9 @@ class WitnessSearch:
                 break
             self._walk(system)
         is_decided = seek is not None and self._search(seek)
-        return [self._describe(name, needed, is_decided=is_decided) for name, needed in self._needs()]
+        needs = dict(self._needs())
+        warnings = [self._describe(name, needed, is_decided=is_decided) for name, needed in needs.items()]
+        return [*warnings, *self._list_unfed_flags(needs)]
 
     def _walk(self, system: System) -> None:
         if not self._unseen:
@@ -147,8 +149,23 @@ class WitnessSearch:
     def _needs(self) -> Iterator[tuple[str, list[DerivedWitness]]]:
         """Yield each property that is vacuous so far, with the witnesses of which it needs one."""
         for name, relevance in self._relevance.items():
-            if needed := relevance.needed(self._unseen):
+            impossible = [
+                witness
+                for witness in self._witnesses[name]
+                if witness in self._unseen and not self._assignments.setters(witness)
+            ]
+            if needed := relevance.needed(self._unseen, impossible):
                 yield name, needed
+
+    def _list_unfed_flags(self, vacuous: Collection[str]) -> Iterator[str]:
+        """Yield a warning for each property whose error flag depends on a ghost field that nothing assigns."""
+        for name, witnesses in self._witnesses.items():
+            flags = [witness for witness in witnesses if witness in self._unseen and name not in vacuous]
+            unfed = [(flag, ghost) for flag in flags for ghost in self._assignments.list_constant_ghosts(flag)]
+            for flag, ghost in unfed[:1]:
+                declared = _describe_place(self._assignments.declaration(ghost))
+                cause = f"no step assigns {ghost.field} (it is declared at {declared})"
+                yield describe_vacuous(name, f"may be vacuous: {flag.field} depends on {ghost.field}, but {cause}")
 
     @cached_property
     def _assignments(self) -> Assignments:

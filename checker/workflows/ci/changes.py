@@ -26,7 +26,7 @@ def changed_since(revision: str, configuration: Configuration) -> list[Configure
     Raises: `ModelError` if there is no such revision, no common commit, or no repository.
     """
     top = find_repository(configuration.file.parent)
-    base = _git(top, "merge-base", "--", revision, "HEAD")[0]
+    base = find_merge_base(top, revision)
     diff = ("diff", "--no-renames", "--no-ext-diff", "--no-relative", "--ignore-submodules=none", "-z", base)
     changed = {top / name for name in _git(top, *diff, "--name-only")}
     unchanged = {top / name for name in _git(top, "ls-files", "-z")} - changed
@@ -48,6 +48,11 @@ def changed_since(revision: str, configuration: Configuration) -> list[Configure
         for entry in configuration.entries
         if affects_all or (inputs := known_inputs(entry)) is None or not inputs <= unchanged
     ]
+
+
+def find_merge_base(top: Path, revision: str) -> str:
+    """Return the last commit that a revision has in common with HEAD. Raises: `ModelError` if there is none."""
+    return _git(top, "merge-base", "--", revision, "HEAD")[0]
 
 
 def _may_pin_quorate(file: Path) -> bool:

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from ....models.language import ModelError, Place
 from ....models.language.errors import suggest_names
@@ -25,21 +26,42 @@ CONFIG_FILES: Mapping[str, tuple[str, ...]] = {"quorate.toml": (), "pyproject.to
 """The configuration file names, each with the path of quorate's section."""
 
 
+WEAKENINGS_KEY = "weakening"
+
+
+class Acceptance(NamedTuple):
+    """A `[[weakening]]` table: a person's consent to one weakening of one check."""
+
+    check: str
+    what: str
+    id: str
+    reason: str = ""
+
+
 @dataclass(frozen=True)
 class Configuration:
-    """The configured checks, in file order."""
+    """The configured checks and the accepted weakenings, in file order."""
 
     file: Path
     entries: tuple[ConfiguredCheck, ...]
+    accepted: tuple[Acceptance, ...] = ()
+
+    def format_acceptance(self, acceptance: Acceptance) -> str:
+        """Return the table that a person adds to the file."""
+        values = {key: value for key, value in acceptance._asdict().items() if value}
+        lines = [f"{key} = {json.dumps(value, ensure_ascii=False)}" for key, value in values.items()]
+        return "\n".join([f"[[{'.'.join((*CONFIG_FILES[self.file.name], WEAKENINGS_KEY))}]]", *lines])
 
 
-def load_configuration(folder: Path) -> Configuration:
-    """Load the configuration in `folder` or its nearest parent within the repository.
+def load_configuration(folder: Path, *, root: Path | None = None, with_nodes: bool = True) -> Configuration:
+    """Load the configuration in `folder` or its nearest parent within `root`, by default the repository.
+
+    Without nodes, the programs that `node` names need not exist.
 
     Raises: `ModelError` if it is missing or invalid, or if one folder has two.
     """
     folder = folder.resolve()
-    root = find_repository(folder)
+    root = root or find_repository(folder)
     for ancestor in (folder, *folder.parents):
         if not ancestor.is_relative_to(root):
             continue
@@ -51,7 +73,10 @@ def load_configuration(folder: Path) -> Configuration:
                 instead="keep one of them",
             )
         if documents:
-            return Configuration(documents[0].file, tuple(_parse_entries(documents[0])))
+            entries = list(_parse_entries(documents[0], with_nodes=with_nodes))
+            names = tuple(entry.name for entry in entries)
+            entries = [replace(entry, configured=names) for entry in entries]
+            return Configuration(documents[0].file, tuple(entries), tuple(_parse_acceptances(documents[0])))
     raise ModelError(
         "no-configuration",
         f"no configuration found in {' or '.join(CONFIG_FILES)}, in this folder or its parents within the repository",
@@ -72,12 +97,22 @@ def find_documents(folder: Path) -> list[TomlDocument]:
     return [document for document in documents if document.table is not None]
 
 
-def _parse_entries(document: TomlDocument) -> Iterator[ConfiguredCheck]:
+def _parse_acceptances(document: TomlDocument) -> Iterator[Acceptance]:
+    tables = document.table.get(WEAKENINGS_KEY, [])
+    for table in tables if isinstance(tables, list) else [{}]:
+        is_valid = isinstance(table, dict) and {"check", "what", "id"} <= table.keys() <= set(Acceptance._fields)
+        if not is_valid or not all(isinstance(value, str) for value in table.values()):
+            what = f"each {WEAKENINGS_KEY} must be a table with the strings check, what and id, and optionally reason"
+            raise _error(document, ROOT_TABLE, WEAKENINGS_KEY, what, "copy it from the output of quorate ci --compare")
+        yield Acceptance(**table)
+
+
+def _parse_entries(document: TomlDocument, *, with_nodes: bool) -> Iterator[ConfiguredCheck]:
     if not isinstance(document.table, Mapping):
         raise _error(document, ROOT_TABLE, "", "the configuration must be a table")
     for key in document.table:
-        if key != CHECKS_KEY:
-            raise _unknown_key_error(document, ROOT_TABLE, key, [CHECKS_KEY])
+        if key not in (CHECKS_KEY, WEAKENINGS_KEY):
+            raise _unknown_key_error(document, ROOT_TABLE, key, [CHECKS_KEY, WEAKENINGS_KEY])
     tables = document.table.get(CHECKS_KEY, [])
     if not isinstance(tables, list) or not all(isinstance(table, dict) for table in tables):
         raise _error(
@@ -95,10 +130,12 @@ def _parse_entries(document: TomlDocument) -> Iterator[ConfiguredCheck]:
     for number, table in enumerate(tables):
         if "name" in table and table["name"] in names[:number]:
             raise _error(document, number, "name", f"duplicate check name {table['name']}")
-        yield _parse_entry(document, number, table)
+        yield _parse_entry(document, number, table, with_nodes=with_nodes)
 
 
-def _parse_entry(document: TomlDocument, number: int, table: Mapping[str, object]) -> ConfiguredCheck:
+def _parse_entry(
+    document: TomlDocument, number: int, table: Mapping[str, object], *, with_nodes: bool
+) -> ConfiguredCheck:
     values = {key.replace("_", "-"): _parse_value(document, number, key, value) for key, value in table.items()}
     places = {key.replace("_", "-"): document.place(number, key) for key in table}
     for key in table:
@@ -108,7 +145,7 @@ def _parse_entry(document: TomlDocument, number: int, table: Mapping[str, object
         if key not in values:
             raise _error(document, number, "", f"a check needs a {key}")
     proof = _parse_proof(values, places)
-    folder = document.file.parent
+    folder, settings = document.file.parent, dict(values)
     candidates = tuple(_rebase_path(folder, candidate) for candidate in values.get("with", ()))
     model = _rebase_path(folder, values["model"])
     values |= {key: os.path.relpath(folder / values[key]) for key in ("from", "checkpoint", "disk") if key in values}
@@ -125,7 +162,7 @@ def _parse_entry(document: TomlDocument, number: int, table: Mapping[str, object
     except ModelError as error:
         error.place = error.place or places["from"]
         raise
-    node = _parse_node(values["node"], folder, places["node"]) if "node" in values else None
+    node = _parse_node(values["node"], folder, places["node"]) if "node" in values and with_nodes else None
     spec = ModelSpec(model, candidates, values.get("size"), values.get("parameters", {}), begin, node)
     return ConfiguredCheck(
         name=values["name"],
@@ -138,6 +175,7 @@ def _parse_entry(document: TomlDocument, number: int, table: Mapping[str, object
         places=places,
         proof=proof,
         is_strict=values.get("strict", False),
+        settings=settings,
     )
 
 

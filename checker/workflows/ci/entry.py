@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
+from typing import Any
 
 from ....models.language import ModelError, Place, Protocol
 from ...loading.importing import ModuleScope, importable_from
@@ -55,6 +56,10 @@ class ConfiguredCheck:
     """The proof to attempt in place of the search that `request` describes."""
     is_strict: bool = False
     """Whether a warning fails the check, or the replay of one of its traces."""
+    settings: Mapping[str, Any] = field(default_factory=dict, compare=False)
+    """The parsed value of each key that its table has."""
+    configured: tuple[str, ...] = ()
+    """The names of all checks of its configuration."""
 
     @property
     def is_exact(self) -> bool:

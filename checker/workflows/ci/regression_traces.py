@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import shlex
 import time
-from collections.abc import Hashable, Iterator
+from collections.abc import Hashable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
@@ -28,15 +28,16 @@ from .entry import ConfiguredCheck
 from .stops import note_stop
 
 
-def replay_saved_traces(entry: ConfiguredCheck) -> list[ReportCase]:
-    """Replay the saved traces of a check on its model.
+def replay_saved_traces(entry: ConfiguredCheck, checks: Sequence[str]) -> list[ReportCase]:
+    """Replay the saved traces of a check on its model, for all `checks` whose replay is the same.
 
     Checks may share a folder, so traces of other models are skipped; `orphan_traces` reports those that all skip.
     """
     if not (entry.traces.is_dir() and any(entry.traces.glob("*.json"))):
         return []
     with entry.imported.activate(), importable_from(entry.folder):
-        return [*_replay_folder(entry, ModelResolver(entry.asked.model, entry.asked.candidates, {}, entry.asked.node))]
+        models = ModelResolver(entry.asked.model, entry.asked.candidates, {}, entry.asked.node)
+        return [*_replay_folder(entry, models, checks)]
 
 
 def identify_replay(entry: ConfiguredCheck) -> Hashable:
@@ -84,10 +85,10 @@ def _orphan_case(path: str, header: Header) -> ReportCase:
     return ReportCase(path, shlex.join(["quorate", "replay", path, *options_for(header.model)]), error, 0.0)
 
 
-def _replay_folder(entry: ConfiguredCheck, models: ModelResolver) -> Iterator[ReportCase]:
+def _replay_folder(entry: ConfiguredCheck, models: ModelResolver, checks: Sequence[str]) -> Iterator[ReportCase]:
     for file in find_trace_files((entry.traces,)):
         started = time.monotonic()
-        case = _replay_file(file, models, entry)
+        case = _replay_file(file, models, entry, checks)
         if case is not None:
             node = entry.asked.node.arguments if entry.asked.node else ()
             command = shlex.join(["quorate", "replay", str(file.path), *options_for(str(entry.asked)), *node])
@@ -108,7 +109,9 @@ def _list_overrides(replayed: Replayed, path: Path) -> Iterator[str]:
             yield f"{name}={format_parameter_value(used.parameters[name])}"
 
 
-def _replay_file(file: TracePath, models: ModelResolver, entry: ConfiguredCheck) -> CaseResult | None:
+def _replay_file(
+    file: TracePath, models: ModelResolver, entry: ConfiguredCheck, checks: Sequence[str]
+) -> CaseResult | None:
     """Return the result of replaying a trace, or None if it belongs to another model or to a waived rule."""
     try:
         with convert_model_errors(), caching_on_disk(not entry.request.no_cache):
@@ -122,6 +125,6 @@ def _replay_file(file: TracePath, models: ModelResolver, entry: ConfiguredCheck)
         return None
     except ModelError as error:
         return error
-    if replayed.outcome is Replay.FIXED and (warning := note_stop(file.path, entry.name, replayed)):
+    if replayed.outcome is Replay.FIXED and (warning := note_stop(file.path, checks, entry.configured, replayed)):
         return replace(replayed, warnings=(*replayed.warnings, warning))
     return replayed

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 import pickle
-from collections.abc import Callable, Generator, Iterator, Sequence
+from collections.abc import Callable, Generator, Hashable, Iterable, Iterator, Sequence
 from functools import partial
 from typing import NamedTuple
 
@@ -13,7 +13,7 @@ from ....models.semantics import PropertyEvaluator, System
 from ....models.semantics.properties import properties
 from ...core import FinishedRun, Options, Problem, Result, Statistics, Stop, StopReason, symmetry_of
 from ...core.results.proof import Proof
-from ...reporting.formats import CaseOutcome, ReportCase
+from ...reporting.formats import CaseOutcome, ChangeReview, ReportCase
 from ...runtime.pool import WorkerPool
 from ...runtime.resources import divide_memory
 from ...strategies.problem import add_never_property
@@ -26,34 +26,44 @@ RunningCallback = Callable[[Sequence[str]], None]
 
 
 def run_configured_checks(
-    entries: Sequence[ConfiguredCheck], progress: RunningCallback, keep_going: bool = False, only_kept: bool = False
+    entries: Sequence[ConfiguredCheck],
+    progress: RunningCallback,
+    keep_going: bool = False,
+    only_kept: bool = False,
+    comparisons: Iterable[ReportCase] = (),
 ) -> Generator[ReportCase]:
     """Yield the outcome of each replay and check as it finishes, up to the first violation unless `keep_going`.
 
-    `only_kept` replays the saved traces and skips the checks. Closing the generator stops all workers. Only internal
-    errors are raised.
+    `only_kept` replays the saved traces and skips the checks. The `comparisons` with a base are taken after the
+    replays, which update the record of stops. Closing the generator stops all workers. Only internal errors are raised.
     """
     try:
-        for case in _run_all(entries, progress, only_kept):
+        for case in _run_all(entries, progress, only_kept, comparisons):
             yield case
-            if case.outcome is CaseOutcome.VIOLATED and not keep_going:
+            is_bug = case.outcome is CaseOutcome.VIOLATED and not isinstance(case.found, ChangeReview)
+            if is_bug and not keep_going:
                 return
     finally:
         for entry in entries:
             entry.imported.install()  # reporting a counterexample reads the model's source
 
 
-def _run_all(entries: Sequence[ConfiguredCheck], progress: RunningCallback, only_kept: bool) -> Iterator[ReportCase]:
+def _run_all(
+    entries: Sequence[ConfiguredCheck], progress: RunningCallback, only_kept: bool, comparisons: Iterable[ReportCase]
+) -> Iterator[ReportCase]:
     tasks = []
     for entry in entries:
         try:
             tasks.append(CheckTask(entry, entry.protocol()))
         except ModelError as error:
             yield ReportCase(entry.name, entry.command, error, 0.0, entry.known)
-    # Of the checks that would replay the same, a strict one does it.
-    replays = {identify_replay(entry): entry for entry, _ in sorted(tasks, key=lambda task: task.entry.is_strict)}
-    for entry in replays.values():
-        yield from replay_saved_traces(entry)
+    groups: dict[Hashable, list[ConfiguredCheck]] = {}
+    for entry, _ in sorted(tasks, key=lambda task: task.entry.is_strict):
+        groups.setdefault(identify_replay(entry), []).append(entry)
+    for group in groups.values():  # of the checks that would replay the same, a strict one does it
+        yield from replay_saved_traces(group[-1], [entry.name for entry in group])
+    if len(tasks) == len(entries):  # otherwise the job fails anyway, and its error says why
+        yield from comparisons
     if not only_kept:
         yield from _CheckScheduler(tasks, progress).cases()
 

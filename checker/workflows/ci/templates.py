@@ -65,14 +65,19 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0  # --compare needs the merge base
       - uses: actions/setup-python@v6
         with:
           python-version: "3.12"
       - run: pip install REQUIREMENT
-      - run: quorate ci --report github
+      - run: quorate ci --report github --compare "origin/$BASE"
+        env:
+          BASE: ${{ github.base_ref || github.event.repository.default_branch }}
       - uses: actions/upload-artifact@v6
         if: failure()
         with:
           name: traces
           path: traces
+          include-hidden-files: true  # for .stops
 """

@@ -2,17 +2,16 @@
 
 from __future__ import annotations
 
-from ....models.semantics import System
-from ... import ir
+from collections.abc import Callable
+
 from ...core import Limits, Progress, Result
-from ...frontend import compile_model
 from .comparison import Comparison
-from .definitions import Definitions
+from .definitions import list_definition_changes
 from .difference import differences
 from .encoding import fields_of, only_in
-from .lockstep import Lockstep
+from .pair import Pair, Side
+from .review import review_change, start_lockstep
 from .version import Version
-from .weakening import list_lower_bounds, list_weaker_definitions
 
 
 def build_comparison(
@@ -23,21 +22,21 @@ def build_comparison(
     limits: Limits,
     progress: Progress,
     verdicts: tuple[Result, Result] | None = None,
+    *,
+    find_bug: Callable[[], str] = str,
+    is_exact: bool = False,
 ) -> Comparison:
     """Run both versions in lockstep and collect every difference.
 
     `before` and `after` are their results at the compared bounds, and `verdicts` their results at wider ones.
+    The last two arguments are those of `review_change`.
     """
-    (old, old_program), (new, new_program) = _compile(base), _compile(candidate)
-    old_definitions = Definitions(old_program, base.protocol.parameters)
-    new_definitions = Definitions(new_program, candidate.protocol.parameters)
-    definitions = tuple(new_definitions.changes_since(old_definitions))
-    weakenings = (
-        *list_weaker_definitions(old_definitions, new_definitions),
-        *list_lower_bounds(old_program, new_program, (base.protocol.parameters, candidate.protocol.parameters)),
-    )
-    lockstep = Lockstep(old, new, old_program.asymmetric | new_program.asymmetric, limits, progress)
+    pair = Pair(*(Side.of(version, version.defaults) for version in (base, candidate)))
+    lockstep = start_lockstep(pair, limits, progress)
+    assert lockstep is not None
     ended = lockstep.run()
+    review = review_change(pair, lockstep, find_bug, is_exact=is_exact)
+    old, new = fields_of(lockstep.systems[0], pair.renames), fields_of(lockstep.systems[1], {})
     titles = dict.fromkeys(title for system in lockstep.systems for title in system.step_names())
     return Comparison(
         base=before,
@@ -48,15 +47,11 @@ def build_comparison(
         length=lockstep.length,
         ended=ended,
         unmet=tuple(title for title in titles if title not in lockstep.compared),
-        before=only_in(fields_of(old), fields_of(new)),
-        now=only_in(fields_of(new), fields_of(old)),
-        definitions=definitions,
+        before=only_in(old, new),
+        now=only_in(new, old),
+        definitions=tuple(list_definition_changes(pair)),
         ignored_defaults=candidate.ignored_defaults,
         verdicts=verdicts,
-        weakenings=weakenings,
+        review=review,
+        renamed=pair.renamed,
     )
-
-
-def _compile(version: Version) -> tuple[System, ir.Program]:
-    with version.imported.activate():
-        return System(version.protocol), compile_model(version.protocol)

@@ -16,6 +16,7 @@ from ...pipeline.request import BoundsMode, CheckRequest
 from ...strategies.problem import has_safety_properties
 from .builder import build_comparison
 from .comparison import Comparison
+from .review import find_bug_of
 from .version import Version
 
 
@@ -31,7 +32,16 @@ def compare(base: Version, candidate: Version, request: CheckRequest, limits: Li
     verdicts = None
     if _violated(after) <= _violated(before) and not is_exact(candidate.protocol, request):
         verdicts = _check_fully(base, candidate, request, before, after, limits, progress)
-    return build_comparison(base, candidate, before, after, limits, progress, verdicts=verdicts)
+
+    def find_bug() -> str:
+        remaining = _violated(after) | (_violated(verdicts[1]) if verdicts else set())
+        fixed = sorted(_violated(before) - remaining)
+        return (
+            fixed[0] if fixed else find_bug_of(base, with_deadline(request, _share_time(limits, 1).seconds), remaining)
+        )
+
+    checks = before, after, limits, progress, verdicts
+    return build_comparison(base, candidate, *checks, find_bug=find_bug, is_exact=is_exact(candidate.protocol, request))
 
 
 def _check_fully(

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from enum import Enum
 
 from ...core import Result, Verdict
@@ -11,6 +11,7 @@ from ...core.results.result import describe_assumptions
 from ...runtime.stop import Stop, StopReason
 from .definitions import DefinitionChange
 from .difference import Difference
+from .review import Review
 
 MAX_NAMES = 3
 """A longer list of properties is shown as a count."""
@@ -41,7 +42,8 @@ class Comparison:
         definitions: The changed properties, assumptions, constraints, assertions and storage classes.
         ignored_defaults: The bounds whose new default was replaced by that of the base.
         verdicts: The results of base and candidate at wider bounds, if they were checked there.
-        weakenings: The changes after which a pass may say less than before.
+        review: The changes after which a pass may say less than before.
+        renamed: The candidate's name for each field, step, class or parameter that it seems to have renamed.
     """
 
     base: Result
@@ -57,7 +59,13 @@ class Comparison:
     definitions: tuple[DefinitionChange, ...] = ()
     ignored_defaults: tuple[str, ...] = ()
     verdicts: tuple[Result, Result] | None = None
-    weakenings: tuple[str, ...] = ()
+    review: Review = field(default_factory=lambda: Review((), ()))
+    renamed: Mapping[str, str] = field(default_factory=dict)
+
+    @property
+    def weakenings(self) -> tuple[str, ...]:
+        """A sentence for each weakening."""
+        return tuple(weakening.text for weakening in self.review.weakenings)
 
     @property
     def answer(self) -> ComparisonVerdict:
@@ -121,12 +129,12 @@ class Comparison:
     @property
     def dead(self) -> Mapping[str, int]:
         """The steps that only the base takes, with their counts."""
-        return _taken_only_by(self.base, self.candidate)
+        return _taken_only_by(self.base, self.candidate, self.renamed)
 
     @property
     def possible(self) -> Mapping[str, int]:
         """The steps that only the candidate takes, with their counts."""
-        return _taken_only_by(self.candidate, self.base)
+        return _taken_only_by(self.candidate, self.base, {new: old for old, new in self.renamed.items()})
 
     @property
     def changes(self) -> tuple[str, ...]:
@@ -140,6 +148,7 @@ class Comparison:
             "newly taken": list(self.possible),
             "no longer violated": [name for name in fixed if now.get(name) is Verdict.HOLDS],
             "newly vacuous": abbreviate([n for n in _vacuous(self.candidate) if before.get(n) is Verdict.HOLDS]),
+            "taken as renamed": [f"{old} to {new}" for old, new in self.renamed.items()],
             "removed or renamed, so not compared": self.before,
         }
         lines = [f"{label}: {', '.join(names)}" for label, names in groups.items() if names]
@@ -177,6 +186,10 @@ def _violated(*results: Result) -> tuple[str, ...]:
     return tuple(dict.fromkeys(violation.name for result in results for violation in result.violations))
 
 
-def _taken_only_by(result: Result, other: Result) -> dict[str, int]:
-    counts = {name: times for name, times in result.actions.items() if times and not other.actions.get(name)}
+def _taken_only_by(result: Result, other: Result, renamed: Mapping[str, str]) -> dict[str, int]:
+    counts = {
+        name: times
+        for name, times in result.actions.items()
+        if times and not other.actions.get(renamed.get(name, name))
+    }
     return counts if other.exhaustive else {}

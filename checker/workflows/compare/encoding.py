@@ -8,25 +8,33 @@ from dataclasses import fields, is_dataclass
 from enum import Enum
 from typing import Any
 
-from ....models.language import Crash, Fifo, Map, Symbol
+from ....models.language import Crash, Fifo, Map, Ref, Symbol
 from ....models.semantics import Envelope, State, Step, System
 from ....models.semantics.domains import NamedDomain
 from ....models.semantics.timers.running import running_timers
 from ....models.semantics.timers.timing import declared_only
 from ....traces.steps import MESSAGE_KINDS
+from ...definitions.compiled import member_name
+from ...definitions.parts import NO_RENAMES, Renames, rename, split_name
 
 FieldNames = Mapping[str, frozenset[str]]
 """Field names by owner: the protocol (""), a cluster, a record or message class, `faults` or `network`."""
 
 
-def fields_of(system: System) -> FieldNames:
-    """Return the fields of a version's states and messages."""
+def fields_of(system: System, renames: Renames) -> FieldNames:
+    """Return the fields of a version's states and messages, with new names."""
     shape, protocol = system.shape, type(system.protocol)
     owners = {"": shape.fields, **{cluster: process.fields for cluster, process in shape.shapes.items()}}
-    stored = {owner: frozenset(named.name for named in declared) for owner, declared in owners.items()}
-    records = {record.cls.__name__: frozenset(record.field_names) for record in shape.resolver.records}
+    names = {}
+    for owner, declared in owners.items():
+        own = frozenset(rename(renames, "field", owner, field.name) for field in declared)
+        names[rename(renames, "parameter", owner)] = own
+    for record in shape.resolver.records:
+        cls = record.cls.__name__
+        own = frozenset(rename(renames, "item", cls, name) for name in record.field_names)
+        names[rename(renames, "class", cls)] = own
     faults, network = frozenset(f.title for f in protocol.faults), frozenset([type(protocol.network).__name__])
-    return {**stored, **records, "faults": faults, "network": network}
+    return {**names, "faults": faults, "network": network}
 
 
 def in_both(base: FieldNames, candidate: FieldNames) -> FieldNames:
@@ -41,11 +49,14 @@ def only_in(version: FieldNames, other: FieldNames) -> tuple[str, ...]:
 
 
 class Encoder:
-    """Encoder of one version's states and steps, projected onto the fields that both versions have."""
+    """Encoder of one version's states and steps, projected onto the fields that both versions have.
 
-    def __init__(self, system: System, other: System) -> None:
-        self._system = system
-        self._common = in_both(fields_of(system), fields_of(other))
+    Both versions come with their renames, which are empty for the candidate change.
+    """
+
+    def __init__(self, system: System, other: System, renames: Renames, other_renames: Renames) -> None:
+        self._system, self._renames = system, renames
+        self._common = in_both(fields_of(system, renames), fields_of(other, other_renames))
         self._in_order = Fifo.__name__ in self._common["network"]
         self._stays_down = [isinstance(fault, Crash) and fault.stays_down for fault in system.faults]
         self._field_cache: dict[tuple[str, Any], Any] = {}
@@ -54,17 +65,25 @@ class Encoder:
 
     def state(self, state: State) -> Any:
         """Encode a state. States of the two versions correspond if their encodings are equal."""
-        shape = self._system.shape
-        processes = zip(self._system.refs, state.processes, strict=True)
-        stored = [self._fields(ref.cluster, shape.shapes[ref.cluster].fields, values) for ref, values in processes]
-        shared = self._fields("", shape.fields, state.shared)
-        return shared, *stored, self._network(state.network), self._faults(state), self._durations(state)
+        return self.fields(state), self._network(state.network), self._faults(state), self._durations(state)
+
+    def fields(self, state: State) -> Any:
+        """Encode the fields of the protocol and of the processes that both versions have."""
+        shape, encoded = self._system.shape, set()
+        for ref, values in zip(self._system.refs, state.processes, strict=True):
+            if (own := self._value(ref)).cluster in self._common:
+                encoded.add((own, self._fields(ref.cluster, shape.shapes[ref.cluster].fields, values)))
+        return self._fields("", shape.fields, state.shared), frozenset(encoded)
 
     def _durations(self, state: State) -> Any:
         """Encode the running timers. Their generated fields follow from the steps, and no report shows them."""
-        timers = running_timers(self._system, state)
-        common = (timer for timer in timers if timer.field.name in self._common.get(timer.process.cluster, ()))
-        return frozenset((timer.process, timer.field.name, timer.duration) for timer in common)
+        durations = set()
+        for timer in running_timers(self._system, state):
+            process = self._value(timer.process)
+            name = rename(self._renames, "field", timer.process.cluster, timer.field.name)
+            if name in self._common.get(process.cluster, ()):
+                durations.add((process, name, timer.duration))
+        return frozenset(durations)
 
     def step(self, step: Step) -> Any:
         """Encode a step. A delivery is identified by its message, not by the name of the handler."""
@@ -74,13 +93,19 @@ class Encoder:
             crash = cut.sync, self._stays_down[cut.fault], self._value(cut.arguments), cut.unsent
         if step.kind in MESSAGE_KINDS and step.envelope:
             return step.kind, self._envelope(step.envelope), crash
-        return step.kind, step.name, step.process, self._value(step.arguments), crash, step.faulty
+        name = rename(self._renames, "step", step.process.cluster if step.process else "", step.name)
+        return step.kind, name, self._value((step.process, step.arguments, step.faulty)), crash
 
     def _fields(self, owner: str, names: Iterable[NamedDomain], values: Any) -> Any:
         cached = self._field_cache.get((owner, values))
         if cached is None:
-            encoded = {field.name: self._value(value) for field, value in zip(names, values, strict=True)}
-            cached = self._field_cache[owner, values] = self._project(owner, declared_only(encoded))
+            declared = declared_only({field.name: value for field, value in zip(names, values, strict=True)})
+            encoded = {
+                rename(self._renames, "field", owner, name): self._value(value) for name, value in declared.items()
+            }
+            cached = self._field_cache[owner, values] = self._project(
+                rename(self._renames, "parameter", owner), encoded
+            )
         return cached
 
     def _project(self, owner: str, found: Mapping[str, Any]) -> Any:
@@ -104,33 +129,39 @@ class Encoder:
     def _envelope(self, envelope: Envelope) -> Any:
         cached = self._envelopes.get(envelope)
         if cached is None:
-            cached = self._envelopes[envelope] = (envelope.source, envelope.target, self._value(envelope.message))
+            cached = self._envelopes[envelope] = self._value(tuple(envelope))
         return cached
 
     def _faults(self, state: State) -> Any:
         faults = zip(self._system.faults, state.faults, strict=True)
-        common = [(fault.title, stored) for fault, stored in faults if fault.title in self._common["faults"]]
+        common = [
+            (fault.title, self._value(stored)) for fault, stored in faults if fault.title in self._common["faults"]
+        ]
         return tuple(sorted(common, key=lambda fault: fault[0]))
 
     def _value(self, value: Any) -> Any:
-        return encode_value(value, self._common)
+        return encode_value(value, self._common, self._renames)
 
 
-def encode_value(value: Any, common: FieldNames | None = None) -> Any:
-    """Replace the classes in a value by their names, and restrict records to the `common` fields if given."""
+def encode_value(value: Any, common: FieldNames | None = None, renames: Renames = NO_RENAMES) -> Any:
+    """Replace the classes in a value by their new names, and restrict records to the `common` fields if given."""
     match value:
         case Enum():
-            return value.name
+            return rename(renames, "member", *split_name(member_name(value))[1])
         case Symbol():
-            return repr(value)
+            return rename(renames, "class", type(value).__name__), value.index
+        case Ref():
+            return Ref(rename(renames, "parameter", value.cluster), value.index)
         case Map():
-            return frozenset(encode_value(pair, common) for pair in value.items())
+            return frozenset(encode_value(pair, common, renames) for pair in value.items())
         case frozenset():
-            return frozenset(encode_value(item, common) for item in value)
+            return frozenset(encode_value(item, common, renames) for item in value)
         case tuple():
-            return tuple(encode_value(item, common) for item in value)
+            return tuple(encode_value(item, common, renames) for item in value)
     if is_dataclass(value):
-        name = type(value).__name__
-        names = (common or {}).get(name, [field.name for field in fields(value)])
-        return name, tuple((field, encode_value(getattr(value, field), common)) for field in sorted(names))
+        cls = type(value).__name__
+        name = rename(renames, "class", cls)
+        items = {rename(renames, "item", cls, field.name): getattr(value, field.name) for field in fields(value)}
+        kept = sorted((common or {}).get(name, items))
+        return name, tuple((field, encode_value(items[field], common, renames)) for field in kept)
     return value

@@ -10,6 +10,7 @@ from ....models.semantics import Cut, Outcome, State, Step, StepFailed, System, 
 from ....models.semantics.steps import DUPLICATE
 from ....traces import Moment
 from ...core import Limits, Progress, Statistics, symmetry_of
+from ...definitions.parts import NO_RENAMES, Renames
 from ...runtime.stop import Stop, run_until_stopped
 from .encoding import Encoder, fields_of
 
@@ -65,16 +66,25 @@ class Lockstep:
 
     `divergences` holds a shortest divergence for each action, handler and fault. `compared` names the steps that either
     version attempted. Symmetry reduction applies to the clusters and symbols in `merged`, never to those in
-    `asymmetric`.
+    `asymmetric`. `renames` has the candidate's names for those of the base.
+
+    Two kinds of divergence show a narrower premise: `lost_faults` has the crashes that only the base can take, and
+    `pruned` the first step that only the candidate prunes.
     """
 
     def __init__(
-        self, base: System, candidate: System, asymmetric: Iterable[str], limits: Limits, progress: Progress
+        self,
+        base: System,
+        candidate: System,
+        asymmetric: Iterable[str],
+        limits: Limits,
+        progress: Progress,
+        renames: Renames = NO_RENAMES,
     ) -> None:
         self.systems = base, candidate
-        self._encoders = Encoder(base, candidate), Encoder(candidate, base)
+        self._encoders = Encoder(base, candidate, renames, {}), Encoder(candidate, base, {}, renames)
         # A field that only one version has can distinguish states that are symmetric in the other.
-        merging = fields_of(base) == fields_of(candidate)
+        merging = fields_of(base, {}) == fields_of(candidate, {})
         self._symmetries = [symmetry_of(system, asymmetric, merging) for system in self.systems]
         self._limits, self._progress = limits, progress
         self._parents: dict[StatePair, Edge] = {}
@@ -83,6 +93,8 @@ class Lockstep:
         self.statistics = Statistics()
         self.divergences: dict[str, Divergence] = {}
         self.compared: set[str] = set()
+        self.lost_faults: dict[str, Divergence] = {}
+        self.pruned: Divergence | None = None
 
     def run(self) -> Stop:
         """Explore the product and return the reason for stopping early, if any."""
@@ -116,6 +128,26 @@ class Lockstep:
         base, candidate = (self._attempts(version, state) for version in (0, 1))
         for name in dict.fromkeys((*base, *candidate)):
             yield from self._compare_step(Divergence(state, (base.get(name), candidate.get(name))))
+        for name, attempt in base.items():
+            is_only_taken = isinstance(attempt.outcome, Outcome) and name not in candidate
+            if is_only_taken and attempt.step.is_crash and self._is_lost(attempt.step, candidate.values()):
+                self.lost_faults.setdefault(attempt.title, Divergence(state, (attempt, None)))
+
+    def _is_lost(self, crash: Step, attempts: Iterable[Attempt]) -> bool:
+        """Return whether the candidate lacks a crash of the base, as opposed to having another form of it.
+
+        A fix may move a sync point, disable the interrupted step, or give the restart another argument.
+        """
+        old, new = self._encoders
+        if crash.crash:
+            whole = old.step(crash._replace(crash=None))
+            variants = [own.step for own in attempts if new.step(own.step._replace(crash=None)) == whole]
+            return bool(variants) and not any(step.crash for step in variants)
+        plain = old.step(crash._replace(arguments=()))
+        variants = [own.step for own in attempts if new.step(own.step._replace(arguments=())) == plain]
+        if any(old.step(crash) == new.step(step) for step in variants):  # two faults of the base allow it
+            return False
+        return all(len(step.arguments) == len(crash.arguments) for step in variants)
 
     def _attempts(self, version: int, state: StatePair) -> dict[Any, Attempt]:
         """Return a version's attempts by encoded step, numbered because a message can be lost in several ways."""
@@ -142,6 +174,9 @@ class Lockstep:
 
     def _record(self, here: Divergence) -> None:
         """Keep the first divergence of each step, preferring one that no bound prunes."""
+        base, candidate = (attempt and attempt.outcome for attempt in here.attempts)
+        if self.pruned is None and isinstance(base, Outcome) and isinstance(candidate, Cut):
+            self.pruned = here
         known = self.divergences.get(here.title)
         if known is None or (known.is_pruned and not here.is_pruned):
             self.divergences[here.title] = here

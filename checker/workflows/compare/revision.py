@@ -36,7 +36,7 @@ class RevisionFile:
         """
         try:
             top = Path(git(Path(), "rev-parse", "--show-toplevel")[0])
-            names = _copy_sources(top, self.revision, folder)
+            names = copy_revision(top, self.revision, folder, "*.py")
         except GitError as refused:
             raise ModelError(
                 "unknown-revision", f"there is no revision {self.revision}", because=str(refused)
@@ -49,15 +49,13 @@ class RevisionFile:
     def require_unchanged(self, inputs: Iterable[Path]) -> None:
         """Raise `ModelError` if the model was loaded with a working-tree file that differs from the revision."""
         top = Path(git(Path(), "rev-parse", "--show-toplevel")[0])
-        used = {file.resolve() for file in inputs}
-        for name in git(top, "diff", "--name-only", "--no-renames", "--no-relative", "-z", self.revision, "--"):
-            if (top / name).resolve() in used:
-                raise ModelError(
-                    "mixed-revisions",
-                    f"{self.revision}:{self.file} reads {name} from the working tree, where it has changed",
-                    because="both versions would use the new content, and the change would not be compared",
-                    instead="define these values in a Python module in the model's own folder or package",
-                )
+        if changed := list_changed_inputs(top, self.revision, inputs):
+            raise ModelError(
+                "mixed-revisions",
+                f"{self.revision}:{self.file} reads {changed[0]} from the working tree, where it has changed",
+                because="both versions would use the new content, and the change would not be compared",
+                instead="define these values in a Python module in the model's own folder or package",
+            )
 
 
 _recordings: dict[object, list[Path]] = {}
@@ -93,12 +91,19 @@ def revised(model: str) -> RevisionFile | None:
     return RevisionFile(match[1], match[2], match[3]) if match else None
 
 
-def _copy_sources(top: Path, revision: str, folder: Path) -> list[str]:
-    """Write the Python files of a revision to `folder` and return their names."""
+def copy_revision(top: Path, revision: str, folder: Path, pattern: str) -> list[str]:
+    """Write the matching files of a revision to `folder` and return their names. Raises: `GitError`."""
     # A temporary index protects the repository's own. `git archive` would omit files marked export-ignore.
-    own = {"GIT_INDEX_FILE": str(folder / ".index")}
+    own = {"GIT_INDEX_FILE": str(folder / ".index"), "GIT_LFS_SKIP_SMUDGE": "1"}
     git(top, "read-tree", revision, environment=own)
-    names = list(git(top, "ls-files", "-z", "--", "*.py", environment=own))
+    names = list(git(top, "ls-files", "-z", "--", pattern, environment=own))
     listed = os.fsencode("\0".join(names))
     git(top, "checkout-index", "-z", "--stdin", f"--prefix={folder}{os.sep}", given=listed, environment=own)
     return names
+
+
+def list_changed_inputs(top: Path, revision: str, inputs: Iterable[Path]) -> list[str]:
+    """Return the files and submodules of the working tree that are among `inputs`, and differ from a revision."""
+    used = {file.resolve() for file in inputs}
+    names = git(top, "diff", "--name-only", "--no-renames", "--no-relative", "-z", revision, "--")
+    return [name for name in names if any(file.is_relative_to((top / name).resolve()) for file in used)]

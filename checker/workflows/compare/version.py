@@ -9,11 +9,14 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from ....models.language import ModelError, Protocol
-from ....models.language.external import reject_external
-from ....models.language.parameters import format_parameter_value, without_derived
+from ....models.language.aliases import nested_code
+from ....models.language.external import is_external, reject_external
+from ....models.language.parameters import format_parameter_value, parameter_type, without_derived
+from ....models.language.protocol import cluster_classes, try_parameters
+from ....models.language.recovery import recovery_functions
 from ....models.semantics.retransmissions import takes_retransmissions, with_retransmissions
 from ...frontend import ModelErrors, compile_model
-from ...ir.roles import protocol_constants
+from ...ir.roles import ParameterRole, classify_parameters, protocol_constants
 from ...loading.importing import ModuleScope
 from ...loading.model import WITH, LoadedModel, load
 from ...loading.parameters import defaults, instantiate_model
@@ -32,6 +35,56 @@ class Version:
     protocol: Protocol
     imported: ModuleScope
     ignored_defaults: tuple[str, ...] = ()
+
+    @property
+    def defaults(self) -> Mapping[str, object]:
+        """The parameters of a check that sets none."""
+        return defaults(type(self.protocol))
+
+
+def list_design_parameters(model: type[Protocol]) -> set[str]:
+    """Return the parameters that define a protocol or its goals, as opposed to those that bound its search."""
+    if is_external(model):
+        return {name for name, value in model._defaults.items() if parameter_type(value) is not int}
+    program = compile_model(model)
+    roles = classify_parameters(program)
+    names = protocol_constants(program)
+    for function in recovery_functions([model, *cluster_classes(model).values()]):
+        read = {name for code in nested_code(function.__code__) for name in code.co_names if name in model._defaults}
+        names.update(name for name in read if roles.get(name, ParameterRole.RULE) is ParameterRole.RULE)
+    return names
+
+
+def align_versions(base: Version, candidate: Version) -> tuple[Version, Version]:
+    """Give both versions the bounds of the base or, if those do not suit the candidate, its parameters.
+
+    Raises: `ModelError` if neither is possible.
+    """
+    with candidate.imported.activate():
+        design = list_design_parameters(type(candidate.protocol))
+        protocol = try_parameters(candidate.protocol, _list_common(base.protocol, candidate.protocol, design))
+    if protocol is None:
+        with base.imported.activate():
+            common = _list_common(candidate.protocol, base.protocol, set())
+            base, protocol = replace(base, protocol=base.protocol.with_parameters(**common)), candidate.protocol
+    return _with_equal_retransmissions(base, replace(candidate, protocol=protocol))
+
+
+def _list_common(source: Protocol, target: Protocol, omitted: set[str]) -> dict[str, object]:
+    """Return the integer parameters of one version that the other has too."""
+    own = without_derived(type(source), source.parameters)
+    names = [name for name in own if name in target.parameters and name not in omitted]
+    return {name: own[name] for name in names if type(own[name]) is int and type(target.parameters[name]) is int}
+
+
+def _with_equal_retransmissions(base: Version, candidate: Version) -> tuple[Version, Version]:
+    """Add the retransmissions if one version has them. Only a bundled protocol omits them, which is no difference."""
+    if takes_retransmissions(type(base.protocol)) == takes_retransmissions(type(candidate.protocol)):
+        return base, candidate
+    with base.imported.activate():
+        base = replace(base, protocol=with_retransmissions(base.protocol))
+    with candidate.imported.activate():
+        return base, replace(candidate, protocol=with_retransmissions(candidate.protocol))
 
 
 @dataclass(frozen=True)
@@ -73,17 +126,12 @@ class Versions:
         added = {name: value for name, value in given.items() if name not in old}
         changed = [name for name in same if name not in given and encode_value(old[name]) != encode_value(new[name])]
         with others.activate():
-            constants = protocol_constants(compile_model(candidate.model)).intersection(changed) if changed else set()
+            constants = list_design_parameters(candidate.model).intersection(changed) if changed else set()
         second = instantiate_model(
             candidate.model, {name: same[name] for name in same if name not in constants} | added
         )
         ignored = tuple(name for name in changed if name not in constants)
-        if takes_retransmissions(type(first)) != takes_retransmissions(type(second)):
-            with own.activate():  # only a bundled protocol omits them, which is no difference between the versions
-                first = with_retransmissions(first)
-            with others.activate():
-                second = with_retransmissions(second)
-        return Version(self.base, first, own), Version(str(self), second, others, ignored)
+        return _with_equal_retransmissions(Version(self.base, first, own), Version(str(self), second, others, ignored))
 
     def seen(self, text: str) -> str:
         """Replace the paths of temporary copies in `text` by `REVISION:FILE`."""

@@ -1,0 +1,184 @@
+"""Forms of code that is not compiled: recovery goals, and the models of external processes.
+
+Such code has no types, so an attribute stands for every member of the model that has its name.
+"""
+
+from __future__ import annotations
+
+import ast
+import inspect
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from enum import Enum
+from functools import partial
+from types import FunctionType, ModuleType
+
+from ...models.language import Protocol
+from ...models.language.aliases import nested_code, rewritten_definition
+from ...models.language.decorators import MethodRole
+from ...models.language.fields import ParameterDescriptor
+from ...models.language.protocol import cluster_classes
+from ...models.language.records import is_record_like
+from ...models.semantics.shape import methods_with_role
+from ...traces.why.scope import Unexplained, load_source_text
+from .compiled import ValueEncoder
+from .parts import make_name
+
+_LANGUAGE = Protocol.__module__.rpartition(".")[0]
+_STEP_ROLES = (MethodRole.ACTION, MethodRole.RECEIVE, MethodRole.RESTART, MethodRole.INITIAL, MethodRole.HISTORY)
+_PLAIN = (bool, int, float, str, bytes, tuple, list, set, frozenset, Mapping, Enum, range, type(None))
+_IGNORED = ("annotation", "returns", "decorator_list", "type_comment", "type_params", "ctx", "kind")
+
+
+def function_name(function: FunctionType) -> str:
+    """Return the name of a function that is not compiled."""
+    return attribute_name(function.__name__)
+
+
+def attribute_name(attribute: str) -> str:
+    """Return the name that stands for all members and functions that are called so."""
+    return make_name("attribute", attribute)
+
+
+class Members:
+    """The methods, class constants and aliases of parameters of a model's classes, by their name."""
+
+    def __init__(self, model: type[Protocol], records: Sequence[type]) -> None:
+        self._classes = [model, *cluster_classes(model).values(), *records]
+        self._declared = {*model._clusters, *model._defaults}
+
+    def named(self, name: str) -> Iterator[object]:
+        """Yield the members that an attribute may be, with those that they override. A step is never called."""
+        for cls in self._classes:
+            if name in self._declared or any(name in methods_with_role(cls, role) for role in _STEP_ROLES):
+                continue
+            for base in cls.__mro__:
+                if name in vars(base) and base is not object and not base.__module__.startswith(_LANGUAGE):
+                    yield vars(base)[name]
+
+    def list_names(self) -> set[str]:
+        """Return the names of all members."""
+        names = [name for cls in self._classes for name in (*dir(cls), *getattr(cls, "__dataclass_fields__", ()))]
+        return set(map(attribute_name, names))
+
+
+class SourceEncoder(ValueEncoder):
+    """Builder of the form of one Python function. It collects the `callees` and `attributes` that this may use."""
+
+    def __init__(self, function: FunctionType, members: Members) -> None:
+        super().__init__()
+        self._function, self._members = function, members
+        self._numbers: dict[str, int] = {}
+        self._locals = {
+            name for code in nested_code(function.__code__) for name in (*code.co_varnames, *code.co_cellvars)
+        }
+        self.callees: list[FunctionType] = []
+        self.attributes: list[str] = []
+
+    def form(self) -> str:
+        """Return the form of the function's parameters and body."""
+        defaults = [*(self._function.__defaults__ or ()), *(self._function.__kwdefaults__ or {}).values()]
+        definitions = [self._node((node.args, node.body)) for node in _find_definitions(self._function)]
+        if not definitions:  # there is no source, as after `exec`
+            for code in nested_code(self._function.__code__):
+                constants = [self.value(constant) for constant in code.co_consts if isinstance(constant, _PLAIN)]
+                names = [(self._global(name), self._attribute(name)) for name in code.co_names]
+                definitions.append([code.co_code.hex(), constants, names])
+        return self.finish(definitions, [self._object(default) for default in defaults])
+
+    def _node(self, node: object) -> object:
+        match node:
+            case list() | tuple():
+                return [self._node(item) for item in node if not _is_docstring(item)]
+            case ast.Name(id=name) | ast.arg(arg=name) if name in self._locals:
+                return "local", self._numbers.setdefault(name, len(self._numbers))
+            case ast.Name():
+                return self._global(node.id)
+            case ast.Attribute():
+                owner = self._resolve(node.value)
+                if isinstance(owner, ModuleType | type) and hasattr(owner, node.attr):
+                    return self._object(getattr(owner, node.attr))
+                return self._attribute(node.attr), self._node(node.value)
+            case ast.Constant():
+                return self.value(node.value)
+            case ast.AST():
+                # Later versions of Python add fields, which older code leaves empty.
+                given = [(name, value) for name, value in ast.iter_fields(node) if value not in (None, [])]
+                return type(node).__name__, [(name, self._node(value)) for name, value in given if name not in _IGNORED]
+        return repr(node)
+
+    def _resolve(self, node: ast.expr) -> object:
+        """Return the value of a global name, or of a member of a module."""
+        if isinstance(node, ast.Name) and node.id not in self._locals:
+            return self._look_up(node.id)
+        if isinstance(node, ast.Attribute) and isinstance(owner := self._resolve(node.value), ModuleType):
+            return getattr(owner, node.attr, None)
+        return None
+
+    def _look_up(self, name: str) -> object:
+        """Return the value of a name that is no local, or the name itself for a built-in."""
+        cells = dict(zip(self._function.__code__.co_freevars, self._function.__closure__ or (), strict=True))
+        with suppress(KeyError, ValueError):  # a cell may be empty
+            return cells[name].cell_contents
+        return self._function.__globals__.get(name, name)
+
+    def _global(self, name: str) -> object:
+        return self._object(self._look_up(name))
+
+    def _attribute(self, name: str) -> object:
+        self.attributes.append(name)
+        constants = []
+        for member in self._members.named(name):
+            if isinstance(member, ParameterDescriptor):
+                self.attributes.append(member.name)
+                constants.append(self.refer(attribute_name(member.name)))
+            elif isinstance(member, _PLAIN):
+                constants.append(self.value(member))
+            elif isinstance(function := _unwrap(member), FunctionType):
+                self.callees.append(function)
+        return self.refer(attribute_name(name)), constants
+
+    def _object(self, value: object) -> object:
+        function = _unwrap(value)
+        if isinstance(function, FunctionType) and not str(function.__module__).startswith(_LANGUAGE):
+            self.callees.append(function)
+            return self.refer(function_name(function))
+        if isinstance(value, partial):
+            return [self._object(item) for item in (value.func, *value.args, *value.keywords.items())]
+        if isinstance(value, tuple | list):
+            return [self._object(item) for item in value]
+        if isinstance(value, type) and not value.__module__.startswith((_LANGUAGE, "builtins")):
+            return self.refer(make_name("class", value.__name__))
+        if isinstance(value, _PLAIN) or is_record_like(type(value)):
+            return self.value(value)
+        if hasattr(value, "__name__"):
+            return str(value.__name__)
+        settings = sorted(getattr(value, "__dict__", {}).items())
+        return type(value).__name__, [(name, self.value(item)) for name, item in settings if isinstance(item, _PLAIN)]
+
+
+def _unwrap(member: object) -> object:
+    """Return the function behind a property, a static or bound method, or a cache."""
+    for attribute in ("fget", "__func__"):
+        member = getattr(member, attribute, member)
+    return member if isinstance(member, FunctionType | type) or not callable(member) else inspect.unwrap(member)
+
+
+def _is_docstring(node: object) -> bool:
+    return isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant)
+
+
+def _find_definitions(function: FunctionType) -> list[ast.FunctionDef | ast.Lambda]:
+    """Return the source of a function. The lambdas on one line cannot be told apart, so each stands for all."""
+    if (rewritten := rewritten_definition(function)) is not None:
+        return [rewritten]
+    code = function.__code__
+    found: list[ast.FunctionDef | ast.Lambda] = []
+    with suppress(Unexplained, SyntaxError):
+        for node in load_source_text(code).nodes():
+            if isinstance(node, ast.FunctionDef) and node.name == code.co_name:
+                if min([node.lineno, *(part.lineno for part in node.decorator_list)]) == code.co_firstlineno:
+                    found.append(node)
+            elif isinstance(node, ast.Lambda) and (code.co_name, code.co_firstlineno) == ("<lambda>", node.lineno):
+                found.append(node)
+    return found

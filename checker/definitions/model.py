@@ -1,0 +1,208 @@
+"""The definitions of one version of a model.
+
+A property is all that decides it: its code, helpers and constants, the settings of its declaration, and the writes of
+the ghost fields that it reads. The comparison is syntactic, so an equivalent rewrite is a change.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import fields
+from functools import cached_property, partial
+from types import FunctionType
+
+from ...models.language import Crash, Protocol
+from ...models.language.aliases import nested_code
+from ...models.language.decorators import CostRole, MethodRole, has_cost_role
+from ...models.language.external import is_external
+from ...models.language.fields import StorageClass
+from ...models.language.recovery import RecoveryGoal, RecoveryRole, recovery_goals, recovery_roles
+from ...models.language.temporal import FairnessDeclaration, fairness_settings, temporal_declarations
+from ...models.semantics.properties import Property, properties
+from ...models.semantics.shape import Shape, methods_with_role
+from ...models.semantics.timers.timing import ASSUMPTION
+from ..frontend import compile_model
+from .compiled import ValueEncoder
+from .declarations import list_choices, list_declarations, list_stored_records
+from .interpreted import Members, SourceEncoder, function_name
+from .monitors import CompiledCode, constant_part
+from .parts import Definition, Part, Role, make_form, make_name, most_names_first, split_name
+
+_PREDICATES = (MethodRole.INVARIANT, MethodRole.STEP_INVARIANT, MethodRole.LEMMA)
+
+Key = tuple[str, str]
+"""The kind and the name of a definition."""
+
+
+class Definitions:
+    """The properties, assertions and premises of a protocol instance. Raises: `ModelError` if it is invalid.
+
+    A witness decides only whether a pass has a warning, so the definition in a trace leaves it out.
+    """
+
+    def __init__(self, protocol: Protocol, *, has_witnesses: bool = True) -> None:
+        self._model, self._has_witnesses = type(protocol), has_witnesses
+        self.program = None if is_external(protocol) else compile_model(protocol)
+        self.shape = Shape(protocol)
+        self._members = Members(self._model, list_stored_records(self.shape))
+        self._compiled = self.program and CompiledCode(self.program, protocol.parameters)
+        self._builders = dict(self._list_builders())
+        self._built: dict[Key, Definition] = {}
+
+    @property
+    def keys(self) -> list[Key]:
+        """The kind and the name of each definition."""
+        return list(self._builders)
+
+    def get(self, key: Key) -> Definition:
+        """Return a definition. One that the model lacks has no parts."""
+        if key not in self._built:
+            parts = most_names_first(self._builders[key]() if key in self._builders else ())
+            names = {name for part in parts for name in part.names}
+            self._built[key] = Definition(parts, self.outline.known | names)
+        return self._built[key]
+
+    def list_assertions_of(self, step: str) -> tuple[Part, ...]:
+        """Return the parts of the assertions that can fail in a step."""
+        return most_names_first(self._compiled.define_assertions_of(step) if self._compiled else ())
+
+    def list_steps(self) -> tuple[Part, ...]:
+        """Return a part for each action and handler, with a digest of its code."""
+        return tuple(self._compiled.list_steps() if self._compiled else ())
+
+    @cached_property
+    def outline(self) -> Definition:
+        """The code and the declarations of the whole model, as evidence of renames."""
+        code = most_names_first(self._compiled.list_outline() if self._compiled else ())
+        parts = (*code, *list_declarations(self.shape))
+        known = {name for part in parts for name in part.names} | self._members.list_names()
+        if self._compiled:
+            known.update(self._compiled.list_names())
+        return Definition(parts, frozenset(known))
+
+    @cached_property
+    def storage(self) -> dict[str, StorageClass]:
+        """The storage class of each field, by its name."""
+        storage = {make_name("field", name): declared.keeping for name, declared in self._model._declared.items()}
+        for cluster, process in self.shape.shapes.items():
+            for field, keeping in zip(process.fields, process.keeping, strict=True):
+                storage[make_name("field", cluster, field.name)] = keeping
+        return storage
+
+    def _list_builders(self) -> Iterator[tuple[Key, Callable[[], Iterable[Part]]]]:
+        model = self._model
+        for declared in properties(self.shape):
+            yield ("lemma" if declared.lemma else "property", declared.name), partial(self._property, declared)
+        for name in temporal_declarations(model):
+            yield ("property", name), partial(self._temporal, name)
+        for goal in recovery_goals(model):
+            yield ("recovery goal", goal.name), partial(self._goal, goal)
+        if self._compiled:
+            for name in self._compiled.list_asserting():
+                yield ("assertion", name), partial(self._compiled.define_assertions, name)
+        if timing := self.shape.timing:
+            yield ("assumption", timing.describe(self.shape.protocol.parameters)), tuple
+        for _, conditions in fairness_settings(model):
+            for condition in conditions if isinstance(conditions, tuple) else (conditions,):
+                yield ("assumption", str(condition)), partial(self._fairness, condition)
+        premises = {
+            "assumption": [name for name in self.shape.assumptions if name != ASSUMPTION],
+            "constraint": [*self.shape.constraints, *methods_with_role(model, MethodRole.FITS)],
+        }
+        for kind, names in premises.items():
+            for name in names:
+                yield (kind, name), partial(self._predicates, kind, [name])
+        for fault in model.faults:
+            if isinstance(fault, Crash) and fault.condition:
+                key = "fault condition", f"{fault.condition} of {fault.title}"
+                yield key, partial(self._predicates, fault.title, [fault.condition])
+
+    def _property(self, declared: Property) -> Iterator[Part]:
+        settings = declared.on_step, declared.between_crashes, declared.is_rule
+        yield Part(Role.OWN, "", make_form(settings))
+        functions = [declared.function]
+        if declared.witness and self._has_witnesses:
+            yield Part(Role.OWN, "", make_form(["required", declared.required]))
+            functions.append(declared.witness)
+        if not self._compiled:
+            yield from self._interpreted(functions)
+            return
+        compiled = next(item for item in self._compiled.program.properties if item.name == declared.name)
+        witnesses = [compiled.witness] if compiled.witness and self._has_witnesses else []
+        yield from self._compiled.define([[compiled.function]], witnesses)
+
+    def _temporal(self, name: str) -> Iterator[Part]:
+        declared = temporal_declarations(self._model)[name]
+        return self._predicates(declared.operator.value, [name, *filter(None, [declared.premise])])
+
+    def _predicates(self, setting: str, methods: Sequence[str]) -> Iterator[Part]:
+        """Yield the parts of a definition that consists of methods of the protocol."""
+        yield Part(Role.OWN, "", make_form(setting))
+        if self._compiled:
+            yield from self._compiled.define(self._compiled.find_predicates(methods))
+        else:
+            yield from self._interpreted([getattr(self._model, name) for name in methods])
+
+    def _goal(self, goal: RecoveryGoal) -> Iterator[Part]:
+        functions = []
+        for setting in fields(goal):
+            value, encoder = getattr(goal, setting.name), ValueEncoder()
+            if callable(value):
+                functions.append(value)
+                value = len(functions)
+            elif setting.name == "headroom":
+                value = [encoder.refer(make_name("parameter", bound)) for bound in value]
+            if setting.name != "name" and value != setting.default:
+                yield Part(Role.OWN, "", encoder.finish(setting.name, value))
+        yield from self._interpreted(functions)
+        for cluster, method in list_choices(self.shape):
+            cls = self.shape.classes.get(cluster, self._model)
+            role = recovery_roles(cls).get(method.name)
+            marks = [role.name] if role and role is not RecoveryRole.RETRANSMISSION else []
+            marks += [
+                cost.name for cost in (CostRole.REQUEST, CostRole.FAILURE) if has_cost_role(cls, method.name, cost)
+            ]
+            yield Part(Role.SETTING, make_name("step", cluster, method.name), "marks", "+".join(marks))
+
+    def _fairness(self, condition: FairnessDeclaration) -> Iterator[Part]:
+        steps = [
+            make_name("parameter" if step in self.shape.classes else "step", *step.split("."))
+            for step in condition.steps
+        ]
+        yield Part(Role.OWN, "", make_form([condition.strong, condition.per], *steps))
+
+    def _interpreted(self, roots: Sequence[object]) -> Iterator[Part]:
+        """Yield the parts of Python functions and of all that they may use."""
+        functions = [root for root in roots if isinstance(root, FunctionType)]
+        count, parts, attributes = len(functions), [], set[str]()
+        for number, function in enumerate(functions):  # grows while it is read
+            encoder = SourceEncoder(function, self._members)
+            form = encoder.form()
+            if number < count:
+                parts.append(Part(Role.OWN, "", f"{number} {form}"))
+            else:
+                role = self._compiled.role_of_method(function.__name__) if self._compiled else Role.OWN
+                parts.append(Part(role, "", make_form("function", function_name(function)), form))
+            attributes.update(encoder.attributes)
+            callees = encoder.callees if self._compiled else [*encoder.callees, *self._list_writers(attributes)]
+            functions += [callee for callee in dict.fromkeys(callees) if callee not in functions[count:]]
+        yield from parts
+        for name, value in self.shape.protocol.parameters.items():
+            if name in attributes:
+                role = self._compiled.role_of(make_name("parameter", name)) if self._compiled else Role.OWN
+                yield constant_part(role, name, value)
+        if self._compiled:
+            read = [name for name in self.storage if split_name(name)[1][-1] in attributes]
+            yield from self._compiled.list_monitors(read)
+
+    def _list_writers(self, attributes: set[str]) -> Iterator[FunctionType]:
+        """Yield the methods that mention one of these ghost fields. Without an IR, each counts as a whole."""
+        ghosts = {split_name(name)[1][-1] for name, keeping in self.storage.items() if keeping is StorageClass.GHOST}
+        for cls in (self._model, *self.shape.classes.values()):
+            predicates = [name for role in _PREDICATES for name in methods_with_role(cls, role)]
+            for name in dir(cls):
+                method = getattr(cls, name, None)
+                if isinstance(method, FunctionType) and name not in predicates:
+                    mentioned = {word for code in nested_code(method.__code__) for word in code.co_names}
+                    if mentioned & ghosts & attributes:
+                        yield method

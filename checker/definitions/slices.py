@@ -1,0 +1,152 @@
+"""Separate the code of a step into the protocol and its monitor: the ghost writes and assertions that properties use.
+
+if m.number > self.last:            # protocol, since it guards the next line
+    self.last = m.number            # protocol
+    if m.number in self.debited:    # monitor
+        self.debited_twice = True   # monitor
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+from functools import cached_property
+from typing import NamedTuple
+
+from .. import ir
+from ..ir.callgraph import walk_reachable
+from .compiled import CodeEncoder, field_names, is_generated, local_name
+from .events import Event, EventKind, Test, as_test, list_events
+from .parts import ANY_EFFECT, Part, Role, make_form, split_name
+
+INVOCATIONS = "_recorded_invocations"
+"""The ghost field that `invoke` counts in. A request is a part of the workload, like an effect of the protocol."""
+
+
+class Slice(NamedTuple):
+    """The parts of a step that matter to a property, the code that decides it, and the protocol code around that."""
+
+    parts: list[Part]
+    own: list[ir.Node]
+    context: list[ir.Node]
+
+
+class StepCode:
+    """The events of one step. `name` identifies it in parts."""
+
+    def __init__(self, program: ir.Program, name: str, functions: Sequence[str]) -> None:
+        self._program, self.name, self.functions = program, name, functions
+        self.events = list_events(program, functions)
+        self._effects = [event for event in self.events if _is_effect(event)]
+        self._guards: tuple[Test, ...] = ()
+        if not self._effects:  # its guards then decide nothing but the monitor
+            guards = [(number, event) for number, event in enumerate(self.events) if event.kind is EventKind.GUARD]
+            self._guards = tuple(as_test(event, number) for number, event in guards)
+
+    @cached_property
+    def _protocol(self) -> list[Event]:
+        """The events that the behaviour depends on."""
+        if not self._effects:
+            return []
+        guards = [event for event in self.events if event.kind is EventKind.GUARD]
+        changes = [event for event in self.events if event.kind is EventKind.PROTOCOL]
+        return self._with_locals([*changes, *guards])
+
+    @cached_property
+    def _protocol_tests(self) -> set[int]:
+        return {id(test) for event in (*self._protocol, *self._effects) for test in event.tests}
+
+    def protocol_nodes(self) -> list[ir.Node]:
+        """Return the code that the behaviour depends on."""
+        return [node for event in self._protocol for node in _nodes_of(event)]
+
+    def _with_locals(self, events: Iterable[Event]) -> list[Event]:
+        """Return these events, and the assignments of the locals that they or their tests read."""
+        found = list(events)
+        left = [event for event in self.events if event.kind is EventKind.LOCAL]
+        for event in found:  # grows while it is read
+            read = self._locals_read(event.function, [event.node])
+            for test in (*event.tests, *self._guards):
+                read |= self._locals_read(test.function, test.nodes)
+            found += [local for local in left if read.intersection(local.targets)]
+            left = [local for local in left if not read.intersection(local.targets)]
+        return found
+
+    def _locals_read(self, function: ir.Function, nodes: Sequence[ir.Node]) -> set[str]:
+        names = {node.name for node in ir.walk(*nodes) if isinstance(node, ir.Local)}
+        return {local_name(self._program, function, name) for name in names}
+
+    def slice(self, chosen: Sequence[Event]) -> Slice:
+        """Return the monitor that consists of these ghost writes and assertions."""
+        found = Slice([], [], [])
+        protocol = {id(event) for event in self._protocol}
+        for event in self._with_locals(chosen):
+            tests = (*event.tests, *self._guards)
+            is_monitor = id(event) not in protocol
+            role, subject = Role.WRITE if is_monitor else Role.CONTEXT, self._event_form(event, chosen)
+            found.parts.extend(Part(role, self.name, subject, form) for form in ("", *map(self._test_form, tests)))
+            (found.own if is_monitor else found.context).append(event.node)
+            for test in tests:
+                (found.context if id(test) in self._protocol_tests else found.own).extend(test.nodes)
+            if is_monitor:
+                found.parts.extend(self._list_orders(event, subject))
+        found.parts.extend(self._effect_parts)
+        return found
+
+    def _event_form(self, event: Event, chosen: Sequence[Event]) -> str:
+        encoder = CodeEncoder(self._program, event.function, names_locals=True)
+        targets = [encoder.refer(name) for name in event.targets if not is_generated(split_name(name)[1][-1])]
+        value = event.node.values[0] if isinstance(event.node, ir.Assign) else event.node
+        process = getattr(event.node.targets[0], "process", None) if isinstance(event.node, ir.Assign) else None
+        # The order of two writes matters if one uses the field of the other.
+        used = fields_read_by(self._program, _nodes_of(event)).union(event.targets)
+        earlier = [other for other in chosen if self._position(other) < self._position(event)]
+        order = sum(1 for other in earlier if used.intersection(other.targets))
+        return encoder.finish(targets, encoder.code((value, process)), order)
+
+    def _position(self, event: Event) -> int:
+        return next(number for number, other in enumerate(self.events) if other is event)
+
+    def _test_form(self, test: Test) -> str:
+        encoder = CodeEncoder(self._program, test.function, names_locals=True)
+        return encoder.finish(encoder.code(test.branches), test.is_negated)
+
+    def _list_orders(self, event: Event, subject: str) -> Iterator[Part]:
+        """Yield for each field that the monitor reads how many of the protocol's assignments come first."""
+        reads = [([event.node], self._position(event))]
+        reads += [(test.nodes, test.position) for test in event.tests if id(test) not in self._protocol_tests]
+        for number, (nodes, position) in enumerate(reads):
+            for field in sorted(fields_read_by(self._program, nodes)):
+                writes = [self._position(effect) for effect in self._effects if field in effect.targets]
+                if writes:
+                    about = f"{subject} {make_form([number, len(writes)], field)}"
+                    yield Part(Role.SETTING, self.name, about, str(sum(write < position for write in writes)))
+
+    @cached_property
+    def _effect_parts(self) -> list[Part]:
+        parts = []
+        counts = Counter((type(effect.node), effect.targets) for effect in self._effects)
+        for effect in self._effects:
+            kind = type(effect.node)
+            subject = make_form([kind.__name__, counts[kind, effect.targets]], *effect.targets)
+            parts.append(Part(Role.EFFECT, self.name, subject))
+            for test in effect.tests:
+                parts.append(Part(Role.EFFECT, self.name, subject, self._test_form(test)))
+                is_only_write = counts[kind, effect.targets] == 1
+                if is_only_write and fields_read_by(self._program, test.nodes).intersection(effect.targets):
+                    parts.append(Part(Role.EFFECT, self.name, ANY_EFFECT, self._test_form(test)))
+        return parts
+
+
+def _is_effect(event: Event) -> bool:
+    return event.kind is EventKind.PROTOCOL or any(split_name(name)[1][-1] == INVOCATIONS for name in event.targets)
+
+
+def _nodes_of(event: Event) -> list[ir.Node]:
+    return [event.node, *(node for test in event.tests for node in test.nodes)]
+
+
+def fields_read_by(program: ir.Program, nodes: Sequence[ir.Node]) -> set[str]:
+    """Return the names of the fields that these nodes or their callees read."""
+    reads = [node for node in walk_reachable(program, *nodes) if isinstance(node, ir.ReadField)]
+    return {name for read in reads for name in field_names(program, read.owner.type, read.name)}

@@ -1,0 +1,86 @@
+"""The definition of its property that a saved trace carries, by which a replay tells a fix from a weaker property."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import NamedTuple
+
+from ...models.language import ModelError, Protocol
+from ...models.semantics import Step
+from ...traces import Recording, Trace
+from ...traces.data import StoredDefinition
+from .model import Definitions
+from .parts import NO_RENAMES, SCHEME, Changes, Definition, Part, Role, list_changes, make_name, split_name
+
+_KINDS = {"invariant": "property", "step invariant": "property", "temporal": "property", "stuck": "recovery goal"}
+
+
+class Edits(NamedTuple):
+    """The differences between a stored definition and today's, and whether the code of any step has changed."""
+
+    changes: Changes
+    has_other_steps: bool
+
+
+def with_definition(trace: Trace) -> Trace:
+    """Return a counterexample with the definition of its property, or any other trace as it is."""
+    if trace.kind == "run" or trace.from_anywhere:
+        return trace
+    try:
+        stored = describe_property(trace.system.protocol, trace.kind, trace.violated, trace.moments[-1].step)
+    except ModelError:  # only the reference engine runs such a model
+        return trace
+    return replace(trace, definition=stored)
+
+
+def describe_property(protocol: Protocol, kind: str, name: str, last: Step) -> StoredDefinition:
+    """Return what a trace stores about a property. An assertion stands for those of the `last` step."""
+    return StoredDefinition(SCHEME, _define(protocol, kind, name, last).parts)
+
+
+def _define(protocol: Protocol, kind: str, name: str, last: Step) -> Definition:
+    definitions = Definitions(protocol, has_witnesses=False)
+    parts: tuple[Part, ...] = ()
+    if kind == "assertion":
+        parts = definitions.list_assertions_of(
+            make_name("step", last.process.cluster if last.process else "", last.name)
+        )
+    elif kind in _KINDS:
+        parts = definitions.get((_KINDS[kind], name)).parts
+    parts += definitions.list_steps()
+    return Definition(parts, definitions.outline.known.union(*(part.names for part in parts)))
+
+
+def find_edits(recording: Recording, protocol: Protocol, name: str, last: Step) -> Edits | None:
+    """Compare the property of a trace with the one called `name` today. Return None if the trace has no definition."""
+    old = _read_definition(recording)
+    if old is None:
+        return None
+    new = _define(protocol, recording.header.kind, name, last)
+    old_code, new_code = (sorted(part.test for part in _list_step_parts(own)) for own in (old, new))
+    return Edits(list_changes(old, new, NO_RENAMES), old_code != new_code)
+
+
+def list_recorded_steps(recording: Recording) -> set[str] | None:
+    """Return the titles of all steps that the model had when a trace was saved, or None if they are not known."""
+    stored = _read_definition(recording)
+    return stored and {".".join(split_name(part.step)[1]) for part in _list_step_parts(stored)}
+
+
+def _list_step_parts(definition: Definition) -> Iterator[Part]:
+    return (part for part in definition.parts if part.role == Role.CONTEXT and part.step and not part.subject)
+
+
+def _read_definition(recording: Recording) -> Definition | None:
+    stored = recording.header.definition
+    if stored is None or stored.scheme != SCHEME:
+        return None
+    parts = tuple(Part(*part) for part in stored.parts)
+    known = {name for part in parts for name in part.names}
+    known.update(make_name("parameter", name) for name in recording.header.parameters)
+    state = recording.steps[0]["state"] or {"shared": {}, "processes": {}}
+    for process, fields in {"": state["shared"], **state["processes"]}.items():
+        for field in fields:
+            known |= {make_name("field", process.partition("[")[0], field), make_name("attribute", field)}
+    return Definition(parts, frozenset(known))

@@ -1,0 +1,91 @@
+"""Decide whether a trace that no longer shows its violation is fixed, or whether its property has changed."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ....models.language import Protocol
+from ....models.language.recovery import recovery_goals
+from ....models.semantics import PropertyFailed, System
+from ....models.semantics.properties import evaluate_predicate
+from ....traces import Recording, Replay, Replayed
+from ...definitions.parts import Role, list_causes
+from ...definitions.stored import Edits, find_edits
+from ...ir import Assert, Program
+from ...ir.callgraph import walk_reachable
+from .recorded_violation import forbids_last_step, is_fixed_through_shared_code
+
+_CONSEQUENCE = "so the trace would not notice if its bug came back"
+
+CHANGED_PROPERTY = "has changed since the trace was saved"
+"""A part of the warning that `traces update` ends."""
+
+
+def judge_fixed(
+    recording: Recording, fixed: Replayed, protocol: Protocol, program: Program, system: System
+) -> Replayed:
+    """Return a fixed replay as it is, with a warning, or as stale. `protocol` has the bounds of the trace."""
+    header = recording.header
+    if header.assumes is not None or fixed.trace is None:
+        return fixed
+    edits = find_edits(recording, protocol, header.violated, fixed.trace.moments[-1].step)
+    is_invariant = header.kind in ("invariant", "step invariant")
+    forbids = forbids_last_step(recording, program, system, header.violated) if is_invariant else None
+    if edits is None:
+        is_rule_fixed = is_fixed_through_shared_code(recording, program)
+    else:
+        is_rule_fixed = bool(edits.changes.rules) and not edits.changes.own
+    if fixed.is_as_recorded and not is_rule_fixed:
+        return blame_the_property(fixed, edits)
+    if edits and edits.changes.own and not fixed.reason:
+        # The property's code is cleared if it still forbids the recorded state. Nothing can clear its monitor.
+        has_other_monitor = any(part.role != Role.OWN for part in edits.changes.own)
+        if fixed.has_recorded_behaviour and (has_other_monitor or not forbids) and _is_only_cause(fixed, edits):
+            return blame_the_property(fixed, edits)
+        if has_other_monitor or (not is_invariant and fixed.has_recorded_behaviour):
+            advice = "if it can still catch that bug, run quorate traces update"
+            return _warn(fixed, f"{_name_of(fixed)} {CHANGED_PROPERTY}{_describe_causes(edits)}; {advice}")
+    if forbids is False and not is_rule_fixed:
+        return _warn(fixed, f"{header.violated} no longer forbids the recorded violation, {_CONSEQUENCE}")
+    if header.kind == "assertion" and not _has_assertions(program):
+        return _warn(fixed, f"the model has no assertion any more, {_CONSEQUENCE}")
+    return fixed
+
+
+def blame_the_property(replayed: Replayed, edits: Edits | None = None) -> Replayed:
+    """Return a replay as stale, because the protocol does what it did."""
+    states = "the states are" if replayed.is_as_recorded else "the protocol's own fields are"
+    reason = f"{states} as recorded, so {_name_of(replayed)} holds only because it has changed{_describe_causes(edits)}"
+    return replace(replayed, outcome=Replay.STALE, action="", reason=reason)
+
+
+def _is_only_cause(fixed: Replayed, edits: Edits) -> bool:
+    """Return whether the protocol cannot have ended the violation. It can end a stall by steps that the trace lacks."""
+    if fixed.kind != "stuck" or not edits.has_other_steps:
+        return True
+    assert fixed.trace is not None
+    system, state = fixed.trace.system, fixed.trace.moments[-1].state
+    assert state is not None
+    goal = next(goal for goal in recovery_goals(type(system.protocol)) if goal.name == fixed.violated)
+    try:
+        return not goal.probe and evaluate_predicate(goal.name, goal.method, system.new_view().load(state))
+    except PropertyFailed:
+        return False
+
+
+def _name_of(replayed: Replayed) -> str:
+    return "the assertion" if replayed.kind == "assertion" else replayed.violated
+
+
+def _describe_causes(edits: Edits | None) -> str:
+    causes = list_causes(edits.changes.own) if edits else []
+    return f" (through {', '.join(causes)})" if causes else ""
+
+
+def _warn(fixed: Replayed, warning: str) -> Replayed:
+    return replace(fixed, warnings=(*fixed.warnings, warning))
+
+
+def _has_assertions(program: Program) -> bool:
+    steps = [program.functions[name] for name in (*program.steps, *program.histories)]
+    return any(isinstance(node, Assert) for node in walk_reachable(program, *steps))

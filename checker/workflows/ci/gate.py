@@ -1,0 +1,176 @@
+"""Compare each configured check with its version at the merge base, and fail on a weakening that is not accepted."""
+
+from __future__ import annotations
+
+import shlex
+import time
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from pathlib import Path
+from typing import NamedTuple
+
+from ....models.language import ModelError, Place, Protocol
+from ....models.language.external import is_external
+from ....models.language.protocol import cluster_classes, try_parameters
+from ....traces.show import pluralise
+from ...core import Limits
+from ...loading.bundled import MUTANT_PREFIX
+from ...loading.importing import importable_from
+from ...loading.model import load
+from ...loading.model_errors import convert_model_errors
+from ...pipeline.plan import is_exact
+from ...reporting.formats import ChangeReview, ReportCase, WeakeningReport
+from ...runtime.cache import caching_on_disk
+from ...runtime.stop import StopReason
+from ..compare.definitions import match_definitions
+from ..compare.pair import Pair, Side
+from ..compare.review import find_bug_of, review_change, start_lockstep
+from ..compare.revision import list_changed_inputs, record_opened_files
+from ..compare.version import Version, align_versions
+from ..compare.weakening import Weakening
+from .base import BaseTree
+from .configuration import Acceptance, Configuration
+from .entry import ConfiguredCheck
+from .lost_traces import list_lost_traces, list_saved_traces
+from .settings import list_weaker_settings
+
+LOCKSTEP_STATES = 3_000
+"""The states in which both versions are compared step by step. The other comparisons do not depend on a search."""
+
+
+class _Outcome(NamedTuple):
+    """The weakenings of one check, and what else the comparison has to say."""
+
+    weakenings: Sequence[Weakening]
+    notes: Sequence[str] = ()
+
+
+def compare_with_base(configuration: Configuration, base: BaseTree) -> Iterator[ReportCase]:
+    """Yield a case for each check of the base, or a single one if the base has no usable configuration."""
+    reporter = _Reporter(configuration, base)
+    try:
+        old = base.load_configuration()
+    except ModelError as error:
+        what = f"cannot be compared, since that of the base is invalid: {base.show(error.what)}"
+        yield reporter.report(configuration.file.name, None, _Outcome([Weakening(what, base.commit)]))
+        return
+    if old is None:
+        yield reporter.report(configuration.file.name, None, _Outcome([], ["the base has no checks"]))
+        return
+    reporter.forget(old.accepted)
+    old_names = {entry.name for entry in old.entries}
+    unmatched = [entry for entry in configuration.entries if entry.name not in old_names]
+    for before in old.entries:
+        same = [entry for entry in configuration.entries if entry.name == before.name]
+        # A check may have been renamed. The new one of its model is its likeliest successor.
+        candidates = same or sorted(unmatched, key=lambda entry: entry.asked.model != before.asked.model)
+        outcomes = [(entry, _compare_checks(before, entry, base)) for entry in candidates]
+        kept = [pair for pair in outcomes if not pair[1].weakenings]
+        kept += [pair for pair in outcomes if same or pair[0].asked.model == before.asked.model]
+        if kept:
+            unmatched = [entry for entry in unmatched if entry is not kept[0][0]]
+            yield reporter.report(kept[0][0].name, *kept[0])
+        else:
+            yield reporter.report(before.name, None, _Outcome([Weakening("removed the check")]))
+
+
+class _Reporter:
+    """The acceptances that the change itself has added, and that no weakening has used yet."""
+
+    def __init__(self, configuration: Configuration, base: BaseTree) -> None:
+        self._configuration, self._base = configuration, base
+        self._accepted = Counter(configuration.accepted)
+        self._started = time.monotonic()
+
+    def forget(self, earlier: Sequence[Acceptance]) -> None:
+        """Ignore the acceptances of the base, which were for an earlier change."""
+        self._accepted -= Counter(earlier)
+
+    def report(self, name: str, entry: ConfiguredCheck | None, outcome: _Outcome) -> ReportCase:
+        """Return the case for one check."""
+        accepted = {(acceptance.check, acceptance.what, acceptance.id) for acceptance in self._accepted}
+        reports = []
+        for weakening in outcome.weakenings:
+            acceptance = Acceptance(name, weakening.text, weakening.digest)
+            is_accepted = acceptance[:3] in accepted
+            table = self._configuration.format_acceptance(acceptance)
+            reports.append(WeakeningReport(weakening.text, weakening.details, table, is_accepted))
+        place = entry.places["name"] if entry else Place(str(self._configuration.file), 1)
+        revision = self._base.revision
+        review = ChangeReview(revision, tuple(reports), tuple(outcome.notes), place)
+        command = shlex.join(["quorate", "ci", "--only-kept", "--compare", revision])
+        seconds, self._started = time.monotonic() - self._started, time.monotonic()
+        return ReportCase(f"{name} against {revision}", command, review, seconds)
+
+
+def _compare_checks(old: ConfiguredCheck, new: ConfiguredCheck, base: BaseTree) -> _Outcome:
+    renamed: dict[str, str] = {}
+    try:
+        with convert_model_errors(), caching_on_disk(not new.request.no_cache):
+            outcome, renamed = _compare_models(old, new, base)
+    except ModelError as error:
+        outcome = _Outcome([Weakening(f"cannot be compared: {base.show(error.what)}", base.commit)])
+    with base.entered():
+        old_traces = list_saved_traces(old)
+    weakenings = [*outcome.weakenings, *list_weaker_settings(old, new, renamed)]
+    if old.asked.begin and new.asked.begin and old.asked.begin.steps != new.asked.begin.steps:
+        weakenings.append(Weakening(f"changed the trace {new.start}, from which it starts", new.asked.begin.steps))
+    weakenings += list_lost_traces(old_traces, list_saved_traces(new), renamed)
+    return outcome._replace(weakenings=weakenings)
+
+
+def _compare_models(old: ConfiguredCheck, new: ConfiguredCheck, base: BaseTree) -> tuple[_Outcome, dict[str, str]]:
+    """Return the outcome for the models, and the new names of what a configuration can name. Raises: `ModelError`."""
+    protocols = _load_base(old, base), new.protocol()
+    versions = Version(old.name, protocols[0], old.imported), Version(new.name, protocols[1], new.imported)
+    before, now = align_versions(*versions)
+    with base.entered():
+        old_side = Side.of(before, protocols[0].parameters)
+    pair = Pair(old_side, Side.of(now, protocols[1].parameters))
+    is_same = pair.has_equal_code()
+    lockstep = None if is_same else start_lockstep(pair, Limits(states=LOCKSTEP_STATES).begun(), lambda counts: None)
+    stop = lockstep.run() if lockstep else None
+    if stop and stop.reason is StopReason.INTERRUPTED:
+        raise KeyboardInterrupt
+
+    def find_bug() -> str:
+        explicit = {name: protocols[1].parameters[name] for name in new.request.explicit & old_side.bounds.keys()}
+        checked = replace(before, protocol=try_parameters(protocols[0], explicit) or protocols[0])
+        request = replace(new.request, expected=new.known, checkpoint=None, resume=False)
+        with base.entered():
+            return "" if is_external(checked.protocol) else find_bug_of(checked, request, {new.known})
+
+    review = review_change(pair, lockstep, find_bug, is_exact=not new.proof and is_exact(protocols[1], new.request))
+    notes = list(review.excused)
+    if lockstep and (stop or lockstep.divergences) and pair.base.instance.faults:
+        notes.append(f"restarts and sync points were compared in {pluralise(lockstep.statistics.distinct, 'state')}")
+    renamed = pair.renamed | {key[1]: own[1] for key, own in match_definitions(pair).items() if key != own}
+    return _Outcome([*review.weakenings, *_list_abandoned(old, new)], notes), renamed
+
+
+def _load_base(old: ConfiguredCheck, base: BaseTree) -> Protocol:
+    with base.entered(), record_opened_files() as opened:
+        protocol = old.protocol()
+        inputs = [file.absolute() for file in (*opened, *old.imported.files)]
+    if changed := list_changed_inputs(base.top, base.commit, inputs):
+        raise ModelError("mixed-revisions", f"the base reads {changed[0]} from the working tree, where it has changed")
+    return protocol
+
+
+def _list_abandoned(old: ConfiguredCheck, new: ConfiguredCheck) -> Iterator[Weakening]:
+    """Yield the models and candidate changes that still exist, but that the check has given up for others."""
+    model = type(new.protocol())
+    checked = {base for cls in (model, *cluster_classes(model).values()) for base in cls.__mro__}
+    attempts: list[tuple[str, tuple[str, ...]]] = [(old.asked.model, ())]
+    attempts += [(new.asked.model, (candidate,)) for candidate in old.asked.candidates]
+    for name, candidates in attempts:
+        own = candidates[0] if candidates else name
+        if own in (new.asked.model, *new.asked.candidates) or own.startswith(MUTANT_PREFIX):
+            continue
+        with suppress(ModelError), new.imported.activate(), importable_from(new.folder), convert_model_errors():
+            loaded = load(name, candidates).model
+            classes = cluster_classes(loaded).values() if candidates else [loaded]
+            if not checked.issuperset(classes):
+                yield Weakening(f"no longer checks {Path(own).as_posix()}, which still exists")

@@ -1,0 +1,80 @@
+"""Find the edits of a `[[check]]` table after which its pass says less.
+
+Every edit counts, unless its key is known here and the edit can only make the check stronger.
+"""
+
+from __future__ import annotations
+
+import json
+import math
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ..compare.weakening import Weakening
+from .entry import ConfiguredCheck
+from .values import KEYS
+
+_WITHOUT_EFFECT = ("name", "symmetry", "all", "threads", "no-cache", "hash-seed", "checkpoint", "resume", "disk")
+_COMPARED_BY_MEANING = ("model", "with", "size", "parameters", "traces")
+_BETTER_IF_TRUE = ("strict", "deadlock", "recovery")
+_BETTER_IF_FALSE = ("exactly", "no-recovery", "waive-rules")
+_BETTER_IF_HIGHER = ("max-depth", "max-states", "state-limit", "time-limit", "memory-limit")
+_BETTER_IF_MORE = ("unbounded", "any")
+_BETTER_IF_FEWER = ("waive", "without")
+
+
+def list_weaker_settings(old: ConfiguredCheck, new: ConfiguredCheck, renamed: Mapping[str, str]) -> Iterator[Weakening]:
+    """Yield the weaker keys. `renamed` has the new names of properties, steps and parameters."""
+    found = False
+    for key in KEYS:
+        before, now = _rename(old.settings.get(key), renamed), new.settings.get(key)
+        if key in (*_WITHOUT_EFFECT, *_COMPARED_BY_MEANING, "shards") or _is_as_strong(key, before, now):
+            continue
+        found = found or key == "exactly"
+        if now is None:
+            yield Weakening(f"removed the key {key} = {_show(key, before)}")
+        elif before is None:
+            yield Weakening(f"added the key {key} = {_show(key, now)}")
+        else:
+            yield Weakening(f"changed the key {key} from {_show(key, before)} to {_show(key, now)}")
+    if new.proof or found:
+        return
+    fixed = set(new.request.explicit) - {renamed.get(name, name) for name in old.request.explicit}
+    if new.is_exact and not old.is_exact:
+        yield Weakening("its bounds are now fixed, and no longer raised automatically")
+    elif fixed and not new.is_exact:
+        yield Weakening(f"no longer raises {', '.join(sorted(fixed))}")
+
+
+def _is_as_strong(key: str, before: Any, now: Any) -> bool:
+    if (before or None) == (now or None):  # false, 0 and "holds" are the defaults
+        return True
+    if key in _BETTER_IF_TRUE:
+        return bool(now)
+    if key in (*_BETTER_IF_FALSE, "expect"):
+        return not now
+    if key in _BETTER_IF_HIGHER:
+        return bool((now or math.inf) >= (before or math.inf))
+    if key in _BETTER_IF_MORE:
+        return set(now or ()) >= set(before or ())
+    if key in _BETTER_IF_FEWER:
+        return set(now or ()) <= set(before or ())
+    if key == "engine":
+        return now in (None, "auto")
+    if key == "properties" and not now:
+        return True
+    if key in ("properties", "prove"):
+        return isinstance(before, tuple) and isinstance(now, tuple) and set(now) >= set(before)
+    return key == "time" and bool(before and now and now >= before)
+
+
+def _rename(value: Any, renamed: Mapping[str, str]) -> Any:
+    if isinstance(value, tuple):
+        return tuple(renamed.get(item, item) for item in value)
+    return renamed.get(value, value) if isinstance(value, str) else value
+
+
+def _show(key: str, value: object) -> str:
+    if key == "expect":
+        value = f"violated: {value}" if value else "holds"
+    return json.dumps(int(value) if isinstance(value, float) and value.is_integer() else value, ensure_ascii=False)

@@ -1,0 +1,121 @@
+"""Compare the limits that two versions declare. A search shows a lower one only where it gets that far."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from ....models.language import Bag, Fifo, MessageSet
+from ....models.semantics import domains as d
+from ....models.semantics.instance import Instance
+from ....models.semantics.shape import Shape
+from ....models.semantics.timers.timing import declared_only
+from ...definitions.declarations import list_choices, list_fields, walk_domain
+from ...definitions.parts import Renames, make_name, rename
+from .pair import Pair
+from .weakening import Weakening
+
+_NETWORKS = (Fifo, Bag, MessageSet)
+"""Each kind of network has the executions of those before it."""
+
+_START = "the start of the range"
+"""The only limit that narrows a model by rising."""
+
+
+class _Limit(NamedTuple):
+    """A limit of one part of the type of a named thing. `number` counts the parts with the same `quantity`."""
+
+    name: str
+    quantity: str
+    number: int
+
+
+def list_lower_bounds(pair: Pair) -> Iterator[Weakening]:
+    """Yield the parameters and clusters that the candidate's check has lower."""
+    for name, before in pair.base.bounds.items():
+        own = rename(pair.renames, "parameter", name)
+        if (now := pair.candidate.bounds.get(own, before)) < before:
+            yield Weakening(f"lowered {own} from {before} to {now}")
+
+
+def list_narrower_limits(old: Instance, new: Instance, renames: Renames) -> dict[object, str]:
+    """Describe each type, at any depth, and each limit of the network that allows less at equal bounds."""
+    before, now = dict(_list_limits(old)), dict(_list_limits(new))
+    narrower: dict[object, str] = {}
+    for limit, (_, earlier) in before.items():
+        own = limit._replace(name=renames.get(limit.name, limit.name))
+        label, value = now.get(own, ("", earlier))
+        shown = "no limit" if earlier == math.inf else earlier
+        if limit.quantity == _START and value > earlier:
+            narrower[own] = f"raised {_START} of {label} from {shown} to {value}"
+        elif limit.quantity != _START and value < earlier:
+            narrower[own] = f"lowered {limit.quantity} of {label} from {shown} to {value}"
+    return narrower
+
+
+def list_narrower_network(pair: Pair) -> Iterator[Weakening]:
+    """Yield a change to a kind of network that has fewer executions."""
+    old, new = (type(side.instance.protocol).network for side in (pair.base, pair.candidate))
+    if _NETWORKS.index(type(new)) < _NETWORKS.index(type(old)):
+        yield Weakening(f"narrowed the network from {type(old).__name__} to {type(new).__name__}")
+    elif getattr(old, "loses", False) and not getattr(new, "loses", True):
+        yield Weakening("the network no longer loses messages")
+
+
+def _list_limits(instance: Instance) -> Iterator[tuple[_Limit, tuple[str, float]]]:
+    network = type(instance.protocol).network
+    for keyword in ("capacity", "copies", "duplicates"):
+        if hasattr(network, keyword):
+            bound = getattr(network, keyword)
+            value = math.inf if bound is None else instance.shape.resolver.bound(bound)[0]
+            yield _Limit("network", f"the {keyword}", 0), ("the network", value)
+    for name, label, domain, is_chosen in _list_domains(instance.shape):
+        quantities: list[str] = []
+        for part in walk_domain(domain):
+            if isinstance(part, d.SymbolDomain):
+                yield _Limit(make_name("class", part.cls.__name__), "the size", 0), (part.cls.__name__, part.size)
+            for quantity, value in _measure(part, is_chosen=is_chosen):
+                yield _Limit(name, quantity, quantities.count(quantity)), (label, value)
+                quantities.append(quantity)
+        if is_chosen:
+            yield _Limit(name, "the number of choices", 0), (label, _count_choices(domain))
+
+
+def _list_domains(shape: Shape) -> Iterator[tuple[str, str, d.Domain, bool]]:
+    """Yield the name, label and domain of each field and argument, and whether a search chooses its value."""
+
+    def qualify(cluster: str, name: str) -> str:
+        return f"{shape.classes[cluster].__name__}.{name}" if cluster else name
+
+    for cluster, field, _ in list_fields(shape):
+        if declared_only({field.name: field}):
+            yield make_name("field", cluster, field.name), qualify(cluster, field.name), field.domain, False
+    for record in shape.resolver.records:
+        for name, domain in zip(record.field_names, record.items, strict=True):
+            yield make_name("item", record.cls.__name__, name), f"{record.cls.__name__}.{name}", domain, False
+    for cluster, method in list_choices(shape):
+        for argument in method.parameters:
+            label = f"{argument.name} in {qualify(cluster, method.name)}"
+            yield make_name("argument", cluster, method.name, argument.name), label, argument.domain, True
+
+
+def _measure(domain: d.Domain, *, is_chosen: bool) -> Iterator[tuple[str, int]]:
+    if isinstance(domain, d.IntDomain):
+        yield "the range", domain.hi
+        if is_chosen or domain.floor:  # a field that falls below a literal is an error, which no pass hides
+            yield _START, domain.lo
+    elif isinstance(domain, d.SequenceDomain):
+        yield "the length", domain.most
+
+
+def _count_choices(domain: d.Domain) -> int:
+    """Return the number of values, as if each range, length and class of symbols had one. Those are limits too."""
+    if isinstance(domain, d.IntDomain | d.SymbolDomain):
+        return 1
+    if not domain.parts:
+        return sum(1 for _ in domain.values())
+    counts = [_count_choices(part) for part in domain.parts]
+    if isinstance(domain, d.OptionalDomain | d.UnionDomain):
+        return sum(counts) + isinstance(domain, d.OptionalDomain)
+    return math.prod(counts)

@@ -1,0 +1,102 @@
+"""Find the premises that a change narrows: initial states, faults and limits."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from typing import Any
+
+from ....models.semantics import Outcome, State, Step, System
+from ....models.semantics.instance import Instance
+from ....models.semantics.timers.timing import declared_only
+from ....traces.formatting import format_encoded, format_encoded_step
+from ....traces.show import format_bounds, pluralise
+from ....traces.states import encode_state
+from ....traces.steps import encode_step
+from ...definitions.parts import Renames
+from .encoding import Encoder
+from .faults import list_lost_faults
+from .limits import list_lower_bounds, list_narrower_limits, list_narrower_network
+from .lockstep import Divergence, Lockstep
+from .pair import Pair
+from .weakening import Weakening
+
+Finder = Callable[[Instance, Instance, Renames], dict[object, str]]
+
+
+def list_narrower_premises(pair: Pair, lockstep: Lockstep | None, *, is_exact: bool) -> Iterator[Weakening]:
+    """Yield all that the base checks and the candidate does not, other than through its guards and handlers.
+
+    If the check `is_exact`, a search that shows no difference at all clears the limits within its bounds.
+    """
+    yield from list_lower_bounds(pair)
+    yield from list_narrower_network(pair)
+    if pair.base.system and pair.candidate.system:
+        yield from _list_lost_initial_states(pair.base.system, pair.candidate.system, pair.renames)
+    faults, raised_faults = _find_at_both_bounds(pair, list_lost_faults)
+    yield from (Weakening(text, repr(pair.candidate.instance.faults)) for text in (*faults, *raised_faults))
+    limits, raised_limits = _find_at_both_bounds(pair, list_narrower_limits)
+    is_same = lockstep is not None and lockstep.statistics.complete and not lockstep.divergences
+    if not (is_exact and is_same):
+        shown = _describe_run(lockstep, lockstep.pruned, "only the candidate prunes the last step") if lockstep else ()
+        yield from (Weakening(text, details=shown if text == limits[-1] else ()) for text in limits)
+    yield from map(Weakening, raised_limits)
+    if lockstep and not faults:
+        for title, divergence in lockstep.lost_faults.items():
+            details = _describe_run(lockstep, divergence, "only the base can take the last step")
+            content = [part.content for part in pair.candidate.definitions.outline.parts]
+            yield Weakening(f"only the base has the fault {title} in some state", content, details)
+
+
+def _find_at_both_bounds(pair: Pair, find: Finder) -> tuple[list[str], list[str]]:
+    """Return what is narrower at the compared bounds, and what only at higher ones, as when a literal replaces one."""
+    found = find(pair.base.instance, pair.candidate.instance, pair.renames)
+    later = []
+    if raised := pair.raised:
+        compared = pair.candidate.instance.protocol.parameters
+        higher = {name: value for name, value in raised[1].protocol.parameters.items() if value != compared[name]}
+        for key, text in find(*raised, pair.renames).items():
+            if key not in found:
+                later.append(f"{text}, with {format_bounds(higher)}")
+    return list(found.values()), later
+
+
+def _list_lost_initial_states(base: System, candidate: System, renames: Renames) -> Iterator[Weakening]:
+    old = _encode_initial_states(base, Encoder(base, candidate, renames, {}))
+    new = _encode_initial_states(candidate, Encoder(candidate, base, {}, renames))
+    lost = [start for fields, starts in old.items() for start in starts[len(new.get(fields, ())) :]]
+    if not lost:
+        return
+    old_count, new_count = (sum(map(len, states.values())) for states in (old, new))
+    steps = [format_encoded_step(encode_step(base, step)) for step, _ in lost]
+    details = steps[0], *_describe_fields(base, lost[0][1])
+    text = f"only the base has {pluralise(len(lost), 'initial state')} of its {old_count:,}"
+    content = steps, [encode_state(candidate, state)["processes"] for starts in new.values() for _, state in starts]
+    # With as many states as before, it is their values that have changed, as they do in the fix of a default.
+    yield Weakening(text, content, details, may_be_fix=new_count >= old_count)
+
+
+def _encode_initial_states(system: System, encoder: Encoder) -> dict[Any, list[tuple[Step, State]]]:
+    """Group the initial states by the fields that both versions have. Byzantine processes are compared as faults."""
+    states: dict[Any, dict[Any, tuple[Step, State]]] = {}
+    for step, tried in system.attempts(None):
+        if isinstance(tried, Outcome):
+            own = tried.state.shared, tried.state.processes
+            states.setdefault(encoder.fields(tried.state), {}).setdefault(own, (step, tried.state))
+    return {fields: list(starts.values()) for fields, starts in states.items()}
+
+
+def _describe_fields(system: System, state: State) -> Iterator[str]:
+    """Yield the fields of each process in a state."""
+    encoded: dict[str, Any] = encode_state(system, state)
+    for owner, fields in {"shared": encoded["shared"], **encoded["processes"]}.items():
+        if values := [f"{name} = {format_encoded(value)}" for name, value in declared_only(fields).items()]:
+            yield f"  {owner}: {', '.join(values)}"
+
+
+def _describe_run(lockstep: Lockstep, divergence: Divergence | None, title: str) -> tuple[str, ...]:
+    """Return the steps of the base that lead to a divergence, and its step there."""
+    if divergence is None or divergence.attempts[0] is None:
+        return ()
+    steps = [*(edge.moments[0].step for edge in lockstep.path_to(divergence.state)), divergence.attempts[0].step]
+    texts = [format_encoded_step(encode_step(lockstep.systems[0], step)) for step in steps]
+    return f"{title}:", *(f"{number:>4}  {text}" for number, text in enumerate(texts))
