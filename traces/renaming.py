@@ -6,7 +6,7 @@ Each obsolete name gets the unused name of its kind with which the steps do most
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from difflib import SequenceMatcher
 from typing import Any, Literal, NamedTuple
@@ -46,8 +46,13 @@ class _Evidence(NamedTuple):
     is_refuted: bool
 
 
-def follow_renames(recording: Recording, system: System, given: Mapping[str, str]) -> tuple[Recording, dict[str, str]]:
-    """Return the recording with the model's names, as far as they can be inferred or are `given`, and the renames."""
+def follow_renames(
+    recording: Recording, system: System, given: Mapping[str, str], old_steps: Collection[str] = ()
+) -> tuple[Recording, dict[str, str]]:
+    """Return the recording with the model's names, as far as they can be inferred or are `given`, and the renames.
+
+    `old_steps` has the titles that the model had already when the trace was saved. None of them is a new name.
+    """
     renamed: dict[str, str] = {}
     tried: set[Name] = set()
     while obsolete := next(
@@ -55,6 +60,8 @@ def follow_renames(recording: Recording, system: System, given: Mapping[str, str
     ):
         name, candidates = obsolete
         tried.add(name)
+        if name.kind == "action":
+            candidates = [action for action in candidates if f"{name.owner}.{action}".lstrip(".") not in old_steps]
         chosen = given.get(name.text) or _choose(recording, system, name, candidates)
         if chosen:
             recording = _rename(recording, name, chosen)

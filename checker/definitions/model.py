@@ -26,7 +26,7 @@ from .compiled import ValueEncoder
 from .declarations import list_choices, list_declarations, list_stored_records
 from .interpreted import Members, SourceEncoder, function_name
 from .monitors import CompiledCode, constant_part
-from .parts import Definition, Part, Role, make_form, make_name, most_names_first, split_name
+from .parts import MARKS, Definition, Part, Role, make_form, make_name, most_names_first, split_name
 
 _PREDICATES = (MethodRole.INVARIANT, MethodRole.STEP_INVARIANT, MethodRole.LEMMA)
 
@@ -162,7 +162,7 @@ class Definitions:
             marks += [
                 cost.name for cost in (CostRole.REQUEST, CostRole.FAILURE) if has_cost_role(cls, method.name, cost)
             ]
-            yield Part(Role.SETTING, make_name("step", cluster, method.name), "marks", "+".join(marks))
+            yield Part(Role.SETTING, make_name("step", cluster, method.name), MARKS, "+".join(marks))
 
     def _fairness(self, condition: FairnessDeclaration) -> Iterator[Part]:
         steps = [

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import hashlib
 import json
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from enum import StrEnum
 from types import MappingProxyType
@@ -115,6 +115,9 @@ class Part(NamedTuple):
         forms = (" ".join(renames.get(word, word) for word in form.split()) for form in self.content)
         return Part(self.role, *forms)
 
+
+MARKS = "marks"
+"""The subject of the decorators that tell a recovery goal how to treat a step."""
 
 ANY_EFFECT = "any"
 """The subject of an effect that is the reason for its own test: an assignment to a field that the test reads."""
@@ -226,21 +229,18 @@ def _belongs_to_protocol(write: Part, moved_effects: Sequence[Part], other: Defi
     return False
 
 
-def list_causes(parts: Iterable[Part]) -> list[str]:
+def list_causes(parts: Sequence[Part]) -> list[str]:
     """Return the helpers, constants, writes and marks that changed parts are about, in the user's words."""
-    causes: set[str] = set()
+    code = [part for part in parts if part.role in (Role.OWN, Role.RULE)]
+    helpers = Counter(part.subject for part in code if part.test)
+    # If the definition's own function has changed, a helper that only one version uses is a mere consequence.
+    least = 1 if all(part.test for part in code) else 2
+    names = [name for subject, count in helpers.items() if count >= least for name in list_names(subject)[:1]]
+    causes = {split_name(name)[1][-1] for name in names}
     for part in parts:
-        names = list_names(part.subject)
-        step = ".".join(split_name(part.step)[1]) if part.step.startswith("step:") else part.step.partition(" ")[0]
-        kind, path = split_name(names[0]) if names else ("", [""])
-        if part.role in (Role.OWN, Role.RULE):
-            causes.add(path[-1] if part.test else "")
-        elif part.step.startswith("function:"):  # the name of an assertion says where it is
-            continue
-        elif part.role == Role.SETTING and not names:
-            causes.add(f"the marks of {step}")
-        elif kind == "field" and path[-1].startswith("_recorded_"):
-            causes.add(f"the operations that {step} records")
-        else:
-            causes.add(f"what {step} records")
-    return sorted(causes - {""})
+        kind, path = split_name(part.step.partition(" ")[0])
+        if kind == "step":
+            causes.add(f"the marks of {'.'.join(path)}" if part.subject == MARKS else f"what {'.'.join(path)} records")
+        elif kind not in ("", "function"):  # the name of an assertion says which function has it
+            causes.add(f"what @{kind} records")
+    return sorted(causes)

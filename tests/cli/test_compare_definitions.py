@@ -4,11 +4,10 @@ import json
 
 import pytest
 
-from quorate.checker.frontend import compile_model
 from quorate.checker.loading.model import load
-from quorate.checker.workflows.compare.definitions import Definitions
 from quorate.models.raft import Raft, Server
 
+from ..compare.pairs import changes
 from .test_compare import git
 
 SOURCE = """\
@@ -63,11 +62,6 @@ def edit(folder):
     return write
 
 
-def changes(*models):
-    base, candidate = (Definitions(compile_model(model), model().parameters) for model in models)
-    return list(candidate.changes_since(base))
-
-
 @pytest.mark.parametrize(
     ("old", "new", "expected"),
     [
@@ -78,7 +72,7 @@ def changes(*models):
         ("@invariant", "@lemma", [("property", "safe", "removed", ()), ("lemma", "safe", "added", ())]),
         ("!= 6", "< 6", [("assumption", "timely", "changed", ())]),
         ("!= 7", "< 6", [("constraint", "explored", "changed", ())]),
-        ("!= 5", "!= 9", [("assertion", "step", "changed", ())]),
+        ("!= 5", "!= 9", [("assertion", "step", "changed", ("what step records",))]),
         ("assert self.count != 5", "pass", [("assertion", "step", "removed", ())]),
         ("durable", "volatile", [("storage", "nodes.flag", "changed", ())]),
         ("number", "value", []),
@@ -88,7 +82,7 @@ def changes(*models):
     ],
 )
 def test_definitions_are_compared_up_to_names_and_layout(edit, old, new, expected):
-    assert changes(*(load(name).model for name in edit(old, new))) == expected
+    assert changes(*(load(name).model() for name in edit(old, new))) == expected
 
 
 class NeverStands(Server):
@@ -97,7 +91,7 @@ class NeverStands(Server):
 
 
 def test_process_override_changes_only_the_properties_that_call_it():
-    assert changes(Raft, Raft.with_process(NeverStands)) == [
+    assert changes(Raft(), Raft.with_process(NeverStands)()) == [
         ("property", "election_restriction", "changed", ("stands",))
     ]
 

@@ -1,14 +1,13 @@
-"""The changes that fail `compare --fail-on-weakening`."""
+"""The changes after which a pass says less, and those that only look like them."""
 
 import pytest
 
-from quorate.checker.frontend import compile_model
-from quorate.checker.workflows.compare.definitions import Definitions
-from quorate.checker.workflows.compare.weakening import list_lower_bounds, list_weaker_definitions
-
 from ..native.lowering import load
+from ..traces.faulty_toys import AtomicVoter, CarefulVoter, Votes
+from .pairs import edited, review, weakenings
+from .sources import ANSWERS_ONCE, CACHE, FORGETS, GUESSES, PRINTER, REPRINTS
 
-SOURCE = """\
+COUNTER = """\
 from __future__ import annotations
 from typing import Annotated
 from quorate.models.language import *
@@ -39,6 +38,15 @@ class Model(Protocol):
 """
 
 ASSUMPTION = "    @assume\n    def is_low(self) -> bool:\n        return self.top < 9\n\n    @invariant"
+CRASH = "crash of nodes[0], which restarts"
+
+
+def models(folder, *sources):
+    modules = [load(folder, source) for source in sources]
+    return [
+        next(getattr(module, name) for name in ("Model", "Office", "Cache") if hasattr(module, name))()
+        for module in modules
+    ]
 
 
 @pytest.mark.parametrize(
@@ -46,31 +54,255 @@ ASSUMPTION = "    @assume\n    def is_low(self) -> bool:\n        return self.to
     [
         ("% 2 == 0", "% 2 <= 1", "changed property is_even"),
         ("    @invariant\n", "", "removed property is_even"),
+        ("    @invariant\n", "    @invariant\n    @design_rule\n", "changed property is_even"),
         ("node.count > 0", "node.count >= 0", "changed property moves"),
+        ("@eventually", "@always_eventually", "changed property moves"),
         ("    @invariant", ASSUMPTION, "added assumption is_low"),
         ("WeakFairness", "StrongFairness", "added assumption strong fairness of nodes.add"),
         ("top: int = 4", "top: int = 2", "lowered top from 4 to 2"),
         ("cluster(3)", "cluster(2)", "lowered nodes from 3 to 2"),
         ('Range(0, "top")', 'Range(0, "top - 1")', "lowered the range of Node.count from 4 to 3"),
+        ('Range(0, "top")', 'Range(0, "top // 4 + 3")', "lowered the range of Node.count from 6 to 4, with top=6"),
         ("Range(1, 3)", "Range(1, 1)", "lowered the range of times in Node.add from 3 to 1"),
+        ("Range(1, 3)", "Range(2, 3)", "raised the start of the range of times in Node.add from 1 to 2"),
         ("capacity=3", "capacity=1", "lowered the capacity of the network from 3 to 1"),
-        ("times=2", "times=1", "lowered the budget for crash of nodes from 2 to 1"),
-        ("(Crash(times=2),)", "()", "removed the fault crash of nodes"),
+        ("times=2", "times=1", f"only the base allows the fault {CRASH}, then {CRASH}"),
+        ("times=2", "times=2, stays_down=True", f"only the base allows the fault {CRASH}"),
+        ("(Crash(times=2),)", "()", f"only the base allows the fault {CRASH}"),
         ("Bag(", "Fifo(", "narrowed the network from Bag to Fifo"),
         ("loses=True", "loses=False", "the network no longer loses messages"),
         ("is_even", "has_parity", None),
         ("top: int = 4", "top: int = 6", None),
+        ("cluster(3)", "cluster(4)", None),
         ("stride: int = 2", "stride: int = 0", None),
         ("times * self.stride", "self.stride * times", None),
+        ("times * self.stride", "2 * times * self.stride", None),
+        ("Crash(times=2),", "Crash(times=1), Partition(), Crash(times=1)", None),
+        ("Bag(loses=True, capacity=3)", "MessageSet()", None),
         ("    @invariant", ASSUMPTION.replace("@assume", "@invariant"), None),
     ],
 )
 def test_only_a_change_that_makes_a_pass_say_less_is_listed(tmp_path, old, new, expected):
-    assert old in SOURCE
-    base, candidate = (load(tmp_path, source).Model for source in (SOURCE, SOURCE.replace(old, new)))
-    programs, parameters = (compile_model(base), compile_model(candidate)), base().parameters
-    found = [
-        *list_weaker_definitions(*(Definitions(program, parameters) for program in programs)),
-        *list_lower_bounds(*programs, (parameters, parameters)),
+    assert weakenings(*models(tmp_path, COUNTER, edited(COUNTER, old, new))) == ([expected] if expected else [])
+
+
+NOTE = "            self.note(m.ticket)\n"
+RESTART = "    @restart\n    def reboot(self) -> None:\n        BODY\n\n    def note"
+
+WEAKER = {
+    "an early return": (
+        "        if ticket > 0 and",
+        "        if ticket == 1:\n            return\n        if ticket > 0 and",
+    ),
+    "a test around the call": (NOTE, f"            if m.ticket > 1:\n    {NOTE}"),
+    "a test with an idle assignment": (
+        NOTE,
+        f"            if m.ticket > 1:\n                self.newest += 0\n    {NOTE}",
+    ),
+    "a test with a new field": (
+        *(NOTE, f"            if m.ticket > 1:\n                self.is_warm = True\n    {NOTE}"),
+        *("    printed:", "    is_warm: bool = volatile(False)\n    printed:"),
+    ),
+    "another argument": ("self.note(m.ticket)", "self.note(m.ticket - 1)"),
+    "a local": ("        if ticket > 0 and", "        ticket = 0\n        if ticket > 0 and"),
+    "no call": (NOTE, ""),
+    "a call outside its branch": (NOTE, NOTE[4:]),
+    "a set that is not filled": ("self.printed.add(ticket)", "pass"),
+    "a set that is emptied": ("self.printed.add(ticket)", "self.printed.add(ticket)\n        self.printed.clear()"),
+    "a reset at a restart": ("    def note", RESTART.replace("BODY", "self.printed.clear()")),
+    "a flag that a crash resets": (
+        "has_reprinted: bool = ghost",
+        "has_reprinted: bool = volatile",
+        "and ticket in self.printed",
+        "",
+    ),
+    "a rename of the handler without its call": ("on_submit", "on_job", NOTE, ""),
+    "another field of the same type": ("if printer.newest >= 0", "if printer.newest >= len(printer.printed)"),
+}
+
+
+@pytest.mark.parametrize("changes", WEAKER.values(), ids=WEAKER)
+def test_the_writes_of_a_ghost_field_are_a_part_of_its_property(tmp_path, changes):
+    found = weakenings(*models(tmp_path, PRINTER, edited(PRINTER, *changes)), bug="prints_once")
+    assert [text.partition(" (")[0] for text in found] == ["changed property prints_once"]
+
+
+def test_a_monitor_must_stay_on_its_side_of_an_assignment(tmp_path):
+    check = "        if m.ticket < self.newest:\n            self.has_reprinted = True\n"
+    assign = "        self.newest = m.ticket\n"
+    start = "        if m.ticket > self.newest:\n"
+    sources = (edited(PRINTER, start, lines + start) for lines in (check + assign, assign + check))
+    assert weakenings(*models(tmp_path, *sources)) == [
+        "changed property prints_once (through what printers.on_submit records)"
     ]
-    assert found == ([expected] if expected else [])
+
+
+def test_a_monitor_must_not_move_into_another_branch(tmp_path):
+    branch = "        if m.ticket == 2:\n            self.send(sender, Done(1))\n"
+    base = edited(PRINTER, NOTE, NOTE[4:] + branch)
+    assert len(weakenings(*models(tmp_path, base, edited(base, NOTE[4:] + branch, branch + NOTE)))) == 1
+
+
+@pytest.mark.parametrize(
+    ("changes", "expected"),
+    [
+        (("SPARE = 0", "SPARE = 1"), "changed recovery goal finishes (through is_idle)"),
+        (("desk.sent_up_to > 0 for", "desk.sent_up_to > 1 for"), "changed recovery goal finishes"),
+        (("when=has_work", "when=has_work, idle=True"), "changed recovery goal finishes"),
+        (("when=has_work", "when=lambda office: False"), "changed recovery goal finishes"),
+        (("    @timer\n", ""), "changed recovery goal finishes (through the marks of desks.resubmit)"),
+        (
+            ("self.highest = desk.done_up_to", "self.highest = 0"),
+            "changed property keeps_results (through what @history records)",
+        ),
+        (
+            ("assert m.ticket > 0 and", "assert"),
+            "changed method with assertions on_done (through what desks.on_done records)",
+        ),
+        (("printer.newest <= self.jobs", "printer.newest < 1"), "changed fault condition may_crash of crash"),
+        (
+            ("        if is_lower:", "        require(is_lower)\n        if is_lower:"),
+            "only the base has 1 initial state of its 2",
+        ),
+        (('.tray = "lower"', '.tray = "upper"'), "only the base has 1 initial state of its 2"),
+        (
+            ('when="may_crash"', 'when="may_crash", of=Desk'),
+            "only the base allows the fault crash of printers[0], which restarts",
+        ),
+        (
+            ("    def note", RESTART.replace("BODY", "require(self.newest == 0)")),
+            "only the base has the fault crash in some state",
+        ),
+    ],
+)
+def test_goals_histories_assertions_and_premises(tmp_path, changes, expected):
+    assert weakenings(*models(tmp_path, PRINTER, edited(PRINTER, *changes)), bug="prints_once")[0] == expected
+
+
+def test_a_fault_without_budget_counts_since_a_check_raises_that(tmp_path):
+    base = edited(PRINTER, "crashes: int = 1", "crashes: int = 0")
+    (found,) = weakenings(*models(tmp_path, base, edited(base, 'when="may_crash"', 'when="may_crash", of=Desk')))
+    assert found.endswith("crash of printers[0], which restarts, with jobs=4 crashes=2")
+
+
+NARROW = "Submit:\n    ticket: Ticket", 'Submit:\n    ticket: Annotated[int, Range(0, "jobs - 1")]'
+
+
+def test_a_narrower_message_is_shown_by_the_step_that_it_prunes(tmp_path):
+    (found,) = review(*models(tmp_path, PRINTER, edited(PRINTER, *NARROW))).weakenings
+    assert found.text == "lowered the range of Submit.ticket from 2 to 1"
+    assert found.details[-1].split()[1:] == ["desks[0]", "submit()"]
+
+
+def test_a_narrower_message_is_found_behind_a_changed_step_and_a_rename(tmp_path):
+    candidate = edited(PRINTER, *NARROW, "Submit", "Job", "self.sent_up_to += 1", "self.sent_up_to = 2")
+    assert weakenings(*models(tmp_path, PRINTER, candidate)) == ["lowered the range of Job.ticket from 2 to 1"]
+
+
+@pytest.mark.parametrize(("is_exact", "count"), [(True, 0), (False, 1)])
+def test_an_exact_search_clears_a_range_that_prunes_nothing(tmp_path, is_exact, count):
+    base = edited(PRINTER, NARROW[0], NARROW[1].replace("- 1", "+ 1"))
+    assert len(weakenings(*models(tmp_path, base, PRINTER), is_exact=is_exact, states=5000)) == count
+
+
+def test_a_step_that_can_no_longer_be_interrupted_is_a_lost_fault():
+    assert weakenings(Votes(), Votes.with_process(CarefulVoter)()) == []
+    assert weakenings(Votes(), Votes.with_process(AtomicVoter)()) == [
+        "only the base has the fault nodes.on_ask (interrupted) in some state"
+    ]
+
+
+UNGUARDED = "        if m.ticket > self.newest:\n            self.newest = m.ticket\n" + NOTE
+BUGS = {
+    "a lost field": FORGETS,
+    "a missing answer": ANSWERS_ONCE,
+    "a comparison": REPRINTS,
+    "a missing test": (UNGUARDED, "        self.newest = m.ticket\n" + NOTE[4:]),
+    "a missing test and assignment": (UNGUARDED, NOTE[4:]),
+    "a missing assignment": ("            self.newest = m.ticket\n", ""),
+    "a missing guard": ("require(self.done_up_to == self.sent_up_to)", "pass"),
+}
+
+
+@pytest.mark.parametrize("bug", BUGS.values(), ids=BUGS)
+def test_a_fix_around_a_monitor_is_no_weakening(tmp_path, bug):
+    assert weakenings(*models(tmp_path, edited(PRINTER, *bug), PRINTER)) == []
+
+
+def test_an_early_return_of_the_protocol_is_no_weakening(tmp_path):
+    start = "        if m.ticket > self.newest:\n"
+    candidate = edited(PRINTER, start, f"        if m.ticket == 0:\n            return\n{start}")
+    assert weakenings(*models(tmp_path, PRINTER, candidate)) == []
+
+
+def test_a_shared_rule_may_change_only_in_a_fix(tmp_path):
+    base = edited(PRINTER, "require(self.done_up_to == self.sent_up_to)", "require(self.is_idle())")
+    pair = models(tmp_path, base, edited(base, "SPARE = 0", "SPARE = 1"))
+    assert weakenings(*pair) == ["changed recovery goal finishes (through is_idle)"]
+    assert review(*pair, bug="finishes") == (
+        (),
+        ("changed recovery goal finishes (through is_idle), as a part of the fix for finishes",),
+    )
+
+
+@pytest.mark.parametrize(
+    ("base", "candidate", "count"),
+    [
+        ((), ("self.respond(m.value)", "pass"), 1),
+        ((), ("self.respond(m.value)", "self.respond(1)"), 1),
+        ((), ('self.invoke("read")', 'self.invoke("write", 1)'), 1),
+        (GUESSES, (), 0),
+        (
+            GUESSES,
+            (*GUESSES, "def guess(self) -> None:\n", "def guess(self) -> None:\n        require(self.is_writing)\n"),
+            0,
+        ),
+        (GUESSES, (*GUESSES, "        self.respond(None)\n", ""), 1),
+    ],
+)
+def test_the_calls_that_record_an_operation_are_a_part_of_a_history(tmp_path, base, candidate, count):
+    found = weakenings(*models(tmp_path, edited(CACHE, *base), edited(CACHE, *candidate)), bug="linearizable")
+    assert [text.partition(" users.")[0] for text in found] == ["changed property linearizable (through what"] * count
+
+
+RENAMES = {
+    "fields": ("has_reprinted", "is_wrong", "printed", "seen", "sent_up_to", "issued", "highest", "most"),
+    "a field of a message and locals": ("ticket", "serial", "desk.", "each.", "for desk in", "for each in"),
+    "steps": (
+        "on_submit",
+        "on_job",
+        "def submit",
+        "def send_job",
+        "desks.submit",
+        "desks.send_job",
+        "resubmit",
+        "again",
+    ),
+    "helpers": ("note", "watch", "is_idle", "has_nothing_left", "has_work", "is_used", "may_crash", "is_fragile"),
+    "classes": ("Submit", "Job", "Done", "Finished", "Printer", "Device", "Desk", "Seat"),
+    "clusters and bounds": ("printers", "devices", "desks", "seats", "jobs", "pages", "crashes", "failures"),
+    "properties and premises": (
+        "prints_once",
+        "is_safe",
+        "finishes",
+        "ends",
+        "is_orderly",
+        "is_sane",
+        "begins",
+        "starts",
+    ),
+    "a string": ('"upper"', '"top"'),
+    "comments": (
+        "    @invariant\n",
+        "    # safety\n\n    @invariant\n",
+        "-> bool:\n",
+        '-> bool:\n        """Text."""\n',
+    ),
+}
+
+
+@pytest.mark.parametrize("changes", RENAMES.values(), ids=RENAMES)
+def test_a_rename_is_no_weakening_and_hides_none(tmp_path, changes):
+    assert weakenings(*models(tmp_path, PRINTER, edited(PRINTER, *changes))) == []
+    weaker = edited(PRINTER, "ticket > 0 and ticket", "ticket > 1 and ticket", '.tray = "lower"', '.tray = "upper"')
+    assert len(weakenings(*models(tmp_path, PRINTER, edited(weaker, *changes)))) == 2

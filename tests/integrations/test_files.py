@@ -110,7 +110,7 @@ def test_action_inputs_are_not_evaluated_by_the_shell(tmp_path: Path, version: s
     assert not (tmp_path / "broken").exists()
 
 
-@pytest.mark.parametrize(("base", "since"), [("", []), ("4f2a", ["--changed-since=4f2a"])])
+@pytest.mark.parametrize(("base", "since"), [("", []), ("4f2a", ["--compare=4f2a", "--changed-since=4f2a"])])
 def test_template_variables_are_not_evaluated_by_the_shell(tmp_path: Path, base: str, since: list[str]) -> None:
     job = parse_yaml(read("quorate.gitlab-ci.yml"))["quorate"]
     given = {"QUORATE": "./a copy", "QUORATE_ARGUMENTS": "--keep-going *", "CI_MERGE_REQUEST_DIFF_BASE_SHA": base}

@@ -14,13 +14,13 @@ from quorate.checker.frontend import compile_model
 from quorate.checker.frontend.checks.overrides import specification_warnings
 from quorate.checker.loading.bundled import everything
 from quorate.checker.strategies.recovery import detector, runs, schedule
-from quorate.checker.workflows.compare.definitions import Definitions
 from quorate.models.language.recovery import recovery_goals
 from quorate.models.mutants import STUCK_MUTANTS
 from quorate.models.raft import Raft
 from quorate.testing import assert_holds
 from quorate.traces import EXPORTERS
 
+from ..compare.pairs import changes
 from ..pipeline.test_entry_points import failing, quorate
 from . import mirror
 from .mirror import Mirroring
@@ -135,11 +135,12 @@ def test_candidate_that_changes_a_goal_gets_a_warning_and_is_a_reported_change()
         def has_live_quorum(self) -> bool:
             return False
 
-    base, lenient = (compile_model(model) for model in (Raft, Lenient))
+    lenient = compile_model(Lenient)
     goals = ["commits_again", "catches_up_when_idle"]
     assert [goal in warning for goal, warning in zip(goals, specification_warnings(lenient), strict=True)] == [True] * 2
-    old, new = (Definitions(program, Raft().parameters) for program in (base, lenient))
-    assert {change[:3] for change in new.changes_since(old)} == {("recovery goal", goal, "changed") for goal in goals}
+    assert {change[:3] for change in changes(Raft(), Lenient())} == {
+        ("recovery goal", goal, "changed") for goal in goals
+    }
 
 
 def test_short_time_budget_still_checks_some_states_and_warns():

@@ -84,7 +84,8 @@ def refind(
     # What only the removed steps used is gone too, and must keep its name for their return.
     if not gone or replay(renamed, model, parameters).outcome is Replay.STALE:
         actions = {title.rpartition(".")[2] for title in gone}
-        renamed, step_names = follow_renames(renamed, system, {**renames, **{name: name for name in actions}})
+        given = {**renames, **{name: name for name in actions}}
+        renamed, step_names = follow_renames(renamed, system, given, list_recorded_steps(recording) or ())
         names |= {old: new for old, new in step_names.items() if old != new}
     if successor := _match_property(renamed, system, renames):
         names[header.violated] = successor

@@ -16,6 +16,7 @@ from ....models.language.external import is_external
 from ....models.language.protocol import cluster_classes, try_parameters
 from ....traces.show import pluralise
 from ...core import Limits
+from ...definitions.model import Definitions
 from ...loading.bundled import MUTANT_PREFIX
 from ...loading.importing import importable_from
 from ...loading.model import load
@@ -50,11 +51,14 @@ class _Outcome(NamedTuple):
 def compare_with_base(configuration: Configuration, base: BaseTree) -> Iterator[ReportCase]:
     """Yield a case for each check of the base, or a single one if the base has no usable configuration."""
     reporter = _Reporter(configuration, base)
+    if errors := list(_list_invalid(configuration)):
+        yield from errors
+        return
     try:
         old = base.load_configuration()
     except ModelError as error:
         what = f"cannot be compared, since that of the base is invalid: {base.show(error.what)}"
-        yield reporter.report(configuration.file.name, None, _Outcome([Weakening(what, base.commit)]))
+        yield reporter.report(configuration.file.name, None, _Outcome([Weakening(what)]))
         return
     if old is None:
         yield reporter.report(configuration.file.name, None, _Outcome([], ["the base has no checks"]))
@@ -74,6 +78,19 @@ def compare_with_base(configuration: Configuration, base: BaseTree) -> Iterator[
             yield reporter.report(kept[0][0].name, *kept[0])
         else:
             yield reporter.report(before.name, None, _Outcome([Weakening("removed the check")]))
+
+
+def _list_invalid(configuration: Configuration) -> Iterator[ReportCase]:
+    """Yield an error for each model that does not compile. That is no weakening, and no one can accept it."""
+    for entry in configuration.entries:
+        try:
+            protocol = entry.protocol()
+            with entry.imported.activate(), convert_model_errors(), caching_on_disk(not entry.request.no_cache):
+                Definitions(protocol)
+        except ModelError as error:
+            what = f"cannot be compared: {error.what}"
+            problem = ModelError(error.code, what, place=entry.locate(error).place)
+            yield ReportCase(f"{entry.name} against the base", entry.command, problem, 0.0)
 
 
 class _Reporter:
@@ -111,7 +128,7 @@ def _compare_checks(old: ConfiguredCheck, new: ConfiguredCheck, base: BaseTree) 
         with convert_model_errors(), caching_on_disk(not new.request.no_cache):
             outcome, renamed = _compare_models(old, new, base)
     except ModelError as error:
-        outcome = _Outcome([Weakening(f"cannot be compared: {base.show(error.what)}", base.commit)])
+        outcome = _Outcome([Weakening(f"cannot be compared: {base.show(error.what)}")])
     with base.entered():
         old_traces = list_saved_traces(old)
     weakenings = [*outcome.weakenings, *list_weaker_settings(old, new, renamed)]
@@ -162,7 +179,8 @@ def _load_base(old: ConfiguredCheck, base: BaseTree) -> Protocol:
 def _list_abandoned(old: ConfiguredCheck, new: ConfiguredCheck) -> Iterator[Weakening]:
     """Yield the models and candidate changes that still exist, but that the check has given up for others."""
     model = type(new.protocol())
-    checked = {base for cls in (model, *cluster_classes(model).values()) for base in cls.__mro__}
+    with new.imported.activate():
+        checked = {base for cls in (model, *cluster_classes(model).values()) for base in cls.__mro__}
     attempts: list[tuple[str, tuple[str, ...]]] = [(old.asked.model, ())]
     attempts += [(new.asked.model, (candidate,)) for candidate in old.asked.candidates]
     for name, candidates in attempts:

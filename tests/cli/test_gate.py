@@ -1,0 +1,192 @@
+"""`quorate ci --compare`: the configuration, saved traces and accepted weakenings."""
+
+import json
+import shutil
+import sys
+from pathlib import Path
+
+import pytest
+
+from ..compare.sources import FORGETS, PRINTER
+from .repository import CHECK, GATE, accept, begin, commit, configure, edit, expect, save_and_fix
+from .test_compare import git
+
+QUICK = *GATE, "--only-kept"
+LAST = "recovery = true\n"
+WEAKEN = "ticket > 0 and ticket", "ticket > 1 and ticket"
+
+
+@pytest.fixture
+def office(folder):
+    begin(PRINTER)
+
+
+def test_one_command_checks_and_compares(quorate, office):
+    expect(quorate(*GATE), 0, "PASSED office against main no weakening", "PASSED office the whole state space")
+    edit(*WEAKEN)
+    expect(quorate("ci", "--only-kept"), 0)
+    expect(quorate(*GATE), 1, "WEAKENED office against main changed property prints_once", "office the whole")
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "expected"),
+    [
+        ("strict = true\n", "", "removed the key strict = true"),
+        ("strict = true", "strict = false", "changed the key strict from true to false"),
+        (LAST, "", "removed the key recovery"),
+        (LAST, f"{LAST}parameters = {{ jobs = 1 }}\n", "lowered jobs from 2 to 1"),
+        (LAST, f'{LAST}properties = ["prints_once"]\n', "added the key properties"),
+        (LAST, f'{LAST}without = "crash"\n', "added the key without"),
+        (LAST, f'{LAST}expect = "violated: prints_once"\n', 'added the key expect = "violated: prints_once"'),
+        (LAST, f"{LAST}max-depth = 3\n", "added the key max-depth = 3"),
+        (LAST, f"{LAST}seed = 3\n", "added the key seed"),
+        ('name = "office"\nmodel = "model.py"', 'name = "other"\nmodel = "die-hard"', "removed the check"),
+        ('name = "office"\n', 'name = "other"\nwaive-rules = true\n', "added the key waive-rules"),
+        ('name = "office"', 'name = "other"', None),
+        (LAST, f"{LAST}parameters = {{ jobs = 3, printers = 2 }}\n", None),
+        (LAST, f"{LAST}deadlock = true\nthreads = 1\nseed = 0\n", None),
+        ('exactly = true\nengine = "reference"\n', "", None),
+    ],
+)
+def test_a_weaker_configuration_fails(quorate, office, old, new, expected):
+    configure(old, new)
+    expect(quorate(*QUICK), *((1, "WEAKENED", expected) if expected else (0, "no weakening")))
+
+
+def test_a_parameter_ends_automatic_bounds_even_if_it_is_higher(quorate, office):
+    configure('exactly = true\nengine = "reference"\n', "")
+    commit()
+    configure(LAST, f"{LAST}parameters = {{ jobs = 3 }}\n")
+    expect(quorate(*QUICK), 1, "no longer raised automatically")
+
+
+def test_a_check_must_not_turn_to_a_copy_of_its_model(quorate, office):
+    shutil.copy("model.py", "frozen.py")
+    configure("model.py", "frozen.py")
+    expect(quorate(*QUICK), 1, "no longer checks model.py")
+    Path("model.py").unlink()
+    expect(quorate(*QUICK), 0)
+
+
+def test_a_check_must_not_drop_its_candidate_change(quorate, office):
+    Path("change.py").write_text("from model import Printer\nclass Changed(Printer):\n    pass\n")
+    configure(LAST, f'{LAST}with = "change.py"\n')
+    expect(quorate(*QUICK), 0)
+    commit()
+    configure('with = "change.py"\n', "")
+    expect(quorate(*QUICK), 1, "no longer checks change.py")
+
+
+def test_the_configuration_may_follow_a_rename_and_move(quorate, office):
+    configure(LAST, 'properties = ["prints_once"]\nwithout = "desks.resubmit"\nparameters = { jobs = 1 }\n')
+    commit()
+    renames = "prints_once", "is_safe", "resubmit", "again", "jobs", "pages"
+    edit(*renames)
+    configure(*renames, "[[check]]", "[[tool.quorate.check]]")
+    Path("quorate.toml").rename("pyproject.toml")
+    expect(quorate(*QUICK), 0, "no weakening")
+
+
+def test_a_configuration_in_a_new_folder_is_compared_with_the_old_one(quorate, office, monkeypatch):
+    Path("specs").mkdir()
+    git(Path(), "mv", "model.py", "quorate.toml", "specs")
+    monkeypatch.chdir("specs")
+    expect(quorate(*QUICK), 0, "no weakening")
+    edit(*WEAKEN)
+    expect(quorate(*QUICK), 1, "changed property prints_once")
+
+
+def test_the_base_imports_its_own_version_of_an_installed_package(quorate, office, monkeypatch):
+    Path("src/shop").mkdir(parents=True)
+    Path("src/shop/__init__.py").write_text("")
+    Path("model.py").rename("src/shop/office.py")
+    configure("model.py", "shop.office:Office")
+    monkeypatch.syspath_prepend("src")
+    commit()
+    edit(*WEAKEN, file="src/shop/office.py")
+    try:
+        expect(quorate(*QUICK), 1, "changed property prints_once")
+    finally:
+        for name in ("shop", "shop.office"):
+            sys.modules.pop(name, None)
+
+
+def test_an_acceptance_covers_one_weakening_of_one_change(quorate, office):
+    edit(*WEAKEN)
+    accept(quorate(*QUICK))
+    expect(quorate(*QUICK), 0, "accepted: changed property prints_once")
+    edit("ticket > 1 and", "ticket > 2 and")
+    expect(quorate(*QUICK), 1, "WEAKENED")
+    edit("ticket > 2 and", "ticket > 0 and")
+    commit()
+    edit(*WEAKEN)
+    expect(result := quorate(*QUICK), 1, "WEAKENED")
+    accept(result)
+    expect(quorate(*QUICK), 0, "accepted")
+
+
+def test_only_the_changes_since_the_merge_base_count(quorate, office):
+    git(Path(), "branch", "topic")
+    configure(LAST, f"{LAST}deadlock = true\n")
+    commit()
+    git(Path(), "checkout", "topic")
+    expect(quorate(*QUICK), 0)
+
+
+def test_a_trace_may_move_but_not_go_or_stop_sooner(quorate, folder):
+    trace = save_and_fix(quorate, PRINTER, FORGETS)
+    trace = trace.rename(trace.with_name("reprint.json"))
+    expect(quorate(*QUICK), 0)
+    commit()
+    edit("require(self.done_up_to < self.sent_up_to)", "require(self.done_up_to + 1 < self.sent_up_to)")
+    Path("traces/office/.stops").unlink()
+    expect(quorate(*QUICK), 1, "the trace reprint.json takes", "instead of")
+    trace.unlink()
+    expect(quorate(*QUICK), 1, "deleted the trace reprint.json")
+
+
+def test_a_migrated_trace_is_not_deleted(quorate, folder):
+    trace = save_and_fix(quorate, PRINTER, FORGETS)
+    edit("prints_once", "is_safe", "resubmit", "again", "Submit", "Job", "printers", "devices", "printed", "seen")
+    expect(quorate("traces", "update", "traces/office", "--model", "model.py"), 0, "prints_once is now is_safe")
+    assert not trace.exists()
+    expect(quorate(*QUICK), 0, "fixed", "no weakening")
+
+
+def test_a_base_that_cannot_be_loaded_needs_an_acceptance(quorate, office):
+    edit("SPARE = 0", "SPARE = missing")
+    commit()
+    edit("SPARE = missing", "SPARE = 0")
+    expect(result := quorate(*QUICK), 1, "cannot be compared", "NameError")
+    accept(result)
+    expect(quorate(*QUICK), 0)
+
+
+def test_the_first_configuration_passes(quorate, folder):
+    git(Path(), "init", "-b", "main")
+    commit()
+    Path("model.py").write_text(PRINTER)
+    Path("quorate.toml").write_text(CHECK)
+    expect(quorate(*QUICK), 0, "the base has no checks")
+
+
+def test_bad_input_is_a_usage_error(quorate, office):
+    expect(quorate("ci", "--compare", "origin/main"), 2, "fetch-depth: 0")
+    configure(LAST, f"{LAST}[[weakening]]\nid = 3\n")
+    expect(quorate(*QUICK), 2, "quorate.toml:8", "check, what and id")
+
+
+def test_a_model_that_does_not_compile_is_an_error_and_no_weakening(quorate, office):
+    edit("self.sent_up_to += 1", "self.sent_up_to += self.missing")
+    expect(result := quorate(*QUICK), 2, "model.py", "missing")
+    assert "[[weakening]]" not in result.output
+
+
+def test_every_report_shows_a_weakening(quorate, office):
+    edit(*WEAKEN)
+    forms = "junit", "sarif", "gitlab", "html", "markdown", "jsonl"
+    expect(quorate(*QUICK, *(f"--report={form}=report.{form}" for form in forms)), 1)
+    assert [form for form in forms if "changed property prints_once" not in Path(f"report.{form}").read_text()] == []
+    assert "[[weakening]]" in Path("report.markdown").read_text()
+    (entry,) = json.loads(Path("report.jsonl").read_text())["properties"]
+    assert (entry["outcome"], entry["file"], entry["line"]) == ("violated", "quorate.toml", 2)

@@ -1,0 +1,93 @@
+"""Generated pull requests that bring a saved bug back, and make one edit of `mutate` to what should catch it.
+
+`mutate` leaves out ghost writes, by an analysis of its own. What it leaves out is the oracle for what a monitor is.
+"""
+
+import ast
+from pathlib import Path
+
+import pytest
+
+from quorate.checker.frontend import compile_model
+from quorate.checker.workflows.mutation.mistakes import EditKind, Mistake, MistakeFinder, fix_results, substitute
+from quorate.models.language import ModelError
+
+from ..compare.pairs import edited, weakenings
+from ..compare.sources import ANSWERS_ONCE, CACHE, DROPS_WRITES, FORGETS, PRINTER, REPRINTS
+from ..native.lowering import load
+from .repository import GATE, save_and_fix
+
+GHOSTS = "printed", "has_reprinted", "highest"
+PREDICATES = (
+    *("prints_once", "keeps_results", "finishes", "is_idle", "has_work", "begins"),
+    *("may_crash", "is_orderly", "is_small"),
+)
+RECORDING_CALLS = "note", "invoke", "respond"
+
+
+def list_mistakes(function):
+    """Return the edits of a function that do not touch the protocol."""
+
+    def find(ghosts, *nodes):
+        return [mistake for node in nodes for mistake in MistakeFinder(ghosts, (), ()).find(node)]
+
+    mistakes = find((), *function.body)
+    if function.name in PREDICATES:
+        return [*mistakes, *fix_results(function)]
+    if function.name != "start":
+        in_protocol = [mistake.node for mistake in find(GHOSTS, *function.body)]
+        mistakes = [mistake for mistake in mistakes if mistake.node not in in_protocol]
+    for node in ast.walk(function):
+        if isinstance(node, ast.Assert):
+            mistakes += find((), node.test)
+        elif isinstance(node, ast.Expr) and ast.unparse(node).startswith(
+            tuple(f"self.{name}(" for name in RECORDING_CALLS)
+        ):
+            mistakes.append(Mistake(EditKind.ASSIGNMENT, node, [ast.Pass()], f"`{ast.unparse(node)}` is omitted"))
+    return mistakes
+
+
+def list_pull_requests(source):
+    """Yield the description and the source of each edit."""
+
+    def functions(tree):
+        return [node for node in ast.walk(tree) if isinstance(node, ast.FunctionDef)]
+
+    for number, function in enumerate(functions(ast.parse(source))):
+        for mistake in list_mistakes(function):
+            tree = ast.parse(source)
+            substitute(functions(tree)[number], mistake.node, mistake.replacements[0])
+            yield f"{function.name}: {mistake.description}", ast.unparse(tree)
+
+
+@pytest.mark.parametrize(
+    ("source", "name", "count"), [(PRINTER, "Office", 30), (CACHE, "Cache", 4)], ids=["printer", "cache"]
+)
+def test_each_edit_is_a_weakening_even_beside_a_fix(tmp_path, source, name, count):
+    base, found = getattr(load(tmp_path, source), name), {}
+    for description, text in list_pull_requests(source):
+        candidate = getattr(load(tmp_path, text), name)
+        try:
+            compile_model(candidate)
+        except ModelError:
+            continue
+        found[description] = weakenings(base(), candidate(), bug="any", states=1)
+    assert len(found) >= count
+    assert [description for description, texts in found.items() if not texts] == []
+
+
+@pytest.mark.parametrize(
+    ("source", "bug"),
+    [(PRINTER, FORGETS), (PRINTER, REPRINTS), (PRINTER, ANSWERS_ONCE), (CACHE, DROPS_WRITES)],
+    ids=["crash", "comparison", "stall", "history"],
+)
+def test_the_gate_is_never_green_with_the_bug_back(quorate, source, bug):
+    save_and_fix(quorate, source, bug)
+    statuses = {}
+    for description, text in list_pull_requests(edited(source, *bug)):
+        Path("model.py").write_text(text)
+        statuses[description] = quorate(*GATE, "--only-kept").exit_code
+    assert statuses
+    assert {description: status for description, status in statuses.items() if status != 1} == {}
+    Path("model.py").write_text(f"# Another layout\n{ast.unparse(ast.parse(source))}")
+    assert quorate(*GATE, "--only-kept").exit_code == 0
