@@ -2,14 +2,11 @@
 name: quorate
 description: Model-check consensus protocols and annotate pull requests with counterexamples
 inputs:
-  compare:
-    description: Fail if a check is weaker than at the merge base with this revision. An empty string turns that off
-    default: ${{ github.base_ref && format('origin/{0}', github.base_ref) || '' }}
   changed-since:
     description: Skip checks whose inputs are unchanged since the merge base with this revision, such as origin/main
     default: ""
   arguments:
-    description: Extra space-separated arguments for `quorate ci`, such as --keep-going
+    description: Extra space-separated arguments for `quorate ci`, such as --keep-going, or --compare= to skip the comparison
     default: ""
   version:
     description: The expected version. The action installs its own copy of quorate and fails if that has another version
@@ -34,24 +31,25 @@ runs:
           exit 2
         fi
         pip install "$GITHUB_ACTION_PATH"
-    - name: Fetch the history
+    - name: Fetch the history of a pull request
       shell: bash
-      env:
-        COMPARE: ${{ inputs.compare }}
       run: |
-        if [ -z "$COMPARE" ] || git merge-base -- "$COMPARE" HEAD > /dev/null 2>&1; then
+        if [ -z "$GITHUB_BASE_REF" ] || git merge-base "origin/$GITHUB_BASE_REF" HEAD > /dev/null 2>&1; then
           exit 0
         fi
-        whole=$([ "$(git rev-parse --is-shallow-repository)" = true ] && echo --unshallow || true)
-        git fetch --quiet --no-tags $whole origin "+refs/heads/*:refs/remotes/origin/*" ||
+        options=(--quiet --no-tags)
+        if [ "$(git rev-parse --is-shallow-repository)" = true ]; then
+          options+=(--unshallow)
+        fi
+        target="+refs/heads/$GITHUB_BASE_REF:refs/remotes/origin/$GITHUB_BASE_REF"
+        git fetch "${options[@]}" origin "$target" "$(git rev-parse HEAD)" ||
           echo "::warning::The history could not be fetched. Give actions/checkout the option fetch-depth: 0."
     - name: Check the protocols
       shell: bash
       env:
-        COMPARE: ${{ inputs.compare }}
         CHANGED_SINCE: ${{ inputs.changed-since }}
         ARGUMENTS: ${{ inputs.arguments }}
       run: |
         set -o noglob  # split the arguments on whitespace without expanding wildcards
-        quorate ci --report github ${COMPARE:+"--compare=$COMPARE"} \
+        quorate ci --report github ${GITHUB_BASE_REF:+"--compare=origin/$GITHUB_BASE_REF"} \
           ${CHANGED_SINCE:+"--changed-since=$CHANGED_SINCE"} $ARGUMENTS

@@ -70,7 +70,7 @@ def command(
     if strict:
         entries = [replace(entry, is_strict=True) for entry in entries]
     cases = orphan_traces(configuration)
-    comparisons = _compare_with(base, configuration)
+    comparisons = _compare_with(base or None, configuration)
     try:
         with closing(comparisons):
             _run_checks(entries, cases, keep_going, only_kept, comparisons)

@@ -87,7 +87,7 @@ def command(
         request = CheckRequest(exactly=exactly).for_model(ModelSpec(spec.candidate, candidates, size, parameters))
 
         def run(versions: tuple[Version, Version], progress: ProgressMeter) -> Comparison:
-            return compare(*versions, request, replace(limits, seconds=seconds), progress)
+            return compare(*versions, request, replace(limits, seconds=seconds), progress, seeks_bug=fail_on_weakening)
 
         with spec.placed():
             renderer = _make_renderer(spec.seen, fails_on_weakening=fail_on_weakening)

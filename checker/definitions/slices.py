@@ -37,6 +37,7 @@ class StepCode:
     def __init__(self, program: ir.Program, name: str, functions: Sequence[str]) -> None:
         self._program, self.name, self.functions = program, name, functions
         self.events = list_events(program, functions)
+        self._positions = {id(event): number for number, event in enumerate(self.events)}
         self._effects = [event for event in self.events if _is_effect(event)]
         self._guards: tuple[Test, ...] = ()
         if not self._effects:  # its guards then decide nothing but the monitor
@@ -50,7 +51,7 @@ class StepCode:
             return []
         guards = [event for event in self.events if event.kind is EventKind.GUARD]
         changes = [event for event in self.events if event.kind is EventKind.PROTOCOL]
-        return self._with_locals([*changes, *guards])
+        return self._with_locals([*changes, *guards], only_earlier=True)
 
     @cached_property
     def _protocol_tests(self) -> set[int]:
@@ -60,16 +61,23 @@ class StepCode:
         """Return the code that the behaviour depends on."""
         return [node for event in self._protocol for node in _nodes_of(event)]
 
-    def _with_locals(self, events: Iterable[Event]) -> list[Event]:
-        """Return these events, and the assignments of the locals that they or their tests read."""
+    def _with_locals(self, events: Iterable[Event], *, only_earlier: bool = False) -> list[Event]:
+        """Return these events, and the assignments of the locals that they or their tests read.
+
+        A later assignment matters only in a loop. A monitor has it all the same, so a doubt counts against an edit.
+        """
         found = list(events)
         left = [event for event in self.events if event.kind is EventKind.LOCAL]
         for event in found:  # grows while it is read
-            read = self._locals_read(event.function, [event.node])
-            for test in (*event.tests, *self._guards):
-                read |= self._locals_read(test.function, test.nodes)
-            found += [local for local in left if read.intersection(local.targets)]
-            left = [local for local in left if not read.intersection(local.targets)]
+            reads = [(self._locals_read(event.function, [event.node]), self._position(event))]
+            reads += [
+                (self._locals_read(test.function, test.nodes), test.position) for test in (*event.tests, *self._guards)
+            ]
+            for names, position in reads:
+                used = [local for local in left if names.intersection(local.targets)]
+                used = [local for local in used if not only_earlier or self._position(local) < position]
+                found += used
+                left = [local for local in left if not any(local is other for other in used)]
         return found
 
     def _locals_read(self, function: ir.Function, nodes: Sequence[ir.Node]) -> set[str]:
@@ -105,7 +113,7 @@ class StepCode:
         return encoder.finish(targets, encoder.code((value, process)), order)
 
     def _position(self, event: Event) -> int:
-        return next(number for number, other in enumerate(self.events) if other is event)
+        return self._positions[id(event)]
 
     def _test_form(self, test: Test) -> str:
         encoder = CodeEncoder(self._program, test.function, names_locals=True)

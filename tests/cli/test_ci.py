@@ -225,7 +225,7 @@ def test_init_creates_only_missing_files(quorate: Quorate, folder: Path) -> None
     result = quorate("init")
     assert result.exit_code == 0
     assert result.stdout.splitlines()[:4] == [f"wrote  {name}" for name in GENERATED_FILES]
-    assert "\n      - run: quorate ci --report github\n" in (folder / GENERATED_FILES[3]).read_text()
+    assert "\n      - run: quorate ci --report github ${GITHUB_BASE_REF:+" in (folder / GENERATED_FILES[3]).read_text()
     assert quorate("config").stdout.endswith("\n  quorate check raft --with protocol/cautious.py --strict\n")
 
     (folder / GENERATED_FILES[1]).write_text("mine")

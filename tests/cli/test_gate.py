@@ -60,6 +60,26 @@ def test_a_parameter_ends_automatic_bounds_even_if_it_is_higher(quorate, office)
     expect(quorate(*QUICK), 1, "no longer raised automatically")
 
 
+def test_a_default_proof_must_not_cover_less(quorate, office):
+    edit("class Office", '@default_proof("prints_once", "keeps_results", unbounded=["jobs"])\nclass Office')
+    Path("quorate.toml").write_text('[[check]]\nname = "proof"\nmodel = "model.py"\nprove = true\n')
+    commit()
+    edit(', "keeps_results", unbounded=["jobs"]', "")
+    expect(quorate(*QUICK), 1, "changed the key prove", "changed the key unbounded")
+
+
+@pytest.mark.parametrize("command", [QUICK, ("compare", "main:model.py", "--exactly", "--fail-on-weakening")])
+def test_a_shared_rule_may_change_if_that_fixes_a_bug_of_the_base(quorate, office, command):
+    edit("require(self.done_up_to < self.sent_up_to)", "require(not self.is_idle())")
+    commit()
+    edit("SPARE >= self.sent_up_to", "SPARE >= self.sent_up_to or self.sent_up_to > 1")
+    expect(quorate(*command), 1, "WEAKENED", "changed recovery goal finishes (through is_idle)")
+    edit(" or self.sent_up_to > 1", "", "SPARE = 0", "SPARE = -1")
+    commit()
+    edit("SPARE = -1", "SPARE = 0")
+    expect(quorate(*command), 0, "as a part of the fix for")
+
+
 def test_a_check_must_not_turn_to_a_copy_of_its_model(quorate, office):
     shutil.copy("model.py", "frozen.py")
     configure("model.py", "frozen.py")

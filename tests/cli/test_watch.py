@@ -108,6 +108,14 @@ def test_it_survives_a_syntax_error_a_deleted_file_and_a_missing_import(start, t
     assert "HOLDS" in watch.after("other.py", "TOP = 4\n")
 
 
+def test_a_missing_module_may_appear_in_a_folder_that_is_no_package(start, tmp_path):
+    (tmp_path / "rules").mkdir()
+    (tmp_path / "limits.py").write_text("from rules.tops import TOP\n")
+    watch = start("--exactly")
+    assert "error[" in watch.read_until(WAITING)
+    assert "VIOLATED" in watch.after("rules/tops.py", "TOP = 8\n")
+
+
 def test_a_constant_in_a_data_file_is_read_again(start, tmp_path):
     (tmp_path / "top.txt").write_text("3")
     (tmp_path / "limits.py").write_text("from pathlib import Path\n\nTOP = int(Path('top.txt').read_text())\n")

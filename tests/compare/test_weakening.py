@@ -137,6 +137,28 @@ def test_a_monitor_must_stay_on_its_side_of_an_assignment(tmp_path):
     ]
 
 
+def test_a_local_belongs_to_the_protocol_only_until_that_has_used_it(tmp_path):
+    lines = "            number = m.ticket\n            self.newest = number\n            self.note(number)\n"
+    base = edited(PRINTER, "            self.newest = m.ticket\n" + NOTE, lines)
+    assert weakenings(*models(tmp_path, base, edited(base, "number = m.ticket", "number = max(m.ticket, 1)"))) == []
+    later = edited(base, "self.note(number)", "number = 0\n            self.note(number)")
+    assert len(weakenings(*models(tmp_path, base, later))) == 1
+
+
+def test_a_literal_in_place_of_the_last_parameter_is_a_lower_bound(tmp_path):
+    candidate = edited(COUNTER, '"top"', "4", "    top: int = 4\n", "")
+    assert weakenings(*models(tmp_path, COUNTER, candidate)) == [
+        "lowered the range of Node.count from 6 to 4, with top=6"
+    ]
+
+
+def test_an_action_that_is_marked_as_a_failure_is_a_fault(tmp_path):
+    base = edited(
+        PRINTER, "    def note", "    @failure\n    @action\n    def jam(self) -> None:\n        pass\n\n    def note"
+    )
+    assert weakenings(*models(tmp_path, base, PRINTER)) == ["only the base has the fault printers.jam in some state"]
+
+
 def test_a_monitor_must_not_move_into_another_branch(tmp_path):
     branch = "        if m.ticket == 2:\n            self.send(sender, Done(1))\n"
     base = edited(PRINTER, NOTE, NOTE[4:] + branch)

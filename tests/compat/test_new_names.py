@@ -1,7 +1,10 @@
 """A model that already uses a name keeps its meaning when the language gains that name."""
 
+from importlib import import_module
+
 import pytest
 
+from quorate import invariants
 from quorate.checker import check
 from quorate.checker.frontend import compile_model
 from quorate.models import language
@@ -127,3 +130,21 @@ def test_they_do_not_enter_through_a_star_import_of_the_users_own(source, tmp_pa
     plain = load(tmp_path, f"from {source}_{source} import *\n")
     assert plain.Timer is language.Timer
     assert not hasattr(plain, "__all__")
+
+
+def test_a_star_import_of_the_invariants_keeps_a_property_of_the_users_own(tmp_path, monkeypatch):
+    monkeypatch.syspath_prepend(tmp_path)
+    (tmp_path / "both_imports.py").write_text(f"{IMPORT}\nfrom quorate.invariants import *\n")
+    for source in ("quorate.invariants", "both_imports"):
+        own = load(tmp_path, f"linearizable = sync = 1\nfrom {source} import *\n")
+        assert (own.linearizable, own.sync, own.monotonic_reads) == (1, 1, invariants.monotonic_reads)
+
+
+@pytest.mark.parametrize(
+    ("module", "count"),
+    [("models.language", 80), ("invariants", 73), ("models.raft", 19), ("models.paxos", 17), ("models.zab", 30)],
+)
+def test_every_further_name_is_protected(module, count):
+    """A new name belongs in `_LATER_NAMES`, for `star_imports.protect`. These counts must not grow."""
+    exporter = import_module(f"quorate.{module}")
+    assert len(set(exporter.__all__) - set(getattr(exporter, "_LATER_NAMES", ()))) == count

@@ -50,6 +50,7 @@ def run_steps(
 def _environment(machine: Path) -> dict[str, str]:
     path = os.pathsep.join([str(machine), str(Path(sys.executable).parent), os.environ["PATH"]])
     github = {"CI": "true", "GITHUB_ACTIONS": "true", "GITHUB_ACTION_PATH": str(ROOT)}
+    github["GITHUB_BASE_REF"] = ""  # a test of a pull request sets it for its steps
     # real jobs run on fresh machines and share no bytecode
     return {**os.environ, **github, "PATH": path, "PYTHONDONTWRITEBYTECODE": "1"}
 

@@ -7,7 +7,11 @@ import subprocess
 import sys
 from pathlib import Path
 
-from .runner import WorkflowResult, install_stub, parse_yaml, run_steps
+import pytest
+
+from quorate.checker.workflows.ci.templates import WORKFLOW, render_templates
+
+from .runner import ROOT, WorkflowResult, install_stub, parse_yaml, run_steps
 
 CONFIGURATION = '[[check]]\nname = "room"\nmodel = "protocol/room.py"\nexactly = true\n'
 
@@ -87,3 +91,28 @@ def test_bug_fails_the_workflow_and_its_trace_is_replayed_after_the_fix(tmp_path
     assert job.status == 0
     assert re.search(r"\b1 trace replayed", job.log)
     assert job.summary.startswith("### quorate: 2 passed\n")
+
+
+@pytest.mark.parametrize(("source", "depth"), [("init", []), ("action", ["--depth", "1"])])
+def test_a_pull_request_that_weakens_a_property_fails(tmp_path: Path, source: str, depth: list[str]) -> None:
+    origin, clone, machine = tmp_path / "origin", tmp_path / "clone", tmp_path / "machine"
+    (origin / "protocol").mkdir(parents=True)
+    machine.mkdir()
+    install_stub(machine, "pip")
+    run(origin, "git", "init", "--initial-branch", "main")
+    (origin / "quorate.toml").write_text(CONFIGURATION)
+    (origin / "protocol/room.py").write_text(ROOM)
+    commit(origin, "A room for two")
+    run(origin, "git", "switch", "--create", "three")
+    (origin / "protocol/room.py").write_text(ROOM.replace("self.inside <= 2", "self.inside <= 3"))
+    commit(origin, "Tolerate a third one")
+    run(tmp_path, "git", "clone", *depth, origin.as_uri(), str(clone))
+    if source == "init":
+        steps = parse_yaml(render_templates("quorate")[WORKFLOW])["jobs"]["quorate"]["steps"]
+    else:
+        steps = parse_yaml((ROOT / "action.yml").read_text())["runs"]["steps"]
+    steps = [step | {"env": step.get("env", {}) | {"GITHUB_BASE_REF": "main"}} for step in steps]
+    job = run_steps(steps, clone, machine, dict.fromkeys(("version", "changed-since", "arguments"), ""))
+    assert job.status == 1, job.log
+    assert "title=room against origin/main::weakened: changed property is_not_crowded" in job.log
+    assert "[[weakening]]" in job.summary

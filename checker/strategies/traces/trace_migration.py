@@ -117,12 +117,18 @@ def _list_removed(
     """Return the recorded steps that the model has lost, if the user says so or no new step could be their new name."""
     before, titles = list_recorded_steps(recording), system.titles()
     has_new_steps = before is None or any(title not in before for title in system.step_names())
+    # Without any action nothing can happen, which is hardly a fix.
+    has_actions = bool(system.shape.actions) or any(process.actions for process in system.shape.shapes.values())
     removed = []
     for step in recording.steps:
         title = title_of(step)
         if step["kind"] not in ("action", "receive", "duplicate") or title in titles or step["action"] in renames:
             continue
-        if title in (*given, *recording.header.removed) or step["action"] in given or not has_new_steps:
+        if (
+            title in (*given, *recording.header.removed)
+            or step["action"] in given
+            or (has_actions and not has_new_steps)
+        ):
             removed.append(title)
     return tuple(dict.fromkeys(removed))
 

@@ -27,7 +27,7 @@ from ...runtime.cache import caching_on_disk
 from ...runtime.stop import StopReason
 from ..compare.definitions import match_definitions
 from ..compare.pair import Pair, Side
-from ..compare.review import find_bug_of, review_change, start_lockstep
+from ..compare.review import list_violated, review_change, start_lockstep
 from ..compare.revision import list_changed_inputs, record_opened_files
 from ..compare.version import Version, align_versions
 from ..compare.weakening import Weakening
@@ -131,7 +131,7 @@ def _compare_checks(old: ConfiguredCheck, new: ConfiguredCheck, base: BaseTree) 
         outcome = _Outcome([Weakening(f"cannot be compared: {base.show(error.what)}")])
     with base.entered():
         old_traces = list_saved_traces(old)
-    weakenings = [*outcome.weakenings, *list_weaker_settings(old, new, renamed)]
+        weakenings = [*outcome.weakenings, *list_weaker_settings(old, new, renamed)]
     if old.asked.begin and new.asked.begin and old.asked.begin.steps != new.asked.begin.steps:
         weakenings.append(Weakening(f"changed the trace {new.start}, from which it starts", new.asked.begin.steps))
     weakenings += list_lost_traces(old_traces, list_saved_traces(new), renamed)
@@ -157,7 +157,8 @@ def _compare_models(old: ConfiguredCheck, new: ConfiguredCheck, base: BaseTree) 
         checked = replace(before, protocol=try_parameters(protocols[0], explicit) or protocols[0])
         request = replace(new.request, expected=new.known, checkpoint=None, resume=False)
         with base.entered():
-            return "" if is_external(checked.protocol) else find_bug_of(checked, request, {new.known})
+            violated = [] if is_external(checked.protocol) else list_violated(checked, request)
+        return next((name for name in violated if name != new.known), "")
 
     review = review_change(pair, lockstep, find_bug, is_exact=not new.proof and is_exact(protocols[1], new.request))
     notes = list(review.excused)

@@ -8,8 +8,11 @@ from __future__ import annotations
 import json
 import math
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from typing import Any
 
+from ....models.language import ModelError
+from ....models.language.proofs import declared_proof
 from ..compare.weakening import Weakening
 from .entry import ConfiguredCheck
 from .values import KEYS
@@ -25,9 +28,9 @@ _BETTER_IF_FEWER = ("waive", "without")
 
 def list_weaker_settings(old: ConfiguredCheck, new: ConfiguredCheck, renamed: Mapping[str, str]) -> Iterator[Weakening]:
     """Yield the weaker keys. `renamed` has the new names of properties, steps and parameters."""
-    found = False
+    found, old_settings, new_settings = False, _with_default_proof(old), _with_default_proof(new)
     for key in KEYS:
-        before, now = _rename(old.settings.get(key), renamed), new.settings.get(key)
+        before, now = _rename(old_settings.get(key), renamed), new_settings.get(key)
         if key in (*_WITHOUT_EFFECT, *_COMPARED_BY_MEANING, "shards") or _is_as_strong(key, before, now):
             continue
         found = found or key == "exactly"
@@ -44,6 +47,16 @@ def list_weaker_settings(old: ConfiguredCheck, new: ConfiguredCheck, renamed: Ma
         yield Weakening("its bounds are now fixed, and no longer raised automatically")
     elif fixed and not new.is_exact:
         yield Weakening(f"no longer raises {', '.join(sorted(fixed))}")
+
+
+def _with_default_proof(entry: ConfiguredCheck) -> Mapping[str, Any]:
+    """Return the keys of a check, with those for which `prove = true` leaves the choice to the model."""
+    with suppress(ModelError):  # the comparison of the models reports it
+        if entry.settings.get("prove") is True and (declared := declared_proof(type(entry.protocol()))):
+            lifted = [name for name in declared.unbounded if name not in entry.asked.parameters]
+            unbounded = (*entry.settings.get("unbounded", ()), *lifted)
+            return {**entry.settings, "prove": declared.invariants, "unbounded": unbounded}
+    return entry.settings
 
 
 def _is_as_strong(key: str, before: Any, now: Any) -> bool:

@@ -71,9 +71,7 @@ jobs:
         with:
           python-version: "3.12"
       - run: pip install REQUIREMENT
-      - run: quorate ci --report github --compare "origin/$BASE"
-        env:
-          BASE: ${{ github.base_ref || github.event.repository.default_branch }}
+      - run: quorate ci --report github ${GITHUB_BASE_REF:+"--compare=origin/$GITHUB_BASE_REF"}
       - uses: actions/upload-artifact@v6
         if: failure()
         with:

@@ -29,11 +29,12 @@ def build_comparison(
     """Run both versions in lockstep and collect every difference.
 
     `before` and `after` are their results at the compared bounds, and `verdicts` their results at wider ones.
-    The last two arguments are those of `review_change`.
+    The last two arguments are those of `review_change`; `find_bug` should remember its result.
     """
     pair = Pair(*(Side.of(version, version.defaults) for version in (base, candidate)))
     lockstep = start_lockstep(pair, limits, progress)
     assert lockstep is not None
+    review_change(pair, None, find_bug, is_exact=is_exact)  # `find_bug` runs now, as the search may use up the time
     ended = lockstep.run()
     review = review_change(pair, lockstep, find_bug, is_exact=is_exact)
     old, new = fields_of(lockstep.systems[0], pair.renames), fields_of(lockstep.systems[1], {})

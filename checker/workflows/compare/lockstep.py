@@ -6,7 +6,8 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, NamedTuple
 
-from ....models.semantics import Cut, Outcome, State, Step, StepFailed, System, Tried
+from ....models.language.decorators import CostRole, has_cost_role
+from ....models.semantics import Cut, Kind, Outcome, State, Step, StepFailed, System, Tried
 from ....models.semantics.steps import DUPLICATE
 from ....traces import Moment
 from ...core import Limits, Progress, Statistics, symmetry_of
@@ -68,7 +69,7 @@ class Lockstep:
     version attempted. Symmetry reduction applies to the clusters and symbols in `merged`, never to those in
     `asymmetric`. `renames` has the candidate's names for those of the base.
 
-    Two kinds of divergence show a narrower premise: `lost_faults` has the crashes that only the base can take, and
+    Two kinds of divergence show a narrower premise: `lost_faults` has the faults that only the base can take, and
     `pruned` the first step that only the candidate prunes.
     """
 
@@ -130,10 +131,18 @@ class Lockstep:
             yield from self._compare_step(Divergence(state, (base.get(name), candidate.get(name))))
         for name, attempt in base.items():
             is_only_taken = isinstance(attempt.outcome, Outcome) and name not in candidate
-            if is_only_taken and attempt.step.is_crash and self._is_lost(attempt.step, candidate.values()):
+            if is_only_taken and self._is_lost_fault(attempt.step, candidate.values()):
                 self.lost_faults.setdefault(attempt.title, Divergence(state, (attempt, None)))
 
-    def _is_lost(self, crash: Step, attempts: Iterable[Attempt]) -> bool:
+    def _is_lost_fault(self, step: Step, attempts: Iterable[Attempt]) -> bool:
+        """Return whether a step that only the base takes is a crash, or an action that is marked `@failure`."""
+        if step.is_crash:
+            return self._is_lost_crash(step, attempts)
+        shape = self.systems[0].shape
+        owner = shape.classes[step.process.cluster] if step.process else type(shape.protocol)
+        return step.kind is Kind.ACTION and has_cost_role(owner, step.name, CostRole.FAILURE)
+
+    def _is_lost_crash(self, crash: Step, attempts: Iterable[Attempt]) -> bool:
         """Return whether the candidate lacks a crash of the base, as opposed to having another form of it.
 
         A fix may move a sync point, disable the interrupted step, or give the restart another argument.

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from functools import cached_property
 from typing import NamedTuple
 
-from ....models.language import Protocol
 from ....models.language.parameters import without_derived
 from ....models.language.protocol import try_parameters
 from ....models.semantics import System
@@ -25,10 +25,9 @@ _SHOWN_KINDS = ("parameter", "field", "class", "item", "member", "step")
 class Side(NamedTuple):
     """One version. `system` is None for a model of external processes, which a comparison does not start."""
 
-    name: str
+    version: Version
     definitions: Definitions
     instance: Instance
-    raised: Instance | None
     system: System | None
     bounds: Mapping[str, int]
     """The bounds that its check has, which may differ from those of the comparison."""
@@ -45,19 +44,8 @@ class Side(NamedTuple):
             if definitions.program:  # such a constant only limits the length of a run
                 design -= counter_limits(definitions.program)
             bounds = {name: value for name, value in declared.items() if type(value) is int and name not in design}
-            higher = _raise_bounds(protocol, bounds)
-            raised = Instance(higher) if higher else None
             system = System(protocol) if definitions.program else None
-            return cls(version.name, definitions, system or Instance(protocol), raised, system, bounds)
-
-
-def _raise_bounds(protocol: Protocol, bounds: Mapping[str, int]) -> Protocol | None:
-    own = without_derived(type(protocol), protocol.parameters)
-    names = [name for name in bounds if name in own and name not in protocol._clusters]
-    raised = None
-    for name in names:
-        raised = try_parameters(raised or protocol, {name: own[name] + RAISE}) or raised
-    return raised
+            return cls(version, definitions, system or Instance(protocol), system, bounds)
 
 
 class Pair:
@@ -82,16 +70,22 @@ class Pair:
         old_values, new_values = (repr(dict(side.instance.protocol.parameters)) for side in (self.base, self.candidate))
         return old_values == new_values
 
-    @property
-    def raised(self) -> tuple[Instance, Instance] | None:
-        """Both versions with higher bounds, if those are equal too."""
-        old, new = self.base.raised, self.candidate.raised
-        if old is None or new is None:
-            return None
-        for name in self.base.bounds:
-            value = old.protocol.parameters[name]
-            is_raised = value != self.base.instance.protocol.parameters[name]
-            own = new.protocol.parameters.get(rename(self.renames, "parameter", name), value)
-            if is_raised and own != value and name in without_derived(type(old.protocol), old.protocol.parameters):
-                return None
-        return old, new
+    @cached_property
+    def raised(self) -> tuple[Instance, Instance]:
+        """Both versions with each bound of the base raised, as far as both allow."""
+        base, candidate = self.base.version, self.candidate.version
+        old, new = base.protocol, candidate.protocol
+        for name, value in without_derived(type(old), old.parameters).items():
+            if name not in self.base.bounds or name in old._clusters:
+                continue
+            own = rename(self.renames, "parameter", name)
+            with base.imported.activate():
+                higher_old = try_parameters(old, {name: value + RAISE})
+            with candidate.imported.activate():
+                higher_new = try_parameters(new, {own: value + RAISE}) if own in new.parameters else new
+            if higher_old and higher_new:
+                old, new = higher_old, higher_new
+        with base.imported.activate():
+            old_instance = Instance(old)
+        with candidate.imported.activate():
+            return old_instance, Instance(new)

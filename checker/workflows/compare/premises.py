@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from dataclasses import fields
 from typing import Any
 
+from ....models.language.faults import Fault
 from ....models.semantics import Outcome, State, Step, System
 from ....models.semantics.instance import Instance
 from ....models.semantics.timers.timing import declared_only
@@ -32,8 +34,9 @@ def list_narrower_premises(pair: Pair, lockstep: Lockstep | None, *, is_exact: b
     yield from list_narrower_network(pair)
     if pair.base.system and pair.candidate.system:
         yield from _list_lost_initial_states(pair.base.system, pair.candidate.system, pair.renames)
+    declared = [_describe_fault(fault) for fault in pair.candidate.instance.faults]
     faults, raised_faults = _find_at_both_bounds(pair, list_lost_faults)
-    yield from (Weakening(text, repr(pair.candidate.instance.faults)) for text in (*faults, *raised_faults))
+    yield from (Weakening(text, declared) for text in (*faults, *raised_faults))
     limits, raised_limits = _find_at_both_bounds(pair, list_narrower_limits)
     is_same = lockstep is not None and lockstep.statistics.complete and not lockstep.divergences
     if not (is_exact and is_same):
@@ -44,26 +47,31 @@ def list_narrower_premises(pair: Pair, lockstep: Lockstep | None, *, is_exact: b
         for title, divergence in lockstep.lost_faults.items():
             details = _describe_run(lockstep, divergence, "only the base can take the last step")
             content = [part.content for part in pair.candidate.definitions.outline.parts]
-            yield Weakening(f"only the base has the fault {title} in some state", content, details)
+            is_action = divergence.attempts[0] is not None and not divergence.attempts[0].step.is_crash
+            yield Weakening(
+                f"only the base has the fault {title} in some state", content, details, may_be_fix=is_action
+            )
+
+
+def _describe_fault(fault: Fault) -> list[object]:
+    """Return the settings of a fault, without the names of modules."""
+    settings = [getattr(fault, field.name) for field in fields(fault)]
+    return [fault.title, *(getattr(setting, "__name__", setting) for setting in settings)]
 
 
 def _find_at_both_bounds(pair: Pair, find: Finder) -> tuple[list[str], list[str]]:
     """Return what is narrower at the compared bounds, and what only at higher ones, as when a literal replaces one."""
     found = find(pair.base.instance, pair.candidate.instance, pair.renames)
-    later = []
-    if raised := pair.raised:
-        compared = pair.candidate.instance.protocol.parameters
-        higher = {name: value for name, value in raised[1].protocol.parameters.items() if value != compared[name]}
-        for key, text in find(*raised, pair.renames).items():
-            if key not in found:
-                later.append(f"{text}, with {format_bounds(higher)}")
-    return list(found.values()), later
+    compared = pair.base.instance.protocol.parameters
+    higher = {name: value for name, value in pair.raised[0].protocol.parameters.items() if value != compared[name]}
+    later = find(*pair.raised, pair.renames)
+    return list(found.values()), [f"{later[key]}, with {format_bounds(higher)}" for key in later if key not in found]
 
 
 def _list_lost_initial_states(base: System, candidate: System, renames: Renames) -> Iterator[Weakening]:
     old = _encode_initial_states(base, Encoder(base, candidate, renames, {}))
     new = _encode_initial_states(candidate, Encoder(candidate, base, {}, renames))
-    lost = [start for fields, starts in old.items() for start in starts[len(new.get(fields, ())) :]]
+    lost = [start for values, starts in old.items() for start in starts[len(new.get(values, ())) :]]
     if not lost:
         return
     old_count, new_count = (sum(map(len, states.values())) for states in (old, new))
@@ -82,14 +90,14 @@ def _encode_initial_states(system: System, encoder: Encoder) -> dict[Any, list[t
         if isinstance(tried, Outcome):
             own = tried.state.shared, tried.state.processes
             states.setdefault(encoder.fields(tried.state), {}).setdefault(own, (step, tried.state))
-    return {fields: list(starts.values()) for fields, starts in states.items()}
+    return {values: list(starts.values()) for values, starts in states.items()}
 
 
 def _describe_fields(system: System, state: State) -> Iterator[str]:
     """Yield the fields of each process in a state."""
     encoded: dict[str, Any] = encode_state(system, state)
-    for owner, fields in {"shared": encoded["shared"], **encoded["processes"]}.items():
-        if values := [f"{name} = {format_encoded(value)}" for name, value in declared_only(fields).items()]:
+    for owner, own in {"shared": encoded["shared"], **encoded["processes"]}.items():
+        if values := [f"{name} = {format_encoded(value)}" for name, value in declared_only(own).items()]:
             yield f"  {owner}: {', '.join(values)}"
 
 

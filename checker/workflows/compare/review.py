@@ -7,7 +7,6 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from ....models.language import ModelError
-from ....models.language.recovery import recovery_goals
 from ...core import Limits, Progress
 from ...pipeline.execute import run_check
 from ...pipeline.request import CheckRequest
@@ -49,15 +48,13 @@ def review_change(pair: Pair, lockstep: Lockstep | None, find_bug: Callable[[], 
     return Review(tuple(weakening for weakening in found if not weakening.may_be_fix), tuple(excused))
 
 
-def find_bug_of(base: Version, request: CheckRequest, known: set[str]) -> str:
-    """Check the base, and return a violated property that is not `known`, or an empty string."""
-    if recovery_goals(type(base.protocol)) and not (request.no_recovery or request.properties or request.never):
-        request = replace(request, recovery=True)
+def list_violated(version: Version, request: CheckRequest) -> list[str]:
+    """Check a version, and return the properties that it violates. Raises: `KeyboardInterrupt`."""
     try:
-        with base.imported.activate():
-            result = run_check(base.protocol, replace(request, is_brief=True))
+        with version.imported.activate():
+            result = run_check(version.protocol, replace(request, is_brief=True))
     except ModelError:
-        return ""
+        return []
     if result.interrupted:
         raise KeyboardInterrupt
-    return next((violation.name for violation in result.violations if violation.name not in known), "")
+    return [violation.name for violation in result.violations]

@@ -1,0 +1,23 @@
+"""The definitions that traces store keep their digests, on every version of Python.
+
+If one has to change, raise `SCHEME` too. Otherwise every saved trace would seem to have a changed property.
+"""
+
+import pytest
+
+from quorate.checker.definitions.model import Definitions
+from quorate.checker.definitions.parts import SCHEME, digest_of
+
+from ..compare.sources import CACHE, PRINTER
+from ..native.lowering import load
+
+
+@pytest.mark.parametrize(
+    ("source", "name", "digest"),
+    [(PRINTER, "Office", "2325b19731"), (CACHE, "Cache", "ba9070daac")],
+    ids=["printer", "cache"],
+)
+def test_the_parts_are_those_of_their_scheme(tmp_path, source, name, digest):
+    definitions = Definitions(getattr(load(tmp_path, source), name)())
+    parts = [sorted(definitions.get(key).parts) for key in definitions.keys]
+    assert (SCHEME, digest_of([parts, definitions.list_steps()])) == (1, digest)
