@@ -152,8 +152,9 @@ def _print_diagnostics(case: ReportCase) -> None:
         report_failure(case.found, show_traceback=False)
     for warning in case.warnings:
         print_stderr(fit_terminal(f"warning: {case.name}: {relativise_paths(warning)}", stderr=True))
-    if isinstance(case.found, ChangeReview) and case.found.open:  # its tables are for copying, so no line is wrapped
-        print_stdout("\n".join([f"{case.name}:", *map(printable, case.found.explain()), ""]))
+    if isinstance(case.found, ChangeReview) and case.found.is_weakened:
+        # Its table is for copying, so no line is wrapped.
+        print_stdout("\n".join([f"{case.name} is weakened\n", *map(printable, case.found.explain()), ""]))
     if isinstance(case.found, Result) and case.found.diagnosis:
         print_stdout(fit_terminal(f"{case.name}: {case.found.diagnosis}\n"))
 

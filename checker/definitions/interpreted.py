@@ -30,6 +30,11 @@ _PLAIN = (bool, int, float, str, bytes, tuple, list, set, frozenset, Mapping, En
 _IGNORED = ("annotation", "returns", "decorator_list", "type_comment", "type_params", "ctx", "kind")
 
 
+def is_in_language(member: FunctionType | type) -> bool:
+    """Return whether a function or class is a part of the modelling language, and so of no model."""
+    return str(member.__module__).startswith(_LANGUAGE)
+
+
 def function_name(function: FunctionType) -> str:
     """Return the name of a function that is not compiled."""
     return attribute_name(function.__name__)
@@ -53,13 +58,18 @@ class Members:
             if name in self._declared or any(name in methods_with_role(cls, role) for role in _STEP_ROLES):
                 continue
             for base in cls.__mro__:
-                if name in vars(base) and base is not object and not base.__module__.startswith(_LANGUAGE):
+                if name in vars(base) and base is not object and not is_in_language(base):
                     yield vars(base)[name]
 
     def list_names(self) -> set[str]:
         """Return the names of all members."""
         names = [name for cls in self._classes for name in (*dir(cls), *getattr(cls, "__dataclass_fields__", ()))]
         return set(map(attribute_name, names))
+
+
+def has_assertion(function: FunctionType) -> bool:
+    """Return whether the source of a function has an `assert` statement."""
+    return any(isinstance(node, ast.Assert) for source in _find_definitions(function) for node in ast.walk(source))
 
 
 class SourceEncoder(ValueEncoder):
@@ -140,7 +150,7 @@ class SourceEncoder(ValueEncoder):
 
     def _object(self, value: object) -> object:
         function = _unwrap(value)
-        if isinstance(function, FunctionType) and not str(function.__module__).startswith(_LANGUAGE):
+        if isinstance(function, FunctionType) and not is_in_language(function):
             self.callees.append(function)
             return self.refer(function_name(function))
         if isinstance(value, partial):

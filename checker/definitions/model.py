@@ -18,13 +18,14 @@ from ...models.language.external import is_external
 from ...models.language.fields import StorageClass
 from ...models.language.recovery import RecoveryGoal, RecoveryRole, recovery_goals, recovery_roles
 from ...models.language.temporal import FairnessDeclaration, fairness_settings, temporal_declarations
+from ...models.semantics.domains import IntDomain, SequenceDomain
 from ...models.semantics.properties import Property, properties
 from ...models.semantics.shape import Shape, methods_with_role
 from ...models.semantics.timers.timing import ASSUMPTION
 from ..frontend import compile_model
 from .compiled import ValueEncoder
-from .declarations import list_choices, list_declarations, list_stored_records
-from .interpreted import Members, SourceEncoder, function_name
+from .declarations import list_choices, list_declarations, list_fields, list_stored_records
+from .interpreted import Members, SourceEncoder, function_name, has_assertion, is_in_language
 from .monitors import CompiledCode, constant_part
 from .parts import MARKS, Definition, Part, Role, make_form, make_name, most_names_first, split_name
 
@@ -49,10 +50,32 @@ class Definitions:
         self._builders = dict(self._list_builders())
         self._built: dict[Key, Definition] = {}
 
-    @property
+    @cached_property
     def keys(self) -> list[Key]:
         """The kind and the name of each definition."""
+        self._builders.update(self._list_budgets())
         return list(self._builders)
+
+    def _list_budgets(self) -> list[tuple[Key, Callable[[], Iterable[Part]]]]:
+        """Return the ghost numbers and sequences that nothing reads. All they can do is prune steps at their bound."""
+        if not self._compiled:
+            return []
+        read = {name for key in self._builders for part in self.get(key).parts for name in part.names}
+        budgets: list[tuple[Key, Callable[[], Iterable[Part]]]] = []
+        for cluster, field, _ in list_fields(self.shape):
+            name = make_name("field", cluster, field.name)
+            is_unread_ghost = self.storage.get(name) is StorageClass.GHOST and name not in read
+            is_bounded = isinstance(field.domain, IntDomain | SequenceDomain) and field.domain.bound
+            declared = self.shape.classes.get(cluster, self._model)._declared  # not the copies of a disk or a timer
+            if is_unread_ghost and is_bounded and field.name in declared:
+                budgets.append(
+                    (("ghost budget", ".".join(split_name(name)[1])), partial(self._compiled.list_monitors, [name]))
+                )
+        return budgets
+
+    def digest_protocol(self, step: str) -> str:
+        """Return a digest of what a step does apart from its ghost writes and assertions."""
+        return self._compiled.digest_protocol(step) if self._compiled else ""
 
     def get(self, key: Key) -> Definition:
         """Return a definition. One that the model lacks has no parts."""
@@ -100,6 +123,11 @@ class Definitions:
         if self._compiled:
             for name in self._compiled.list_asserting():
                 yield ("assertion", name), partial(self._compiled.define_assertions, name)
+        else:
+            asserting = [method for _, method in self._list_methods() if has_assertion(method)]
+            for name in dict.fromkeys(method.__name__ for method in asserting):
+                own = [method for method in asserting if method.__name__ == name]
+                yield ("assertion", name), partial(self._interpreted, own)
         if timing := self.shape.timing:
             yield ("assumption", timing.describe(self.shape.protocol.parameters)), tuple
         for _, conditions in fairness_settings(model):
@@ -198,11 +226,16 @@ class Definitions:
     def _list_writers(self, attributes: set[str]) -> Iterator[FunctionType]:
         """Yield the methods that mention one of these ghost fields. Without an IR, each counts as a whole."""
         ghosts = {split_name(name)[1][-1] for name, keeping in self.storage.items() if keeping is StorageClass.GHOST}
-        for cls in (self._model, *self.shape.classes.values()):
+        for cls, method in self._list_methods():
             predicates = [name for role in _PREDICATES for name in methods_with_role(cls, role)]
+            mentioned = {word for code in nested_code(method.__code__) for word in code.co_names}
+            if method.__name__ not in predicates and mentioned & ghosts & attributes:
+                yield method
+
+    def _list_methods(self) -> Iterator[tuple[type, FunctionType]]:
+        """Yield the methods of the protocol and its processes, except those of the language."""
+        for cls in (self._model, *self.shape.classes.values()):
             for name in dir(cls):
                 method = getattr(cls, name, None)
-                if isinstance(method, FunctionType) and name not in predicates:
-                    mentioned = {word for code in nested_code(method.__code__) for word in code.co_names}
-                    if mentioned & ghosts & attributes:
-                        yield method
+                if isinstance(method, FunctionType) and not is_in_language(method):
+                    yield cls, method

@@ -92,13 +92,24 @@ class CompiledCode:
             yield Part(
                 Role.CONTEXT, make_name("step", cluster, source_name(name)), self._form(self.program.functions[name])
             )
-        yield from self._list_helpers(reachable_functions(self.program, *self.program.steps), Role.CONTEXT)
+        yield from self._list_helpers(
+            reachable_functions(self.program, *self.program.steps, *self.program.histories), Role.CONTEXT
+        )
 
     def list_steps(self) -> Iterator[Part]:
         """Yield a part for each step, with a digest of its code that no rename changes."""
         for cluster, name in self._list_step_functions():
             digests = sorted(self._form(function).split()[0] for function in reachable_functions(self.program, name))
             yield Part(Role.CONTEXT, make_name("step", cluster, source_name(name)), "", digest_of(digests))
+
+    def digest_protocol(self, name: str) -> str:
+        """Return a digest of what a step does apart from its monitors. No rename changes it."""
+        forms = []
+        for step in self._steps:
+            if step.name == name:
+                forms += step.list_protocol_forms()
+                forms += [part.test for part in self._list_uses(step.protocol_nodes())]
+        return digest_of([form.split()[0] for form in forms])
 
     def list_names(self) -> Iterator[str]:
         """Yield the names of all functions and their locals."""

@@ -61,6 +61,11 @@ class StepCode:
         """Return the code that the behaviour depends on."""
         return [node for event in self._protocol for node in _nodes_of(event)]
 
+    def list_protocol_forms(self) -> list[str]:
+        """Return the forms of that code, without those of its callees."""
+        forms = [[self._event_form(event, ()), *map(self._test_form, event.tests)] for event in self._protocol]
+        return [form for own in forms for form in own]
+
     def _with_locals(self, events: Iterable[Event], *, only_earlier: bool = False) -> list[Event]:
         """Return these events, and the assignments of the locals that they or their tests read.
 

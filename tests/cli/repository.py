@@ -55,7 +55,7 @@ def save_and_fix(quorate, source, bug):
 
 
 def accept(result):
-    """Add the tables that the gate has printed to the configuration."""
-    lines = [line for line in result.stdout.splitlines() if line.startswith(("[[", "check = ", "what = ", "id = "))]
+    """Add the table that the gate has printed to the configuration."""
+    table = result.stdout[result.stdout.index("[[") :].partition("\n\n")[0]
     with Path("quorate.toml").open("a") as file:
-        file.write("\n".join(["", *lines, ""]))
+        file.write(f"\n{table}\n")

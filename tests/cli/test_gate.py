@@ -193,7 +193,7 @@ def test_the_first_configuration_passes(quorate, folder):
 def test_bad_input_is_a_usage_error(quorate, office):
     expect(quorate("ci", "--compare", "origin/main"), 2, "fetch-depth: 0")
     configure(LAST, f"{LAST}[[weakening]]\nid = 3\n")
-    expect(quorate(*QUICK), 2, "quorate.toml:8", "check, what and id")
+    expect(quorate(*QUICK), 2, "quorate.toml:8", "check, id and the list what")
 
 
 def test_a_model_that_does_not_compile_is_an_error_and_no_weakening(quorate, office):
@@ -210,3 +210,46 @@ def test_every_report_shows_a_weakening(quorate, office):
     assert "[[weakening]]" in Path("report.markdown").read_text()
     (entry,) = json.loads(Path("report.jsonl").read_text())["properties"]
     assert (entry["outcome"], entry["file"], entry["line"]) == ("violated", "quorate.toml", 2)
+
+
+PEERS = """\
+from typing import Annotated
+from quorate.models.language import *
+
+class Peer(External):
+    decided: Annotated[int, Range(0, 1)] = durable(0)
+    asked: bool = ghost(False)
+
+    @action
+    def propose(self) -> None:
+        assert self.decided <= 1
+        self.asked = True
+        self.call("propose")
+
+class Peers(Protocol):
+    peers: Cluster[Peer] = cluster(2)
+    faults = (Crash(),)
+
+    @invariant
+    def validity(self) -> bool:
+        return any(peer.asked for peer in self.peers) or not any(peer.decided for peer in self.peers)
+"""
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "expected"),
+    [
+        ("not any", "not all", "changed property validity"),
+        ("self.asked = True", "self.asked = False", "changed property validity (through propose)"),
+        ("assert self.decided <= 1", "pass", "removed method with assertions propose"),
+        ("(Crash(),)", "()", "only the base allows the fault crash"),
+        ("cluster(2)", "cluster(1)", "lowered peers"),
+        ("decided", "chosen", None),
+    ],
+)
+def test_a_model_of_real_code_is_compared_without_running_that(quorate, folder, old, new, expected):
+    begin(PEERS)
+    Path("quorate.toml").write_text(f"[[check]]\nname = 'real'\nmodel = 'model.py'\nnode = ['{sys.executable}']\n")
+    commit()
+    edit(old, new)
+    expect(quorate(*QUICK), *((1, expected) if expected else (0, "no weakening")))

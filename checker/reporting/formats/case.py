@@ -133,7 +133,7 @@ def _outcome(found: CaseResult) -> CaseOutcome:
         case Replayed():
             return CaseOutcome.VIOLATED if found.shows_violation else CaseOutcome.PASSED
         case ChangeReview():
-            return CaseOutcome.VIOLATED if found.open else CaseOutcome.PASSED
+            return CaseOutcome.VIOLATED if found.is_weakened else CaseOutcome.PASSED
         case Proof():
             return CaseOutcome.of(found.outcome)
         case Result(verdict=Verdict.HOLDS, interrupted=True):  # it skipped searches that could have failed it

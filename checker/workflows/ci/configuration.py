@@ -30,10 +30,10 @@ WEAKENINGS_KEY = "weakening"
 
 
 class Acceptance(NamedTuple):
-    """A `[[weakening]]` table: a person's consent to one weakening of one check."""
+    """A `[[weakening]]` table: a person's consent to the weakenings of one check in one change."""
 
     check: str
-    what: str
+    what: tuple[str, ...]
     id: str
     reason: str = ""
 
@@ -48,9 +48,15 @@ class Configuration:
 
     def format_acceptance(self, acceptance: Acceptance) -> str:
         """Return the table that a person adds to the file."""
-        values = {key: value for key, value in acceptance._asdict().items() if value}
-        lines = [f"{key} = {json.dumps(value, ensure_ascii=False)}" for key, value in values.items()]
-        return "\n".join([f"[[{'.'.join((*CONFIG_FILES[self.file.name], WEAKENINGS_KEY))}]]", *lines])
+        header = f"[[{'.'.join((*CONFIG_FILES[self.file.name], WEAKENINGS_KEY))}]]"
+        items = [f"    {_quote(text)}," for text in acceptance.what]
+        return "\n".join(
+            [header, f"check = {_quote(acceptance.check)}", f'id = "{acceptance.id}"', "what = [", *items, "]"]
+        )
+
+
+def _quote(text: str) -> str:
+    return json.dumps(text, ensure_ascii=False)
 
 
 def load_configuration(folder: Path, *, root: Path | None = None, with_nodes: bool = True) -> Configuration:
@@ -101,10 +107,13 @@ def _parse_acceptances(document: TomlDocument) -> Iterator[Acceptance]:
     tables = document.table.get(WEAKENINGS_KEY, [])
     for table in tables if isinstance(tables, list) else [{}]:
         is_valid = isinstance(table, dict) and {"check", "what", "id"} <= table.keys() <= set(Acceptance._fields)
-        if not is_valid or not all(isinstance(value, str) for value in table.values()):
-            what = f"each {WEAKENINGS_KEY} must be a table with the strings check, what and id, and optionally reason"
-            raise _error(document, ROOT_TABLE, WEAKENINGS_KEY, what, "copy it from the output of quorate ci --compare")
-        yield Acceptance(**table)
+        if is_valid and isinstance(table["what"], list):
+            texts = [table["check"], table["id"], table.get("reason", ""), *table["what"]]
+            if all(isinstance(text, str) for text in texts):
+                yield Acceptance(**{**table, "what": tuple(table["what"])})
+                continue
+        what = f"each {WEAKENINGS_KEY} must be a table with check, id and the list what, and optionally reason"
+        raise _error(document, ROOT_TABLE, WEAKENINGS_KEY, what, "copy it from the output of quorate ci --compare")
 
 
 def _parse_entries(document: TomlDocument, *, with_nodes: bool) -> Iterator[ConfiguredCheck]:

@@ -17,6 +17,7 @@ from ....models.language.protocol import cluster_classes, try_parameters
 from ....traces.show import pluralise
 from ...core import Limits
 from ...definitions.model import Definitions
+from ...definitions.parts import digest_of
 from ...loading.bundled import MUTANT_PREFIX
 from ...loading.importing import importable_from
 from ...loading.model import load
@@ -94,7 +95,7 @@ def _list_invalid(configuration: Configuration) -> Iterator[ReportCase]:
 
 
 class _Reporter:
-    """The acceptances that the change itself has added, and that no weakening has used yet."""
+    """The acceptances that the change itself has added."""
 
     def __init__(self, configuration: Configuration, base: BaseTree) -> None:
         self._configuration, self._base = configuration, base
@@ -107,16 +108,15 @@ class _Reporter:
 
     def report(self, name: str, entry: ConfiguredCheck | None, outcome: _Outcome) -> ReportCase:
         """Return the case for one check."""
-        accepted = {(acceptance.check, acceptance.what, acceptance.id) for acceptance in self._accepted}
-        reports = []
-        for weakening in outcome.weakenings:
-            acceptance = Acceptance(name, weakening.text, weakening.digest)
-            is_accepted = acceptance[:3] in accepted
-            table = self._configuration.format_acceptance(acceptance)
-            reports.append(WeakeningReport(weakening.text, weakening.details, table, is_accepted))
+        weakenings = outcome.weakenings
+        digest = digest_of([weakening.content for weakening in weakenings])
+        acceptance = Acceptance(name, tuple(weakening.text for weakening in weakenings), digest)
+        is_accepted = any(given._replace(reason="") == acceptance for given in self._accepted)
+        table = "" if is_accepted or not weakenings else self._configuration.format_acceptance(acceptance)
+        reports = [WeakeningReport(weakening.text, weakening.details) for weakening in weakenings]
         place = entry.places["name"] if entry else Place(str(self._configuration.file), 1)
         revision = self._base.revision
-        review = ChangeReview(revision, tuple(reports), tuple(outcome.notes), place)
+        review = ChangeReview(revision, tuple(reports), tuple(outcome.notes), place, table)
         command = shlex.join(["quorate", "ci", "--only-kept", "--compare", revision])
         seconds, self._started = time.monotonic() - self._started, time.monotonic()
         return ReportCase(f"{name} against {revision}", command, review, seconds)

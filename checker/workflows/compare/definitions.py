@@ -12,7 +12,7 @@ from .pair import Pair
 from .weakening import Weakening
 
 _CLAIMS = ("property", "recovery goal", "assertion")
-_PREMISES = ("assumption", "constraint", "fault condition")
+_PREMISES = ("assumption", "constraint", "fault condition", "ghost budget")
 
 
 class DefinitionChange(NamedTuple):

@@ -70,7 +70,7 @@ class Lockstep:
     `asymmetric`. `renames` has the candidate's names for those of the base.
 
     Two kinds of divergence show a narrower premise: `lost_faults` has the faults that only the base can take, and
-    `pruned` the first step that only the candidate prunes.
+    `pruned` the steps that only the candidate prunes.
     """
 
     def __init__(
@@ -95,7 +95,7 @@ class Lockstep:
         self.divergences: dict[str, Divergence] = {}
         self.compared: set[str] = set()
         self.lost_faults: dict[str, Divergence] = {}
-        self.pruned: Divergence | None = None
+        self.pruned: dict[str, Divergence] = {}
 
     def run(self) -> Stop:
         """Explore the product and return the reason for stopping early, if any."""
@@ -184,8 +184,8 @@ class Lockstep:
     def _record(self, here: Divergence) -> None:
         """Keep the first divergence of each step, preferring one that no bound prunes."""
         base, candidate = (attempt and attempt.outcome for attempt in here.attempts)
-        if self.pruned is None and isinstance(base, Outcome) and isinstance(candidate, Cut):
-            self.pruned = here
+        if isinstance(base, Outcome) and isinstance(candidate, Cut):
+            self.pruned.setdefault(here.title, here)
         known = self.divergences.get(here.title)
         if known is None or (known.is_pruned and not here.is_pruned):
             self.divergences[here.title] = here

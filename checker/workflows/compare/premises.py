@@ -14,7 +14,7 @@ from ....traces.formatting import format_encoded, format_encoded_step
 from ....traces.show import format_bounds, pluralise
 from ....traces.states import encode_state
 from ....traces.steps import encode_step
-from ...definitions.parts import Renames
+from ...definitions.parts import Renames, make_name
 from .encoding import Encoder
 from .faults import list_lost_faults
 from .limits import list_lower_bounds, list_narrower_limits, list_narrower_network
@@ -39,18 +39,39 @@ def list_narrower_premises(pair: Pair, lockstep: Lockstep | None, *, is_exact: b
     yield from (Weakening(text, declared) for text in (*faults, *raised_faults))
     limits, raised_limits = _find_at_both_bounds(pair, list_narrower_limits)
     is_same = lockstep is not None and lockstep.statistics.complete and not lockstep.divergences
-    if not (is_exact and is_same):
-        shown = _describe_run(lockstep, lockstep.pruned, "only the candidate prunes the last step") if lockstep else ()
-        yield from (Weakening(text, details=shown if text == limits[-1] else ()) for text in limits)
+    pruned = list(_list_pruned_steps(pair, lockstep)) if lockstep else []
+    if not limits:
+        yield from pruned
+    elif not (is_exact and is_same):
+        yield from map(Weakening, limits[:-1])
+        yield Weakening(limits[-1], details=pruned[0].details if pruned else ())
     yield from map(Weakening, raised_limits)
     if lockstep and not faults:
         for title, divergence in lockstep.lost_faults.items():
             details = _describe_run(lockstep, divergence, "only the base can take the last step")
-            content = [part.content for part in pair.candidate.definitions.outline.parts]
             is_action = divergence.attempts[0] is not None and not divergence.attempts[0].step.is_crash
             yield Weakening(
-                f"only the base has the fault {title} in some state", content, details, may_be_fix=is_action
+                f"only the base has the fault {title} in some state", _content_of(pair), details, may_be_fix=is_action
             )
+
+
+def _list_pruned_steps(pair: Pair, lockstep: Lockstep) -> Iterator[Weakening]:
+    """Yield the steps that only the candidate prunes, although the protocol does the same in them.
+
+    A step that has changed may well need a higher bound, as when a fix sends one more message.
+    """
+    old, new = pair.base.definitions, pair.candidate.definitions
+    for title, divergence in lockstep.pruned.items():
+        steps = [attempt.step for attempt in divergence.attempts if attempt]
+        names = [make_name("step", step.process.cluster if step.process else "", step.name) for step in steps]
+        if not steps[0].is_crash and old.digest_protocol(names[0]) == new.digest_protocol(names[1]):
+            details = _describe_run(lockstep, divergence, "only the candidate change prunes the last step")
+            yield Weakening(f"only the candidate change prunes {title} in some state", _content_of(pair), details)
+
+
+def _content_of(pair: Pair) -> object:
+    """Return all of the candidate's code, since a search does not tell which edit is behind what it finds."""
+    return [part.content for part in pair.candidate.definitions.outline.parts]
 
 
 def _describe_fault(fault: Fault) -> list[object]:
@@ -101,10 +122,9 @@ def _describe_fields(system: System, state: State) -> Iterator[str]:
             yield f"  {owner}: {', '.join(values)}"
 
 
-def _describe_run(lockstep: Lockstep, divergence: Divergence | None, title: str) -> tuple[str, ...]:
+def _describe_run(lockstep: Lockstep, divergence: Divergence, title: str) -> tuple[str, ...]:
     """Return the steps of the base that lead to a divergence, and its step there."""
-    if divergence is None or divergence.attempts[0] is None:
-        return ()
+    assert divergence.attempts[0] is not None
     steps = [*(edge.moments[0].step for edge in lockstep.path_to(divergence.state)), divergence.attempts[0].step]
     texts = [format_encoded_step(encode_step(lockstep.systems[0], step)) for step in steps]
     return f"{title}:", *(f"{number:>4}  {text}" for number, text in enumerate(texts))

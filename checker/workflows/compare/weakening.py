@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from ...definitions.parts import digest_of
-
 
 class Weakening(NamedTuple):
     """One such change.
@@ -21,8 +19,3 @@ class Weakening(NamedTuple):
     content: object = None
     details: tuple[str, ...] = ()
     may_be_fix: bool = False
-
-    @property
-    def digest(self) -> str:
-        """A short text that identifies this change on every machine."""
-        return digest_of([self.text, self.content])

@@ -2,10 +2,10 @@
 
 import pytest
 
+from ..compare.pairs import edited, review, weakenings
+from ..compare.sources import ANSWERS_ONCE, CACHE, FORGETS, GUESSES, PRINTER, REPRINTS
 from ..native.lowering import load
 from ..traces.faulty_toys import AtomicVoter, CarefulVoter, Votes
-from .pairs import edited, review, weakenings
-from .sources import ANSWERS_ONCE, CACHE, FORGETS, GUESSES, PRINTER, REPRINTS
 
 COUNTER = """\
 from __future__ import annotations
@@ -157,6 +157,35 @@ def test_an_action_that_is_marked_as_a_failure_is_a_fault(tmp_path):
         PRINTER, "    def note", "    @failure\n    @action\n    def jam(self) -> None:\n        pass\n\n    def note"
     )
     assert weakenings(*models(tmp_path, base, PRINTER)) == ["only the base has the fault printers.jam in some state"]
+
+
+COUNTS = (
+    "    tray:",
+    "    tries: Ticket = ghost(0)\n    tray:",
+    "        self.broadcast(Submit",
+    "        self.tries += 1\n        self.broadcast(Submit",
+)
+READS_THE_COUNT = (
+    "    def has_work",
+    "    @invariant\n    def is_counted(self) -> bool:\n        return all(desk.tries >= 0 for desk in self.desks)\n\n"
+    "    def has_work",
+)
+
+
+def test_a_ghost_field_that_prunes_steps_is_a_premise(tmp_path):
+    budgeted = edited(PRINTER, *COUNTS)
+    assert weakenings(*models(tmp_path, PRINTER, budgeted), states=1) == ["added ghost budget desks.tries"]
+    (found,) = weakenings(*models(tmp_path, budgeted, edited(budgeted, "tries += 1", "tries += 2")), states=1)
+    assert found.startswith("changed ghost budget desks.tries")
+    assert weakenings(*models(tmp_path, budgeted, PRINTER)) == []
+
+
+def test_a_new_property_may_bring_a_ghost_field_that_prunes_nothing(tmp_path):
+    counted = edited(PRINTER, *COUNTS, *READS_THE_COUNT)
+    assert "only the candidate change prunes desks.resubmit in some state" in weakenings(
+        *models(tmp_path, PRINTER, counted)
+    )
+    assert weakenings(*models(tmp_path, PRINTER, edited(counted, "tries += 1", "tries = self.sent_up_to"))) == []
 
 
 def test_a_monitor_must_not_move_into_another_branch(tmp_path):
