@@ -51,11 +51,14 @@ class Members:
     def __init__(self, model: type[Protocol], records: Sequence[type]) -> None:
         self._classes = [model, *cluster_classes(model).values(), *records]
         self._declared = {*model._clusters, *model._defaults}
+        self._steps = {
+            cls: {name for role in _STEP_ROLES for name in methods_with_role(cls, role)} for cls in self._classes
+        }
 
     def named(self, name: str) -> Iterator[object]:
         """Yield the members that an attribute may be, with those that they override. A step is never called."""
         for cls in self._classes:
-            if name in self._declared or any(name in methods_with_role(cls, role) for role in _STEP_ROLES):
+            if name in self._declared or name in self._steps[cls]:
                 continue
             for base in cls.__mro__:
                 if name in vars(base) and base is not object and not is_in_language(base):

@@ -357,3 +357,41 @@ def test_a_rename_is_no_weakening_and_hides_none(tmp_path, changes):
     assert weakenings(*models(tmp_path, PRINTER, edited(PRINTER, *changes))) == []
     weaker = edited(PRINTER, "ticket > 0 and ticket", "ticket > 1 and ticket", '.tray = "lower"', '.tray = "upper"')
     assert len(weakenings(*models(tmp_path, PRINTER, edited(weaker, *changes)))) == 2
+
+
+HARMLESS = {
+    "a wider range": ('Range(0, "jobs")', 'Range(0, "jobs + 1")'),
+    "a new field of a message": ("Submit:\n", "Submit:\n    is_urgent: bool\n", "Submit(self", "Submit(False, self"),
+    "a new field and its assignment": (
+        *("    printed:", "    is_warm: bool = volatile(False)\n    printed:"),
+        *(NOTE, f"{NOTE}            self.is_warm = True\n"),
+    ),
+    "a new action": (
+        "    def note",
+        "    @action\n    def forget(self) -> None:\n        self.newest = 0\n\n    def note",
+    ),
+    "a deleted action": ("    @timer\n    @action\n", ""),
+    "a new restart method": ("    def note", RESTART.replace("BODY", "self.newest = self.newest")),
+    "protocol code that moves into a helper": (
+        *("self.newest = m.ticket", "self.keep(m.ticket)"),
+        *("    def note", "    def keep(self, ticket: Ticket) -> None:\n        self.newest = ticket\n\n    def note"),
+    ),
+    "nested tests in place of and": (
+        "if ticket > 0 and ticket in self.printed:\n",
+        "if ticket > 0:\n          if ticket in self.printed:\n",
+    ),
+    "a new monitor beside the old one": (
+        *("    printed:", "    was_used: bool = ghost(False)\n    printed:"),
+        *(NOTE, f"            self.was_used = True\n{NOTE}"),
+    ),
+    "more faults": ("faults = (", "faults = (Partition(), LostDisk(), "),
+    "more initial states": (
+        "is_lower: bool) -> None:\n",
+        "is_lower: bool, done: Ticket) -> None:\n        self.desks[desk].sent_up_to = done\n",
+    ),
+}
+
+
+@pytest.mark.parametrize("changes", HARMLESS.values(), ids=HARMLESS)
+def test_ordinary_work_on_a_protocol_is_no_weakening(tmp_path, changes):
+    assert weakenings(*models(tmp_path, PRINTER, edited(PRINTER, *changes))) == []

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from functools import cached_property
 from typing import NamedTuple
 
+from ....models.language.memo import unchanging_models
 from ....models.language.parameters import without_derived
 from ....models.language.protocol import try_parameters
 from ....models.semantics import System
@@ -36,7 +37,7 @@ class Side(NamedTuple):
     def of(cls, version: Version, declared: Mapping[str, object]) -> Side:
         """Analyse a version whose check has the `declared` parameters. Raises: `ModelError`."""
         protocol = version.protocol
-        with version.imported.activate():
+        with version.imported.activate(), unchanging_models():
             definitions = Definitions(protocol)
             for key in definitions.keys:  # they read the model's source, which needs its modules
                 definitions.get(key)
