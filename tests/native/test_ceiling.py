@@ -8,6 +8,7 @@ from typing import Annotated
 import pytest
 
 from quorate.checker.core import Options, WalkOptions
+from quorate.checker.core.ceiling import Ceiling
 from quorate.checker.engines.native import tiering
 from quorate.checker.engines.native.engine import NativeWalker
 from quorate.checker.engines.reference import Walker
@@ -188,6 +189,17 @@ def test_spans_cover_the_planned_bounds_of_the_same_size():
     assert ceiling.spans(Everything().parameters) == {"entries": (0, 2), "terms": (0, 3)}
     assert ceiling.spans(Everything(terms=4).parameters) == ceiling.spans(Everything(terms=5).parameters)
     assert ceiling.spans(Everything(nodes=4).parameters) == {}
+
+
+def test_an_unplanned_size_may_borrow_the_spans_of_the_others():
+    planned = [Everything(terms=3).parameters, Everything(entries=2).parameters]
+    ceiling = Ceiling(compile_once(Everything()), planned, borrows=True)
+    larger = Everything(nodes=3)
+    assert ceiling.spans(larger.parameters) == ceiling.spans(Everything().parameters) != {}
+    harness = RoomyHarness(larger, ceiling)
+    for state in harness.reached(10):
+        harness.check(state)
+    assert harness.compared
 
 
 @pytest.mark.parametrize("model", [Falling, Structural])

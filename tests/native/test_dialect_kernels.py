@@ -115,6 +115,17 @@ MEANINGS: list[tuple[str, int, int, int]] = [
 ]
 
 
+@pytest.mark.parametrize("divisor", [3, 7, 641, (1 << 16) + 1, (1 << 30) + 1, (1 << 31) - 1, (1 << 31) + 1])
+def test_a_division_by_a_constant_is_exact_around_the_limit_of_its_multiplication(divisor: int) -> None:
+    text = f"def f(a: Word) -> Word:\n    return udiv(a, {divisor})\n"
+    text += f"def g(a: Word) -> Word:\n    return urem(a, {divisor})"
+    code = compile_module(text, {}, {}, ["f", "g"])
+    limit = 1 << 31
+    for multiple in (1, divisor, max(limit // divisor, 1) * divisor, limit, HIGHEST - 1):
+        for a in (multiple - 1, multiple, multiple + 1):
+            assert (code.function("f", 1)(a), code.function("g", 1)(a)) == divmod(a, divisor)
+
+
 @pytest.mark.parametrize(("expression", "a", "b", "expected"), MEANINGS)
 def test_expressions_handle_edge_values(expression: str, a: int, b: int, expected: int) -> None:
     text = f"def f(a: Word, b: Word) -> Word:\n    return {expression}"

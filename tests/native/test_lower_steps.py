@@ -239,12 +239,14 @@ MESSAGE_QUERIES = {
             or any(s in before.under_way(Ping) for s in self.under_way(Ping) if s.message.number == 2))""",
 }
 
+QUEUE_QUERIES = MESSAGE_QUERIES | {"behind": "len(self.under_way(Ping, skip=1)) != len(self.under_way(Pong, skip=2))"}
+
 
 def build_protocol(
     folder: Path, network: str, faults: str, asked: str, wide: bool = False, restart: bool = False
 ) -> Protocol:
     text = HEAD + MODEL.replace("NETWORK", network).replace("(FAULTS)", f"({faults})").replace(
-        "ASKED", MESSAGE_QUERIES[asked]
+        "ASKED", QUEUE_QUERIES[asked]
     )
     text = text.replace("PAYLOAD", "spare: tuple[Small, Small, Small, Small] = (0, 0, 0, 0)" if wide else "")
     text = text.replace("RESTART", RESTART if restart else "").replace("BOSSES", BOSSES if restart else "")

@@ -10,6 +10,8 @@ import pytest
 
 from quorate.checker import Verdict, check, simulate
 from quorate.checker.engines.native.engine.walk_layout import FAMILY
+from quorate.checker.engines.native.layout.network import PooledFifoLayout
+from quorate.checker.engines.native.lower.code import Code, lower_model
 from quorate.models.language import (
     Bag,
     Cluster,
@@ -33,7 +35,7 @@ from quorate.models.zab import Zab
 from ..zoo import ZOO
 from ..zoo.registry import ZooEntry
 from .lowering import LoweringHarness
-from .test_lower_steps import FAULTS, NETWORKS, build_protocol
+from .test_lower_steps import FAULTS, NETWORKS, QUEUE_QUERIES, build_protocol
 
 
 def compare_steps(protocol: Protocol, length: int) -> None:
@@ -51,6 +53,33 @@ def test_moves_give_the_reference_steps_in_the_zoo(shown: ZooEntry) -> None:
 @pytest.mark.parametrize("number", range(len(NETWORKS)))
 def test_moves_give_the_reference_steps_on_every_network(tmp_path: Path, number: int) -> None:
     compare_steps(build_protocol(tmp_path, NETWORKS[number], FAULTS[number % len(FAULTS)], "under way"), 30)
+
+
+class PoolingHarness(LoweringHarness):
+    def _lower(self, slots: int, walks: bool) -> Code:
+        return lower_model(self.program, self.system, self.evaluator, slots=slots, walks=walks, may_pool=True)
+
+
+def compare_pooled_steps(protocol: Protocol, length: int, slots: int = 16) -> PoolingHarness:
+    harness = PoolingHarness(protocol, slots, walks=True)
+    assert isinstance(harness.code.packing.layout.network, PooledFifoLayout)
+    for state in (*harness.reached(3), *harness.walk(Random(0), length)):
+        harness.check(state)
+        assert not harness.fits(state) or harness.code.decode(harness.code.encode(state)) == state
+    assert harness.compared
+    return harness
+
+
+@pytest.mark.parametrize(("number", "asked"), list(enumerate(QUEUE_QUERIES)))
+@pytest.mark.parametrize("disconnects", [False, True])
+def test_queues_that_share_slots_give_the_reference_steps(
+    tmp_path: Path, number: int, asked: str, disconnects: bool
+) -> None:
+    compare_pooled_steps(build_protocol(tmp_path, "Fifo()", FAULTS[number + 1], asked, restart=disconnects), 40)
+
+
+def test_a_full_pool_is_left_to_the_reference_engine(tmp_path: Path) -> None:
+    assert compare_pooled_steps(build_protocol(tmp_path, "Fifo()", "", "plain"), 40, slots=1).asked
 
 
 @pytest.mark.parametrize("protocol", [Raft(entries=2, requests=2, crashes=1, messages=4), Zab()], ids=["raft", "zab"])

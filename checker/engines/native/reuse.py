@@ -75,7 +75,14 @@ def lowered(
 
 
 def shared_code(
-    program: ir.Program, system: System, options: Options, recipe: object, slots: int, lower: Callable[[System], Code]
+    program: ir.Program,
+    system: System,
+    options: Options,
+    recipe: object,
+    slots: int,
+    lower: Callable[[System], Code],
+    *,
+    may_pool: bool = False,
 ) -> Code:
     """Apply `lowered` to code with a packed state, whose packing is rebuilt instead of stored."""
 
@@ -83,7 +90,7 @@ def shared_code(
         return {name: part for name, part in vars(lower(target)).items() if name != "packing"}
 
     parts, target, bounds = lowered(program, system, options, recipe, portable)
-    code = Code(**parts, packing=Packing(StateLayout(target, program, slots)))
+    code = Code(**parts, packing=Packing(StateLayout(target, program, slots, may_pool=may_pool)))
     return replace(code, tables={**code.tables, **bounds})
 
 

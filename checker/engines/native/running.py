@@ -130,11 +130,13 @@ def compile_native(
 
 def _model_code(program: ir.Program, problem: Problem, options: Options, slots: int, walks: bool) -> Code:
     evaluator, symmetry, reduction = problem.evaluator, problem.symmetry, problem.reduction
+    may_pool = walks and options.ceiling is not None and options.is_target is None
     variant = {
         "walks": walks,
         "isolated": not options.sharded,
         "brief": options.ceiling is not None,
         "prunes_overflow": walks and options.focus.prunes_overflow,
+        "may_pool": may_pool,
     }
 
     def lower(system: System) -> Code:
@@ -152,4 +154,4 @@ def _model_code(program: ir.Program, problem: Problem, options: Options, slots: 
         options.hash_seed,
         variant,
     )
-    return shared_code(program, problem.system, options, recipe, slots, lower)
+    return shared_code(program, problem.system, options, recipe, slots, lower, may_pool=may_pool)

@@ -19,6 +19,29 @@ declare void @llvm.memcpy.p0.p0.i64(ptr, ptr, i64, i1)
 """
 CELL = 8  # bytes
 
+SMALL_BITS = 31
+"""The bits of a dividend up to which a multiplication and a shift give the exact quotient."""
+
+DIVISIONS = f"""\
+define internal i64 @quorate.udiv(i64 %x, i64 %divisor, i64 %factor, i64 %shift) nounwind alwaysinline {{
+%is_small = icmp ult i64 %x, {1 << SMALL_BITS}
+br i1 %is_small, label %small, label %large
+small:
+%product = mul i64 %x, %factor
+%fast = lshr i64 %product, %shift
+ret i64 %fast
+large:
+%slow = udiv i64 %x, %divisor
+ret i64 %slow
+}}
+define internal i64 @quorate.urem(i64 %x, i64 %divisor, i64 %factor, i64 %shift) nounwind alwaysinline {{
+%quotient = call i64 @quorate.udiv(i64 %x, i64 %divisor, i64 %factor, i64 %shift)
+%whole = mul i64 %quotient, %divisor
+%rest = sub i64 %x, %whole
+ret i64 %rest
+}}
+"""
+
 Call = Callable[[FunctionBuilder, ast.Call], str]
 
 
@@ -42,6 +65,21 @@ def _address(b: FunctionBuilder, node: ast.Call, more: int) -> list[str]:
     if len(node.args) != 2 + more:
         raise b.illegal(node, f"expected {2 + more} arguments, got {len(node.args)}")
     return [lower_offset(b, node, node.args[:2]), *(b.value(arg) for arg in node.args[2:])]
+
+
+def _division(operation: str) -> Call:
+    """Return the rule for `udiv` or `urem`. Baseline code would use the slow instruction even for a constant."""
+
+    def lower(b: FunctionBuilder, node: ast.Call) -> str:
+        x, divisor = _words(b, node, 2)
+        number = int(divisor) if divisor.isdigit() else 0
+        if number.bit_count() < 2 or number >= 1 << SMALL_BITS:
+            return b.emit(f"{operation} i64 {x}, {divisor}")
+        shift = SMALL_BITS + number.bit_length()
+        factor = (1 << shift) // number + 1
+        return b.emit(f"call i64 @quorate.{operation}(i64 {x}, i64 {number}, i64 {factor}, i64 {shift})")
+
+    return lower
 
 
 def _wrap(b: FunctionBuilder, node: ast.Call) -> str:
@@ -122,8 +160,8 @@ CALLS: Mapping[str, Call] = {
     "popcount": _pattern(1, "call i64 @llvm.ctpop.i64(i64 {})"),
     "ctz": _pattern(1, "call i64 @llvm.cttz.i64(i64 {}, i1 false)"),
     "clz": _pattern(1, "call i64 @llvm.ctlz.i64(i64 {}, i1 false)"),
-    "udiv": _pattern(2, "udiv i64 {}, {}"),
-    "urem": _pattern(2, "urem i64 {}, {}"),
+    "udiv": _division("udiv"),
+    "urem": _division("urem"),
     "meter_reading": _pattern(0, f"load i64, ptr @{METER}"),
     "prefetch": _prefetch,
     "load": _load,

@@ -11,7 +11,7 @@ from .backend import Optimise
 from .cache import Cache, key_of
 from .llvm import compile_ir
 from .machine import MachineCode
-from .module import BOUNDS, lower
+from .module import BOUNDS, lower, without_unused
 from .parts import bundle, split_module
 
 Constants = Mapping[str, int]
@@ -108,4 +108,5 @@ class Build:
 
     @cached_property
     def _module(self) -> str:
-        return lower(*self._given)
+        text, constants, tables, exports = self._given
+        return lower(without_unused(text, exports), constants, tables, exports)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import linecache
 import textwrap
 from collections.abc import Callable
+from functools import cache
 from itertools import takewhile
 from types import FunctionType
 from typing import NamedTuple
@@ -38,6 +39,7 @@ def collect_globals(*kernels: Callable[..., int]) -> KernelGlobals:
     )
 
 
+@cache
 def _source(function: Callable[..., int]) -> str:
     if function not in KERNELS:
         raise IllegalKernel(f"{function!r} is not marked @kernel")

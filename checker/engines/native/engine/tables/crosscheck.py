@@ -35,6 +35,10 @@ FIRST_STATES = 4
 """The number of states that a thread compares in full before it leaves gaps, which grow by the factor GAPS."""
 GAPS = 6
 
+BRIEF_SKIPPED_STATES, BRIEF_STRIDE = 6, 8
+"""A search at raised bounds begins like the initial one. It leaves out this many states, and compares one move in so
+many. It is charged for all of them, so that a check covers the same."""
+
 _MAX_IMAGES = 12
 """The number of tied orders of an orbit above which the reference engine canonicalises a state too slowly."""
 
@@ -63,7 +67,7 @@ def check_move(
         _require_equal(f"what {chosen.step.title} sends", (count, sorted(codes)), (found, sorted(others)), fields)
 
 
-def check_random_moves(tables: LocalTables, caller: Caller, worker: Region) -> None:
+def check_random_moves(tables: LocalTables, caller: Caller, worker: Region, stride: int = 1) -> None:
     """Compare random moves of the analysed processes, and what the classes of their messages predict."""
     random, memory = Random(0), tables.content
     for process, analysed in tables.analysed.items():
@@ -71,7 +75,11 @@ def check_random_moves(tables: LocalTables, caller: Caller, worker: Region) -> N
         for turn, local in enumerate(random.choices(analysed, k=min(RANDOM_MOVES, len(analysed) * len(inbox + own)))):
             column = random.randrange(len(inbox)) if inbox and (turn % 3 or not own) else None
             move = (random.choice(own).number, 0) if column is None else (-1, memory[inbox[column] + cells.PAYLOAD])
-            check_move(tables, memory, worker, local, *move, caller.call("run_locally", worker.address, local, *move))
+            status = caller.call("run_locally", worker.address, local, *move)
+            if turn % stride:
+                charge(STEP_SECONDS)
+                continue
+            check_move(tables, memory, worker, local, *move, status)
             _check_classes(tables, local, column, *tables.run(memory, local, *move))
 
 
@@ -129,7 +137,8 @@ def _with_budgets(state: State, changes: list[int], sign: int) -> State:
 class SearchCheck:
     """Compares the first step that takes each branch, and all steps of ever rarer states."""
 
-    def __init__(self, model: TableModel, memory: Cells, shared_moves: list[Move]) -> None:
+    def __init__(self, model: TableModel, memory: Cells, shared_moves: list[Move], skipped: int = 0) -> None:
+        self._skipped = skipped
         self._model = model
         self._memory = memory
         self._shared_moves = shared_moves
@@ -140,6 +149,8 @@ class SearchCheck:
         """Compare the step that a worker has just taken from its message set `number`."""
         model, memory, status = self._model, self._memory, worker.cells[cells.STEP_STATUS]
         charge(2 * STEP_SECONDS)
+        if not worker.cells[cells.IS_NEW_BRANCH] and self._samples[worker.address] < self._skipped:
+            return
         before = model.worker_view(memory, worker.cells, number, process)
         step, move = self._step_of(worker, process, origin)
         row = memory[move + cells.FAULT] if move else -1
@@ -249,8 +260,15 @@ class SearchCheck:
 
     def state(self, worker: Region, *_: int) -> int:
         """Check that a sampled expansion missed no step or violation. Return the number of states to skip."""
+        taken = self._taken.pop(worker.address, set())
+        if self._samples[worker.address] >= self._skipped:
+            self._check_expansion(worker, taken)
+        self._samples[worker.address] += 1
+        return int(GAPS ** (self._samples[worker.address] - FIRST_STATES + 1)) - 1
+
+    def _check_expansion(self, worker: Region, taken: Collection[Step]) -> None:
         model, memory = self._model, self._memory
-        state, taken = model.worker_state(memory, worker.cells, 0), self._taken.pop(worker.address, set())
+        state = model.worker_state(memory, worker.cells, 0)
         for view, step, _tried in model.worker_steps(memory, worker.cells, 0):
             if step not in taken and not self._is_covered(view, step):
                 _require_equal(step.title, "enabled", "disabled", view)
@@ -263,8 +281,6 @@ class SearchCheck:
             orders = (islice(orbit.orders(state), _MAX_IMAGES, None) for orbit in model.symmetry.orbits)
             if all(next(tied, None) is None for tied in orders):
                 model.symmetry.check(state, model.evaluator)
-        self._samples[worker.address] += 1
-        return int(GAPS ** (self._samples[worker.address] - FIRST_STATES + 1)) - 1
 
     def _is_covered(self, state: State, step: Step) -> bool:
         """Return whether a step is an interrupted one that the search may skip."""

@@ -11,7 +11,7 @@ from ......models.language import Bag, Fifo
 from ..... import ir
 from ...layout.bitsets import make_bit_set
 from ...layout.envelopes import EnvelopeBlock, EnvelopeCodec
-from ...layout.network import BitStore, FifoLayout, SlotStore
+from ...layout.network import BitStore, FifoLayout, PooledFifoLayout, SlotStore
 from ...layout.reps import CELL_BITS, Scalar, enumerate_values
 from ..kernel.cells import (
     Cell,
@@ -47,7 +47,7 @@ def capacity(context: Context) -> tuple[Cell, str] | None:
     return context.limit(network.capacity, most), name or "capacity"
 
 
-Store = BitStore | SlotStore | FifoLayout
+Store = BitStore | SlotStore | FifoLayout | PooledFifoLayout
 
 
 def sent_messages(f: InlineFrame, state: Cell, sent: ir.SentT) -> Value:
@@ -96,6 +96,8 @@ def _visit(f: InlineFrame, state: Cell, store: Store, kind: int, body: Body, sto
             _visit_bits(f, state, store, kind, body, stop)
         case FifoLayout():
             _visit_queues(f, state, store, kind, body, stop, skip)
+        case PooledFifoLayout():
+            _visit_pool(f, state, store, kind, body, stop, skip)
 
 
 def visit_messages(f: InlineFrame, state: Cell, store: Store, kind: int, body: Body) -> None:
@@ -129,7 +131,29 @@ def _visit_queues(f: InlineFrame, state: Cell, store: FifoLayout, kind: int, bod
         emit_break_if(f, stop)
 
 
-def _occurs_earlier(f: InlineFrame, queue: str, first: int, position: str, code: Cell) -> str:
+def _visit_pool(
+    f: InlineFrame, state: Cell, store: PooledFifoLayout, kind: int, body: Body, stop: str, skip: int
+) -> None:
+    pool, position = f.writer.variable(add(state, store.base)), f.writer.fresh("i")
+    first, last = f.writer.variable(0), f.writer.variable(-1)
+    with f.writer.nest(f"for {position} in range(m[{pool}]):"):
+        code = f.writer.let(load("m", add(add(pool, 1), position)))
+        with f.writer.nest(f"if {code} > {last}:"):
+            f.writer.set(first, add(position, skip))
+            f.writer.set(last, last_of_channel(store, code))
+        with f.writer.nest(f"if {position} >= {first} and {eq(decode_kind(f.context, code), kind)}:"):
+            known = _occurs_earlier(f, pool, first, position, code)
+            with f.writer.nest(f"if {known} == 0:"):
+                body(_decode_envelope(f, code, kind))
+        emit_break_if(f, stop)
+
+
+def last_of_channel(network: PooledFifoLayout, code: Cell) -> Cell:
+    """Build the highest code with the same sender and receiver."""
+    return add(multiply(udiv(code, network.span), network.span), network.span - 1)
+
+
+def _occurs_earlier(f: InlineFrame, queue: str, first: Cell, position: str, code: Cell) -> str:
     """Emit a test that the same message occurs earlier in the queue, from index `first`."""
     known, earlier = f.writer.variable(0), f.writer.fresh("j")
     with (

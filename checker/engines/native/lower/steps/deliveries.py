@@ -13,14 +13,22 @@ from ..... import ir
 from .....ir.cuts import CutStep
 from ...layout.envelopes import EnvelopeBlock
 from ...layout.faults import PartitionLayout
-from ...layout.network import BagLayout, BitStore, FifoLayout, SetLayout, SlotStore
+from ...layout.network import BagLayout, BitStore, FifoLayout, PooledFifoLayout, SetLayout, SlotStore
 from ...layout.pack import Packing
 from ...layout.reps import CELL_BITS
 from ..errors import NotNative
 from ..kernel.cells import Cell, add, bit_and, bit_or, call, eq, load, multiply, sub
 from ..kernel.context import Context
 from ..methods.kernels import new_frame, new_kernel
-from ..operations.messages import code_table, decode_endpoints, decode_kind, decode_message, each_cell, visit_blocks
+from ..operations.messages import (
+    code_table,
+    decode_endpoints,
+    decode_kind,
+    decode_message,
+    each_cell,
+    last_of_channel,
+    visit_blocks,
+)
 from ..status import DONE
 from .actions import FORGED, StepKernel, lower_handler
 from .faults import FaultSteps, ProcessStep
@@ -69,6 +77,9 @@ class NetworkSteps(FaultSteps):
                 with writer.nest(f"if m[{ends.count}] != 0:"):
                     self._delivery(f"m[{ends.first}]", str(channel))
             return 2 * len(network.channels)
+        if isinstance(network, PooledFifoLayout):
+            self._heads(network)
+            return 2 * len(network.envelopes.channels)
         assert isinstance(network, BagLayout | SetLayout)
         if isinstance(network.posted, SlotStore):
             self._slots(network.posted)
@@ -91,6 +102,15 @@ class NetworkSteps(FaultSteps):
             writer.emit(f"code = m[{add('k', store.first)}]")
             with writer.nest("if code != last:"):
                 writer.emit("last = code")
+                self._delivery("code", "k")
+
+    def _heads(self, network: PooledFifoLayout) -> None:
+        writer = self._f.writer
+        writer.emit("last = -1")
+        with writer.nest(f"for k in range(m[{network.pool.count}]):"):
+            writer.emit(f"code = m[{add('k', network.pool.first)}]")
+            with writer.nest("if code > last:"):
+                writer.emit(f"last = {last_of_channel(network, 'code')}")
                 self._delivery("code", "k")
 
     def _bits(self, store: BitStore) -> None:

@@ -36,7 +36,7 @@ from ...contract import (
     SENDER_AT,
 )
 from ...layout.faults import CrashLayout, FaultLayout, PartitionLayout
-from ...layout.network import BagLayout, BitStore, FifoLayout, SetLayout, SlotStore
+from ...layout.network import BagLayout, BitStore, FifoLayout, PooledFifoLayout, SetLayout, SlotStore
 from ...layout.pack import Packing
 from ..changes import change_kernel, field_cells
 from ..digests import FIELD_BITS, digest_kernel
@@ -337,6 +337,8 @@ class MoveBuilder(StepBuilder):
         if not context.layout.envelopes.blocks:
             return
         store = network.posted if isinstance(network, BagLayout | SetLayout) else network
+        if isinstance(network, PooledFifoLayout):
+            store = network.pool
         table, cells = "", list[int]()
         if isinstance(store, BitStore):
             table = block_codes(context, self._handled_blocks()) if store.envelopes.shares_bits else code_table(context)
