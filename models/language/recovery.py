@@ -143,17 +143,17 @@ def _bind_goals(cls: type) -> Iterator[RecoveryGoal]:
 def recovery_functions(classes: Sequence[type]) -> list[FunctionType]:
     """Return the goals and retransmissions of a protocol and its processes, and the functions that they may call."""
     resends = [getattr(cls, name) for cls in classes for name in retransmissions_of(cls)]
-    return _with_callees(
+    return with_callees(
         [*resends, *(part for cls in classes for goal in _bind_goals(cls) for part in goal.parts)], classes
     )
 
 
 def goal_functions(goal: RecoveryGoal, protocol: type) -> list[FunctionType]:
     """Return the functions that define a goal, apart from the methods of processes."""
-    return _with_callees(goal.parts, [protocol])
+    return with_callees(goal.parts, [protocol])
 
 
-def _with_callees(roots: Iterable[object], classes: Sequence[type]) -> list[FunctionType]:
+def with_callees(roots: Iterable[object], classes: Sequence[type]) -> list[FunctionType]:
     """Follow names through the given classes and each function's module. The code is not compiled, so has no IR."""
     functions, names = [root for root in roots if isinstance(root, FunctionType)], set[str]()
     for function in functions:  # grows while it is read

@@ -5,7 +5,7 @@ import pytest
 from quorate.checker import check
 from quorate.checker.core.results.fault_model import describe_faults
 from quorate.checker.reporting import brief, result_json, text
-from quorate.models.language import Cluster, Crash, Process, Protocol, action, cluster, durable, sync
+from quorate.models.language import Cluster, Crash, Fifo, Process, Protocol, action, cluster, durable, restart, sync
 from quorate.models.raft import Raft
 from quorate.models.semantics import System
 
@@ -38,6 +38,23 @@ class Library(Protocol):
     faults = (Crash("of_archivists", of=Archivist), Crash("of_readers", of=Reader))
 
 
+class Resetting(Reader):
+    def hang_up(self) -> None:
+        for peer in self.peers:
+            self.disconnect(peer)
+
+    @restart
+    def reconnect(self) -> None:
+        self.hang_up()
+
+
+class Stream(Protocol):
+    readers: Cluster[Reader] = cluster(2)
+    crashes: int = 1
+    network = Fifo()
+    faults = (Crash("crashes"),)
+
+
 @pytest.mark.parametrize(
     ("system", "expected"),
     [
@@ -48,6 +65,10 @@ class Library(Protocol):
         (lambda: System(RestoredVotes()), ["from a backup", "only where is_cold", "not checked"]),
         (lambda: System(RestoredVotes(), ["backup"]), ["not checked"]),
         (lambda: System(Echoes(f=0)), []),
+        (lambda: System(Stream()), ["a crash loses no queued message"]),
+        (lambda: System(Stream(crashes=0)), []),
+        (lambda: System(Stream.with_process(Resetting)()), []),
+        (lambda: System(Stream.with_network(Fifo(loses=True))()), []),
         (lambda: System(Library()), ["sync points: not checked"]),
         (lambda: System(Library(of_readers=1)), ["sync points: not checked"]),
         (

@@ -4,10 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 
-from ....models.language import Byzantine, Crash, RestoredDisk
+from ....models.language import Byzantine, Crash, Fifo, RestoredDisk
+from ....models.language.aliases import nested_code
 from ....models.language.arithmetic import evaluate_bound
 from ....models.language.faults import Fault
+from ....models.language.recovery import with_callees
 from ....models.semantics import Kind, System
+from ....models.semantics.shape import ProcessShape
 from .coverage import ANY, Parameters
 
 
@@ -36,7 +39,7 @@ def fault_titles(system: System) -> Iterator[str]:
 
 
 def describe_faults(system: System, searched: Sequence[Parameters] = ()) -> Iterator[str]:
-    """Yield what the searches cover of Byzantine processes, sync points, backups and conditions on faults.
+    """Yield what the searches cover of Byzantine processes, sync points, backups, queues and conditions on faults.
 
     Bounds appear by name, because a result's parameters may change after its search.
     """
@@ -51,6 +54,24 @@ def describe_faults(system: System, searched: Sequence[Parameters] = ()) -> Iter
         if isinstance(fault, Crash) and fault.condition:
             yield f"{fault.title}: only where {fault.condition} is true"
     yield from _describe_syncs(system, faults)
+    yield from _describe_queues(system, faults)
+
+
+def _describe_queues(system: System, faults: Sequence[Fault]) -> Iterator[str]:
+    """Yield that a crash leaves the queues as they are, unless the model resets them as TCP would."""
+    network = type(system.protocol).network
+    if not isinstance(network, Fifo) or network.loses or system.nodes:
+        return
+    restarting = [fault for fault in faults if isinstance(fault, Crash) and not fault.stays_down]
+    clusters = dict.fromkeys(ref.cluster for fault in restarting for ref in system.shape.members(fault.of))
+    if kept := [cluster for cluster in clusters if not _resets_queues(system.shape.shapes[cluster])]:
+        only = "" if len(kept) == len(system.shape.classes) else f" of {' and '.join(kept)}"
+        yield f"queues: a crash{only} loses no queued message; call disconnect in @restart to model a reset"
+
+
+def _resets_queues(process: ProcessShape) -> bool:
+    functions = with_callees([getattr(process.cls, process.restart)], [process.cls]) if process.restart else []
+    return any("disconnect" in code.co_names for function in functions for code in nested_code(function.__code__))
 
 
 def _describe_syncs(system: System, faults: Sequence[Fault]) -> Iterator[str]:
