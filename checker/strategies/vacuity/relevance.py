@@ -179,6 +179,10 @@ class Relevance:
         except PropertyFailed:
             return False
 
+    def _is_constant(self, witness: DerivedWitness) -> bool:
+        """Return whether a field that nothing assigns is a constant of the protocol, and so no error flag."""
+        return witness.case is None and not is_ghost(self._program, witness) and self._is_read(witness)
+
     def _is_read(self, witness: DerivedWitness) -> bool:
         """Return whether a test in some step reads the field, which makes it a part of the protocol."""
         program, tests = self._program, list[ir.Expr]()
@@ -199,7 +203,7 @@ class Relevance:
         No statement can bring about an `impossible` witness, so it is missing even if it is an error flag.
         """
         # A property may name a case only to forbid it, and then fails whenever that case is present.
-        harmless = self._tolerated.union(impossible)
+        harmless = self._tolerated.union(witness for witness in impossible if not self._is_constant(witness))
         missing = [witness for witness in self._slots if witness in unseen and witness in harmless]
         if not self._failing or any(present.isdisjoint(missing) for present in self._failing):
             return []

@@ -162,8 +162,8 @@ def _compare_models(old: ConfiguredCheck, new: ConfiguredCheck, base: BaseTree) 
 
     review = review_change(pair, lockstep, find_bug, is_exact=not new.proof and is_exact(protocols[1], new.request))
     notes = list(review.excused)
-    if lockstep and (stop or lockstep.divergences) and pair.base.instance.faults:
-        notes.append(f"restarts and sync points were compared in {pluralise(lockstep.statistics.distinct, 'state')}")
+    if lockstep and (stop or lockstep.divergences):
+        notes.append(f"both versions ran in lockstep through {pluralise(lockstep.statistics.distinct, 'state')}")
     renamed = pair.renamed | {key[1]: own[1] for key, own in match_definitions(pair).items() if key != own}
     return _Outcome([*review.weakenings, *_list_abandoned(old, new)], notes), renamed
 
