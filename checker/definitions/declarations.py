@@ -40,12 +40,16 @@ def walk_domain(domain: d.Domain) -> Iterator[d.Domain]:
             yield from walk_domain(part)
 
 
-def list_stored_records(shape: Shape) -> list[type]:
-    """Return the classes of the records and messages that fields can hold."""
+def list_stored_classes(shape: Shape) -> list[type]:
+    """Return the classes of the records, messages, enums and symbols that fields can hold."""
     domains = [field.domain for _, field, _ in list_fields(shape)]
     for domain in domains:  # grows while it is read
         domains += domain.parts
-    return list(dict.fromkeys(domain.cls for domain in domains if isinstance(domain, d.RecordDomain)))
+    return list(
+        dict.fromkeys(
+            domain.cls for domain in domains if isinstance(domain, d.RecordDomain | d.EnumDomain | d.SymbolDomain)
+        )
+    )
 
 
 def list_declarations(shape: Shape) -> Iterator[Part]:

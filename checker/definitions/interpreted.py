@@ -6,14 +6,16 @@ Such code has no types, so an attribute stands for every member of the model tha
 from __future__ import annotations
 
 import ast
+import importlib
 import inspect
+import sys
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from enum import Enum
-from functools import partial
+from functools import cached_property, partial
 from types import FunctionType, ModuleType
 
-from ...models.language import Protocol
+from ...models.language import Process, Protocol
 from ...models.language.aliases import nested_code, rewritten_definition
 from ...models.language.decorators import MethodRole
 from ...models.language.fields import ParameterDescriptor
@@ -31,8 +33,9 @@ _IGNORED = ("annotation", "returns", "decorator_list", "type_comment", "type_par
 
 
 def is_in_language(member: FunctionType | type) -> bool:
-    """Return whether a function or class is a part of the modelling language, and so of no model."""
-    return str(member.__module__).startswith(_LANGUAGE)
+    """Return whether a function or class is a part of Python or of the modelling language, and so of no model."""
+    module = str(member.__module__)
+    return module.startswith(_LANGUAGE) or module.partition(".")[0] in sys.stdlib_module_names
 
 
 def function_name(function: FunctionType) -> str:
@@ -48,12 +51,15 @@ def attribute_name(attribute: str) -> str:
 class Members:
     """The methods, class constants and aliases of parameters of a model's classes, by their name."""
 
-    def __init__(self, model: type[Protocol], records: Sequence[type]) -> None:
-        self._classes = [model, *cluster_classes(model).values(), *records]
+    def __init__(self, model: type[Protocol], stored: Sequence[type]) -> None:
+        self._classes = [model, *cluster_classes(model).values(), *stored]
         self._declared = {*model._clusters, *model._defaults}
         self._steps = {
             cls: {name for role in _STEP_ROLES for name in methods_with_role(cls, role)} for cls in self._classes
         }
+
+    def __contains__(self, cls: type) -> bool:
+        return cls in self._classes
 
     def named(self, name: str) -> Iterator[object]:
         """Yield the members that an attribute may be, with those that they override. A step is never called."""
@@ -61,7 +67,7 @@ class Members:
             if name in self._declared or name in self._steps[cls]:
                 continue
             for base in cls.__mro__:
-                if name in vars(base) and base is not object and not is_in_language(base):
+                if name in vars(base) and not is_in_language(base):
                     yield vars(base)[name]
 
     def list_names(self) -> set[str]:
@@ -112,6 +118,8 @@ class SourceEncoder(ValueEncoder):
                 if isinstance(owner, ModuleType | type) and hasattr(owner, node.attr):
                     return self._object(getattr(owner, node.attr))
                 return self._attribute(node.attr), self._node(node.value)
+            case ast.ImportFrom(module=str(module), level=0) if (imported := _import(module)) is not None:
+                return [self._object(getattr(imported, alias.name, None)) for alias in node.names]
             case ast.Constant():
                 return self.value(node.value)
             case ast.AST():
@@ -160,7 +168,8 @@ class SourceEncoder(ValueEncoder):
             return [self._object(item) for item in (value.func, *value.args, *value.keywords.items())]
         if isinstance(value, tuple | list):
             return [self._object(item) for item in value]
-        if isinstance(value, type) and not value.__module__.startswith((_LANGUAGE, "builtins")):
+        self._add_methods(value if isinstance(value, type) else type(value))
+        if isinstance(value, type) and not is_in_language(value):
             return self.refer(make_name("class", value.__name__))
         if isinstance(value, _PLAIN) or is_record_like(type(value)):
             return self.value(value)
@@ -169,12 +178,35 @@ class SourceEncoder(ValueEncoder):
         settings = sorted(getattr(value, "__dict__", {}).items())
         return type(value).__name__, [(name, self.value(item)) for name, item in settings if isinstance(item, _PLAIN)]
 
+    def _add_methods(self, cls: type) -> None:
+        """Count every method of a helper class. Those of the model's own classes are found by their names."""
+        if cls in self._members or issubclass(cls, Process | Protocol):
+            return
+        for base in cls.__mro__:
+            members = [] if is_in_language(base) else map(_unwrap, vars(base).values())
+            self.callees += [member for member in members if isinstance(member, FunctionType) and _has_source(member)]
+
+
+def _has_source(function: FunctionType) -> bool:
+    """Return whether a person wrote a method. `dataclass` and `Enum` add some that differ between versions."""
+    return not is_in_language(function) and bool(_find_definitions(function))
+
 
 def _unwrap(member: object) -> object:
     """Return the function behind a property, a static or bound method, or a cache."""
+    if isinstance(member, cached_property):
+        return member.func
     for attribute in ("fget", "__func__"):
         member = getattr(member, attribute, member)
     return member if isinstance(member, FunctionType | type) or not callable(member) else inspect.unwrap(member)
+
+
+def _import(module: str) -> ModuleType | None:
+    """Return a module that a function imports when it runs, as the check will make it do."""
+    try:
+        return importlib.import_module(module)
+    except Exception:  # the check reports it
+        return None
 
 
 def _is_docstring(node: object) -> bool:

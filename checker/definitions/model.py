@@ -24,7 +24,7 @@ from ...models.semantics.shape import Shape, methods_with_role
 from ...models.semantics.timers.timing import ASSUMPTION
 from ..frontend import compile_model
 from .compiled import ValueEncoder
-from .declarations import list_choices, list_declarations, list_fields, list_stored_records
+from .declarations import list_choices, list_declarations, list_fields, list_stored_classes
 from .interpreted import Members, SourceEncoder, function_name, has_assertion, is_in_language
 from .monitors import CompiledCode, constant_part
 from .parts import MARKS, Definition, Part, Role, make_form, make_name, most_names_first, split_name
@@ -45,7 +45,7 @@ class Definitions:
         self._model, self._has_witnesses = type(protocol), has_witnesses
         self.program = None if is_external(protocol) else compile_model(protocol)
         self.shape = Shape(protocol)
-        self._members = Members(self._model, list_stored_records(self.shape))
+        self._members = Members(self._model, list_stored_classes(self.shape))
         self._compiled = self.program and CompiledCode(self.program, protocol.parameters)
         self._builders = dict(self._list_builders())
         self._built: dict[Key, Definition] = {}

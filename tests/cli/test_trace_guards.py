@@ -102,6 +102,16 @@ def test_a_trace_without_a_usable_definition_still_replays(quorate, definition):
     expect(quorate(*REPLAY), 1, "reproduced")
 
 
+def test_an_older_trace_is_stale_if_its_goal_now_holds_where_it_was_stuck(quorate):
+    trace = save_and_fix(quorate, PRINTER, ANSWERS_ONCE)
+    trace.write_text(
+        json.dumps({key: value for key, value in json.loads(trace.read_text()).items() if key != "definition"})
+    )
+    expect(quorate(*REPLAY), 0, "fixed")
+    edit(*ANSWERS_ONCE, "SPARE = 0", "SPARE = 2")
+    expect(quorate(*REPLAY), 2, "finishes holds only because it has changed")
+
+
 def test_a_fix_may_delete_the_faulty_action_and_its_trace_guards_against_the_return(quorate):
     begin(edited(CACHE, *GUESSES))
     expect(quorate("ci"), 1, "guess")

@@ -1,6 +1,14 @@
 """The changes after which a pass says less, and those that only look like them."""
 
+import sys
+from types import SimpleNamespace
+
 import pytest
+
+from quorate.checker.loading.importing import ModuleScope
+from quorate.checker.workflows.compare.definitions import list_weaker_definitions
+from quorate.checker.workflows.compare.pair import Pair, Side
+from quorate.checker.workflows.compare.version import Version
 
 from ..compare.pairs import edited, review, weakenings
 from ..compare.sources import ANSWERS_ONCE, CACHE, FORGETS, GUESSES, PRINTER, REPRINTS
@@ -395,3 +403,73 @@ HARMLESS = {
 @pytest.mark.parametrize("changes", HARMLESS.values(), ids=HARMLESS)
 def test_ordinary_work_on_a_protocol_is_no_weakening(tmp_path, changes):
     assert weakenings(*models(tmp_path, PRINTER, edited(PRINTER, *changes))) == []
+
+
+GOAL = """\
+from enum import Enum
+from functools import cache, partial
+from typing import Annotated
+from quorate.models.language import *
+
+class Phase(Enum):
+    OPEN, DONE = range(2)
+
+    def is_final(self):
+        return self is Phase.DONE or 1 > 101
+
+class Rules:
+    LEAST = 102
+
+    def accepts(self, count):
+        return count < 103
+
+    @staticmethod
+    def allows(count):
+        return count < 104
+
+@cache
+def is_low(count, most=105):
+    return count < most
+
+def make_test(most):
+    return lambda count: count < most
+
+RULES, TABLE, IN_CLOSURE, BOUND = Rules(), {"most": 106}, make_test(107), partial(is_low, most=108)
+
+class Node(Process):
+    phase: Phase = durable(Phase.DONE)
+    count: Annotated[int, Range(0, 1)] = durable(0)
+
+    @property
+    def is_small(self) -> bool:
+        return self.count < 109
+
+class Model(Protocol):
+    nodes: Cluster[Node] = cluster(1)
+    slack: int = 110
+
+    @recovery_goal()
+    def ends(self) -> bool:
+        from imported_late import MOST
+
+        (node,) = self.nodes
+        count = node.count
+        tests = RULES.accepts(count), Rules.allows(count), is_low(count), IN_CLOSURE(count), BOUND(count)
+        limits = Rules.LEAST, TABLE["most"], self.slack, MOST
+        return all(tests) and count < min(limits) and node.phase.is_final() and node.is_small
+"""
+
+
+@pytest.mark.parametrize("number", range(101, 112))
+def test_a_goal_is_all_the_python_that_it_can_reach(tmp_path, monkeypatch, number):
+    sides = []
+    for replacement in (str(number), "999"):
+        monkeypatch.setitem(
+            sys.modules, "imported_late", SimpleNamespace(MOST=int(replacement) if number == 111 else 0)
+        )
+        (model,) = models(tmp_path, GOAL.replace(str(number), replacement))
+        sides.append(Side.of(Version("model", model, ModuleScope()), model.parameters))
+    assert [weakening.text.partition(" (")[0] for weakening in list_weaker_definitions(Pair(*sides))] == [
+        "changed recovery goal ends"
+    ]
+    assert list(list_weaker_definitions(Pair(sides[1], Side.of(sides[1].version, model.parameters)))) == []

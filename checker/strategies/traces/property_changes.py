@@ -9,6 +9,7 @@ from ....models.language.recovery import recovery_goals
 from ....models.semantics import PropertyFailed, System
 from ....models.semantics.properties import evaluate_predicate
 from ....traces import Recording, Replay, Replayed
+from ...definitions.model import Definitions
 from ...definitions.parts import Role, list_causes
 from ...definitions.stored import Edits, find_edits
 from ...ir import Assert, Program
@@ -37,6 +38,10 @@ def judge_fixed(
         is_rule_fixed = bool(edits.changes.rules) and not edits.changes.own
     if fixed.is_as_recorded and not is_rule_fixed:
         return blame_the_property(fixed, edits)
+    if edits is None and fixed.kind == "stuck" and fixed.has_recorded_behaviour and _is_at_goal(fixed):
+        parts = Definitions(protocol).get(("recovery goal", header.violated)).parts
+        if not any(part.role == Role.RULE for part in parts):  # otherwise the fix of that rule may be the cause
+            return blame_the_property(fixed)
     if edits and edits.changes.own and not fixed.reason:
         # The property's code is cleared if it still forbids the recorded state. Nothing can clear its monitor.
         has_other_monitor = any(part.role != Role.OWN for part in edits.changes.own)
@@ -61,8 +66,11 @@ def blame_the_property(replayed: Replayed, edits: Edits | None = None) -> Replay
 
 def _is_only_cause(fixed: Replayed, edits: Edits) -> bool:
     """Return whether the protocol cannot have ended the violation. It can end a stall by steps that the trace lacks."""
-    if fixed.kind != "stuck" or not edits.has_other_steps:
-        return True
+    return fixed.kind != "stuck" or not edits.has_other_steps or _is_at_goal(fixed)
+
+
+def _is_at_goal(fixed: Replayed) -> bool:
+    """Return whether today's goal is true in the state in which the trace was stuck."""
     assert fixed.trace is not None
     system, state = fixed.trace.system, fixed.trace.moments[-1].state
     assert state is not None
