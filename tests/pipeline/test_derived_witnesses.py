@@ -86,10 +86,18 @@ class Forgotten(Lock):
         self.left = "trying"
 
 
-class Forbids(Lock):
+class ForbidsTheImpossible(Lock):
     @invariant
     def sound(self) -> bool:
         return self.left != "broken" and not self.has_failed
+
+
+class Forbids(ForbidsTheImpossible):
+    @action
+    def audit(self) -> None:
+        if self.left == "in" and self.right == "in":
+            self.left = "broken"
+            self.has_failed = True
 
 
 class OnlyAtHigherBounds(Lock):
@@ -143,6 +151,11 @@ def warnings_of(protocol, engine="reference"):
 @pytest.mark.parametrize("model", [Lock, Forbids, OnlyAtHigherBounds, Constant, Declared])
 def test_a_live_model_has_no_warning(model):
     assert warnings_of(model()) == []
+
+
+def test_an_error_flag_needs_a_statement_that_can_set_it():
+    (warning,) = warnings_of(ForbidsTheImpossible())
+    assert '"broken" or has_failed changes, but no step makes that assignment' in warning
 
 
 def test_an_unreached_case_names_the_line_that_sets_it():
