@@ -11,6 +11,7 @@ from ..core import Violation
 from ..core.results.proof import FailedArgument, ObligationResult, Proof
 from ..loading.parameters import parameter_to_json
 from .proof_text import ProofReport, reason
+from .trace_files import as_saved
 
 SCHEMA = "quorate.proof/1"
 """The name and version of the format."""
@@ -74,7 +75,7 @@ def _violation(violation: Violation) -> dict[str, Any]:
         "property": violation.name,
         "kind": violation.kind,
         "length": None if trace is None else trace.length,
-        "trace": None if trace is None else json.loads(write(trace)),
+        "trace": None if trace is None else json.loads(as_saved(trace)),
     }
 
 

@@ -12,6 +12,7 @@ from ..core import Coverage, Parameters, PartialSearch, Result, StartState, Viol
 from ..core.results.recovery import RecoveryResult
 from ..core.results.temporal import TemporalCoverage
 from ..loading.parameters import parameter_to_json
+from .trace_files import as_saved
 
 SCHEMA = "quorate.result/1"
 """The name and version of the format."""
@@ -93,7 +94,7 @@ def _violation(violation: Violation) -> dict[str, Any]:
         return header | {"length": None, "shortest": False, "explanation": None, "trace": None}
     shown = {"length": violation.length, "shortest": violation.shortest}
     explanation = find_sentence(violation.trace.why) or None
-    return header | shown | {"explanation": explanation, "trace": json.loads(write(violation.trace))}
+    return header | shown | {"explanation": explanation, "trace": json.loads(as_saved(violation.trace))}
 
 
 def _coverage(coverage: Coverage) -> dict[str, Any]:

@@ -95,14 +95,15 @@ def save_error_trace(trace: Trace, path: Path | None, folder: Path | None = None
 
 def save_in_folder(folder: Path, trace: Trace) -> Path:
     """Save a trace in a folder under a name derived from its content, and return the path."""
-    text = as_json(_with_definition(trace))
+    text = as_saved(trace)
     return save_as(folder, name_of(open_recording(text)), text)
 
 
-def _with_definition(trace: Trace) -> Trace:
+def as_saved(trace: Trace) -> str:
+    """Return the text of a trace's file, which has the definition of its property."""
     from ..definitions.stored import with_definition  # most checks save no trace, and start sooner without it
 
-    return with_definition(trace)
+    return as_json(with_definition(trace))
 
 
 def save_as(folder: Path, name: str, text: str) -> Path:
@@ -132,7 +133,7 @@ def _save_to_folder(folder: Path, trace: Trace) -> str:
 def _save_to_file(trace: Trace, path: Path, *, is_chosen: bool) -> str:
     """Save a trace. Only a path that the user has chosen may replace a file that is no trace."""
     form, path = format_of(path), path if is_chosen else _free_path(path)
-    write(path, EXPORTERS[form](_with_definition(trace) if form == "json" else trace))
+    write(path, as_saved(trace) if form == "json" else EXPORTERS[form](trace))
     return f"the trace is in {path}" + (f"; to replay it: {_command(trace, path)}" if form == "json" else "")
 
 
