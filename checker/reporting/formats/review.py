@@ -23,7 +23,6 @@ class ChangeReview:
     `acceptance` is the table that a person has yet to add to the configuration, or empty.
     """
 
-    revision: str
     weakenings: tuple[WeakeningReport, ...]
     notes: tuple[str, ...]
     place: Place

@@ -116,7 +116,7 @@ class _Reporter:
         reports = [WeakeningReport(weakening.text, weakening.details) for weakening in weakenings]
         place = entry.places["name"] if entry else Place(str(self._configuration.file), 1)
         revision = self._base.revision
-        review = ChangeReview(revision, tuple(reports), tuple(outcome.notes), place, table)
+        review = ChangeReview(tuple(reports), tuple(outcome.notes), place, table)
         command = shlex.join(["quorate", "ci", "--only-kept", "--compare", revision])
         seconds, self._started = time.monotonic() - self._started, time.monotonic()
         return ReportCase(f"{name} against {revision}", command, review, seconds)
