@@ -22,11 +22,11 @@ from quorate.checker.loading.bundled import everything
 from quorate.checker.pipeline.recovery import plan_enumeration
 from quorate.checker.pipeline.request import BoundsMode, CheckRequest
 from quorate.checker.strategies.exhaustive import explore
+from quorate.checker.strategies.network_levels import check_unbounded_with_fallback
 from quorate.checker.strategies.problem import build_problem
 from quorate.checker.strategies.recovery.bounds import recovery_bounds
 from quorate.checker.strategies.recovery.detector import StuckDetector
 from quorate.checker.strategies.recovery.machine_code import MachineSearches, SwitchingSearch
-from quorate.checker.strategies.unbounded_network import check_unbounded_with_fallback
 from quorate.models.language import Protocol
 from quorate.models.language.recovery import recovery_goals
 from quorate.models.semantics import System

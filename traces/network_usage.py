@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 
-from ..models.language import Bag
+from ..models.language import Bag, Fifo
 from ..models.semantics import Envelope, Kind
 from .message_flow import track_messages
 from .show import pluralise
@@ -15,6 +15,14 @@ def peak_in_flight(trace: Trace) -> int:
     """Return the most messages that a state of the trace has in flight."""
     states = [moment.state for moment in trace.moments if moment.state is not None]
     return max((len(list(trace.system.network_semantics.contents(state.network))) for state in states), default=0)
+
+
+def needed_capacity(trace: Trace) -> int:
+    """Return the least capacity that allows a trace: that of its longest queue, or else its `peak_in_flight`."""
+    if not isinstance(type(trace.system.protocol).network, Fifo):
+        return peak_in_flight(trace)
+    states = [moment.state for moment in trace.moments if moment.state is not None]
+    return max((len(queue) for state in states for queue in state.network), default=0)
 
 
 def needs(trace: Trace) -> str:

@@ -28,6 +28,12 @@ class LiteralBound(NamedTuple):
         """Whether an unbounded network ignores it."""
         return self.keyword in ("capacity", "duplicates", "copies")
 
+    def is_ignored(self, network_level: str) -> bool:
+        """Return whether a search on that network ignores it. One that consumes messages merges them as declared."""
+        if network_level == "at-most-once" and (self.keyword, self.value) == ("copies", 1):
+            return False
+        return self.is_on_messages and network_level != "declared"
+
 
 def literal_bounds(program: Program) -> list[LiteralBound]:
     """Return the literal fault counts, bounds on messages and numbers of symbols."""

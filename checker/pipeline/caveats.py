@@ -38,7 +38,7 @@ def list_literals(program: Program, result: Result) -> tuple[str, ...]:
     has_walks = result.coverage is not None and result.coverage.walked and not result.coverage.is_final
     listed = []
     for bound in literal_bounds(program):
-        if not (bound.is_on_messages and result.any_messages):
+        if not bound.is_ignored(result.network_level):
             listed.append(str(bound))
         elif has_walks and bound.keyword != "copies":
             listed.append(f"{bound} in random walks")
@@ -71,12 +71,12 @@ def _implied_bounds(plan: Plan, program: Program, result: Result) -> Iterator[st
 
 
 def _network_fallback(plan: Plan, program: Program, safety: Result) -> Iterator[str]:
-    if plan.safety and plan.safety.optional and not safety.exhaustive:
+    if plan.safety and plan.safety.optional and not (safety.exhaustive or safety.has_queues):
         yield f"the search on an unbounded network did not finish ({safety.reason}); quorate check -p has no time limit"
     names = message_parameters(plan.protocol)
     # automatic bounds raise a queue's capacity like any other bound, and no fuller check exists
     is_full_check = isinstance(program.network, Fifo) and plan.main.bounds is BoundsMode.AUTOMATIC
-    if safety.bounded and names and not is_full_check:
+    if safety.bounded and names and not (is_full_check or (safety.has_queues and plan.safety)):
         yield (
             f"the search fell back to bounded messages ({_describe(program, safety, names)}): {safety.bounded}; "
             f"to cover more, raise -p {names[0]} or run quorate check with a longer --time"

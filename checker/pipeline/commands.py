@@ -6,7 +6,7 @@ import math
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
-from ...models.language import Bag
+from ...models.language import Bag, Fifo
 from ...models.language.never import NEVER_PREFIX
 from ...models.language.parameters import format_parameter_value, without_derived
 from ..core import ANY, Result
@@ -148,7 +148,7 @@ def exceeds_capacity(plan: Plan, result: Result) -> bool:
     """Return whether a counterexample has more messages in flight than any parameter of the model could allow."""
     own = type(plan.protocol).network
     networks = (type(violation.found.system.protocol).network for violation in result.violations if violation.found)
-    return isinstance(own, Bag) and own.capacity is not None and any(network != own for network in networks)
+    return isinstance(own, Bag | Fifo) and own.capacity is not None and any(network != own for network in networks)
 
 
 def _parameters(plan: Plan, result: Result) -> dict[str, object]:

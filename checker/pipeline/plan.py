@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from ...models.language import Fifo, ModelError, Place, Protocol
+from ...models.language import ModelError, Place, Protocol
 from ...models.language.external import is_external
 from ...models.language.never import NEVER_PREFIX
 from ...models.semantics.properties import declares_invariants
@@ -275,7 +275,7 @@ def _in_subfolder(search: SearchSettings, name: str) -> SearchSettings:
 
 def _gains_from_unbounded_network(protocol: Protocol, properties: tuple[str, ...] | None, bounds: BoundsMode) -> bool:
     # without message bounds the behaviours are the same, but the reduction reaches higher bounds within a budget
-    if isinstance(type(protocol).network, Fifo) or not (message_parameters(protocol) or bounds is BoundsMode.AUTOMATIC):
+    if not (message_parameters(protocol) or bounds is BoundsMode.AUTOMATIC):
         return False
     program = compile_model(protocol)
     return has_messages(program) and has_safety_properties(program, properties)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ...models.language import ModelError, Protocol
+from ...models.language import Fifo, ModelError, Protocol
 from ...models.language.recovery import RecoveryGoal, goal_functions, recovery_goals
 from ..ir.changes import changed_classes, unchanged_protocols
 from .plan import Plan, choose_bounds, plan_searches
@@ -65,7 +65,7 @@ def _validate(
 def plan_enumeration(protocol: Protocol, request: CheckRequest, goal: RecoveryGoal) -> Plan:
     """Plan the search that supplies start states: in memory, at the given bounds, and without properties."""
     planned = plan_searches(protocol, replace(request, never=None, deadlock=False, keep_going=False))
-    reads_network = goal.reliable or goal.forwarded
+    reads_network = goal.reliable or goal.forwarded or isinstance(type(protocol).network, Fifo)
     main = replace(planned.main, scale=None, unbounded_network=planned.main.unbounded_network and not reads_network)
     is_automatic = main.bounds is BoundsMode.AUTOMATIC
     if is_automatic:  # the budget of the safety search is over, and this one ends by itself

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from ..core import Options, Progress, Result
 from ..strategies.exhaustive import explore
+from ..strategies.network_levels import check_unbounded_with_fallback
 from ..strategies.problem import CompiledProblem
-from ..strategies.unbounded_network import check_unbounded_with_fallback
 from .plan import Plan, SearchSettings
 
 

@@ -8,38 +8,41 @@ from dataclasses import replace
 from functools import partial
 from itertools import pairwise
 
-from ...models.language import Bag, MessageSet, Protocol
+from ...models.language import Bag, Fifo, MessageSet, Protocol
 from ...models.language.arithmetic import evaluate_bound
 from ...models.language.decorators import MethodRole
 from ...models.language.domains import Bound
 from ...models.language.faults import byzantine_parameters
 from ...models.language.protocol import as_instance_of, try_parameters
 from ...models.semantics import Envelope, Kind, Outcome, State, Step, StepFailed, System
-from ...models.semantics.network import NetworkSemantics, build_network_semantics
+from ...models.semantics.network import NetworkSemantics, StandIn, build_network_semantics
 from ...models.semantics.retransmissions import takes_retransmissions, with_retransmissions
 from ...models.semantics.shape import methods_with_role
 from ...traces import Moment, Trace
-from ...traces.network_usage import peak_in_flight
+from ...traces.network_usage import needed_capacity
 from ...traces.partial_replay import PartialReplayer
 from ...traces.verify import retake
 from ..core import SelfCheckFailed, verify_and_explain
 from ..core.reduction.send_only import ends_in_violation
+from .queues import follow_on_queues
 from .resends import REPLAYABLE_KINDS, insert_resends
 
 
-def abstract_network(protocol: Protocol) -> Protocol | None:
+def abstract_network(protocol: Protocol, consumed: frozenset[str] = frozenset()) -> Protocol | None:
     """Return the protocol on a `MessageSet`, which over-approximates its own network.
 
-    Return None for a `Fifo`, whose order the protocol may rely on, and if a history method or step invariant could
-    observe the loss steps that the abstraction removes.
+    A delivery removes a message of the `consumed` classes, which must be among the `consumable_classes`. Return None if
+    a history method or step invariant could observe the loss steps that the abstraction removes.
     """
-    cls = type(protocol)
-    match cls.network:
-        case MessageSet():
-            return protocol
-        case Bag(loses=loses) if not (loses and _observes_steps(cls)):
-            return cls.with_network(MessageSet())(**protocol.parameters)
-    return None
+    cls, network = type(protocol), type(protocol).network
+    if isinstance(network, MessageSet):
+        return protocol
+    if network.loses and _observes_steps(cls):
+        return None
+    if isinstance(network, Bag) and not consumed:
+        return cls.with_network(MessageSet())(**protocol.parameters)
+    merges = isinstance(network, Bag) and network.copies == 1
+    return cls.with_network(StandIn(consumed, merges))(**protocol.parameters)
 
 
 def _observes_steps(cls: type[Protocol]) -> bool:
@@ -80,12 +83,14 @@ def concretise_trace(trace: Trace, protocol: Protocol) -> Trace | None:
 def fit_trace(trace: Trace, protocol: Protocol) -> Trace | None:
     """Concretise a trace, if need be with a higher literal capacity, and with resends or nothing for its duplicates.
 
-    Return None if the violation needs more duplicates than the network allows. Raises: as `concretise_trace`.
+    Return None if the violation needs more duplicates or another order than the network allows. Raises: as
+    `concretise_trace`.
     """
     fitted, network = _fit_without_resends(trace, protocol), type(protocol).network
-    if fitted is not None or not isinstance(network, Bag):
+    if fitted is not None or isinstance(network, MessageSet):
         return fitted
-    resent = insert_resends(trace, partial(_list_duplicates, System(protocol), network))
+    bag = network if isinstance(network, Bag) else Bag()
+    resent = insert_resends(trace, partial(_list_duplicates, System(protocol), bag))
     return None if resent is trace else _fit_without_resends(resent, protocol)
 
 
@@ -98,6 +103,8 @@ def _fit_without_resends(trace: Trace, protocol: Protocol) -> Trace | None:
     if (exact := concretise_trace(trace, protocol)) is not None:
         return exact
     network = type(protocol).network
+    if isinstance(network, Fifo):
+        return _fit_to_queues(trace, protocol, network)
     if not isinstance(network, Bag):
         return None
     roomy = with_capacity(protocol, count_in_flight(trace, protocol))
@@ -110,10 +117,27 @@ def _fit_without_resends(trace: Trace, protocol: Protocol) -> Trace | None:
             steps = [moment.step for moment in variant.moments]
             once = (step._replace(kind=Kind.RECEIVE) if step.kind is Kind.DUPLICATE else step for step in steps)
             if found := PartialReplayer(own, variant).take(variant, once):
-                system = System(with_capacity(protocol, peak_in_flight(found)), trace.system.without)
+                system = System(with_capacity(protocol, needed_capacity(found)), trace.system.without)
                 fitted = PartialReplayer(system, found).follow(found)
                 return fitted and verify_and_explain(fitted)
     return None
+
+
+def _fit_to_queues(trace: Trace, protocol: Protocol, network: Fifo) -> Trace | None:
+    unlimited = protocol if network.capacity is None else _on_network(protocol, replace(network, capacity=None))
+    found = follow_on_queues(trace, System(unlimited, trace.system.without))
+    if found is None:
+        return None
+    return verify_and_explain(replace(found, system=System(with_capacity(protocol, needed_capacity(found)))))
+
+
+def without_consumption(trace: Trace, protocol: Protocol) -> Trace:
+    """Take the steps of an abstract trace on the first level of the unbounded network, which a trace file can name."""
+    if not isinstance(type(trace.system.protocol).network, StandIn):
+        return trace
+    repeating = abstract_network(protocol)
+    assert repeating is not None
+    return verify_and_explain(_replay_steps(trace, System(repeating), (moment.step for moment in trace.moments)))
 
 
 def _shorter_variants(trace: Trace) -> Iterator[Trace]:
@@ -139,16 +163,16 @@ def count_in_flight(trace: Trace, protocol: Protocol) -> int:
 
 
 def with_capacity(protocol: Protocol, least: int) -> Protocol:
-    """Return the protocol with room for that many messages: by raising its parameter, or else on another `Bag`."""
+    """Return the protocol with room for that many messages: by raising its parameter, or else on another network."""
     network = type(protocol).network
-    if not isinstance(network, Bag) or network.capacity is None:
+    if isinstance(network, MessageSet) or network.capacity is None:
         return protocol
     if evaluate_bound(str(network.capacity), protocol.parameters) >= least:
         return protocol
     return _raise_bounds(protocol, {network.capacity: least}) or _on_network(protocol, replace(network, capacity=least))
 
 
-def _on_network(protocol: Protocol, network: Bag) -> Protocol:
+def _on_network(protocol: Protocol, network: Bag | Fifo) -> Protocol:
     takes = takes_retransmissions(type(protocol))
     return with_retransmissions(as_instance_of(type(protocol).with_network(network), protocol), takes)
 

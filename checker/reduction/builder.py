@@ -7,6 +7,7 @@ from contextlib import suppress
 
 from ...models.language import MessageSet
 from ...models.semantics import PropertyEvaluator, System
+from ...models.semantics.network import StandIn
 from .. import ir
 from ..core import NotReducible, Reduction, symmetry_of
 from ..core.reduction.dead_messages import LocalAnalysis, LocalStateLimit
@@ -69,4 +70,6 @@ def build_reduction(
     asked = {record.cls for record in heard_classes(program)}
     heard = sum(bit for envelope, bit in bits.items() if type(envelope.message) in asked)
     dead = analysis.dead_messages({envelope: bit & ~observed & ~heard for envelope, bit in bits.items()})
-    return Reduction(tuple(envelopes), dead, observed, heard=heard, analysis=analysis)
+    consumed = sum(bit for envelope, bit in bits.items() if system.network_semantics.is_consumed(envelope))
+    single = 0 if isinstance(program.network, StandIn) and program.network.merges else consumed
+    return Reduction(tuple(envelopes), dead, observed, heard=heard, consumed=consumed, single=single, analysis=analysis)

@@ -26,6 +26,8 @@ class NetworkReads(NamedTuple):
 
     classes: frozenset[type]
     why_not: str
+    recorded: frozenset[type]
+    """The classes that they read with `sent`, which includes the messages that have been received."""
 
 
 def find_network_reads(program: ir.Program, judged: Iterable[str]) -> NetworkReads:
@@ -34,14 +36,16 @@ def find_network_reads(program: ir.Program, judged: Iterable[str]) -> NetworkRea
     scope = MonotonicityScope(program, network_readers(program))
     properties = [prop for prop in program.properties if prop.name in names]
     reasons = (*_transition_obstacles(scope), *_property_obstacles(scope, properties))
-    return NetworkReads(_classes(scope, properties), next(iter(reasons), ""))
+    nodes = _list_nodes(scope, properties)
+    classes = frozenset(cls for node in nodes for cls in _classes_read(node))
+    recorded = frozenset(cls for node in nodes if isinstance(node, ir.Sent) for cls in _classes_read(node))
+    return NetworkReads(classes, next(iter(reasons), ""), recorded)
 
 
-def _classes(scope: MonotonicityScope, properties: Sequence[ir.Property]) -> frozenset[type]:
-    """Return the message classes that the properties or their vacuity witnesses read."""
+def _list_nodes(scope: MonotonicityScope, properties: Sequence[ir.Property]) -> list[ir.Node]:
+    """Return the code of those properties and vacuity witnesses that read the network."""
     functions = {name for prop in properties for name in (prop.function, prop.witness) if name in scope.asking}
-    nodes = walk_reachable(scope.program, *(scope.program.functions[name] for name in functions if name))
-    return frozenset(cls for node in nodes for cls in _classes_read(node))
+    return list(walk_reachable(scope.program, *(scope.program.functions[name] for name in functions if name)))
 
 
 def _classes_read(node: ir.Node) -> Iterator[type]:
@@ -68,6 +72,8 @@ def _property_obstacles(scope: MonotonicityScope, properties: Sequence[ir.Proper
     """Yield a reason for each property that more messages could make true or vacuous, or keep from failing."""
     on_steps = {prop.name for prop in scope.program.step_invariants}
     for prop in properties:
+        if any(isinstance(node, ir.UnderWayAfter) for node in _list_nodes(scope, [prop])):
+            yield f"{prop.name} reads the order of the queues"
         if prop.name in on_steps and prop.function in scope.asking:
             yield f"the step invariant {prop.name} reads the network"
         elif Monotonicity.UP in scope.result(prop.function):

@@ -8,16 +8,24 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from ...models.language.parameters import format_parameter_value
 from ...traces.show import format_bounds, pluralise
 from ..core import ANY, Coverage, Parameters, Result
+from ..core.results.coverage import NetworkLevel
 from ..core.runs import is_within
 from ..loading.model import WITH
 
 HEADER = ("bound", "initial", "exhaustive", "partial", "random walks", "pruned")
+
+LEVELS: Mapping[NetworkLevel, str] = {
+    "repeating": "messages may repeat",
+    "at-most-once": "messages arrive at most once",
+    "declared": "on the declared network",
+}
 
 
 def format_coverage(coverage: Coverage, cut: Mapping[str, int]) -> str:
     """Tabulate the highest value of each bound in exhaustive searches, partial searches and random walks."""
     others = (
         f"also explored exhaustively with {format_bounds(search.changed)}: {search.distinct_states:,} states"
+        f"{_name_level(search.network_level, coverage)}"
         for search in coverage.also_explored
     )
     return "\n".join(filter(None, [align_columns([HEADER, *_rows(coverage, cut)]), *others]))
@@ -26,13 +34,21 @@ def format_coverage(coverage: Coverage, cut: Mapping[str, int]) -> str:
 def list_others(coverage: Coverage) -> list[str]:
     """Describe the largest other exhaustive searches, each by all its bounds and its states."""
     seen = coverage.seen or coverage.given
-    searches = [({**seen, **search.changed}, search.distinct_states) for search in coverage.also_explored]
+    searches = [({**seen, **search.changed}, search) for search in coverage.also_explored]
     bounds = [seen, *(parameters for parameters, _ in searches)]
     lines = []
-    for parameters, states in searches:
+    for parameters, search in searches:
         if not any(other is not parameters and is_within(parameters, other) for other in bounds):
-            lines.append(f"{format_searched(parameters, coverage)}: {pluralise(states, 'state')}")
+            states = pluralise(search.distinct_states, "state")
+            lines.append(
+                f"{format_searched(parameters, coverage)}: {states}{_name_level(search.network_level, coverage)}"
+            )
     return lines
+
+
+def _name_level(level: NetworkLevel, coverage: Coverage) -> str:
+    """Return a suffix for the network of a search, if that of the main search is another."""
+    return "" if level == coverage.network_level else f" ({LEVELS[level]})"
 
 
 def format_searched(parameters: Parameters, coverage: Coverage) -> str:
@@ -72,7 +88,8 @@ def format_runs(coverage: Coverage) -> str:
     for run in coverage.runs:
         changed = {name: value for name, value in run.parameters.items() if value != coverage.given[name]}
         bounds = f" ({format_bounds(changed)})" if changed else ""
-        lines.append(f"{run.kind:6}  {run.purpose}{bounds}: {run.outcome}")
+        level = _name_level(run.network_level, coverage) if run.kind == "search" else ""
+        lines.append(f"{run.kind:6}  {run.purpose}{bounds}: {run.outcome}{level}")
     return "\n".join(lines)
 
 

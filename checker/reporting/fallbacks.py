@@ -1,4 +1,4 @@
-"""The rows of a report about the fallbacks that no warning mentions."""
+"""The rows of a report about the level of the network, and the fallbacks that no warning mentions."""
 
 from __future__ import annotations
 
@@ -12,11 +12,16 @@ from ..core.source_files import PACKAGE_ROOT
 def fallback_rows(result: Result, *, is_short: bool = False) -> Iterator[tuple[str, str]]:
     """Yield the rows. The short report leaves out the asymmetry of a bundled protocol, which its user did not write."""
     lost = [fallback for fallback in result.fallbacks if not fallback.is_warning]
-    if result.bounded:
-        own = next(
-            (fallback for fallback in lost if fallback.name == "network_reduction" and not _is_bundled(fallback)), None
-        )
-        yield "messages", f"bounded: {own.cause if own else result.bounded}"
+    causes = [fallback for fallback in lost if fallback.name == "network_reduction"]
+    if result.consumed:
+        names = " and ".join(result.must_not_repeat or result.consumed)
+        yield "messages", f"in any order, each delivered at most once: {names} must not be repeated"
+    elif result.any_messages and result.has_queues:
+        yield "messages", "in any order, lost or repeated: that search does not rely on the Fifo"
+    elif result.bounded or (causes and result.has_queues):
+        own = next((fallback for fallback in causes if not _is_bundled(fallback)), None)
+        reason = own.cause if own else result.bounded or causes[0].reason
+        yield "messages", f"{'bounded' if result.bounded else 'in order'}: {reason}"
         lost = [fallback for fallback in lost if fallback.name != "network_reduction"]
     for fallback in lost:
         if not (is_short and fallback.name == "symmetry" and _is_bundled(fallback)):

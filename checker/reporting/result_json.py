@@ -55,6 +55,8 @@ def _verdicts(result: Result) -> dict[str, Any]:
         "stop_reason": result.stop_reason.value,
         "exhaustive": result.exhaustive,
         "any_messages": result.any_messages,
+        "network_level": result.network_level,
+        "consumed": list(result.consumed),
         "bounded": result.bounded or None,
         "fallbacks": [fallback.as_data() for fallback in result.fallbacks],
         "interrupted": result.interrupted,
@@ -126,7 +128,7 @@ def _coverage(coverage: Coverage) -> dict[str, Any]:
 
 
 def _search(search: PartialSearch) -> dict[str, Any]:
-    return {"changed": _plain(search.changed), "distinct_states": search.distinct_states, "depth": search.depth}
+    return asdict(search) | {"changed": _plain(search.changed)}
 
 
 def _describe_recovery(report: RecoveryResult) -> dict[str, Any]:

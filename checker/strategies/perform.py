@@ -17,6 +17,7 @@ from ..core import (
     Runner,
     Statistics,
     Stop,
+    StopReason,
     WalkOptions,
     decide,
     verify_and_explain,
@@ -30,6 +31,7 @@ from .bounds.choices import Bounds
 from .bounds.failures import Dismissal, FailureJudge, replay_on_declared_clusters
 from .bounds.remainders import list_remainders
 from .exhaustive import explore, run_on_engine
+from .network_levels import FIRST_TRIAL_SECONDS, TOO_MANY_STATES, TRACING_FACTOR
 from .problem import CompiledProblem
 from .query import SearchQuery
 from .scheduler import is_violation
@@ -51,6 +53,9 @@ def perform(query: SearchQuery, run: Run, end: float) -> Outcome:
         return Outcome(run, share=0.0, is_skipped=True)
     is_metered = math.isfinite(run.allowance)
     limits = replace(query.options.limits, work=run.allowance if is_metered else None)
+    is_trial = isinstance(run, Search) and run.is_trial
+    if is_trial and is_metered:
+        limits = replace(limits, tracing=TRACING_FACTOR * FIRST_TRIAL_SECONDS + run.allowance)
     query = replace(query, options=replace(query.options, limits=limits, is_metered=is_metered))
     state_limit = query.options.state_limit
     with measuring() as cost:
@@ -58,7 +63,20 @@ def perform(query: SearchQuery, run: Run, end: float) -> Outcome:
             outcome = _search_within_state_limit(query, run, end, state_limit)
         else:
             outcome = _check_what_is_supported(query, run, end)
-    return replace(outcome, cost=cost)
+    return replace(_forgive(query, outcome) if is_trial else outcome, cost=cost)
+
+
+def _forgive(query: SearchQuery, trial: Outcome) -> Outcome:
+    """Turn the end of a trial at a limit into a fallback, since the protocol's own network may stay within it."""
+    run, result = trial.run, trial.result
+    if result is None or result.violations or result.stop_reason not in (StopReason.STATES, StopReason.MEMORY):
+        return trial
+    if trial.is_untraced and not (isinstance(run, Search) and run.is_initial):
+        what = f"a property fails on the unbounded network{query.describe_changes(run.parameters)}"
+        run = replace(run, shortfall=f"{what}, but its trace is too deep to try on the protocol's own network")
+    if trial.is_untraced or trial.unfinished:
+        return Outcome(run, bounded=TOO_MANY_STATES)
+    return trial
 
 
 def _search_within_state_limit(query: SearchQuery, run: Search, end: float, limit: int) -> Outcome:
@@ -91,7 +109,7 @@ def _check_what_is_supported(query: SearchQuery, run: Run, end: float) -> Outcom
     for rest in list_remainders(query, run, outcome):
         other = _check_what_is_supported(rest.query, rest.run, end)
         if other.bounded and isinstance(rest.run, Search):
-            bounded = replace(rest.run, any_messages=False, limit=rest.run.bounded_limit, capacity=other.needs)
+            bounded = replace(rest.run.on_own_network(), capacity=other.needs)
             suspect, other = other, _check_what_is_supported(rest.query, bounded, end)
             if suspect.unconfirmed and not other.is_exhaustive:
                 unrefuted = suspect
@@ -166,7 +184,10 @@ def _search(run: Search, problem: CompiledProblem, options: Options) -> Result:
     if not run.any_messages:
         return explore("auto", with_room(problem, run.capacity), options)
     moves = MOVES_PER_STATE * run.limit if run.limit and not run.is_thorough else None
-    return check_unbounded(problem, partial(explore, "auto"), options, moves=moves, any_crashes=run.any_crashes)
+    search = partial(explore, "auto")
+    return check_unbounded(
+        problem, search, options, moves=moves, any_crashes=run.any_crashes, consumption=run.consumption
+    )
 
 
 def _walk(run: Run, problem: CompiledProblem, options: Options) -> tuple[Result, float]:

@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from ...models.language import Bag, ModelError, Protocol
+from ...models.language import Bag, Fifo, ModelError, Protocol
 from ...models.language.domains import Bound
 from ...models.language.memo import once_per_check
 from ...models.semantics import PropertyEvaluator, System
@@ -28,33 +28,28 @@ from ..core import (
     StopReason,
     Verdict,
     assertion_place,
-    decide,
     state_graph,
     symmetry_of,
 )
-from ..core.reduction.dead_messages import LocalAnalysis, LocalStateLimit, Mispredicted, Sampling
-from ..core.results.verdict import doubt_unconfirmed, restate
-from ..core.runs import Outcome, Run, Search
+from ..core.reduction.consumption import Consumption
+from ..core.reduction.dead_messages import LocalAnalysis, LocalStateLimit, Mispredicted, Sampling, SecondCopy
+from ..core.results.verdict import restate
+from ..core.runs import Outcome, Run
 from ..engines.native.contract import FallbackRequired
 from ..engines.native.running import FALLBACK_CODES
 from ..ir import Program
 from ..ir.features import hearing_functions
 from ..ir.roles import message_only_bounds
-from ..reduction.abstraction import abstract_network, count_in_flight, fit_trace, with_capacity
+from ..reduction.abstraction import abstract_network, count_in_flight, fit_trace, with_capacity, without_consumption
 from ..reduction.builder import build_reduction
 from ..reduction.crashes import uncounted_faults, with_crashes_of
 from ..reduction.local_state_limit import explain_limit
-from ..reduction.repeats import explain_spurious
+from ..reduction.network_reads import find_network_reads
+from ..reduction.spurious import explain_spurious, propose_consumption
 from .exhaustive import aborted_run
 from .problem import CompiledProblem, has_safety_properties
 from .vacuity.confirmation import confirm_witnesses
 from .vacuity.idle_handlers import count_idle_handlers
-
-CAPACITY_FACTOR = 3
-"""The most by which the search that follows a spurious trace multiplies the capacity that the trace needs."""
-
-CHEAP_SEARCH = 100_000
-"""The generated states up to which that search is repeated with a higher capacity, at fixed bounds."""
 
 MAX_SAMPLES = 40
 """The number of times that a search may start again with a better sample of local states."""
@@ -79,94 +74,37 @@ class UnconfirmedTrace(NotReducible):
 class SpuriousTrace(NotReducible):
     """A counterexample that the protocol's own network does not allow. It `needs` that many messages in flight.
 
-    Another trace to the same violation may be allowed, so only a search of that network settles it. `real` is the
-    result with the violations of other properties that the network does allow, if there are any.
+    Another trace to the same violation may be allowed, so only another search settles it: one of that network, or one
+    with the `consumption` that rules this trace out. `real` is the result with the violations of other properties that
+    the network does allow, if there are any.
     """
 
     def __init__(self, trace: Trace, protocol: Protocol) -> None:
-        super().__init__(explain_spurious(trace))
+        super().__init__(explain_spurious(trace, protocol))
         self.trace, self.protocol, self.needs = trace, protocol, count_in_flight(trace, protocol)
         self.real: Result | None = None
+        self.consumption: Consumption | None = None
+
+    @property
+    def unconfirmed(self) -> Trace | None:
+        """The trace, if it is a reason for doubt. It is none that a protocol on a `Fifo` relies on the order."""
+        return None if has_queues(self.protocol) else without_consumption(self.trace, self.protocol)
 
     def outcome(self, run: Run) -> Outcome:
         """Return the outcome of the search that found it."""
         run = replace(run, parameters=self.protocol.parameters)  # it may have more crashes than the search counted
-        return Outcome(run, self.real, bounded=str(self), unconfirmed=self.trace, needs=self.needs)
+        outcome = Outcome(run, self.real, bounded=str(self), unconfirmed=self.unconfirmed, needs=self.needs)
+        return replace(outcome, consumption=self.consumption)
+
+
+def has_queues(protocol: Protocol) -> bool:
+    """Return whether a protocol's network is a `Fifo`."""
+    return isinstance(type(protocol).network, Fifo)
 
 
 def has_messages(program: Program) -> bool:
     """Return whether any process has a message handler or a quorum guard."""
     return any(process.handlers for process in program.processes) or bool(hearing_functions(program))
-
-
-def check_unbounded_with_fallback(
-    compiled: CompiledProblem,
-    run: Callable[[CompiledProblem, Options, str], Result],
-    options: Options,
-    known_reason: str = "",
-    *,
-    native: bool = True,
-) -> Result:
-    """Run `check_unbounded`, falling back to bounded messages if it does not apply.
-
-    `run` receives the reason for the fallback. A `known_reason` skips the unbounded attempt.
-
-    Raises: `SpuriousTrace` if the options have a target, since only the caller can pass over it.
-    """
-    if has_messages(compiled.program) and not known_reason:
-        try:
-            return check_unbounded(compiled, lambda problem, given: run(problem, given, ""), options, native=native)
-        except UnconfirmedTrace as stopped:
-            return stopped.result  # respect the limit or interrupt: a bounded search might even pass
-        except SpuriousTrace as spurious:
-            if options.is_target:
-                raise
-            if spurious.real is not None and not options.go_on:
-                return spurious.real
-            return _with_real(_search_own_network(compiled, run, options, spurious), spurious.real)
-        except NotReducible as cause:
-            known_reason = str(cause)
-    return replace(run(compiled, options, known_reason), bounded=known_reason)
-
-
-def _with_real(own: Result, real: Result | None) -> Result:
-    """Add to a search of the protocol's own network the violations that need more room than it had."""
-    if real is None or {violation.name for violation in real.violations} <= {
-        violation.name for violation in own.violations
-    }:
-        return own
-    properties = dict(own.properties) | {violation.name: Verdict.VIOLATED for violation in real.violations}
-    result = replace(real, properties=properties, exhaustive=own.exhaustive, interrupted=own.interrupted)
-    return result.with_violations(own.violations)
-
-
-def _search_own_network(
-    compiled: CompiledProblem,
-    run: Callable[[CompiledProblem, Options, str], Result],
-    options: Options,
-    spurious: SpuriousTrace,
-) -> Result:
-    """Search the same bounds with room for as many messages as a spurious trace has."""
-    roomy, reason = with_room(compiled, spurious.needs), str(spurious)
-    if options.sharded and roomy is not compiled:  # a checkpoint could not be resumed with another capacity
-        stop = Stop(f"a sharded search keeps its capacity, but needs {spurious.needs}", StopReason.STATES)
-        result = FinishedRun("native", compiled.problem, Statistics(), (), stop).result()
-    else:
-        result = run(roomy, options, reason)
-    result = replace(result, bounded=reason)
-    if not result.exhaustive:
-        return decide(result, [doubt_unconfirmed(spurious.outcome(Search({}, "fixed bounds")))])
-    # A longer counterexample may have more messages in flight. This search has no limit, so its capacity grows slowly.
-    last = result
-    for capacity in range(spurious.needs + 1, CAPACITY_FACTOR * spurious.needs + 1):
-        if options.sharded or result.violations or not last.exhaustive or last.generated_states > CHEAP_SEARCH:
-            break
-        if (larger := with_room(compiled, capacity)) is not compiled:
-            last = run(larger, options, reason)
-        is_capped = options.state_limit is not None and last.stop_reason is StopReason.STATES
-        if last.violations or last.interrupted or is_capped:
-            return replace(last, bounded=reason)
-    return result
 
 
 def with_room(compiled: CompiledProblem, messages: int) -> CompiledProblem:
@@ -191,6 +129,7 @@ def check_unbounded(
     native: bool = True,
     moves: int | None = None,
     any_crashes: bool = False,
+    consumption: Consumption | None = None,
 ) -> Result:
     """Call `run` on a network that delivers each message any number of times, or never.
 
@@ -199,27 +138,50 @@ def check_unbounded(
 
     `native` says whether `run` tries the native engine. `moves` lowers the budget of the per-process analysis. With
     `any_crashes`, crashes are not counted where that is sound, and their bounds are then treated like message bounds.
+    With a `consumption`, a delivery removes its message, unless the search finds two equal ones of its class in flight.
 
     Raises: `NotReducible` if messages must be bounded or a counterexample is spurious; exceptions of `run`.
     """
     if options.deadlock:
         raise NotReducible("deadlock detection depends on the exact messages in flight")
+    is_ordered = has_queues(compiled.problem.system.protocol)
+    if is_ordered and options.is_target:
+        raise NotReducible("the states are needed with their queues")
     uncounted = uncounted_faults(compiled.program, compiled.problem.system) if any_crashes else {}
 
     def search(problem: CompiledProblem, given: Options) -> tuple[Result, list[SpuriousTrace]]:
-        abstract = partial(_abstract_problem, problem, given, native, moves, uncounted)
-        return _search_and_concretise(problem, lambda reduced: run(reduced, given), given, abstract, native)
+        nonlocal consumption
+        while True:
+            consumed = consumption.classes if consumption else frozenset()
+            abstract = partial(_abstract_problem, problem, given, native, moves, uncounted, consumed)
+            try:
+                return _search_and_concretise(problem, lambda reduced: run(reduced, given), given, abstract, native)
+            except SecondCopy as copy:
+                assert consumption is not None
+                reason, consumption = consumption.reason, consumption.restricted_to(consumed - {copy.message})
+                if consumption is None:
+                    raise NotReducible(reason) from copy
 
-    result, spurious = search(compiled, options)
+    try:
+        result, spurious = search(compiled, options)
+    except SpuriousTrace as error:  # it ends in a model error
+        error.consumption = None if consumption else _propose_consumption(compiled, error)
+        raise
     if not spurious:
-        return result
-    if not (options.go_on or options.is_target):
+        return replace(result, must_not_repeat=tuple(sorted(consumption.needed))) if consumption else result
+    if not (options.go_on or options.is_target or is_ordered or consumption):
         result = _search_other_properties(search, compiled, options, result, spurious)
     largest = max(spurious, key=lambda error: error.needs)
+    largest.consumption = None if consumption else _propose_consumption(compiled, largest)
     if result.violations:
         undecided = {declared.name: Verdict.INCONCLUSIVE for declared in compiled.problem.evaluator.properties}
         largest.real = replace(result, properties=undecided | dict(result.properties), exhaustive=False)
     raise largest
+
+
+def _propose_consumption(compiled: CompiledProblem, spurious: SpuriousTrace) -> Consumption | None:
+    reads = find_network_reads(compiled.program, [declared.name for declared in compiled.problem.evaluator.properties])
+    return propose_consumption(spurious.trace, spurious.protocol, reads)
 
 
 def _search_other_properties(
@@ -304,6 +266,8 @@ def _search_and_concretise(
         violations=tuple(replace(v, found=t) for v, t in zip(real, traces, strict=True)),
         draw=partial(state_graph, concrete or protocol, compiled.problem.system.without),
     )
+    if has_queues(protocol):  # a branch that only another order takes has not been exercised
+        result = replace(result, has_queues=True, samples=(), reached=frozenset())
     return result, spurious
 
 
@@ -357,15 +321,16 @@ def _abstract_problem(
     native: bool,
     moves: int | None,
     uncounted: Mapping[int, int],
+    consumed: frozenset[str],
     sampling: Sampling | None,
 ) -> CompiledProblem:
     """Return the same problem on an unbounded network. Raises: `NotReducible`; `LimitExceeded`."""
     given = compiled.problem
     if given.beginning:
         raise NotReducible("the start state has specific messages in flight")
-    protocol = abstract_network(given.system.protocol)
+    protocol = abstract_network(given.system.protocol, consumed)
     if protocol is None:
-        raise NotReducible(_unsupported_reason(type(given.system.protocol)))
+        raise NotReducible("a history variable or step invariant may observe message loss")
     for bound in set(_message_bounds(given.system.protocol)) & protocol._defaults.keys():
         if bound not in message_only_bounds(compiled.program):
             raise NotReducible(f"{bound} is not only a message bound")
@@ -407,12 +372,6 @@ def on_network(program: Program, model: type[Protocol]) -> Program:
     return program.replaced(cls=model, network=model.network)
 
 
-def _unsupported_reason(model: type[Protocol]) -> str:
-    if isinstance(model.network, Bag):
-        return "a history variable or step invariant may observe message loss"
-    return "the network delivers messages in FIFO order"
-
-
 def _concretise_all(protocol: Protocol, traces: Sequence[Trace | None]) -> list[Trace | None]:
     """Concretise the traces with one set of parameters that allows them all. Raises: `NotReducible`."""
     protocol = with_crashes_of(protocol, filter(None, traces))
@@ -423,12 +382,16 @@ def _concretise_all(protocol: Protocol, traces: Sequence[Trace | None]) -> list[
 
 def _has_raisable_bounds(protocol: Protocol) -> bool:
     """Return whether all message bounds are parameters, so that every trace fits at some values of them."""
+    if has_queues(protocol):
+        return False
     return all(bound is None or bound in protocol._defaults for bound in _message_bounds(protocol))
 
 
 def _message_bounds(protocol: Protocol) -> Sequence[Bound | None]:
     """Return the network's bounds on duplicated and in-flight messages."""
     network = type(protocol).network
+    if isinstance(network, Fifo):
+        return (network.capacity,)
     return (network.duplicates, network.capacity) if isinstance(network, Bag) else ()
 
 

@@ -99,8 +99,9 @@ class Instance:
 
     def stays(self, envelope: Envelope) -> bool:
         """Return whether a message stays in flight after delivery, because of the network or `keeps=True`."""
-        handlers = self.shape.shapes[envelope.target.cluster].handlers
-        return isinstance(type(self.protocol).network, MessageSet) or handlers[type(envelope.message)].keeps
+        if isinstance(type(self.protocol).network, MessageSet):
+            return not self.network_semantics.is_consumed(envelope)
+        return self.shape.shapes[envelope.target.cluster].handlers[type(envelope.message)].keeps
 
     def inbox(self, state: State, ref: Ref[Any]) -> Inbox | None:
         """Return what a process can hear, or None if the model does not call `heard`."""

@@ -19,6 +19,7 @@ from .domains import NamedDomain, OutOfDomainError
 from .envelopes import EnvelopeIndex
 from .faults import FaultEffect
 from .inbox import Guarded, Inbox
+from .network import StandIn
 from .shape import Shape
 from .state import Envelope, Locals, freeze_value
 from .steps import Cut, Kind, Step, StepFailed
@@ -83,6 +84,7 @@ class LocalTransitions:
             name: retransmissions_of(cls) if shape.facts.is_without_retransmissions else ()
             for name, cls in shape.classes.items()
         }
+        self._ignores_disconnects = isinstance(type(shape.protocol).network, StandIn)
         self._hear: Hear = _need_inbox
         self.runs = self.lookups = 0
         self.slack, self.spares_ghosts = 0, False
@@ -270,7 +272,7 @@ class LocalTransitions:
         timers = self._view.timers
         invalid = settle(timers[number]) if timers and timers[number] else None
         seat, left = self._view.processes[number]._seat, self._view.locals(number)
-        outbox, cut = seat.outbox, seat.cut
+        outbox, cut = seat.outbox, () if self._ignores_disconnects else seat.cut
         if left == fields and not outbox and not cut:
             return Effect(fields)  # the usual result of a stale message
         left = freeze_value(left)

@@ -8,6 +8,7 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from bisect import insort
 from collections.abc import Callable, Collection, Container, Iterator, Sequence
+from dataclasses import dataclass
 from typing import Any, Protocol
 
 from ..language import Bag, Fifo, MessageSet, ModelError, Ref
@@ -16,6 +17,22 @@ from ..language.networks import Network
 from .state import Envelope
 
 Key = Callable[[Envelope], Any]
+
+
+@dataclass(frozen=True)
+class StandIn(MessageSet):
+    """A `MessageSet` that a search explores in place of a `Bag` or a `Fifo`, and in which `disconnect` drops nothing.
+
+    A delivery removes a message of the `consumed` classes, which are given by name. Equal messages merge, as in any
+    set. Unless the protocol's own network `merges` them too, a search must not rely on that for those classes.
+    """
+
+    consumed: frozenset[str] = frozenset()
+    merges: bool = False
+
+    def __repr__(self) -> str:
+        # Caches of generated code know a network by this text, and that code is the same for every set.
+        return "MessageSet()"
 
 
 class NetworkFull(Exception):
@@ -48,6 +65,10 @@ class NetworkSemantics(ABC):
     @abstractmethod
     def contents(self, held: Any) -> Iterator[Envelope]:
         """Yield every message in flight, once per copy."""
+
+    def is_consumed(self, envelope: Envelope) -> bool:
+        """Return whether the network is a `StandIn` that removes this message when it is received."""
+        return False
 
     def kept(self, held: Any) -> Any | None:
         """Return the state after a duplicating delivery, or None if no duplicate is allowed."""
@@ -83,8 +104,9 @@ def _merge(held: tuple[Envelope, ...], new: Sequence[Envelope], key: Key) -> tup
 class MessageSetSemantics(NetworkSemantics):
     """The semantics of `MessageSet`. The state is a sorted tuple of distinct envelopes."""
 
-    def __init__(self, key: Key) -> None:
+    def __init__(self, key: Key, consumed: Container[str] = ()) -> None:
         self._key = key
+        self._consumed = consumed
 
     def empty(self) -> Any:
         return ()
@@ -97,7 +119,12 @@ class MessageSetSemantics(NetworkSemantics):
         return tuple(held)
 
     def received(self, held: Any, envelope: Envelope) -> Any:
+        if self.is_consumed(envelope):
+            return tuple(other for other in held if other != envelope)
         return held
+
+    def is_consumed(self, envelope: Envelope) -> bool:
+        return type(envelope.message).__name__ in self._consumed
 
     def contents(self, held: Any) -> Iterator[Envelope]:
         yield from held
@@ -272,6 +299,8 @@ def build_network_semantics(
         return value, name or "capacity"
 
     match network:
+        case StandIn(consumed):
+            return MessageSetSemantics(key, consumed)
         case MessageSet():
             return MessageSetSemantics(key)
         case Bag(duplicates, loses, copies, limit):

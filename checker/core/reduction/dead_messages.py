@@ -40,6 +40,14 @@ class UnsoundReduction(SelfCheckFailed):
     """A pruned or unexpected message affects the behaviour. A search without the reduction is still valid."""
 
 
+class SecondCopy(Exception):
+    """A step sends a consumed message while an equal one is in flight. A set cannot count the two."""
+
+    def __init__(self, envelope: Envelope) -> None:
+        self.message = type(envelope.message).__name__
+        super().__init__(self.message)
+
+
 class LocalStateLimit(Exception):
     """The analysis of a process has reached a `limit`. `message` is set if the cause is the values of that class."""
 
@@ -108,6 +116,10 @@ class Reduction:
     """The crash faults, by number, whose budget is restored to the given value after each step."""
     heard: int = field(default=0, kw_only=True)
     """Messages of the classes that guards ask for."""
+    consumed: int = field(default=0, kw_only=True)
+    """Messages that a delivery removes."""
+    single: int = field(default=0, kw_only=True)
+    """Those of them for which a second copy must end the search with `SecondCopy`."""
     analysis: LocalAnalysis | None = field(default=None, compare=False, repr=False)
     """The source of `dead`, which the engine that made it can use again."""
 
@@ -200,6 +212,16 @@ def without_messages(state: State) -> State:
 def is_send_only(before: State, after: State) -> bool:
     """Return whether a step changed nothing except the network."""
     return without_messages(before) == without_messages(after)
+
+
+def uses_consumed(system: System, step: Step, outcome: Outcome) -> bool:
+    """Return whether a step receives or sends a message that a delivery removes."""
+    return any(map(system.network_semantics.is_consumed, filter(None, (step.envelope, *outcome.sent))))
+
+
+def is_eager(system: System, before: State, step: Step, outcome: Outcome) -> bool:
+    """Return whether a search may take a step at once, since it only adds messages, and repeating it adds no more."""
+    return is_send_only(before, outcome.state) and not uses_consumed(system, step, outcome)
 
 
 def require_stuttering(system: System, evaluator: PropertyEvaluator, state: State) -> None:

@@ -9,7 +9,7 @@ from itertools import pairwise
 from ....models.semantics import Kind, Outcome, State, Step, System
 from ....traces import Moment, Trace
 from ....traces.violations import ExpectedViolation
-from .dead_messages import is_send_only
+from .dead_messages import is_eager
 
 
 def saturating_steps(system: System, state: State) -> list[Moment]:
@@ -19,7 +19,7 @@ def saturating_steps(system: System, state: State) -> list[Moment]:
     while state != before:
         before = state
         for step, outcome in system.attempts(before):
-            if isinstance(outcome, Outcome) and is_send_only(before, outcome.state):
+            if isinstance(outcome, Outcome) and is_eager(system, before, step, outcome):
                 after = state._replace(network=system.network_semantics.send(state.network, outcome.sent))
                 if after != state:
                     moments.append(Moment(step, outcome.sent, after))
@@ -33,9 +33,14 @@ def saturate_network(system: System, state: State) -> State:
 
 
 def send_only_steps(trace: Trace) -> list[int]:
-    """Return the indices of a trace's send-only steps."""
-    states = [moment.state for moment in trace.moments]
-    return [n for n, (a, b) in enumerate(pairwise(states), 1) if a and b and is_send_only(a, b)]
+    """Return the indices of the steps of a trace that a search takes eagerly."""
+    numbers = []
+    for number, (before, moment) in enumerate(pairwise(trace.moments), 1):
+        if not (before.state and moment.state):
+            continue
+        if is_eager(trace.system, before.state, moment.step, Outcome(moment.state, moment.sent)):
+            numbers.append(number)
+    return numbers
 
 
 def without_idle_sends(trace: Trace) -> Trace:
@@ -59,6 +64,8 @@ def _restrict(trace: Trace, numbers: Collection[int]) -> Trace:
     """Restrict a trace to the given steps and the steps that send the messages they receive."""
     network, network_semantics, moments = trace.system.network_semantics.empty(), trace.system.network_semantics, []
     for moment in (trace.moments[number] for number in sorted(_with_senders(trace, numbers))):
+        if moment.step.envelope is not None:
+            network = network_semantics.received(network, moment.step.envelope)
         network = network_semantics.send(network, moment.sent)
         moments.append(replace(moment, state=moment.state and moment.state._replace(network=network)))
     return replace(trace, moments=tuple(moments))

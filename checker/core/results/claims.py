@@ -8,7 +8,7 @@ from dataclasses import replace
 from ....traces.show import format_bounds
 from ..focus import ALL_STATES
 from ..runs import Frontier, Log, Outcome, Scope, Search, Walks, covers, is_within, reached_by
-from .coverage import ANY, Coverage, Parameters, PartialSearch, RunSummary
+from .coverage import ANY, Coverage, NetworkLevel, Parameters, PartialSearch, RunSummary
 from .omissions import list_left_out
 from .result import Result, Verdict
 from .vacuity import describe_idle, describe_vacuous, idle_steps
@@ -20,14 +20,16 @@ LEADER_CHANGE = "change of leader"
 
 def main_search(outcomes: Iterable[Outcome]) -> Result | None:
     """Return the highest exhaustive search that `may_be_main`, or else the last one at the initial bounds."""
-    best = None
+    best, is_trial = None, False
     for outcome in outcomes:
         run, result = outcome.run, outcome.result
         if result is None or not isinstance(run, Search):
             continue
         if best is None or not best.exhaustive:
             if run.is_initial:
-                best = result
+                best, is_trial = result, run.is_trial
+        elif is_trial and not run.any_messages:  # it covers fewer executions at the bounds that both have
+            continue
         elif run.may_be_main and result.exhaustive and result.verdict is not Verdict.INCONCLUSIVE:
             is_preferred = run.purpose == LEADER_CHANGE and result.any_messages == best.any_messages
             if is_preferred or is_within(best.parameters, result.parameters):
@@ -35,9 +37,18 @@ def main_search(outcomes: Iterable[Outcome]) -> Result | None:
     return best
 
 
+def needs_own_network(main: Result, log: Log) -> bool:
+    """Return whether a pass rests in part on the protocol's own network, apart from the random walks."""
+    if not main.any_messages or any(outcome.bounded and not outcome.consumption for outcome in log.outcomes):
+        return True
+    others = main.coverage.also_explored if main.coverage else ()
+    return any(search.network_level == "declared" for search in others)
+
+
 def build_coverage(log: Log, scope: Scope) -> Coverage:
     """Return the coverage of the runs."""
     main = main_search(log.outcomes)
+    level: NetworkLevel = "declared" if main is None else main.network_level
     if main is not None and main.exhaustive:
         base, frontier = main.parameters, _frontier(main, log, scope)
     else:  # an unfinished search covers nothing
@@ -51,7 +62,9 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
     }
     begun = [_relative(search, base) for search in stopped.values() if not is_within(search.parameters, base)]
     begun = [replace(search, changed=_numbers(search.changed, base)) for search in begun]
-    replaced = (run.replaces for run, _ in walks if run.purpose == LEADER_CHANGE and run.replaces)
+    replaced = [run.replaces for run, _ in walks if run.purpose == LEADER_CHANGE and run.replaces]
+    if any(run.purpose == LEADER_CHANGE and isinstance(run, Search) and result for run, result in ran):
+        replaced = []  # on the protocol's own network, after the trials
     passing = [search.parameters for search in explored if search.verdict is Verdict.HOLDS]
     others = _uncovered(explored, [] if main is None else [base], scope)
     walked_beyond = 0
@@ -88,6 +101,7 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
         passes_with=passing[-1] if main is None and passing else None,
         walked_beyond=walked_beyond,
         reasons={**scope.reasons, **dict.fromkeys(rejected, "the model does not support the next value")},
+        network_level=level,
         on_messages=tuple(scope.on_messages),
         is_found_by_walks=any(isinstance(run, Walks) and result.violations for run, result in ran),
     )
@@ -173,11 +187,21 @@ def _uncovered(searches: Iterable[Result], main: Sequence[Parameters], scope: Sc
 
 def _relative(search: Result, base: Parameters) -> PartialSearch:
     changed = {name: value for name, value in search.parameters.items() if value != base[name]}
-    return PartialSearch(changed, search.distinct_states, search.depth)
+    return PartialSearch(changed, search.distinct_states, search.depth, search.network_level)
 
 
 def _numbers(changed: Parameters, base: Parameters) -> Parameters:
     return {name: value for name, value in changed.items() if ANY not in (value, base[name])}
+
+
+def _next_network(outcome: Outcome) -> str:
+    return "at-most-once delivery" if outcome.consumption else "a bounded network"
+
+
+def _cause(outcome: Outcome) -> str:
+    if outcome.consumption is None:
+        return outcome.bounded
+    return f"{' and '.join(sorted(outcome.consumption.needed))} must not be repeated"
 
 
 def _summarise(outcome: Outcome) -> RunSummary:
@@ -187,7 +211,7 @@ def _summarise(outcome: Outcome) -> RunSummary:
     elif outcome.is_skipped:
         ending = "a step has too many choices" if run.left_out and isinstance(run, Search) else "the budget was used up"
     elif result is None:
-        ending = str(outcome.stop or outcome.invalid or f"needs a bounded network: {outcome.bounded}")
+        ending = str(outcome.stop or outcome.invalid or f"needs {_next_network(outcome)}: {_cause(outcome)}")
     elif result.violations:
         ending = f"{result.violations[0].name} is violated"
     elif outcome.unfinished:
@@ -200,4 +224,7 @@ def _summarise(outcome: Outcome) -> RunSummary:
         ending = f"all {result.distinct_states:,} states" if result.exhaustive else "too many states"
     kind = "walks" if isinstance(run, Walks) else "search"
     parameters = run.parameters if result is None else result.parameters
-    return RunSummary(kind, run.purpose, parameters, run.is_required, ending)
+    level: NetworkLevel = "declared"
+    if isinstance(run, Search) and run.any_messages:
+        level = "at-most-once" if run.consumption else "repeating"
+    return RunSummary(kind, run.purpose, parameters, run.is_required, ending, level)

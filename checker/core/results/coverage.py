@@ -5,13 +5,17 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import Enum
-from typing import Any, Final, NamedTuple
+from typing import Any, Final, Literal, NamedTuple
 
 from ....models.language import Protocol
 from ....models.semantics import State
 
 Parameters = Mapping[str, Any]
 """A value for each parameter of a protocol, and the size of each cluster."""
+
+
+NetworkLevel = Literal["repeating", "at-most-once", "declared"]
+"""The networks that a search can use. Each has all executions of the next."""
 
 
 class Unbounded(Enum):
@@ -34,6 +38,7 @@ class PartialSearch:
     """The parameters that differ from `Coverage.seen`."""
     distinct_states: int
     depth: int
+    network_level: NetworkLevel = "declared"
 
 
 @dataclass(frozen=True)
@@ -47,6 +52,7 @@ class RunSummary:
     required: bool
     """Whether a pass needs it."""
     outcome: str
+    network_level: NetworkLevel = "declared"
 
 
 class BranchSamples(NamedTuple):
@@ -108,6 +114,8 @@ class Coverage:
     """The steps of those walks whose bounds no exhaustive search covers."""
     reasons: Mapping[str, str] = field(default_factory=dict)
     """The reason for which each parameter or cluster that is not raised keeps its value."""
+    network_level: NetworkLevel = field(default="declared", kw_only=True)
+    """The network of the search that has covered `seen`."""
     on_messages: tuple[str, ...] = field(default=(), compare=False, repr=False)
     """Internal: the parameters that only bound messages."""
     is_found_by_walks: bool = field(default=False, compare=False, repr=False)

@@ -38,10 +38,11 @@ def fault_titles(system: System) -> Iterator[str]:
             yield fault.title
 
 
-def describe_faults(system: System, searched: Sequence[Parameters] = ()) -> Iterator[str]:
+def describe_faults(system: System, searched: Sequence[Parameters] = (), *, needs_queues: bool = True) -> Iterator[str]:
     """Yield what the searches cover of Byzantine processes, sync points, backups, queues and conditions on faults.
 
-    Bounds appear by name, because a result's parameters may change after its search.
+    Bounds appear by name, because a result's parameters may change after its search. The unbounded network
+    covers the loss of any message, so only a pass that `needs_queues` has to mention them.
     """
     faults = allowed_faults(system, searched)
     for fault in faults:
@@ -54,7 +55,8 @@ def describe_faults(system: System, searched: Sequence[Parameters] = ()) -> Iter
         if isinstance(fault, Crash) and fault.condition:
             yield f"{fault.title}: only where {fault.condition} is true"
     yield from _describe_syncs(system, faults)
-    yield from _describe_queues(system, faults)
+    if needs_queues:
+        yield from _describe_queues(system, faults)
 
 
 def _describe_queues(system: System, faults: Sequence[Fault]) -> Iterator[str]:

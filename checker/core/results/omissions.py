@@ -25,9 +25,17 @@ def list_fallbacks(log: Log) -> Iterator[str]:
     for outcome in log.outcomes:
         if outcome.result is not None:
             yield from select_warnings(outcome.result.warnings, *ENGINE_FALLBACKS)
+        if outcome.consumption and any(_is_next_level(outcome, later) for later in log.outcomes):
+            continue
         if (reason := outcome.bounded) and isinstance(outcome.run, Search) and not outcome.run.is_initial:
             place = reason.place if isinstance(reason, TaggedWarning) else None
             yield TaggedWarning(reason, WarningKind.NETWORK_FALLBACK, str(reason), place)
+
+
+def _is_next_level(earlier: Outcome, later: Outcome) -> bool:
+    """Return whether a search with at-most-once delivery has settled the bounds of an earlier one."""
+    is_consuming = isinstance(later.run, Search) and later.run.consumption is not None
+    return is_consuming and later.is_exhaustive and later.run.parameters == earlier.run.parameters
 
 
 def list_gaps(log: Log, scope: Scope) -> Iterator[str]:
@@ -121,6 +129,8 @@ def is_unrefuted(suspect: Outcome, later: Sequence[Outcome]) -> bool:
         return False
     for outcome in later:
         run = outcome.run
+        if _is_next_level(suspect, outcome):
+            return False
         is_roomy = isinstance(run, Search) and not run.any_messages and run.capacity >= suspect.needs
         if is_roomy and outcome.is_exhaustive and covers(run.parameters, suspect.run.parameters, ()):
             return False

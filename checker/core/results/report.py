@@ -8,8 +8,9 @@ from dataclasses import dataclass, field
 from functools import cached_property, partial
 from typing import Any, Protocol
 
-from ....models.language import Crash, LostDisk, RestoredDisk
+from ....models.language import Crash, Fifo, LostDisk, RestoredDisk
 from ....models.semantics import System
+from ....models.semantics.network import StandIn
 from ....models.semantics.timers.timing import describe_assumption
 from ....traces import Trace
 from ...runtime.stop import LimitExceeded, Stop, StopReason
@@ -113,6 +114,8 @@ class FinishedRun:
             stop_reason=self._stop_reason(),
             exhaustive=self._is_exhaustive(),
             any_messages=self.problem.reduction is not None,
+            consumed=self._consumed(),
+            has_queues=isinstance(type(protocol).network, Fifo),
             usage=self.usage,
             levels=levels,
             reached=frozenset(self.statistics.reached),
@@ -121,6 +124,10 @@ class FinishedRun:
             unexercised=tuple(self.problem.evaluator.vacuous()),
         )
         return decide(result, doubts)
+
+    def _consumed(self) -> tuple[str, ...]:
+        network = type(self.problem.system.protocol).network
+        return tuple(sorted(network.consumed)) if isinstance(network, StandIn) else ()
 
     def _parameters(self) -> dict[str, Any]:
         """Return the parameters, with `ANY` for the crashes that the search did not count."""
@@ -189,7 +196,7 @@ class FinishedRun:
         return ""
 
     def _describe_coverage(self) -> str:
-        seen = describe_state_space(self._constraints(), self.problem.reduction is not None)
+        seen = describe_state_space(self._constraints(), self.problem.reduction is not None, self._consumed())
         provided = describe_disabled(self.problem.system.without) + describe_assumptions(self._assumptions())
         return f"explored {seen}{describe_start(self.problem.beginning)}{provided}"
 

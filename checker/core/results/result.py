@@ -16,7 +16,7 @@ from ...runtime.stop import StopReason
 from ..counterexamples.finding import FindingKind
 from ..start_state import StartState
 from ..statistics import Level, ShardUsage
-from .coverage import OVERTIME, BranchSamples, Coverage
+from .coverage import OVERTIME, BranchSamples, Coverage, NetworkLevel
 from .diagnosis import Diagnosis, DisabledOptimisation
 from .recovery import RecoveryResult
 from .temporal import TemporalCoverage
@@ -36,9 +36,11 @@ class Verdict(str, Enum):  # noqa: UP042 (StrEnum would change what str() return
     INCONCLUSIVE = "inconclusive"
 
 
-def describe_state_space(constraints: Sequence[str], any_messages: bool = False) -> str:
+def describe_state_space(constraints: Sequence[str], any_messages: bool = False, consumed: Sequence[str] = ()) -> str:
     """Describe the bounded state space, including the constraints that pruned it."""
     bounds = "the bounds with any number of messages" if any_messages else "the bounds"
+    if consumed:
+        bounds += ", each delivered at most once"
     return " and ".join((f"the whole state space within {bounds}", *(f"the constraint {name}" for name in constraints)))
 
 
@@ -171,7 +173,13 @@ class Result:
     exhaustive: bool = False
     """Whether the whole bounded state space was explored."""
     any_messages: bool = False
-    """Whether the network was unbounded, with arbitrary loss and duplication. State counts then ignore messages."""
+    """Whether the network was unbounded, with any order and loss. State counts then ignore messages."""
+    consumed: tuple[str, ...] = field(default=(), kw_only=True)
+    """The message classes that this network delivered at most once. It repeated all others any number of times."""
+    must_not_repeat: tuple[str, ...] = field(default=(), kw_only=True)
+    """Those of them whose repeats led to a counterexample that the protocol's own network does not allow."""
+    has_queues: bool = field(default=False, kw_only=True, repr=False)
+    """Internal: whether the protocol's own network is a `Fifo`."""
     bounded: str = ""
     """The reason for using a bounded network although an unbounded one was requested."""
     usage: Usage = field(default_factory=Usage)
@@ -279,6 +287,13 @@ class Result:
         return rows
 
     @property
+    def network_level(self) -> NetworkLevel:
+        """The network that was searched: `repeating` or `at-most-once`, which are unbounded, or the `declared` one."""
+        if not self.any_messages:
+            return "declared"
+        return "at-most-once" if self.consumed else "repeating"
+
+    @property
     def violation(self) -> Violation | None:
         """The first violation, if any. Ties between shortest counterexamples are broken by step order."""
         return self.violations[0] if self.violations else None
@@ -290,7 +305,7 @@ class Result:
             return f"part of the state space: {self.reason}"
         if self.verdict is Verdict.INCONCLUSIVE:
             return self.reason
-        seen = describe_state_space(self.constraints, self.any_messages)
+        seen = describe_state_space(self.constraints, self.any_messages, self.consumed)
         scope = describe_start(self.beginning) + describe_disabled(self.without)
         return seen + scope + describe_assumptions(self.assumptions)
 

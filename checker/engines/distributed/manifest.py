@@ -21,7 +21,7 @@ PARTIAL = "checkpoint.part"
 
 
 class Manifest(NamedTuple):
-    """Contents of a manifest file. The field names are its JSON keys.
+    """Contents of a manifest file. The field names are its JSON keys, besides the `network_level` that they imply.
 
     `asked` holds every input that affects the result. `bounded` is the reason for a fallback to bounded messages.
     `release` identifies the code that wrote the manifest, and is empty before 0.3.0.
@@ -41,7 +41,9 @@ def digest(data: object) -> str:
 
 def write(folder: Path, manifest: Manifest, name: str = "") -> None:
     """Write a manifest atomically. Raises: `OSError`."""
+    is_unbounded = manifest.asked.get("messages") == "any" and not manifest.bounded
     data = {**manifest._asdict(), "ledger": manifest.ledger.as_data()}
+    data["network_level"] = "repeating" if is_unbounded else "declared"  # Shards do not consume messages.
     temporary = folder / PARTIAL
     with temporary.open("w") as file:
         file.write(json.dumps({"sha256": digest(data), **data}))

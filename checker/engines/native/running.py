@@ -55,6 +55,8 @@ def run_natively(
             runner = make(replace(tables, on_fallback=log.record), attempt.options)
         elif problem.reduction and problem.reduction.uncounted:
             raise NotNative("only a search over tables can leave crashes uncounted")
+        elif problem.reduction and problem.reduction.consumed:
+            raise NotNative("only a search over tables can consume the messages of an unbounded network")
         else:
             model, optimiser = compile_native(program, problem, attempt.options, attempt.slots, walks)
             assert isinstance(model.code, Code)

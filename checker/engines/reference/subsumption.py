@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -11,6 +11,7 @@ from typing import NamedTuple
 from ....models.semantics import Envelope, Outcome, State, Step, StepFailed, Tried
 from ....models.semantics.state import Locals
 from ...core import Finding, Options, Problem, Reduction, is_send_only, require_stuttering, without_messages
+from ...core.reduction.dead_messages import SecondCopy, is_eager
 from ...core.stored_state import StoredState
 from ...runtime.meter import STEP_SECONDS, charge
 from .explorer import ReferenceExplorer
@@ -28,6 +29,7 @@ class ControlTransition(NamedTuple):
     needs: int
     end: State
     sent: int
+    sent_twice: int
 
 
 @dataclass
@@ -52,9 +54,9 @@ class ControlState:
 class SubsumptionExplorer(ReferenceExplorer):
     """Breadth-first search that skips a state if a visited state subsumes it.
 
-    On a `MessageSet`, more messages disable no step and no step removes one, so a state can simulate the same control
-    state with fewer messages. Each step is therefore checked once per control state, and all send-only steps are
-    applied together. The statistics count control states and the transitions between them.
+    On a `MessageSet`, more messages disable no step, and a step removes at most the one that it receives. So a state
+    can simulate the same control state with fewer messages. Each step is therefore checked once per control state, and
+    the eager steps are applied together. The statistics count control states and the transitions between them.
 
     States in `parents` and in method arguments store their network as a bit mask.
     """
@@ -136,22 +138,38 @@ class SubsumptionExplorer(ReferenceExplorer):
                 return
             for move in moves:
                 if not move.needs & ~state.network:
-                    self._found = end = self._canonical_form(move.end, state.network | move.sent)
+                    self._found = end = self._canonical_form(move.end, self._messages_after(state.network, move))
                     if not self._is_known(end) and (new := self._visit(state, end)) is not None:
                         yield new
+
+    def _messages_after(self, messages: int, move: ControlTransition) -> int:
+        """Return the messages in flight after a transition. Raises: `SecondCopy`."""
+        reduction = self._reduction
+        left = messages & ~(move.needs & reduction.consumed)
+        if copies := (left & move.sent | move.sent_twice) & reduction.single:
+            for envelope in reduction.messages(copies & ~reduction.ignored(move.end.processes)):
+                if not self._system.is_down(move.end, envelope.target):
+                    raise SecondCopy(envelope)
+        return left | move.sent
+
+    def _transition(self, state: State, step: Step, outcome: Outcome) -> ControlTransition:
+        mask = self._reduction.mask
+        needs = [step.envelope] if step.envelope and not self._system.is_forged(state, step.envelope) else []
+        twice = [envelope for envelope, times in Counter(outcome.sent).items() if times > 1]
+        return ControlTransition(mask(needs), without_messages(outcome.state), mask(outcome.sent), mask(twice))
 
     def _transitions(
         self, state: State, attempts: Iterable[tuple[Step, Tried | StepFailed]]
     ) -> tuple[int, list[ControlTransition]]:
-        """Return what the send-only steps among the enabled ones send, and the transitions of the others."""
+        """Return what the eager steps among the enabled ones send, and the transitions of the others."""
         sent, moves = 0, []
-        for _, outcome in attempts:
+        for step, outcome in attempts:
             if not isinstance(outcome, Outcome):
                 continue
-            if is_send_only(state, outcome.state):
+            if is_eager(self._system, state, step, outcome):
                 sent |= self._reduction.mask(outcome.sent)
             else:
-                moves.append(ControlTransition(0, without_messages(outcome.state), self._reduction.mask(outcome.sent)))
+                moves.append(self._transition(state, step, outcome))
         return sent, moves
 
     def _replies(self, state: State, control: ControlState) -> int:
@@ -194,13 +212,13 @@ class SubsumptionExplorer(ReferenceExplorer):
             return super()._check_transition(parent, step, outcome)
         self._count(parent, step)
         self._found = end = without_messages(outcome.state)
-        control, mask = self._controls[without_messages(parent)], self._reduction.mask
-        needs = [step.envelope] if step.envelope and not self._system.is_forged(parent, step.envelope) else []
-        move = ControlTransition(mask(needs), end, mask(outcome.sent))
+        control, move = self._controls[without_messages(parent)], self._transition(parent, step, outcome)
         if not is_send_only(parent, end):
             control.moves.append(move)
             for p in self._evaluator.of_step(without_messages(parent), step, end):
                 self._report(Finding("step invariant", p.name, parent, end))
+        elif move.sent and not is_eager(self._system, parent, step, outcome):
+            control.moves.append(move)
         elif step.process is not None:
             replies = control.replies[self._system.number(step.process)]
             replies[move.needs] = replies.get(move.needs, 0) | move.sent

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from itertools import islice
 
-from ....models.language import Fifo, ModelError, Place, Protocol
+from ....models.language import ModelError, Place, Protocol
 from ....models.language.errors import place_of_attribute
 from ....models.language.protocol import source_class
 from ....models.semantics import Outcome, PropertyFailed
@@ -80,10 +80,7 @@ def _network_reduction(compiled: CompiledProblem, result: Result) -> Iterator[Di
 def _network_obstacles(compiled: CompiledProblem) -> Iterator[tuple[str, Place | None]]:
     program, system, evaluator = compiled.program, compiled.problem.system, compiled.problem.evaluator
     if abstract_network(system.protocol) is None:
-        reason = "a history or step invariant may observe message loss"
-        if isinstance(program.network, Fifo):
-            reason = "the network delivers messages in FIFO order"
-        yield reason, _locate_network(type(system.protocol))
+        yield "a history or step invariant may observe message loss", _locate_network(type(system.protocol))
     if reason := find_network_reads(program, ()).why_not:
         assumptions = (assumption.function for assumption in program.assumptions)
         yield reason, _locate_read(program, (*program.steps, *program.histories, *program.constraints, *assumptions))

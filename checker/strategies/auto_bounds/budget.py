@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Generator, Iterable, Mapping, Sequence
 from dataclasses import replace
+from itertools import filterfalse
 from typing import Any, NamedTuple
 
 from ...core.runs import Outcome, Run, Search, Walks
@@ -18,6 +19,9 @@ BUDGET_SECONDS = 120.0
 
 SEARCHES_SECONDS, WALKS_SECONDS = 50.0, 45.0
 """The shares of the searches and of the walks beside them. The walks that follow both get the rest."""
+
+TRIALS_SECONDS = 30.0
+"""The addition for searches at higher bounds on a network that may cost more than the protocol's own."""
 
 RECOVERY_INITIAL_SECONDS, RECOVERY_RAISING_SECONDS, RECOVERY_WALKS_SECONDS = 13.0, 3.0, 4.5
 """The shares of recovery: for the declared bounds of each goal, and for the higher bounds and the walks of all."""
@@ -42,7 +46,14 @@ class Part(NamedTuple):
     series: Series
 
 
-Series = Generator[Run | Sequence[Part], Any, Any]
+class Aside(NamedTuple):
+    """A series with nominal `seconds` of its own, for which the enclosing one does not pay."""
+
+    seconds: float
+    series: Series
+
+
+Series = Generator[Run | Aside | Sequence[Part], Any, Any]
 """A `Schedule` whose runs have no allowance yet."""
 
 
@@ -76,16 +87,34 @@ def within(seconds: float, series: Series, built: Mapping[str, float] | None = N
             return end.value
         if isinstance(step, Run):
             received = yield _allow(step, seconds)
-            seconds -= _pay([received], paid)
+            if not _is_extra(received):
+                seconds -= _pay([received], paid)
+        elif isinstance(step, Aside):
+            received = yield [within(step.seconds, step.series, paid)]
         else:
             total = sum(part.weight for part in step) or 1
             received = yield [within(seconds * part.weight / total, part.series, paid) for part in step]
-            seconds -= _pay(received, paid)
+            seconds -= _pay(filterfalse(_is_extra, received), paid)
 
 
 def total_cost(outcomes: Iterable[Outcome]) -> float:
     """Return what the budget has paid for some runs."""
-    return _pay(outcomes, {})
+    paid = (outcome for outcome in outcomes if not (_is_extra(outcome) or _is_trial(outcome)))
+    return _pay(paid, {})
+
+
+def _is_trial(outcome: Outcome) -> bool:
+    return isinstance(outcome.run, Search) and outcome.run.is_trial
+
+
+def _is_extra(outcome: Outcome) -> bool:
+    """Return whether a search was beyond the budget, or has to leave its allowance to the protocol's own network."""
+    run = outcome.run
+    if not isinstance(run, Search):
+        return False
+    if run.is_trial:
+        return run.is_initial
+    return run.is_overtime or (run.consumption is not None and not outcome.is_exhaustive)
 
 
 def _allow(run: Run, left: float) -> Run:
@@ -100,8 +129,6 @@ def _pay(outcomes: Iterable[Outcome], paid: dict[str, float]) -> float:
     """Return the cost of some runs, and add their builds to those that are `paid` for."""
     seconds = 0.0
     for outcome in outcomes:
-        if isinstance(outcome.run, Search) and outcome.run.is_overtime:
-            continue
         seconds += outcome.cost.seconds
         seconds += sum(cost for key, cost in outcome.cost.builds.items() if key not in paid)
         paid.update(outcome.cost.builds)

@@ -32,10 +32,10 @@ def persist(run: Search, network: object = None) -> Series:
     """Do a search and, if it runs out of work but may finish, repeat it with far more. Return the last outcome."""
     outcome: Outcome = yield run
     result = outcome.result
-    if result is None or not is_too_large(outcome) or math.isinf(run.allowance):
+    if result is None or not may_finish(outcome) or math.isinf(run.allowance) or run.is_trial:
         return outcome
     has_alternative = run.any_messages and not isinstance(network, MessageSet)
-    if (has_alternative and result.distinct_states >= MAX_UNBOUNDED_STATES) or _is_hopeless(result):
+    if has_alternative and result.distinct_states >= MAX_UNBOUNDED_STATES:
         return outcome
     longer = replace(run, purpose=OVERTIME, allowance=OVERTIME_SECONDS, is_overtime=True)
     if not run.any_messages and result.generated_states:
@@ -51,6 +51,11 @@ def is_too_large(outcome: Outcome) -> bool:
     if result is None or result.exhaustive or outcome.unfinished:
         return False
     return result.stop_reason is StopReason.STATES
+
+
+def may_finish(outcome: Outcome) -> bool:
+    """Return whether a search was too large, but its growth does not rule out that overtime is enough."""
+    return outcome.result is not None and is_too_large(outcome) and not _is_hopeless(outcome.result)
 
 
 def _is_hopeless(result: Result) -> bool:

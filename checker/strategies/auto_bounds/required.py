@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
-from itertools import count
+from itertools import count, takewhile
 from typing import NamedTuple
 
 from ....models.language import Byzantine, Fifo
@@ -31,7 +31,7 @@ from .corners import (
     shorten_until_small,
     with_room,
 )
-from .series import search_bounded
+from .series import Known, descend
 from .table import CORNER, DEEP, FIVE, NEXT, PHASES, ROUNDS, STYLES, TOGETHER, WIDER, SearchRow, WalkRow
 
 COSTLY_LIMIT = 1_200_000
@@ -60,6 +60,18 @@ class Required(NamedTuple):
         """All of them."""
         groups = self.walks, self.leader_change, self.together, *self.series, *self.combinations
         return [run for runs in groups for run in runs]
+
+    def left_by(self, trials: Known) -> Required:
+        """Return the searches that the trials have not covered. The walks that stand in have run beside those."""
+
+        def is_open(run: Run) -> bool:
+            return isinstance(run, Search) and not trials.has_covered(run)
+
+        def keep_open(runs: Sequence[Run]) -> list[Run]:
+            return list(filter(is_open, runs))
+
+        series, combinations = ([*map(keep_open, group)] for group in (self.series, self.combinations))
+        return Required((), [*takewhile(is_open, self.leader_change)], series, keep_open(self.together), combinations)
 
 
 def plan_required(query: SearchQuery, bounds: Bounds, seed: int) -> Required:
@@ -100,8 +112,10 @@ def _repeats(run: Run, earlier: Run, is_costly: bool) -> bool:
 
 def _series(query: SearchQuery, bounds: Bounds, rows: Sequence[SearchRow], starred: str) -> Iterator[Run]:
     """Yield the searches of some rows that the initial one does not cover, and then the walks that stand in."""
-    is_unbounded = query.any_messages and has_messages(query.program) and not isinstance(query.program.network, Fifo)
-    ignored = {name: bounds.given[name] for name in bounds.on_messages if is_unbounded}
+    is_unbounded = query.any_messages and has_messages(query.program)
+    # Many protocols on a `Fifo` need it, and then its capacity is a bound like any other.
+    ignores_capacity = is_unbounded and not isinstance(query.program.network, Fifo)
+    ignored = {name: bounds.given[name] for name in bounds.on_messages if ignores_capacity}
     is_leader_change = rows[0].purpose == LEADER_CHANGE
     has_voters = any(name in bounds.majorities for name in bounds.clusters)
     if is_leader_change and not (bounds.rounds or has_voters):
@@ -204,8 +218,8 @@ def change_leader(attempts: Sequence[Run]) -> Series:
     for number, run in enumerate(attempts):
         outcome: Outcome = yield run
         is_last_search = not any(isinstance(later, Search) for later in attempts[number + 1 :])
-        if outcome.unconfirmed or (outcome.bounded and is_last_search):
-            outcome = yield from search_bounded(outcome)
+        if isinstance(run, Search):
+            outcome = yield from descend(outcome, may_bound=is_last_search)
         if outcome.unfinished or (outcome.is_exhaustive and not (outcome.result is None or outcome.result.doubts)):
             return
 

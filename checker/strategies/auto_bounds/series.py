@@ -4,15 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 from dataclasses import replace
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple, overload
 
 from ...core.runs import Outcome, Run, Search, Walks, covers, is_within
 from ..bounds.choices import Bounds
-from ..unbounded_network import CAPACITY_FACTOR
+from ..network_levels import CAPACITY_FACTOR
 from .budget import Series
-from .overtime import persist
-
-R = TypeVar("R", bound=Run)
+from .overtime import is_too_large, persist
 
 GROWTH = 12
 """The factor by which the next bounds multiply the work on an unbounded network. For Raft it is 8 to 17."""
@@ -60,25 +58,52 @@ class Known(NamedTuple):
         )
         return any(part is not None and part.exhaustive and part.generated_states > 2 * run.limit for part in parts)
 
+    def has_covered(self, run: Run) -> bool:
+        """Return whether a search has passed at bounds that cover those of a run, on whichever network."""
+        passed = (outcome.result for outcome in self.outcomes if outcome.result)
+        return any(
+            covers(result.parameters, run.parameters, self.only_pruning) for result in passed if result.exhaustive
+        )
+
 
 NOTHING_KNOWN = Known()
 
 
 def search(run: Search, known: Known = NOTHING_KNOWN) -> Series:
-    """Run a search, on a bounded network if the unbounded one cannot decide it. Return the last outcome."""
+    """Run a search, on a lower level of the network if its own cannot decide it. Return the last outcome."""
     if earlier := known.answer(run):
         return earlier
-    outcome: Outcome = yield run
-    if outcome.bounded:
-        outcome = yield from search_bounded(outcome)
-    return outcome
+    return (yield from descend((yield run)))
+
+
+def descend(first: Outcome, *, may_bound: bool = True) -> Series:
+    """Repeat a search on lower levels of the network until one can decide it, and return the last outcome.
+
+    Unless it `may_bound` messages, it searches the protocol's own network only to settle a counterexample.
+    """
+    assert isinstance(first.run, Search)
+    last = first
+    if first.consumption is not None:
+        run = replace(first.run, consumption=first.consumption)
+        last = yield confirming(run) if first.unconfirmed else run
+        if last.is_exhaustive or last.invalid or last.capped:
+            return last
+    assert isinstance(last.run, Search)
+    # The trials are followed by the searches of the protocol's own network anyway.
+    has_given_up = last.run.consumption is not None and not last.run.is_trial and _has_given_up(last)
+    if first.unconfirmed or (may_bound and (last.bounded or has_given_up)):
+        return (yield from search_bounded(first))
+    return last
+
+
+def _has_given_up(outcome: Outcome) -> bool:
+    return is_too_large(outcome) or (outcome.is_skipped and not outcome.run.left_out)
 
 
 def search_bounded(first: Outcome) -> Series:
     """Repeat a search on the protocol's own network, with room for a spurious counterexample. Return the outcome."""
     assert isinstance(first.run, Search)
-    limit = first.run.bounded_limit
-    run = replace(first.run, any_messages=False, limit=limit, share=1.0, capacity=first.needs)
+    run = replace(first.run.on_own_network(), share=1.0, capacity=first.needs)
     if run.is_initial:
         outcome: Outcome = yield from persist(run)
     elif first.unconfirmed is None:
@@ -88,7 +113,7 @@ def search_bounded(first: Outcome) -> Series:
     if outcome.is_exhaustive and first.needs:
         # A longer counterexample may have more messages in flight.
         roomier = replace(run, capacity=CAPACITY_FACTOR * first.needs, is_initial=False, may_be_main=False)
-        yield replace(roomier, limit=limit or CONFIRMING_LIMIT // 10, is_decisive=False)
+        yield replace(roomier, limit=run.limit or CONFIRMING_LIMIT // 10, is_decisive=False)
     return outcome
 
 
@@ -105,18 +130,30 @@ def follow(runs: Sequence[Run], bounds: Bounds, earlier: Outcome | None = None, 
     while rest := [later for later in rest if earlier is None or _is_open(later, earlier, only_pruning)]:
         run = rest.pop(0)
         earlier = (yield from search(run, known)) if isinstance(run, Search) else (yield run)
-        if isinstance(run, Search) and run.any_messages and not _is_unbounded(earlier):
+        if isinstance(run, Search) and run.any_messages:
             rest = [
                 on_network_of(earlier, later) if is_within(run.parameters, later.parameters) else later
                 for later in rest
             ]
 
 
-def on_network_of(earlier: Outcome, run: R) -> R:
-    """Return a run that does not try the unbounded network again, if an earlier search had to leave it."""
-    if not isinstance(run, Search) or not isinstance(earlier.run, Search) or earlier.run.any_messages:
+@overload
+def on_network_of(earlier: Outcome, run: Search) -> Search: ...
+@overload
+def on_network_of(earlier: Outcome, run: Run) -> Run: ...
+def on_network_of(earlier: Outcome, run: Run) -> Run:
+    """Return a run that does not try a level of the network again, if an earlier search had to leave it."""
+    done, result = earlier.run, earlier.result
+    if not isinstance(run, Search) or not isinstance(done, Search):
         return run
-    return replace(run, any_messages=False, limit=run.bounded_limit, capacity=earlier.run.capacity)
+    if not done.any_messages:
+        return replace(run.on_own_network(), capacity=done.capacity)
+    if not run.any_messages:
+        return run
+    consumption = done.consumption
+    if consumption is not None and result is not None and result.consumed:
+        consumption = consumption.restricted_to(result.consumed)
+    return replace(run, consumption=consumption or run.consumption, is_trial=done.is_trial)
 
 
 def _is_unbounded(outcome: Outcome) -> bool:

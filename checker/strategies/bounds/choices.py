@@ -302,7 +302,7 @@ class Bounds:
         """Return the literal bounds of which a higher value could add states to an exhaustive search."""
         limiting = []
         for literal in self.literals:
-            is_ignored = literal.is_on_messages and search.any_messages
+            is_ignored = literal.is_ignored(search.network_level)
             is_roomy = literal.keyword == "capacity" and not search.cut.get("capacity")
             if not (is_ignored or is_roomy):
                 limiting.append(str(literal))

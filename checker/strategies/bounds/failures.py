@@ -14,7 +14,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from ....models.language import ModelError, Place, Protocol, rank
+from ....models.language import Fifo, ModelError, Place, Protocol, rank
 from ....models.language.never import NeverInvariant
 from ....models.language.protocol import as_instance_of, with_never
 from ....models.language.recovery import RecoveryGoal
@@ -225,7 +225,8 @@ class FailureJudge:
             return None
         declared = {name: self.bounds.given[name] for name in site.sizes}
         protocol = self._with_sizes(site.parameters, declared)
-        system = System(abstract_network(protocol) or protocol)
+        is_ordered = isinstance(type(protocol).network, Fifo)  # a run in another order would be no evidence
+        system = System(protocol if is_ordered else abstract_network(protocol) or protocol)
         is_declared = not self._changed(protocol.parameters, set(protocol.parameters) - set(self.bounds.on_messages))
         search = OperationSearch(system, site.operation, site.place, self.goal)
         succeeds = search.succeeds(site.trace, STEPS_AT_DECLARED_BOUNDS if is_declared else STEPS_AT_OTHER_BOUNDS)

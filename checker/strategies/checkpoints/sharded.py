@@ -16,8 +16,9 @@ from ...engines.distributed.cluster.connection import Placement, require_reachab
 from ...engines.distributed.cluster.proxy import RayProxy
 from ...engines.native.engine import NativeModel
 from ..exhaustive import Engine, make_reference_explorer, run_on_engine
+from ..network_levels import check_unbounded_with_fallback
 from ..problem import CompiledProblem
-from ..unbounded_network import check_unbounded_with_fallback, has_messages
+from ..unbounded_network import has_messages
 from .identity import installed_release, layout_identity, search_identity
 from .upgrade import MIGRATION_WARNING, UPGRADE_WARNING, judge_stored
 

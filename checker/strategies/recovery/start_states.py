@@ -16,8 +16,9 @@ from ....traces import Trace
 from ....traces.network_usage import find_repeats
 from ...core import Options, Result
 from ..exhaustive import Engine, explore
+from ..network_levels import CHEAP_SEARCH
 from ..problem import CompiledProblem
-from ..unbounded_network import CHEAP_SEARCH, Explore, SpuriousTrace, with_room
+from ..unbounded_network import Explore, SpuriousTrace, with_room
 from .detector import StuckDetector
 
 MAX_DOUBLINGS = 3

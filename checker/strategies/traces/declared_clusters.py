@@ -5,7 +5,7 @@ from __future__ import annotations
 from ....models.language.protocol import try_parameters
 from ....models.semantics import System
 from ....traces import Trace
-from ....traces.network_usage import peak_in_flight
+from ....traces.network_usage import needed_capacity
 from ....traces.partial_replay import PartialReplayer
 from ...core import Parameters
 from ...reduction.abstraction import with_capacity
@@ -23,4 +23,4 @@ def replay_with_sizes(trace: Trace, sizes: Parameters) -> Trace | None:
 
     # They get broadcasts too, and nothing takes those messages out of the network.
     roomy = replay(sum(len(moment.sent) + 1 for moment in trace.moments) * len(System(protocol).refs))
-    return roomy and replay(peak_in_flight(roomy))
+    return roomy and replay(needed_capacity(roomy))

@@ -7,7 +7,7 @@ from contextlib import suppress
 from dataclasses import replace
 from types import MappingProxyType
 
-from ....models.language import Bag, ModelError, Protocol
+from ....models.language import Bag, Fifo, ModelError, Protocol
 from ....models.language.arithmetic import names_in
 from ....models.language.external import is_external
 from ....models.language.memo import unchanging_models
@@ -131,7 +131,7 @@ def _replay_on(recording: Recording, protocol: Protocol, given: Container[str]) 
 
     replayed = _raise_bounds(attempt, protocol, raisable)
     recorded, protocol = protocol, protocol.with_parameters(**replayed.raised)
-    capacity = program.network.capacity if isinstance(program.network, Bag) else None
+    capacity = program.network.capacity if isinstance(program.network, Bag | Fifo) else None
     if capacity and capacity not in protocol._defaults and replayed.cut_by in ("capacity", *names_in(capacity)):
         # A check raises a capacity that is no parameter for a counterexample, so its replay must too.
         protocol = with_capacity(protocol, ANY_CAPACITY)

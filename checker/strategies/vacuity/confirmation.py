@@ -104,7 +104,6 @@ def _raise_bounds(protocol: Protocol, bounds: Sequence[str]) -> tuple[Protocol, 
     In that case every execution on the unbounded network is one of the protocol, at some values of the parameters.
     """
     network, free = type(protocol).network, set()
-    assert isinstance(network, Bag)
     for name in bounds:
         for increase in range(MAX_INCREASE, 0, -1):
             if (larger := try_parameters(protocol, {name: protocol.parameters[name] + increase})) is not None:
@@ -112,6 +111,8 @@ def _raise_bounds(protocol: Protocol, bounds: Sequence[str]) -> tuple[Protocol, 
                 if increase == MAX_INCREASE:
                     free.add(name)
                 break
+    if not isinstance(network, Bag):
+        return protocol, False
     return protocol, network.duplicates in free and (network.capacity is None or network.capacity in free)
 
 

@@ -42,7 +42,9 @@ def count_idle_handlers(result: Result, unbounded: CompiledProblem, options: Opt
         if name in guards or _may_accept_dead(system, reduction, mask)
     }
     targets = Targets(list(masks), [])
-    problem = replace(unbounded.problem, reduction=replace(reduction, kept=reduce(or_, masks.values(), 0)))
+    # The first search has ruled out a second copy of any message that is not dead.
+    keeping = replace(reduction, kept=reduce(or_, masks.values(), 0), single=0)
+    problem = replace(unbounded.problem, reduction=keeping)
     small, large = exhaustive_probes(result.engine)
     probes = [large] if reduction.sampled else [small, large]
     seconds = BRIEF_SECONDS if options.brief else PROBE_SECONDS

@@ -70,7 +70,9 @@ class NativeExplorer:
             if not self._seen.found or ended.reason is StopReason.INTERRUPTED:
                 return ended
             self.statistics = Statistics(started=self.statistics.started)
-            if not self._options.go_on:  # The second pass ends at the violation, and no count may end it sooner.
+            if (
+                not self._options.go_on
+            ):  # The second pass ends at the violation, which the counts of the first must not prevent.
                 self._options = replace(self._options, limits=limits.uncounted)
         ended = run_until_stopped(lambda: self._search(self._found, logged=True))
         if not ended:

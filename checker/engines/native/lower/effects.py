@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from .....models.language import Fifo
 from .... import ir
 from ....ir.callgraph import fields_written, walk_reachable
 from ....ir.walk import walk
@@ -16,7 +17,9 @@ def has_side_effects(program: ir.Program, *nodes: ir.Node) -> bool:
 
 
 def disconnects(program: ir.Program) -> bool:
-    """Return whether any process calls `disconnect`."""
+    """Return whether any process calls `disconnect` on a network that has queues to empty."""
+    if not isinstance(program.network, Fifo):
+        return False
     return any(isinstance(node, ir.Disconnect) for node in walk(*program.functions.values()))
 
 

@@ -37,6 +37,8 @@ UNPREDICTED = 5
 """A guard makes a query that the per-process analysis did not predict, so messages that it needs may be gone."""
 MISPREDICTED = 6
 """The local state SURPRISE, or one of its moves, differs from what the sample of its process predicts."""
+SECOND_COPY = 7
+"""A step sends the letter COPIED, which is SINGLE and still in flight."""
 
 # Header cells that describe the model.
 PROCESSES, PROCESS_TABLE, SHARED_CELLS, SHARED_BASE, FAULTS, FAULT_TABLE, HAS_PARTITIONS = range(32, 39)
@@ -86,7 +88,7 @@ KEEPS_HEARD = 116
 OWN_AT, LISTED_AT, ESSENTIAL_AT, COVERED_AT = range(117, 121)
 CUT_TITLES = 121
 """The address of, for each title, that of the interrupted step or -1."""
-SURPRISE = 122
+SURPRISE, COPIED = 122, 123
 HEADER = 128
 
 # A row of PROCESS_TABLE. Interchangeable processes share the analysis of their representative.
@@ -141,7 +143,8 @@ PERMUTATION_BITS = 14
 # What is known about a letter, which is an interned envelope code. COLUMN and SEEN_BIT are one more than the number.
 # The complement of a code is an *echo*: the target can hear the signed message, which was addressed to another process.
 TARGET, SOURCE, KIND, COLUMN, NEXT_LETTER, IS_LISTED, TITLE, SEEN_BIT, IS_KEPT = range(-1, -10, -1)
-LETTER_EXTRA = 9
+IS_CONSUMED, IS_SINGLE = -10, -11
+LETTER_EXTRA = 11
 NOTE = -1
 """The only such cell of other values."""
 
@@ -163,10 +166,11 @@ SHUT, PASSED, OVERFLOWED = range(1, 4)
 # A way to cut a move short, which is interned: the next one, an entry or effect, the sync point, and the crash's row.
 NEXT_CUT, CUT_RESULT, CUT_POINT, CUT_CRASH = range(PAYLOAD, PAYLOAD + 4)
 
-# A move, which is interned. Each letter sent is its receiver, its SEEN_BIT and its column in one cell.
+# A move, which is interned. Each letter sent is its receiver, its SEEN_BIT, the flag SINGLE and its column in one cell.
 # The first REALLY_SENT letters are followed by their echoes, and by the messages that they imply.
-STATUS, RESULT, FAULT, GUARD, CUTS, REALLY_SENT, LETTERS = range(PAYLOAD, PAYLOAD + 7)
-RECEIVER_SHIFT, SEEN_SHIFT = 40, 16
+# A move that ACTS and removes the message that it receives TAKES one more than its column.
+STATUS, RESULT, FAULT, GUARD, CUTS, TAKES, REALLY_SENT, LETTERS = range(PAYLOAD, PAYLOAD + 8)
+RECEIVER_SHIFT, SEEN_SHIFT, SINGLE = 40, 16, 1 << 15
 
 # A row has the number of enabled own moves, an entry per column, and an entry and a number per own move.
 # An entry is 0 until it is needed. It then has flags, the message's class, a counter and a move.

@@ -15,6 +15,7 @@ from ......models.semantics import Envelope, Outcome, PropertyFailed, State, Ste
 from ......models.semantics.local_transitions import Done, Effect
 from ......models.semantics.steps import Interruption
 from .....core import SelfCheckFailed, UnsoundReduction, is_send_only, without_messages
+from .....core.reduction.dead_messages import uses_consumed
 from .....runtime.meter import STEP_SECONDS, charge
 from ...contract import LOCAL_DONE, LOCAL_FAILED
 from ...step_notes import decode_point
@@ -168,7 +169,7 @@ class SearchCheck:
         if isinstance(tried, Outcome):
             _require_equal(f"what {step.title} sends", Counter(tried.sent), Counter(self._sent(move)), before)
             self._check_laws(before, step, tried.state)
-            self._check_successor(worker, number, before, step, tried.state)
+            self._check_successor(worker, number, before, step, tried)
 
     def _take(self, before: State, step: Step, fault: int) -> Tried | StepFailed | None:
         """Take a step on the reference engine. Crashes of two faults can be equal steps, so hide the other budgets."""
@@ -213,14 +214,15 @@ class SearchCheck:
             is_known = self._memory[cells.KNOWN_STEPS] >> names.index(broken.name) & 1
             _require_equal(f"{broken.name} for {step.title}", "violated", "violated" if is_known else "holds", before)
 
-    def _check_successor(self, worker: Region, number: int, before: State, step: Step, after: State) -> None:
+    def _check_successor(self, worker: Region, number: int, before: State, step: Step, outcome: Outcome) -> None:
         """Compare the control state that was offered last, its permutation and its messages."""
         model, memory, size = self._model, self._memory, len(before.processes) + 1
-        key = worker.read(memory[cells.MOVED_AT], size)
+        key, after = worker.read(memory[cells.MOVED_AT], size), outcome.state
         if model.reduction:
             after = model.reduction.without_crash_counts(after)
         self._require_same(f"the successor of {step.title}", after, model.control_state(memory, key), before)
-        if is_send_only(before, after) or key == worker.read(memory[cells.KEY_AT], size):
+        is_same = is_send_only(before, after) or key == worker.read(memory[cells.KEY_AT], size)
+        if is_same and not (outcome.sent and uses_consumed(model.system, step, outcome)):  # Nothing was offered.
             return
         renaming = model.tables.group.renaming(worker.cells[cells.PERMUTATION])
         image = renaming.of(after)

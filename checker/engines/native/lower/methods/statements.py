@@ -12,7 +12,7 @@ from ..... import ir
 from .....ir.callgraph import fields_written, walk_reachable
 from .....ir.walk import walk
 from ...contract import MAX_SENT
-from ..effects import has_side_effects
+from ..effects import disconnects, has_side_effects
 from ..kernel.catching import catch_exits
 from ..kernel.cells import Cell, add, compare, load, logical_not, multiply
 from ..kernel.frame import InlineFrame
@@ -49,7 +49,7 @@ def _disconnect(f: InlineFrame, s: ir.Disconnect) -> None:
     peer = materialise(f, f.value(s.peer)).cell
     assert f.owner is not None
     _, me = materialise(f, f.owner).cells
-    if f.context.layout.envelopes.blocks:
+    if f.context.layout.envelopes.blocks and disconnects(f.context.program):
         f.writer.emit(f"disconnect(m, {me}, {peer})")
     f.kernel.touched = f.kernel.disconnects = True
 

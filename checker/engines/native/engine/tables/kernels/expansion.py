@@ -107,6 +107,7 @@ from ..cells import (
     STOP,
     STUTTERS,
     TAG,
+    TAKES,
     TITLES,
     TODO,
     TODO_AT,
@@ -455,9 +456,12 @@ def offer_successors(a: Words, w: Words, p: Word, move: Word, enabled: Word) -> 
             saturate(a, w, messages, replies)
         else:
             copy(at(w, a[NEXT_AT]), messages, a[SET_WORDS] + a[SEEN_WORDS])
+            column = a[move + TAKES] - 1
+            if column >= 0:
+                w[a[NEXT_AT] + p * a[INBOX_WORDS] + (column >> 6)] &= ~(1 << (column & 63))
             w[a[STACK_AT]] = move
             w[STACK] = 1
-            refill(a, w, p, messages, replies)
+            refill(a, w, p, replies)
             send_all(a, w, replies)
         offer(a, w)
     return 0

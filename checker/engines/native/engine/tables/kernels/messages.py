@@ -6,6 +6,7 @@ from ....dialect.intrinsics import Word, Words, at, copy, ctz, kernel, load, lsh
 from ..cells import (
     CLASS_SHIFT,
     COLUMNS,
+    COPIED,
     COUNTS,
     DEPTH,
     DOWN,
@@ -13,11 +14,13 @@ from ..cells import (
     FRAME,
     GUARDED,
     HAS_GUARDED_REPLIES,
+    INBOX,
     INBOX_WORDS,
     IS_APART,
     IS_ORDERED,
     LEAST_AT,
     LETTERS,
+    LIVE,
     MAX_COLUMNS,
     MAX_WAITING,
     MOVE_SHIFT,
@@ -35,9 +38,11 @@ from ..cells import (
     RECEIVER_SHIFT,
     RETIRES,
     ROW,
+    SECOND_COPY,
     SEEN_SHIFT,
     SEEN_WORDS,
     SET_WORDS,
+    SINGLE,
     SIZE_AT,
     SIZE_BITS,
     SLOTS,
@@ -68,7 +73,7 @@ def note_faults(a: Words, w: Words, shared: Word) -> Word:
 
 
 @kernel
-def refill(a: Words, w: Words, p: Word, messages: Words, replies: Word) -> Word:
+def refill(a: Words, w: Words, p: Word, replies: Word) -> Word:
     """Rebuild a process's inbox for its new local state, with the first of the class of each live message.
 
     If `replies`, stack its send-only steps.
@@ -76,13 +81,12 @@ def refill(a: Words, w: Words, p: Word, messages: Words, replies: Word) -> Word:
     words = a[INBOX_WORDS]
     local = w[a[MOVED_AT] + p]
     row = a[local + ROW]
-    old = at(messages, p * words)
     inbox = at(w, a[NEXT_AT] + p * words)
     stack = at(w, a[STACK_AT])
     height = w[STACK]
     passing = w[NOW_OPEN]
     for i in range(words):
-        left = old[i]
+        left = inbox[i]
         inbox[i] = 0  # The first of a class is never in a later word.
         while left != 0:
             entry = entry_of(a, w, local, row, i << 6 | ctz(left))
@@ -125,6 +129,9 @@ def send_stacked(a: Words, w: Words, replies: Word) -> Word:
             first = entry >> CLASS_SHIFT & MAX_COLUMNS - 1
             word = p * words + (first >> 6)
             new = (entry >> 1 & 1) << (first & 63) & ~inboxes[word]
+            if letter & SINGLE and new == 0 and entry & LIVE and lshr(w[NOW_DOWN], p & 63) & 1 == 0:
+                a[COPIED] = a[a[process_at(a, p) + INBOX] + first]
+                halt(a, SECOND_COPY)
             inboxes[word] |= new
             if passing:
                 new &= a[passing + word]
@@ -190,7 +197,7 @@ def saturate(a: Words, w: Words, messages: Words, replies: Word) -> Word:
     """Rebuild all inboxes from `messages`. If `replies`, take every send-only step."""
     copy(at(w, a[NEXT_AT]), messages, a[SET_WORDS] + a[SEEN_WORDS])
     for p in range(a[PROCESSES]):
-        refill(a, w, p, messages, replies)
+        refill(a, w, p, replies)
     return send_all(a, w, replies)
 
 

@@ -45,10 +45,12 @@ from ..cells import (
     IS_ANALYSED,
     IS_APART,
     IS_BYZANTINE,
+    IS_CONSUMED,
     IS_KEPT,
     IS_ORDERED,
     IS_PARTITION,
     IS_READY,
+    IS_SINGLE,
     KEEPS_HEARD,
     LETTERS,
     LISTED_AT,
@@ -83,10 +85,12 @@ from ..cells import (
     SENT,
     SET_WORDS,
     SIGNATURE,
+    SINGLE,
     SOURCE,
     STATUS,
     STOP,
     SWAP,
+    TAKES,
     TARGET,
     TIMES,
     TITLE,
@@ -135,7 +139,7 @@ def build_row(a: Words, w: Words, local: Word) -> Word:
     count = 0
     for i in range(a[process + OWN_MOVES]):
         move = at(a, a[process + OWN_TABLE] + OWN_CELLS * i)
-        own[2 * count] = run_entry(a, w, local, move[OWN_NUMBER], 0, move[OWN_TITLE], move[OWN_FAULT])
+        own[2 * count] = run_entry(a, w, local, move[OWN_NUMBER], 0, move[OWN_TITLE], move[OWN_FAULT], 0)
         own[2 * count + 1] = i
         count += own[2 * count] != 0
     row = allocate(a, w, 1 + columns + 2 * count)
@@ -178,24 +182,24 @@ def has_predicted_classes(a: Words, w: Words, local: Word, process: Word) -> Wor
     for column in range(a[process + COLUMNS]):
         found = class_entry(a, a[local + CLASSES], column)
         if found & 1 == 0:
-            entry = deliver(a, w, local, inbox[column])
+            entry = deliver(a, w, local, inbox[column], 0)
             if entry and (entry & (ACTS | REPLIES) or a[lshr(entry, MOVE_SHIFT) + STATUS] != LOCAL_DONE):
                 return 0
         elif found >> 1 != column:
-            entry = deliver(a, w, local, inbox[column])
-            if entry >> COUNTER_SHIFT != deliver(a, w, local, inbox[found >> 1]) >> COUNTER_SHIFT:
+            entry = deliver(a, w, local, inbox[column], 0)
+            if entry >> COUNTER_SHIFT != deliver(a, w, local, inbox[found >> 1], 0) >> COUNTER_SHIFT:
                 return 0
     return 1
 
 
 @kernel
-def deliver(a: Words, w: Words, local: Word, letter: Word) -> Word:
+def deliver(a: Words, w: Words, local: Word, letter: Word, takes: Word) -> Word:
     """Return `run_entry` for a message."""
-    return run_entry(a, w, local, -1, a[letter + PAYLOAD], a[letter + TITLE], -1)
+    return run_entry(a, w, local, -1, a[letter + PAYLOAD], a[letter + TITLE], -1, takes)
 
 
 @kernel
-def run_entry(a: Words, w: Words, local: Word, move: Word, code: Word, title: Word, fault: Word) -> Word:
+def run_entry(a: Words, w: Words, local: Word, move: Word, code: Word, title: Word, fault: Word, takes: Word) -> Word:
     """Run a move and return its entry, without a class. Return 0 if it is disabled, or excluded by the title -1."""
     status = run_locally(a, w, local, move, code) if title >= 0 else LOCAL_DISABLED
     flags = FRESH if took_new_branch(a, at(w, a[LOCAL_SCRATCH_AT]), status, 0) else 0
@@ -204,12 +208,12 @@ def run_entry(a: Words, w: Words, local: Word, move: Word, code: Word, title: Wo
     notes = at(w, notes_at(a))
     guard = new_guard(a, w, local, move, code) if notes[ASKED] else 0
     cut_title = a[a[CUT_TITLES] + title]
-    cuts = cut_entries(a, w, local, move, code, cut_title) if notes[POINTS] and cut_title >= 0 else 0
-    return record_move(a, w, local, status, title, fault, guard, cuts) | flags if load(a, STOP) == 0 else 0
+    cuts = cut_entries(a, w, local, move, code, cut_title, takes) if notes[POINTS] and cut_title >= 0 else 0
+    return record_move(a, w, local, status, title, fault, guard, cuts, takes) | flags if load(a, STOP) == 0 else 0
 
 
 @kernel
-def cut_entries(a: Words, w: Words, local: Word, move: Word, code: Word, title: Word) -> Word:
+def cut_entries(a: Words, w: Words, local: Word, move: Word, code: Word, title: Word, takes: Word) -> Word:
     """List the entries of the ways to cut the last move short, and run it again."""
     process = process_at(a, process_of(a, local))
     m = at(w, a[LOCAL_SCRATCH_AT])
@@ -223,7 +227,8 @@ def cut_entries(a: Words, w: Words, local: Word, move: Word, code: Word, title: 
             point = nth_cut(points, count_cuts(points) - 1 - number)
             status = run_cut(a, w, local, move, code, point, crash)
             if status != LOCAL_DISABLED and load(a, STOP) == 0:
-                cut[CUT_RESULT - PAYLOAD] = record_move(a, w, local, status, title, a[crash + OWN_FAULT], 0, 0) & ~FRESH
+                entry = record_move(a, w, local, status, title, a[crash + OWN_FAULT], 0, 0, takes)
+                cut[CUT_RESULT - PAYLOAD] = entry & ~FRESH
                 cut[NEXT_CUT - PAYLOAD] = cuts
                 cut[CUT_POINT - PAYLOAD] = point
                 cut[CUT_CRASH - PAYLOAD] = crash
@@ -236,7 +241,7 @@ def cut_entries(a: Words, w: Words, local: Word, move: Word, code: Word, title: 
 
 @kernel
 def record_move(
-    a: Words, w: Words, local: Word, status: Word, title: Word, fault: Word, guard: Word, cuts: Word
+    a: Words, w: Words, local: Word, status: Word, title: Word, fault: Word, guard: Word, cuts: Word, takes: Word
 ) -> Word:
     """Intern the move whose effects are in local scratch memory, and return its entry."""
     m = at(w, a[LOCAL_SCRATCH_AT])
@@ -249,23 +254,28 @@ def record_move(
         if not is_predicted_move(a, w, local, result, is_crash):
             return mispredict(a, local)
     found[STATUS - PAYLOAD] = status
-    # Without a result, all local states share the moves that only send, which then stay in the processor's cache.
-    found[RESULT - PAYLOAD] = result if fault >= 0 or result != local else 0
     found[FAULT - PAYLOAD] = fault
     found[GUARD - PAYLOAD] = guard
     found[CUTS - PAYLOAD] = cuts
     found[REALLY_SENT - PAYLOAD] = sent
     copy(letters, at(m, a[SENT] + 1), sent)
     sent += add_echoes(a, letters, sent)
+    # A reply that uses up its request is not taken eagerly, and neither is a step that could fill the network.
+    acts = fault >= 0 or result != local or (sent != 0 and takes != 0)
     for i in range(sent):
         letter = intern_letter(a, w, letters[i])
         if a[letter + COLUMN] == 0:
             return mispredict(a, local) if is_sampled(a, local) else halt(a, UNFORESEEN)
         seen = a[letter + SEEN_BIT] * a[IS_APART]
         letters[i] = a[letter + TARGET] << RECEIVER_SHIFT | seen << SEEN_SHIFT | a[letter + COLUMN] - 1
+        letters[i] |= a[letter + IS_SINGLE] * SINGLE
+        acts |= a[letter + IS_CONSUMED] != 0
     sent += add_implied(a, letters, sent)
+    # Without a result, all local states share the moves that only send, which then stay in the processor's cache.
+    found[RESULT - PAYLOAD] = result if acts else 0
+    found[TAKES - PAYLOAD] = takes if acts else 0
     counter = a[TITLES] + status - LOCAL_CUT if status >= LOCAL_CUT else title
-    if fault >= 0 or result != local or (status != LOCAL_DONE and status < LOCAL_CUT):
+    if acts or (status != LOCAL_DONE and status < LOCAL_CUT):
         flags = ACTS
     else:
         flags = (COUNTS | REPLIES if sent and not guard else COUNTS) | (ACTS if cuts else 0)
@@ -298,10 +308,12 @@ def fill_entry(a: Words, w: Words, local: Word, row: Word, column: Word) -> Word
         if found & 1 == 0 and not is_kept:
             store(a, row + 1 + column, DEAD)
             return DEAD
-        first = column if a[IS_ORDERED] else found >> 1
+        # Two consumed messages allow two deliveries, so neither can stand for the other.
+        first = column if a[IS_ORDERED] | a[letter + IS_CONSUMED] else found >> 1
     entry = load(a, row + 1 + first)
     if entry == 0:
-        entry = deliver(a, w, local, inbox[first]) | first << CLASS_SHIFT | LIVE
+        takes = first + 1 if a[letter + IS_CONSUMED] else 0
+        entry = deliver(a, w, local, inbox[first], takes) | first << CLASS_SHIFT | LIVE
         store(a, row + 1 + first, entry)
     store(a, row + 1 + column, entry)
     return entry

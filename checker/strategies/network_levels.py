@@ -1,0 +1,168 @@
+"""A search at fixed bounds that descends from the unbounded network to the protocol's own, as far as it has to."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+
+from ..core import FinishedRun, NotReducible, Options, Result, Statistics, Stop, StopReason, Verdict, decide
+from ..core.reduction.consumption import Consumption
+from ..core.results.verdict import doubt_unconfirmed
+from ..core.runs import Search
+from ..runtime.meter import work_done
+from .problem import CompiledProblem
+from .unbounded_network import SpuriousTrace, UnconfirmedTrace, check_unbounded, has_messages, has_queues, with_room
+
+CAPACITY_FACTOR = 3
+"""The most by which the search that follows a spurious trace multiplies the capacity that the trace needs."""
+
+CHEAP_SEARCH = 100_000
+"""The generated states up to which that search is repeated with a higher capacity, at fixed bounds."""
+
+FIRST_TRIAL_SECONDS, SECOND_TRIAL_SECONDS = 15.0, 120.0
+"""The nominal seconds for a level that may cost more than the protocol's own network, before and after trying that."""
+
+TRACING_FACTOR = 4
+"""The multiple of its allowance that such a level may take, once it has a violation and looks for the trace."""
+
+TRIAL_TIME_SHARE = 0.25
+"""The part of a time limit that it may take."""
+
+OWN_STATES = 10_000_000
+"""The generated states after which the protocol's own network gives way to the second trial."""
+
+SHARDED_TRIAL_STATES = 20_000_000
+"""The generated states for the only trial of a sharded search, which has no meter and only one checkpoint."""
+
+TOO_MANY_STATES = "the state space is too large with an unbounded network"
+
+Run = Callable[[CompiledProblem, Options, str], Result]
+"""A search, which also receives the reason for using the protocol's own network."""
+
+
+def check_unbounded_with_fallback(
+    compiled: CompiledProblem, run: Run, options: Options, known_reason: str = "", *, native: bool = True
+) -> Result:
+    """Run `check_unbounded` on each level that applies, and then search the protocol's own network if need be.
+
+    A `known_reason` for that skips the unbounded network.
+
+    Raises: `SpuriousTrace` if the options have a target, since only the caller can pass over it.
+    """
+    if known_reason or not has_messages(compiled.program):
+        return replace(run(compiled, options, known_reason), bounded=known_reason)
+    descent = _Descent(compiled, run, options, native)
+    if (result := descent.search_unbounded(FIRST_TRIAL_SECONDS)) is not None:
+        return result
+    if descent.is_unfinished and not options.sharded:
+        own = descent.search_own(OWN_STATES)
+        if own.exhaustive or own.violations or own.interrupted or own.generated_states <= OWN_STATES:
+            return own
+        if (result := descent.search_unbounded(SECOND_TRIAL_SECONDS)) is not None:
+            return result
+    return descent.search_own(options.limits.generated)
+
+
+class _Descent:
+    """The level that a search has got to. It `is_unfinished` if the last trial ran out of work."""
+
+    def __init__(self, compiled: CompiledProblem, run: Run, options: Options, native: bool) -> None:
+        self._compiled, self._run, self._options, self._native = compiled, run, options, native
+        self._consumption: Consumption | None = None
+        self._spurious: SpuriousTrace | None = None
+        self._reason = ""
+        self.is_unfinished = False
+
+    def search_unbounded(self, seconds: float) -> Result | None:
+        """Return the result of the first level that decides, or None. A trial takes up to so many nominal seconds."""
+        options, self.is_unfinished = self._options, False
+        is_trial = self._consumption is not None or has_queues(self._compiled.problem.system.protocol)
+        try:
+            result = check_unbounded(
+                self._compiled,
+                lambda problem, given: self._run(problem, given, ""),
+                _limit_trial(options, seconds) if is_trial else options,
+                native=self._native,
+                consumption=self._consumption,
+            )
+        except UnconfirmedTrace as stopped:
+            result = stopped.result  # respect the limit or interrupt: a bounded search might even pass
+        except SpuriousTrace as spurious:
+            if options.is_target:
+                raise
+            if spurious.real is not None and not options.go_on:
+                return spurious.real
+            self._spurious, self._reason = spurious, str(spurious)
+            if spurious.consumption is None or options.sharded:
+                return None
+            self._consumption = spurious.consumption
+            return self.search_unbounded(seconds)
+        except NotReducible as cause:
+            self._reason = str(cause)
+            return None
+        if is_trial and self._has_given_up(result):
+            self._reason, self.is_unfinished = self._reason or TOO_MANY_STATES, True
+            return None
+        return result
+
+    def _has_given_up(self, result: Result) -> bool:
+        """Return whether a trial ended at a limit that the protocol's own network may stay within."""
+        if self._options.sharded:  # the user's own limits leave a checkpoint to resume
+            return result.stop_reason is StopReason.STATES and result.generated_states > SHARDED_TRIAL_STATES
+        if result.violations and not self._options.go_on:
+            return False
+        return not result.exhaustive and result.stop_reason in (StopReason.STATES, StopReason.MEMORY)
+
+    def search_own(self, generated: int | None) -> Result:
+        """Search the protocol's own network, and give up after so many states."""
+        options = replace(self._options, limits=replace(self._options.limits, generated=generated))
+        spurious = self._spurious
+        if spurious is None or spurious.unconfirmed is None:
+            result = self._run(self._compiled, options, self._reason)
+        else:
+            result = self._search_with_room(options, spurious)
+        return _with_real(replace(result, bounded=self._reason), spurious.real if spurious else None)
+
+    def _search_with_room(self, options: Options, spurious: SpuriousTrace) -> Result:
+        """Search the same bounds with room for as many messages as a spurious trace has."""
+        compiled, roomy = self._compiled, with_room(self._compiled, spurious.needs)
+        if options.sharded and roomy is not compiled:  # a checkpoint could not be resumed with another capacity
+            stop = Stop(f"a sharded search keeps its capacity, but needs {spurious.needs}", StopReason.STATES)
+            result = FinishedRun("native", compiled.problem, Statistics(), (), stop).result()
+        else:
+            result = self._run(roomy, options, self._reason)
+        if not result.exhaustive:
+            return decide(result, [doubt_unconfirmed(spurious.outcome(Search({}, "fixed bounds")))])
+        # A longer counterexample may have more messages in flight. This search may have no limit, so it grows slowly.
+        last = result
+        for capacity in range(spurious.needs + 1, CAPACITY_FACTOR * spurious.needs + 1):
+            if options.sharded or result.violations or not last.exhaustive or last.generated_states > CHEAP_SEARCH:
+                break
+            if (larger := with_room(compiled, capacity)) is not compiled:
+                last = self._run(larger, options, self._reason)
+            is_capped = options.state_limit is not None and last.stop_reason is StopReason.STATES
+            if last.violations or last.interrupted or is_capped:
+                return last
+        return result
+
+
+def _limit_trial(options: Options, seconds: float) -> Options:
+    """Return the options for a level that must leave the protocol's own network its time."""
+    limits = options.limits
+    if options.sharded:
+        return replace(options, limits=replace(limits, generated=SHARDED_TRIAL_STATES))
+    if limits.deadline is not None:
+        seconds = min(seconds, TRIAL_TIME_SHARE * limits.deadline.remaining)
+    limits = replace(limits, work=work_done() + seconds, tracing=work_done() + TRACING_FACTOR * seconds)
+    return replace(options, limits=limits, is_metered=True, threads=1)
+
+
+def _with_real(own: Result, real: Result | None) -> Result:
+    """Add to a search of the protocol's own network the violations that need more room than it had."""
+    if real is None or {violation.name for violation in real.violations} <= {
+        violation.name for violation in own.violations
+    }:
+        return own
+    properties = dict(own.properties) | {violation.name: Verdict.VIOLATED for violation in real.violations}
+    result = replace(real, properties=properties, exhaustive=own.exhaustive, interrupted=own.interrupted)
+    return result.with_violations(own.violations)
