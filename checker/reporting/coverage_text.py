@@ -8,15 +8,15 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from ...models.language.parameters import format_parameter_value
 from ...traces.show import format_bounds, pluralise
 from ..core import ANY, Coverage, Parameters, Result
-from ..core.results.coverage import NetworkLevel
+from ..core.results.coverage import NetworkLevel, includes
 from ..core.runs import is_within
 from ..loading.model import WITH
 
 HEADER = ("bound", "initial", "exhaustive", "partial", "random walks", "pruned")
 
 LEVELS: Mapping[NetworkLevel, str] = {
-    "repeating": "messages may repeat",
-    "at-most-once": "messages arrive at most once",
+    "repeating": "any number of messages, which may repeat",
+    "at-most-once": "any number of messages, each at most once",
     "declared": "on the declared network",
 }
 
@@ -24,8 +24,8 @@ LEVELS: Mapping[NetworkLevel, str] = {
 def format_coverage(coverage: Coverage, cut: Mapping[str, int]) -> str:
     """Tabulate the highest value of each bound in exhaustive searches, partial searches and random walks."""
     others = (
-        f"also explored exhaustively with {format_bounds(search.changed)}: {search.distinct_states:,} states"
-        f"{_name_level(search.network_level, coverage)}"
+        f"also explored exhaustively with {format_bounds(search.changed) or 'the same bounds'}: "
+        f"{search.distinct_states:,} states{_name_level(search.network_level, coverage)}"
         for search in coverage.also_explored
     )
     return "\n".join(filter(None, [align_columns([HEADER, *_rows(coverage, cut)]), *others]))
@@ -35,14 +35,13 @@ def list_others(coverage: Coverage) -> list[str]:
     """Describe the largest other exhaustive searches, each by all its bounds and its states."""
     seen = coverage.seen or coverage.given
     searches = [({**seen, **search.changed}, search) for search in coverage.also_explored]
-    bounds = [seen, *(parameters for parameters, _ in searches)]
+    listed = [(seen, coverage.network_level), *((parameters, search.network_level) for parameters, search in searches)]
     lines = []
     for parameters, search in searches:
-        if not any(other is not parameters and is_within(parameters, other) for other in bounds):
-            states = pluralise(search.distinct_states, "state")
-            lines.append(
-                f"{format_searched(parameters, coverage)}: {states}{_name_level(search.network_level, coverage)}"
-            )
+        wider = (other for other, level in listed if other is not parameters and includes(level, search.network_level))
+        if not any(is_within(parameters, other) for other in wider):
+            states = pluralise(search.distinct_states, "state") + _name_level(search.network_level, coverage)
+            lines.append(f"{format_searched(parameters, coverage)}: {states}")
     return lines
 
 

@@ -6,7 +6,7 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import check, check_for
-from quorate.checker.core.results.claims import LEADER_CHANGE
+from quorate.checker.core.results.leading_search import LEADER_CHANGE
 from quorate.checker.core.runs import Outcome, Search, Walks
 from quorate.checker.loading.bundled import everything
 from quorate.checker.reporting.coverage_text import format_coverage

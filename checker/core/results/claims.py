@@ -8,33 +8,12 @@ from dataclasses import replace
 from ....traces.show import format_bounds
 from ..focus import ALL_STATES
 from ..runs import Frontier, Log, Outcome, Scope, Search, Walks, covers, is_within, reached_by
-from .coverage import ANY, Coverage, NetworkLevel, Parameters, PartialSearch, RunSummary
+from .coverage import ANY, Coverage, NetworkLevel, Parameters, PartialSearch, RunSummary, includes
+from .leading_search import LEADER_CHANGE, main_search
 from .omissions import list_left_out
 from .result import Result, Verdict
 from .vacuity import describe_idle, describe_vacuous, idle_steps
 from .warning import WarningKind, drop_warnings, select_warnings
-
-LEADER_CHANGE = "change of leader"
-"""The purpose of the search that a result prefers even if it had to lower another bound."""
-
-
-def main_search(outcomes: Iterable[Outcome]) -> Result | None:
-    """Return the highest exhaustive search that `may_be_main`, or else the last one at the initial bounds."""
-    best, is_trial = None, False
-    for outcome in outcomes:
-        run, result = outcome.run, outcome.result
-        if result is None or not isinstance(run, Search):
-            continue
-        if best is None or not best.exhaustive:
-            if run.is_initial:
-                best, is_trial = result, run.is_trial
-        elif is_trial and not run.any_messages:  # it covers fewer executions at the bounds that both have
-            continue
-        elif run.may_be_main and result.exhaustive and result.verdict is not Verdict.INCONCLUSIVE:
-            is_preferred = run.purpose == LEADER_CHANGE and result.any_messages == best.any_messages
-            if is_preferred or is_within(best.parameters, result.parameters):
-                best = result
-    return best
 
 
 def needs_own_network(main: Result, log: Log) -> bool:
@@ -66,7 +45,7 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
     if any(run.purpose == LEADER_CHANGE and isinstance(run, Search) and result for run, result in ran):
         replaced = []  # on the protocol's own network, after the trials
     passing = [search.parameters for search in explored if search.verdict is Verdict.HOLDS]
-    others = _uncovered(explored, [] if main is None else [base], scope)
+    others = _uncovered(explored, [] if main is None else [main], scope)
     walked_beyond = 0
     for run, result in walks:
         if not any(covers(search.parameters, run.parameters, scope.only_pruning) for search in explored):
@@ -174,13 +153,14 @@ def _frontier(main: Result, log: Log, scope: Scope) -> Frontier:
     return scope.frontier(main, rejected)
 
 
-def _uncovered(searches: Iterable[Result], main: Sequence[Parameters], scope: Scope) -> list[Result]:
+def _uncovered(searches: Iterable[Result], main: Sequence[Result], scope: Scope) -> list[Result]:
     """Return the searches that neither the main one nor any other covers."""
-    distinct = {tuple(map(str, other.parameters.values())): other for other in searches}
+    distinct = {(*map(str, other.parameters.values()), other.network_level): other for other in searches}
     kept = []
     for _, search in sorted(distinct.items()):
-        others = [*main, *(other.parameters for other in distinct.values() if other is not search)]
-        if not any(covers(parameters, search.parameters, scope.only_pruning) for parameters in others):
+        others = [*main, *(other for other in distinct.values() if other is not search)]
+        wider = (other for other in others if includes(other.network_level, search.network_level))
+        if not any(covers(other.parameters, search.parameters, scope.only_pruning) for other in wider):
             kept.append(search)
     return kept
 

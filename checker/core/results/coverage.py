@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import Enum
-from typing import Any, Final, Literal, NamedTuple
+from typing import Any, Final, Literal, NamedTuple, get_args
 
 from ....models.language import Protocol
 from ....models.semantics import State
@@ -16,6 +16,12 @@ Parameters = Mapping[str, Any]
 
 NetworkLevel = Literal["repeating", "at-most-once", "declared"]
 """The networks that a search can use. Each has all executions of the next."""
+
+
+def includes(level: NetworkLevel, other: NetworkLevel) -> bool:
+    """Return whether a level of the network has all executions of another."""
+    levels = get_args(NetworkLevel)
+    return levels.index(level) <= levels.index(other)
 
 
 class Unbounded(Enum):

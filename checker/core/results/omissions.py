@@ -12,7 +12,7 @@ from ....traces import Trace
 from ....traces.formatting import format_encoded_step
 from ....traces.show import format_bounds, format_changes
 from ....traces.steps import encode_step
-from ..runs import Log, Outcome, Scope, Search, Walks, covers, is_within
+from ..runs import MAX_MEMBERS, Log, Outcome, Scope, Search, Walks, covers, find_plateaus, is_within
 from .coverage import ANY, Coverage, Parameters
 from .warning import ENGINE_FALLBACKS, TaggedWarning, WarningKind, select_warnings
 
@@ -159,6 +159,9 @@ def list_left_out(log: Log, scope: Scope, *, is_final: bool) -> Iterator[str]:
     yield from list(dict.fromkeys(reduced))[:MAX_LISTED]
     if is_final:
         return
+    for name, reached in dict(find_plateaus(log.results, scope.interchangeable)).items():
+        if reached[name] < MAX_MEMBERS and all(parameters[name] <= reached[name] for parameters in explored):
+            yield f"searches with more {name}, because {name}={reached[name]} added no state"
     if missing := _unexplored(log, scope, explored):
         listed = "; ".join(missing[:MAX_LISTED])
         if len(missing) > MAX_LISTED:

@@ -8,9 +8,9 @@ from dataclasses import replace
 from itertools import count, cycle
 from random import Random
 
-from ...core import Parameters
-from ...core.results.claims import main_search
-from ...core.runs import Outcome, Search, Walks, covers
+from ...core import Parameters, Result
+from ...core.results.leading_search import highest_search
+from ...core.runs import MAX_MEMBERS, Outcome, Search, Walks, covers, find_plateaus
 from ...ir.roles import ParameterRole
 from ..bounds.choices import Bounds
 from .budget import SECONDS_PER_STATE, Part, Series
@@ -27,8 +27,8 @@ SETUP_SECONDS, SECONDS_PER_NODE = 0.05, 300e-6
 TINY_SEARCH = 5_000
 """The generated states up to which a bound that only prunes is doubled. A step of one would be mostly compilation."""
 
-MAX_DOUBLED, MAX_MEMBERS = 32, 5
-"""The highest range, and the most processes or symbols. Beyond them, layouts and permutations cost uncounted time."""
+MAX_DOUBLED = 32
+"""The highest range. Beyond it, layouts cost uncounted time."""
 
 PATIENCE_FACTOR, LEAST_PATIENCE = 4, 0.25
 """A search that has stalled gives up after these nominal seconds. A main one has this multiple of the one below it."""
@@ -71,8 +71,10 @@ def raise_bounds(
     setup = SETUP_SECONDS if is_main else max(SETUP_SECONDS, SECONDS_PER_NODE * count_nodes(bounds.program))
     rising, careful = set(bounds.order if names is None else names), set[str]()
     growth = dict.fromkeys(rising, 1.0)  # the factor on the work of each bound's last raise by one step
+    seen = [*earlier, start]
+    resting: set[str] = set()  # those that add no state, until another bound does
     for name in cycle(bounds.order):
-        wanted, affordable = bounds.frontier(result).next.keys() & rising, seconds / SECONDS_PER_STATE
+        wanted, affordable = (bounds.frontier(result).next.keys() & rising) - resting, seconds / SECONDS_PER_STATE
         if not wanted or seconds < setup or GROWTH * result.generated_states > 4 * affordable:
             break
         if name not in wanted:
@@ -80,10 +82,15 @@ def raise_bounds(
         parameters = step = bounds.increase(current, name)
         may_double = name in bounds.only_pruning and bounds.roles[name] is not ParameterRole.SYMBOLS
         if may_double and name not in careful and result.generated_states < TINY_SEARCH:
-            parameters = bounds.raise_to(step, {name: min(2 * current[name], MAX_DOUBLED)})
+            # A guard may wait for a far higher value, so a range that has added no state gets one more try.
+            is_flat = name not in result.cut and name in dict(find_plateaus(_results(seen), [name]))
+            parameters = bounds.raise_to(step, {name: MAX_DOUBLED if is_flat else min(2 * current[name], MAX_DOUBLED)})
         may_go_on = not is_main or keeps_majorities(bounds, current, parameters)
         run = Search(parameters, "higher bounds", not is_timed, any_messages=True, any_crashes=is_main, raises=name)
         run = replace(run, may_be_main=is_main and may_go_on, share=TIME_SHARE if is_timed else 1.0)
+        if Known(seen, bounds.only_pruning, bounds.interchangeable).is_on_plateau(run):
+            resting.add(name)
+            continue
         if not is_timed:
             is_cheap = setup + growth[name] * start.cost.seconds < seconds
             if not (is_cheap and may_go_on and current[name] < parameters[name] <= _highest(bounds, name)):
@@ -95,12 +102,15 @@ def raise_bounds(
         alike = [known for known in earlier if _is_alike(bounds, known.run.parameters, parameters, name)]
         usable = [known for known in alike if not (is_main and known.is_exhaustive)]
         outcome: Outcome = yield from search(on_network_of(start, run), Known(usable, bounds.only_pruning))
+        seen.append(outcome)
         if outcome.is_skipped and not outcome.run.left_out:
             break
         seconds -= outcome.cost.seconds + (0 if any(outcome is known for known in usable) else setup)
         if outcome.result is not None and outcome.is_exhaustive and may_go_on:
             if parameters == step and start.cost.seconds:
                 growth[name] = outcome.cost.seconds / start.cost.seconds
+            if outcome.result.distinct_states != result.distinct_states:
+                resting.clear()
             start, result = outcome, outcome.result
             reached = bounds.of_search(result)
             current = reached if is_main else bounds.raise_to(parameters, {name: reached[name]})
@@ -111,6 +121,10 @@ def raise_bounds(
         else:
             rising.remove(name)
     return start
+
+
+def _results(outcomes: Sequence[Outcome]) -> list[Result]:
+    return [outcome.result for outcome in outcomes if outcome.result is not None]
 
 
 def _is_alike(bounds: Bounds, one: Parameters, other: Parameters, raised: str) -> bool:
@@ -131,8 +145,8 @@ def keeps_majorities(bounds: Bounds, lower: Parameters, higher: Parameters) -> b
 
 
 def highest_outcome(outcomes: Collection[Outcome]) -> Outcome:
-    """Return the outcome of the main search."""
-    main = main_search(outcomes)
+    """Return the outcome of the `highest_search`."""
+    main = highest_search(outcomes)
     return next(outcome for outcome in outcomes if outcome.result is main)
 
 

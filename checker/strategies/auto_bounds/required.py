@@ -12,7 +12,7 @@ from ....models.language import Byzantine, Fifo
 from ....models.language.memo import once_per_check
 from ....models.language.protocol import explicit_parameters
 from ...core import Parameters
-from ...core.results.claims import LEADER_CHANGE
+from ...core.results.leading_search import LEADER_CHANGE
 from ...core.runs import WALK_STEPS, Outcome, Run, Search, Walks, covers, is_within
 from ...ir import Program, walk
 from ...ir.features import heard_classes

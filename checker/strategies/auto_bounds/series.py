@@ -6,7 +6,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import NamedTuple, overload
 
-from ...core.runs import Outcome, Run, Search, Walks, covers, is_within
+from ...core.runs import Outcome, Run, Search, Walks, covers, find_plateaus, is_within
 from ..bounds.choices import Bounds
 from ..network_levels import CAPACITY_FACTOR
 from .budget import Series
@@ -24,6 +24,8 @@ class Known(NamedTuple):
 
     outcomes: Sequence[Outcome] = ()
     only_pruning: Collection[str] = ()
+    interchangeable: Collection[str] = ()
+    """As in `Scope`."""
 
     def answer(self, run: Search) -> Outcome | None:
         """Return the outcome of a search that covers this one, or of the same search if that had too many states."""
@@ -42,14 +44,18 @@ class Known(NamedTuple):
         return None
 
     def rules_out(self, run: Run) -> bool:
-        """Return whether a search on the unbounded network has a limit far below what a part of it needed.
+        """Return whether a search would add no state, or is unbounded and has a limit far below what a part needed.
 
         Walks are needless if an exhaustive search on that network covers the one that they stand in for.
         """
         if isinstance(run, Walks) and run.replaces:
             finished = [outcome.result for outcome in self.outcomes if outcome.is_exhaustive and _is_unbounded(outcome)]
             return any(result and covers(result.parameters, run.replaces, self.only_pruning) for result in finished)
-        if not isinstance(run, Search) or not run.any_messages or self.answer(run):
+        if not isinstance(run, Search) or self.answer(run):
+            return False
+        if self.is_on_plateau(run):
+            return True
+        if not run.any_messages:
             return False
         # Another value of a parameter that does not only prune may show a bug within the first states.
         unbounded = filter(_is_unbounded, self.outcomes)
@@ -57,6 +63,27 @@ class Known(NamedTuple):
             outcome.result for outcome in unbounded if covers(run.parameters, outcome.run.parameters, self.only_pruning)
         )
         return any(part is not None and part.exhaustive and part.generated_states > 2 * run.limit for part in parts)
+
+    def find_failed_trial(self, run: Search) -> Outcome | None:
+        """Return a trial that failed at lower bounds, for a reason that the limit of this one would not remove."""
+        if not run.is_trial:
+            return None
+        for outcome in self.outcomes:
+            done = outcome.run
+            if not (isinstance(done, Search) and done.is_trial and is_within(done.parameters, run.parameters)):
+                continue
+            if (outcome.bounded and not outcome.consumption) or (is_too_large(outcome) and run.limit <= 2 * done.limit):
+                return outcome
+        return None
+
+    def is_on_plateau(self, run: Search) -> bool:
+        """Return whether a search has processes or symbols that are known to add no state."""
+        results = [outcome.result for outcome in self.outcomes if outcome.result is not None]
+        for name, reached in find_plateaus(results, self.interchangeable):
+            same = {**run.parameters, name: reached[name]}
+            if run.parameters[name] >= reached[name] and covers(reached, same, self.only_pruning):
+                return True
+        return False
 
     def has_covered(self, run: Run) -> bool:
         """Return whether a search has passed at bounds that cover those of a run, on whichever network."""
@@ -72,6 +99,8 @@ NOTHING_KNOWN = Known()
 def search(run: Search, known: Known = NOTHING_KNOWN) -> Series:
     """Run a search, on a lower level of the network if its own cannot decide it. Return the last outcome."""
     if earlier := known.answer(run):
+        return earlier
+    if earlier := known.find_failed_trial(run):
         return earlier
     return (yield from descend((yield run)))
 
@@ -89,9 +118,9 @@ def descend(first: Outcome, *, may_bound: bool = True) -> Series:
         if last.is_exhaustive or last.invalid or last.capped:
             return last
     assert isinstance(last.run, Search)
-    # The trials are followed by the searches of the protocol's own network anyway.
-    has_given_up = last.run.consumption is not None and not last.run.is_trial and _has_given_up(last)
-    if first.unconfirmed or (may_bound and (last.bounded or has_given_up)):
+    has_failed = last.bounded or (last.run.consumption is not None and _has_given_up(last))
+    # The searches of the protocol's own network follow the trials anyway, and have a budget of their own.
+    if first.unconfirmed or (has_failed and may_bound and not last.run.is_trial):
         return (yield from search_bounded(first))
     return last
 

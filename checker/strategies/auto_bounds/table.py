@@ -12,7 +12,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from ...core.focus import Focus
-from ...core.results.claims import LEADER_CHANGE
+from ...core.results.leading_search import LEADER_CHANGE
 from .corners import FIT, HIGH, Corner
 
 TOGETHER, ALONE, NEXT = "bounds together", "one bound at a time", "next sizes"

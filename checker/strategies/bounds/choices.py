@@ -206,6 +206,14 @@ class Bounds:
         """The parameters of which a higher value has every behaviour, and every violation, of a lower one."""
         return self.uses.only_pruning(deadlock=self.deadlock)
 
+    @cached_property
+    def interchangeable(self) -> tuple[str, ...]:
+        """The numbers of symbols and of symmetric processes. If one more is never used, neither are further ones."""
+        symbols = (name for name in self.names_with_role(ParameterRole.SYMBOLS) if name in self.only_pruning)
+        clusters = (name for name in self.clusters if name not in (*self.program.asymmetric, *self.byzantine))
+        counted = {*self.majorities, *counted_groups(self.program, self.program.functions)}
+        return tuple(name for name in (*symbols, *clusters) if name not in counted)
+
     def keeping(self, names: Collection[str]) -> Bounds:
         """Return these bounds with some treated as protocol constants."""
         return replace(self, roles={**self.roles, **dict.fromkeys(names, ParameterRole.RULE)})
@@ -281,7 +289,8 @@ class Bounds:
     def scope(self) -> Scope:
         """Return the facts that turn the runs of a check into coverage."""
         scope = Scope(self.given, self.fixed, self.frontier, self.only_pruning, self.clusters, self.on_messages)
-        return replace(scope, literals=self._limiting_literals, reasons=dict(self._explain_kept()))
+        reasons = dict(self._explain_kept())
+        return replace(scope, literals=self._limiting_literals, reasons=reasons, interchangeable=self.interchangeable)
 
     def _explain_kept(self) -> Iterator[tuple[str, str]]:
         """Yield each parameter and cluster that keeps its value, with the reason."""

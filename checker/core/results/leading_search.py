@@ -1,0 +1,92 @@
+"""The choice of the search with which a result leads, and from which the bounds are raised further."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from typing import NamedTuple
+
+from ..runs import Outcome, Search, is_within
+from .coverage import Parameters
+from .result import Result, Verdict
+
+LEADER_CHANGE = "change of leader"
+"""The purpose of the search that a result prefers even if it had to lower another bound."""
+
+
+class _Searched(NamedTuple):
+    run: Search
+    result: Result
+
+
+def main_search(outcomes: Sequence[Outcome]) -> Result | None:
+    """Return the `highest_search`, unless the protocol's own network has got further than the trials before it."""
+    highest, searches = highest_search(outcomes), _list_searches(outcomes)
+    trials = [searched for searched in searches if searched.run.is_trial]
+    if highest is None or not highest.exhaustive or not any(trial.result is highest for trial in trials):
+        return highest
+    refuted = [outcome.run.parameters for outcome in outcomes if outcome.bounded and not outcome.consumption]
+    rivals, pruning = [], _pruning(highest)
+    for run, result in searches:
+        if run.any_messages or not result or not is_within(trials[0].run.parameters, result.parameters):
+            continue
+        reached = {name: result.parameters[name] for name in pruning}
+        if reached == pruning or not is_within(pruning, reached):
+            continue
+        # Bounds at which the protocol relies on its network say more than lower ones at which it does not.
+        if any(is_within(lower, result.parameters) for lower in (highest.parameters, *refuted)):
+            rivals.append(result)
+    return max(rivals, key=lambda result: result.distinct_states, default=highest)
+
+
+def highest_search(outcomes: Iterable[Outcome]) -> Result | None:
+    """Return the exhaustive search that covers most, or else the last one at the initial bounds.
+
+    Trials and other searches are not compared: it is of the same kind as the first initial search that finished.
+    """
+    searches, last = _list_searches(outcomes), None
+    for number, (run, result) in enumerate(searches):
+        if run.is_initial and result.exhaustive:
+            return _choose(result, [later for later in searches[number + 1 :] if later.run.is_trial == run.is_trial])
+        if run.is_initial:
+            last = result
+    return last
+
+
+def _list_searches(outcomes: Iterable[Outcome]) -> list[_Searched]:
+    searches = []
+    for outcome in outcomes:
+        if isinstance(outcome.run, Search) and outcome.result is not None:
+            searches.append(_Searched(outcome.run, outcome.result))
+    return searches
+
+
+def _choose(initial: Result, later: Sequence[_Searched]) -> Result:
+    highest, passed = initial, [initial]
+    for run, result in later:
+        if not result.exhaustive or result.verdict is Verdict.INCONCLUSIVE:
+            continue
+        passed.append(result)
+        is_preferred = run.purpose == LEADER_CHANGE and result.any_messages == highest.any_messages
+        if run.may_be_main and (is_preferred or is_within(highest.parameters, result.parameters)):
+            highest = result
+    return _with_most_states(highest, passed)
+
+
+def _with_most_states(highest: Result, passed: Sequence[Result]) -> Result:
+    """Return the search with the most states, of those that raise only bounds that have pruned the `highest` one.
+
+    Such a search may be lower in the bounds that added no state to that one.
+    """
+    alike = [result for result in passed if result.network_level == highest.network_level]
+    equal = (result for result in alike if result.distinct_states == highest.distinct_states)
+    lowest = next(result.parameters for result in equal if is_within(result.parameters, highest.parameters))
+    candidates, pruning = [highest], _pruning(highest)
+    for result in alike:
+        if is_within(lowest, result.parameters) and is_within({**result.parameters, **pruning}, highest.parameters):
+            candidates.append(result)
+    return max(candidates, key=lambda result: result.distinct_states)
+
+
+def _pruning(search: Result) -> Parameters:
+    """Return the parameters that have pruned a step of a search."""
+    return {name: value for name, value in search.parameters.items() if search.cut.get(name)}
