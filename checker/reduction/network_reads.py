@@ -12,6 +12,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
+from ...models.language import Fifo
+from ...models.semantics.network import StandIn
 from .. import ir
 from ..ir.callgraph import walk_reachable
 from .monotonicity import Monotonicity, MonotonicityScope, network_readers
@@ -66,6 +68,12 @@ def _transition_obstacles(scope: MonotonicityScope) -> Iterator[str]:
             for function in functions
             if function in scope.asking
         )
+    # A reset on restart only loses messages. Any other one is there to keep stale messages from arriving.
+    restarts = {process.restart for process in program.processes}
+    for function in program.steps if isinstance(program.network, Fifo | StandIn) else ():
+        nodes = () if function in restarts else walk_reachable(program, program.functions[function])
+        if any(isinstance(node, ir.Disconnect) for node in nodes):
+            yield f"the step {function.rpartition('.')[2]} closes a connection"
 
 
 def _property_obstacles(scope: MonotonicityScope, properties: Sequence[ir.Property]) -> Iterator[str]:

@@ -8,7 +8,7 @@ from dataclasses import replace
 from ..core import FinishedRun, NotReducible, Options, Result, Statistics, Stop, StopReason, Verdict, decide
 from ..core.reduction.consumption import Consumption
 from ..core.results.verdict import doubt_unconfirmed
-from ..core.runs import Search
+from ..core.runs import TOO_MANY_STATES, Search
 from ..runtime.meter import work_done
 from .problem import CompiledProblem
 from .unbounded_network import SpuriousTrace, UnconfirmedTrace, check_unbounded, has_messages, has_queues, with_room
@@ -33,8 +33,6 @@ OWN_STATES = 10_000_000
 
 SHARDED_TRIAL_STATES = 20_000_000
 """The generated states for the only trial of a sharded search, which has no meter and only one checkpoint."""
-
-TOO_MANY_STATES = "the state space is too large with an unbounded network"
 
 Run = Callable[[CompiledProblem, Options, str], Result]
 """A search, which also receives the reason for using the protocol's own network."""

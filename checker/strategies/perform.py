@@ -22,7 +22,7 @@ from ..core import (
     decide,
     verify_and_explain,
 )
-from ..core.runs import Outcome, Run, Search, Walks
+from ..core.runs import SLOW_ANALYSIS, TOO_MANY_STATES, Outcome, Run, Search, Walks
 from ..engines.native.engine import NativeWalker
 from ..engines.reference import Walker
 from ..runtime.deadline import Deadline
@@ -31,13 +31,11 @@ from .bounds.choices import Bounds
 from .bounds.failures import Dismissal, FailureJudge, replay_on_declared_clusters
 from .bounds.remainders import list_remainders
 from .exhaustive import explore, run_on_engine
-from .network_levels import FIRST_TRIAL_SECONDS, TOO_MANY_STATES, TRACING_FACTOR
+from .network_levels import FIRST_TRIAL_SECONDS, TRACING_FACTOR
 from .problem import CompiledProblem
 from .query import SearchQuery
 from .scheduler import is_violation
 from .unbounded_network import SpuriousTrace, UnconfirmedTrace, check_unbounded, with_room
-
-SLOW_ANALYSIS = "the analysis of the processes takes too long at higher bounds"
 
 MOVES_PER_STATE = 8
 """The local moves that the analysis before a search may try for each state of its limit."""

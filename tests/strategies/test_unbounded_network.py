@@ -8,8 +8,7 @@ import pytest
 
 from quorate.checker import Limits, Result, Verdict, check, check_for, replay
 from quorate.checker.core import ANY, NotSymmetric, Symmetry
-from quorate.checker.core.runs import Outcome
-from quorate.checker.strategies.auto_bounds import driver
+from quorate.checker.core.runs import TOO_MANY_STATES, Outcome
 from quorate.models.language import Bag, Fifo, Protocol
 from quorate.models.semantics import PropertyEvaluator, State
 from quorate.traces import Replay, needs
@@ -94,7 +93,7 @@ def test_memory_exhaustion_falls_back_to_bounded_messages(monkeypatch: pytest.Mo
     assert (result.verdict, result.any_messages) == (Verdict.HOLDS, False)
     assert result.coverage is not None
     assert (result.coverage.is_final, result.coverage.literals) == (True, ("Bag(capacity=1)",))
-    assert result.bounded == driver.TOO_MANY_STATES
+    assert result.bounded == TOO_MANY_STATES
 
 
 def test_time_limit_applies_before_the_first_state() -> None:

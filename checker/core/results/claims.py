@@ -18,7 +18,7 @@ from .warning import WarningKind, drop_warnings, select_warnings
 
 def needs_own_network(main: Result, log: Log) -> bool:
     """Return whether a pass rests in part on the protocol's own network, apart from the random walks."""
-    if not main.any_messages or any(outcome.bounded and not outcome.consumption for outcome in log.outcomes):
+    if not main.any_messages or any(outcome.is_refuted for outcome in log.outcomes):
         return True
     others = main.coverage.also_explored if main.coverage else ()
     return any(search.network_level == "declared" for search in others)

@@ -24,18 +24,19 @@ def main_search(outcomes: Sequence[Outcome]) -> Result | None:
     trials = [searched for searched in searches if searched.run.is_trial]
     if highest is None or not highest.exhaustive or not any(trial.result is highest for trial in trials):
         return highest
-    refuted = [outcome.run.parameters for outcome in outcomes if outcome.bounded and not outcome.consumption]
-    rivals, pruning = [], _pruning(highest)
-    for run, result in searches:
-        if run.any_messages or not result or not is_within(trials[0].run.parameters, result.parameters):
-            continue
-        reached = {name: result.parameters[name] for name in pruning}
-        if reached == pruning or not is_within(pruning, reached):
-            continue
+    refuted = [outcome.run.parameters for outcome in outcomes if outcome.is_refuted]
+
+    def is_further(own: Parameters) -> bool:
         # Bounds at which the protocol relies on its network say more than lower ones at which it does not.
-        if any(is_within(lower, result.parameters) for lower in (highest.parameters, *refuted)):
-            rivals.append(result)
-    return max(rivals, key=lambda result: result.distinct_states, default=highest)
+        if any(is_within(parameters, own) for parameters in refuted):
+            return is_within(trials[0].run.parameters, own)
+        is_raised = any(own[name] != value for name, value in _pruning(highest).items())
+        return is_raised and is_within(highest.parameters, own)
+
+    rivals = [own for own in searches if not own.run.any_messages and own.result and is_further(own.result.parameters)]
+    if not rivals:
+        return highest
+    return max(rivals, key=lambda own: (own.run.may_be_main, own.result.distinct_states)).result
 
 
 def highest_search(outcomes: Iterable[Outcome]) -> Result | None:

@@ -99,9 +99,9 @@ def _network_obstacles(compiled: CompiledProblem) -> Iterator[tuple[str, Place |
 
 
 def _locate_read(program: ir.Program, functions: Iterable[str]) -> Place | None:
-    """Return the first call of `sent` or `under_way` in these functions or their helpers."""
+    """Return the first call of `sent`, `under_way` or `disconnect` in these functions or their helpers."""
     nodes = (node for name in functions for node in walk_reachable(program, program.functions[name]))
-    return next((node.place for node in nodes if isinstance(node, ir.Sent | ir.UnderWay)), None)
+    return next((node.place for node in nodes if isinstance(node, ir.Sent | ir.UnderWay | ir.Disconnect)), None)
 
 
 def _locate_network(model: type[Protocol]) -> Place | None:
