@@ -92,3 +92,9 @@ def given_bounds(stop_after):
 def a_few_bounds(stop_after):
     """End automatic bounds after they were raised a few times."""
     stop_after(4)
+
+
+@pytest.fixture
+def no_second_level(monkeypatch):
+    """Go from a spurious counterexample straight to the protocol's own network, as for a message that is sent twice."""
+    monkeypatch.setattr("quorate.checker.strategies.unbounded_network.propose_consumption", lambda *_: None)

@@ -16,6 +16,7 @@ from .budgets import (  # noqa: F401
     a_few_bounds,
     ample_time,
     given_bounds,
+    no_second_level,
     no_watchdog,
     stop_after,
     until_decided,

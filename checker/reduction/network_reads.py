@@ -28,7 +28,7 @@ class NetworkReads(NamedTuple):
 
     classes: frozenset[type]
     why_not: str
-    recorded: frozenset[type]
+    recorded: frozenset[type] = frozenset()
     """The classes that they read with `sent`, which includes the messages that have been received."""
 
 

@@ -87,7 +87,11 @@ class Ranked(Sensors):
 
 
 class Ordered(Sensors):
-    network: Network = Fifo(capacity="messages")  # Ordered
+    network: Network = Fifo(capacity="messages", loses=True)  # Ordered
+
+    @step_invariant
+    def sees_each_step(self, after: Ordered) -> bool:
+        return len(after.sensors) == len(self.sensors)
 
 
 class InheritsOrder(Ordered):

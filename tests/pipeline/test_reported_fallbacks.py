@@ -69,7 +69,14 @@ class Counting(Greeting):
         return all(not each.heard for each in self.greeters) or len(self.sent(Hello)) > 0
 
 
+class Closing(Greeter):
+    @action
+    def close(self, peer: Ref[Greeter]) -> None:
+        self.disconnect(peer)
+
+
 class Queued(Greeting):
+    greeters: Cluster[Closing] = cluster(2)
     network = Fifo()
 
 
@@ -97,7 +104,7 @@ def assert_reported(result, name, source):
 
 CAUSES = {
     "network read": (Counting, "network_reduction", "self.sent(Hello)"),
-    "queues": (Queued, "network_reduction", "network = Fifo()"),
+    "queues": (Queued, "network_reduction", "self.disconnect(peer)"),
     "rank": (Ranked, "symmetry", "rank(each.id)"),
 }
 

@@ -218,8 +218,8 @@ def test_message_set_protocol_is_unchanged() -> None:
     assert needs(trace) == ""
 
 
-def test_fifo_is_not_abstracted() -> None:
-    assert abstract_network(Table.with_network(Fifo())()) is None
+def test_fifo_is_abstracted_to_a_set() -> None:
+    assert isinstance(abstract_network(Table.with_network(Fifo())()).network, MessageSet)
 
 
 @pytest.mark.parametrize("sees_steps", [Counted, Busy, Fair])

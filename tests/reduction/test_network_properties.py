@@ -118,6 +118,12 @@ class Ring(Protocol):
         return not (len(self.under_way(Ping)) > 0 and any(holder.holds for holder in self.holders))
 
 
+def test_a_message_that_is_counted_in_flight_is_consumed() -> None:
+    result = check(Ring(), any_messages=True)
+    assert (result.verdict, result.network_level, result.must_not_repeat) == (Verdict.HOLDS, "at-most-once", ("Ping",))
+
+
+@pytest.mark.usefixtures("no_second_level")
 def test_spurious_violation_falls_back_to_the_bounded_network() -> None:
     result = check(Ring(), any_messages=True)
     assert (result.verdict, result.any_messages, result.parameters["room"]) == (Verdict.HOLDS, False, 3)

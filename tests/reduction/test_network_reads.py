@@ -179,7 +179,7 @@ NAMES = [prop.name for prop in ASKED.properties]
 
 @pytest.mark.parametrize("name", [name for name in NAMES if name.startswith("falls")])
 def test_antitone_property_allows_the_reduction(name: str) -> None:
-    assert find_network_reads(ASKED, [name]) == NetworkReads(frozenset({Call}), "")
+    assert find_network_reads(ASKED, [name])[:2] == (frozenset({Call}), "")
 
 
 @pytest.mark.parametrize("name", [name for name in NAMES if name.startswith("rises")])

@@ -37,6 +37,7 @@ def ended(run, generated=1, *, exhaustive=True, cut=()):
     """Return the outcome of a run that found nothing."""
     reason = StopReason.COMPLETED if exhaustive else StopReason.STATES
     facts = {"parameters": run.parameters, "cut": dict.fromkeys(cut, 1), "any_messages": False, "stop_reason": reason}
+    facts |= {"distinct_states": sum(run.parameters.values()), "network_level": "declared", "consumed": ()}
     return Outcome(
         run, SimpleNamespace(exhaustive=exhaustive, generated_states=generated, violations=(), doubts=(), **facts)
     )

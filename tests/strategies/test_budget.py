@@ -16,7 +16,7 @@ from quorate.checker.engines.native.engine import watch
 from quorate.checker.reporting import brief, result_json
 from quorate.checker.runtime.meter import Cost
 from quorate.checker.strategies import perform as performing
-from quorate.checker.strategies.auto_bounds import budget, driver, overtime
+from quorate.checker.strategies.auto_bounds import budget, driver, initial, overtime
 from quorate.checker.strategies.auto_bounds.budget import Part, single, usual_allowance, within
 from quorate.checker.strategies.perform import perform
 from quorate.checker.strategies.scheduler import Scheduler, Work
@@ -176,7 +176,7 @@ def small_budget(monkeypatch):
     keep_only(monkeypatch, lambda run: isinstance(run, Walks) and run.purpose == "wider bounds")
     monkeypatch.setattr(driver, "LOWEST_TURNS", range(1, 2))
     monkeypatch.setattr(driver, "LOWER_SECONDS", 1.0)
-    for module in (driver, overtime):
+    for module in (initial, overtime):
         monkeypatch.setattr(module, "INITIAL_SECONDS", 0.03)
     monkeypatch.setattr(overtime, "OVERTIME_SECONDS", 0.6)
 

@@ -215,6 +215,7 @@ def test_a_literal_capacity_is_raised_for_a_counterexample_and_its_replay():
     assert replay(result.violation.trace.export("json"), Overtaken).outcome == "reproduced"
 
 
+@pytest.mark.usefixtures("no_second_level")
 @pytest.mark.parametrize(("model", "verdict"), [(Office, "holds"), (Masked, "violated")])
 def test_a_spurious_counterexample_is_followed_by_a_search_with_enough_room(model, verdict, monkeypatch):
     keep_only(monkeypatch, lambda run: False)
@@ -222,9 +223,10 @@ def test_a_spurious_counterexample_is_followed_by_a_search_with_enough_room(mode
     assert check(model(), any_messages=True, engine="reference").verdict == verdict
 
 
+@pytest.mark.usefixtures("no_second_level")
 def test_a_counterexample_that_stays_unconfirmed_is_shown(monkeypatch):
     keep_only(monkeypatch, lambda run: False)
-    monkeypatch.setattr("quorate.checker.strategies.auto_bounds.driver.search_bounded", give_up)
+    monkeypatch.setattr("quorate.checker.strategies.auto_bounds.initial.search_bounded", give_up)
     result = check_for(Office())
     assert (result.verdict, result.unconfirmed.violated) == ("inconclusive", "is_sound")
     assert all("receives Call" in each for each in (brief.report(result, str), text.report(result), str(result)))

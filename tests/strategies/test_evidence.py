@@ -132,6 +132,8 @@ def test_the_declared_cluster_is_searched_if_such_a_counterexample_does_not_repl
 )
 def test_a_literal_capacity_prevents_complete_only_if_it_prunes(network, shown, is_complete, tmp_path, quickly):
     source = SHRUNK.replace('    room: int = 1\n    network = Bag(capacity="room")', f"    network = {network}")
+    if "Fifo" in network:  # this keeps the search on the queues
+        source = source.replace("Hello) -> None:\n        pass", "Hello) -> None:\n        self.disconnect(self.id)")
     source = source.replace("calls < 2 for", "calls < 3 for").replace(
         "    @invariant",
         "    @fits\n    def pair(self) -> bool:\n        return len(self.callers) == 2\n\n    @invariant",

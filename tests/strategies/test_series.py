@@ -173,8 +173,8 @@ def test_deep_bug_is_found_without_walks_or_time(model, name, value):
 @pytest.mark.usefixtures("searches_only")
 def test_a_pass_names_the_other_bounds_that_it_covered():
     result = check_for(Realm())
-    assert (result.verdict, result.parameters["reigns"], result.parameters["lines"]) == ("holds", 3, 2)
-    assert {"reigns=4", "lines=3", "barons=5"} <= set(" ".join(list_others(result.coverage)).split())
+    assert (result.verdict, result.parameters["reigns"], result.parameters["lines"]) == ("holds", 3, 3)
+    assert {"reigns=4", "barons=5"} <= set(" ".join(list_others(result.coverage)).split())
     assert result.warnings == ()
 
 

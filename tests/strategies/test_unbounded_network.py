@@ -16,8 +16,6 @@ from quorate.traces import Replay, needs
 from .models import Hearing, Listening, Once, Shelved
 from .plans import NO_MEMORY, intercept
 
-QUEUES = Listening.with_network(Fifo(capacity="room"))
-
 
 def check_unbounded(protocol: Listening, *properties: str, go_on: bool = False) -> Result:
     return check(protocol, properties=properties, go_on=go_on, any_messages=True, engine="reference")
@@ -50,6 +48,7 @@ def test_several_violations_have_the_same_parameters() -> None:
     assert result.parameters == {"listeners": 2, "room": 1, "again": 1}
 
 
+@pytest.mark.usefixtures("no_second_level")
 def test_spurious_counterexample_falls_back_to_bounded_messages() -> None:
     result = check_unbounded(Once(room=1), "heard_once")
     assert (result.verdict, result.any_messages, result.parameters["room"]) == (Verdict.HOLDS, False, 1)
@@ -59,11 +58,10 @@ def test_spurious_counterexample_falls_back_to_bounded_messages() -> None:
 @pytest.mark.parametrize(
     ("protocol", "deadlock", "cause"),
     [
-        (QUEUES(), False, "FIFO"),
         (Hearing(), True, "deadlock"),  # safe, or the safety search would end the check first
         (Shelved(), False, "room"),
     ],
-    ids=["queue", "deadlock", "shared bound"],
+    ids=["deadlock", "shared bound"],
 )
 def test_fallback_reports_its_reason(protocol: Protocol, deadlock: bool, cause: str) -> None:
     result = check(protocol, deadlock=deadlock, any_messages=True, engine="reference")
@@ -71,9 +69,10 @@ def test_fallback_reports_its_reason(protocol: Protocol, deadlock: bool, cause: 
     assert cause in result.bounded
 
 
+@pytest.mark.usefixtures("no_second_level")
 def test_network_without_capacity_reports_no_fallback() -> None:
-    result = check(Listening.with_network(Fifo())(), any_messages=True, engine="reference")
-    assert (result.any_messages, result.bounded) == (False, "")
+    result = check_unbounded(Listening.with_network(Fifo())(), "heard_once")
+    assert (result.verdict, result.any_messages, result.bounded) == (Verdict.HOLDS, False, "")
 
 
 def test_asymmetric_model_falls_back_to_bounded_messages(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -80,7 +80,7 @@ def decided(*others, is_timed=False):
 
 def test_coverage_comes_from_the_result_and_not_from_the_request():
     result = decided(Outcome(Search({"height": 9}, "higher"), explored(3)))
-    assert [each.changed for each in result.coverage.also_explored] == [{"height": 3}]
+    assert result.coverage.seen == {"height": 3, "width": 1}
 
 
 @pytest.mark.parametrize(("is_timed", "verdict"), [(False, "inconclusive"), (True, "holds")])

@@ -202,7 +202,7 @@ def test_witness_is_checked_beside_a_violation():
 
 def test_never_expression_is_not_reached_by_a_forbidden_duplicate():
     result = check(Vending(), never="self.has_vended()", any_messages=True, engine="reference")
-    assert (result.verdict, result.any_messages) == (Verdict.HOLDS, False)
+    assert (result.verdict, result.network_level) == (Verdict.HOLDS, "at-most-once")
 
 
 def _use_probes(monkeypatch, *chosen):
