@@ -182,7 +182,7 @@ def _search(run: Search, problem: CompiledProblem, options: Options) -> Result:
     if not run.any_messages:
         return explore("auto", with_room(problem, run.capacity), options)
     moves = MOVES_PER_STATE * run.limit if run.limit and not run.is_thorough else None
-    search = partial(explore, "auto")
+    search, options = partial(explore, "auto"), replace(options, confirmed=run.confirmed)
     return check_unbounded(
         problem, search, options, moves=moves, any_crashes=run.any_crashes, consumption=run.consumption
     )

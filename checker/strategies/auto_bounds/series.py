@@ -6,6 +6,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import NamedTuple, overload
 
+from ...core import Result, Verdict
 from ...core.runs import Outcome, Run, Search, Walks, covers, find_plateaus, is_within
 from ..bounds.choices import Bounds
 from ..network_levels import CAPACITY_FACTOR
@@ -171,7 +172,7 @@ def on_network_of(earlier: Outcome, run: Search) -> Search: ...
 @overload
 def on_network_of(earlier: Outcome, run: Run) -> Run: ...
 def on_network_of(earlier: Outcome, run: Run) -> Run:
-    """Return a run that does not try a level of the network again, if an earlier search had to leave it."""
+    """Return a run that starts on the level of an earlier search, and does not confirm the same steps again."""
     done, result = earlier.run, earlier.result
     if not isinstance(run, Search) or not isinstance(done, Search):
         return run
@@ -182,7 +183,13 @@ def on_network_of(earlier: Outcome, run: Run) -> Run:
     consumption = done.consumption
     if consumption is not None and result is not None and result.consumed:
         consumption = consumption.restricted_to(result.consumed)
-    return replace(run, consumption=consumption or run.consumption, is_trial=done.is_trial)
+    confirmed = _list_exercised(result) if done.is_initial and result else done.confirmed
+    return replace(run, consumption=consumption or run.consumption, is_trial=done.is_trial, confirmed=confirmed)
+
+
+def _list_exercised(passed: Result) -> frozenset[str]:
+    taken = (title for title, times in passed.actions.items() if times)
+    return frozenset((*taken, *(name for name, verdict in passed.properties.items() if verdict is Verdict.HOLDS)))
 
 
 def _is_unbounded(outcome: Outcome) -> bool:

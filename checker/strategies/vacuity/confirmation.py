@@ -51,7 +51,7 @@ def confirm_witnesses(result: Result, compiled: CompiledProblem, options: Option
         return decide(result, [Doubt(reason, is_vacuity=True)])
     steps = [name for name in (*system.step_names(), *fault_titles(system)) if result.actions.get(name)]
     exercised = [p.name for p in given.evaluator.properties if p.witness and result.properties[p.name] is Verdict.HOLDS]
-    targets = Targets(steps, exercised)
+    targets = Targets(*([name for name in names if name not in options.confirmed] for names in (steps, exercised)))
     probes = SHORT_WALKS, *exhaustive_probes(result.engine), LONG_WALKS
     violated = [violation.name for violation in result.violations]
     stop = pursue(targets, concrete, probes, options, violated)
