@@ -10,14 +10,14 @@ from ..models.language import Bag, Byzantine, Crash, Fifo, MessageSet, Ref
 from ..models.language.external import Opaque, Packet
 from ..models.semantics import Envelope, State, System
 from ..models.semantics.domains import IdentityDomain, IntDomain, NamedDomain, RecordDomain, SetDomain
-from ..models.semantics.network import NetworkFull
+from ..models.semantics.network import NetworkFull, StandIn
 from ..models.semantics.opaque import OpaqueDomain
 from ..models.semantics.timers.running import running_timers
 from ..models.semantics.timers.timing import declared_only
 from .errors import Json, TraceError, as_array, as_object, join_pointer, make_mismatch_error
 from .values import decode, decode_fields, encode, encode_fields, require_names
 
-NETWORK_NAMES = {MessageSet: "set", Bag: "bag", Fifo: "fifo"}
+NETWORK_NAMES = {MessageSet: "set", StandIn: "set", Bag: "bag", Fifo: "fifo"}
 
 
 def encode_state(system: System, state: State) -> dict[str, Json]:

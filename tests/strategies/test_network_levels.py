@@ -9,18 +9,22 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import Scale, check, check_for, replay
+from quorate.checker.core import COMPLETED
 from quorate.checker.core.runs import Outcome, Search
 from quorate.checker.reporting import brief
 from quorate.checker.reporting.result_json import as_data
 from quorate.checker.strategies import network_levels
 from quorate.checker.strategies.auto_bounds import driver, initial
 from quorate.checker.strategies.auto_bounds.long_walks import LongWalks
+from quorate.checker.strategies.auto_bounds.raising import search_by_cost
+from quorate.checker.strategies.vacuity import confirmation
 from quorate.models.language import (
     AtMost,
     Bag,
     Cluster,
     Crash,
     Fifo,
+    MessageSet,
     Network,
     Process,
     Protocol,
@@ -29,11 +33,13 @@ from quorate.models.language import (
     action,
     cluster,
     durable,
+    heard,
     invariant,
     message,
     receive,
     require,
     restart,
+    vacuous_unless,
 )
 
 from ..budgets import nothing
@@ -307,6 +313,22 @@ def test_a_step_that_only_another_order_enables_is_not_taken():
     assert any("on_bell was never taken" in warning for warning in result.warnings)
 
 
+class Witnessed(Delivery):
+    def is_full(self) -> bool:
+        return any(len(shop.shelf) == 2 for shop in self.shops)
+
+    @vacuous_unless(is_full)
+    @invariant
+    def is_never_overfull(self) -> bool:
+        return all(len(shop.shelf) <= 2 for shop in self.shops)
+
+
+def test_a_witness_that_no_probe_finds_is_decided_on_the_queues(monkeypatch):
+    monkeypatch.setattr(confirmation, "pursue", lambda *_: COMPLETED)
+    result = unbounded(Witnessed())
+    assert (result.properties["is_never_overfull"], result.network_level) == ("holds", "declared")
+
+
 class Waiting(Delivery):
     @invariant
     def first_never_waits(self) -> bool:
@@ -324,7 +346,7 @@ def test_deadlocks_are_searched_on_the_queues():
     assert (result.violation.name, result.network_level) == ("deadlock", "declared")
 
 
-@pytest.mark.parametrize(("model", "level"), [(Delivery, "repeating"), (Counted, "declared")])
+@pytest.mark.parametrize(("model", "level"), [(Resetting, "repeating"), (Counted, "declared")])
 def test_a_checkpoint_names_its_level_and_resumes_there(model, level, tmp_path):
     for resume in (False, True):
         result = unbounded(model(), "native", scale=Scale(checkpoint=tmp_path, resume=resume))
@@ -433,3 +455,44 @@ class Plateau(Protocol):
 @pytest.mark.usefixtures("no_walks")
 def test_a_range_that_has_added_no_state_is_still_tried_at_its_highest_value():
     assert check_for(Plateau()).verdict == "violated"
+
+
+@message
+class Cheer:
+    pass
+
+
+class Fan(Process):
+    @action
+    def cheer(self) -> None:
+        self.broadcast(Cheer(), to=Band)
+
+
+class Band(Process):
+    is_playing: bool = durable(False)
+
+    @action
+    def play(self) -> None:
+        require(len(heard(self, Cheer)) >= 5)
+        self.is_playing = True
+
+    @action
+    def rest(self) -> None:
+        self.is_playing = False
+
+
+class Concert(Protocol):
+    bands: Cluster[Band] = cluster(1)
+    fans: Cluster[Fan] = cluster(2)
+    network = MessageSet()
+
+    @invariant
+    def is_silent(self) -> bool:
+        return not any(band.is_playing for band in self.bands)
+
+
+def test_a_cluster_that_has_added_no_state_is_still_tried_with_five_processes(monkeypatch):
+    keep_only(monkeypatch, lambda run: False)
+    monkeypatch.setattr(driver, "search_by_cost", search_by_cost)
+    result = check_for(Concert())
+    assert (result.verdict, result.parameters["fans"]) == ("violated", 5)

@@ -89,8 +89,12 @@ def raise_bounds(
         run = Search(parameters, "higher bounds", not is_timed, any_messages=True, any_crashes=is_main, raises=name)
         run = replace(run, may_be_main=is_main and may_go_on, share=TIME_SHARE if is_timed else 1.0)
         if Known(seen, bounds.only_pruning, bounds.interchangeable).is_on_plateau(run):
-            resting.add(name)
-            continue
+            if is_main or name not in bounds.clusters or current[name] >= MAX_MEMBERS:
+                resting.add(name)
+                continue
+            # Processes without a state of their own may still make up a number that a guard waits for.
+            parameters = bounds.resize(current, [name], MAX_MEMBERS)
+            run = replace(run, parameters=parameters)
         if not is_timed:
             is_cheap = setup + growth[name] * start.cost.seconds < seconds
             if not (is_cheap and may_go_on and current[name] < parameters[name] <= _highest(bounds, name)):

@@ -11,13 +11,14 @@ from dataclasses import replace
 from functools import partial
 from itertools import combinations
 
-from ....models.language import Bag, MessageSet, Protocol
+from ....models.language import Bag, Fifo, MessageSet, Protocol
 from ....models.language.protocol import try_parameters
 from ....models.language.recovery import RecoveryGoal
 from ....models.semantics import PropertyEvaluator, State, System
 from ....models.semantics.recovery.predicates import GoalPredicates
 from ...core import (
     Doubt,
+    NotReducible,
     Options,
     Problem,
     Result,
@@ -35,12 +36,15 @@ from ..problem import CompiledProblem
 from .probes import Probe, Targets, exhaustive_probes, pursue
 
 SHORT_WALKS, LONG_WALKS = Probe("reference", 500, walks=True), Probe("reference", 20_000, walks=True)
+NATIVE_WALKS = Probe("auto", 1_000_000, walks=True, seconds=2.0)
 
 
 def confirm_witnesses(result: Result, compiled: CompiledProblem, options: Options) -> Result:
     """Return an exhaustive result of the unbounded network without the steps and witnesses that `compiled` lacks.
 
-    As for a counterexample, the parameters that bound messages may be raised. Raises: `SelfCheckFailed`.
+    As for a counterexample, the parameters that bound messages may be raised.
+
+    Raises: `NotReducible` if a trial leaves a witness undecided; `SelfCheckFailed`.
     """
     is_decided = result.exhaustive and result.verdict is not Verdict.INCONCLUSIVE
     concrete = _concrete_problem(compiled) if is_decided else None
@@ -52,14 +56,22 @@ def confirm_witnesses(result: Result, compiled: CompiledProblem, options: Option
     steps = [name for name in (*system.step_names(), *fault_titles(system)) if result.actions.get(name)]
     exercised = [p.name for p in given.evaluator.properties if p.witness and result.properties[p.name] is Verdict.HOLDS]
     targets = Targets(*([name for name in names if name not in options.confirmed] for names in (steps, exercised)))
-    probes = SHORT_WALKS, *exhaustive_probes(result.engine), LONG_WALKS
+    probes: tuple[Probe, ...] = SHORT_WALKS, *exhaustive_probes(result.engine), LONG_WALKS
+    if result.engine == "native":
+        probes += (NATIVE_WALKS,)
     violated = [violation.name for violation in result.violations]
     stop = pursue(targets, concrete, probes, options, violated)
     if stop and not violated:
         return _stopped(result, stop)
     is_raised = system.protocol.parameters != given.system.protocol.parameters
     result = replace(result, interrupted=result.interrupted or stop.reason is StopReason.INTERRUPTED)
-    return _without(result, targets, is_certain=targets.is_exhausted and not is_raised)
+    is_certain = targets.is_exhausted and not is_raised
+    is_trial = isinstance(type(system.protocol).network, Fifo) or result.consumed
+    if is_trial and targets.witnesses and not (is_certain or violated or stop):
+        raise NotReducible(
+            f"only a search of the protocol's own network can show that {targets.witnesses[0]} is exercised"
+        )
+    return _without(result, targets, is_certain=is_certain)
 
 
 def confirm_precondition(result: Result, compiled: CompiledProblem, goal: RecoveryGoal, options: Options) -> Result:
