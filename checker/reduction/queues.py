@@ -8,16 +8,18 @@ chooses those moments, and stays as close to the counterexample as it can.
 from __future__ import annotations
 
 import heapq
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
-from itertools import count
+from itertools import count, pairwise, product
 from typing import NamedTuple
 
-from ...models.semantics import Kind, Outcome, PropertyFailed, State, Step, StepFailed, System
+from ...models.semantics import Envelope, Kind, Outcome, PropertyFailed, State, Step, StepFailed, System
+from ...models.semantics.local_transitions import Effect
 from ...traces import Moment, Trace
 from ...traces.violations import ExpectedViolation
+from ..core import is_send_only
 from ..runtime.meter import STEP_SECONDS, charge
 
 MAX_STEPS = 3_000
@@ -40,7 +42,49 @@ class _Node(NamedTuple):
 def follow_on_queues(trace: Trace, system: System) -> Trace | None:
     """Return a trace of `system`, which has a `Fifo`, that ends in the same violation, or None if none is found."""
     moments = _Follower(trace, system).search()
+    if not moments and (later := _with_late_sends(trace)).moments != trace.moments:
+        moments = _Follower(later, system).search()
     return replace(trace, system=system, moments=moments, why=()) if moments else None
+
+
+def _with_late_sends(trace: Trace) -> Trace:
+    """Move each step that only sends as near as it can get to the delivery that needs it, once for each delivery.
+
+    A search takes such steps at once, in an order of its own. The states of the result are not to be used.
+    """
+    system, moments = trace.system, trace.moments
+    sends: dict[int, Moment] = {}
+    for number, (before, moment) in enumerate(pairwise(moments), 1):
+        is_whole = moment.step.process is not None and not moment.step.is_crash
+        if is_whole and before.state and moment.state and is_send_only(before.state, moment.state):
+            sends[number] = moment
+    inserted = defaultdict[int, list[Moment]](list)
+
+    def can_send(position: int, step: Step, envelope: Envelope) -> bool:
+        state, process = moments[position - 1].state, system.number(envelope.source)
+        assert state is not None
+        effect = system.moves.attempt(step, process, state.processes[process])
+        return isinstance(effect, Effect) and effect.fields == state.processes[process] and envelope in effect.sent
+
+    def supply(envelope: Envelope | None, latest: int, before_send: int) -> None:
+        """Insert a step that sends a message. It is earlier in the trace than `before_send`, so that chains end."""
+        senders = [number for number, moment in sends.items() if number < before_send and envelope in moment.sent]
+        for position, number in product(range(latest, 0, -1), senders):
+            assert envelope is not None
+            if can_send(position, sends[number].step, envelope):
+                supply(sends[number].step.envelope, position, number)
+                inserted[position].append(sends[number])
+                return
+
+    for number, moment in enumerate(moments):
+        if number not in sends:
+            supply(moment.step.envelope, number, number)
+    moved = []
+    for number, moment in enumerate(moments):
+        moved += inserted[number]
+        if number not in sends:
+            moved.append(moment)
+    return replace(trace, moments=tuple(moved))
 
 
 class _Follower:

@@ -176,6 +176,44 @@ def test_a_counterexample_loses_what_a_lossy_queue_must_not_deliver():
     assert "lose" in [each.step.title for each in result.violation.trace.moments]
 
 
+Digit = Annotated[int, Range(0, 3)]
+
+
+@message
+class Press:
+    digit: Digit
+
+
+class Finger(Process):
+    @action
+    def press(self, digit: Digit) -> None:
+        self.broadcast(Press(digit), to=Keypad)
+
+
+class Keypad(Process):
+    right: Annotated[int, Range(0, 6)] = durable(0)
+
+    @receive
+    def on_press(self, m: Press) -> None:
+        require(self.right < 6)
+        self.right = self.right + 1 if m.digit == 3 - self.right % 4 else 0
+
+
+class Safe(Protocol):
+    fingers: Cluster[Finger] = cluster(1)
+    keypads: Cluster[Keypad] = cluster(1)
+    network = Fifo(capacity=1)
+
+    @invariant
+    def is_locked(self) -> bool:
+        return all(keypad.right < 6 for keypad in self.keypads)
+
+
+def test_a_counterexample_sends_in_the_order_of_its_deliveries_and_as_often():
+    result = unbounded(Safe())
+    assert (result.verdict, result.any_messages, result.violation.length) == ("violated", True, 12)
+
+
 class Backlog(NeverThird):
     network: Network = Fifo(capacity=1)
 
