@@ -20,11 +20,11 @@ from typing import Any, NamedTuple
 
 Row = dict[str, Any]
 
-COLUMNS = ("protocol", "parameters", "messages", "verdict", "states", "seconds", "memory MiB")
+COLUMNS = ("protocol", "parameters", "messages", "verdict", "states", "seconds", "CPU s", "memory MiB")
 
 
 class NetworkCase(NamedTuple):
-    """A protocol with its parameters, the message bounds to compare, and the steps to disable."""
+    """A protocol with its parameters, the message bounds to compare (0 for none), and the steps to disable."""
 
     protocol: str
     parameters: dict[str, int]
@@ -39,6 +39,7 @@ CASES = (
     NetworkCase("viewstamped", {}, (14,)),
     NetworkCase("multi_paxos", {"slots": 2, "values": 2, "crashes": 1}, (7, 9)),
     NetworkCase("abd", {}, (4, 6)),
+    NetworkCase("zab.election", {"servers": 3, "epochs": 0}, (0,)),
     NetworkCase("paxos", {"acceptors": 5, "ballots": 3}, without=("learners.on_accepted",)),
 )
 
@@ -51,7 +52,7 @@ def measure(case: NetworkCase, messages: int | None, seconds: float) -> Row:
     from quorate.checker import Limits, check
     from quorate.checker.loading.model import load
 
-    bounds = {} if messages is None else {"messages": messages}
+    bounds = {"messages": messages} if messages else {}
     model = load(case.protocol).model(**case.parameters, **bounds)
     options: dict[str, Any] = {
         "any_messages": messages is None,
@@ -60,14 +61,16 @@ def measure(case: NetworkCase, messages: int | None, seconds: float) -> Row:
         "without": case.without,
     }
     result = check(model, limits=Limits(seconds=seconds), **options)
+    usage = resource.getrusage(resource.RUSAGE_SELF)
     return {
         "protocol": case.protocol,
         "parameters": " ".join(_describe(case)) or "defaults",
-        "messages": "any" if result.any_messages else messages,
+        "messages": "any" if result.any_messages else messages or "as declared",
         "verdict": result.verdict.value if result.exhaustive else f"unfinished after {seconds:g} s",
         "states": result.distinct_states,
         "seconds": round(time.perf_counter() - started, 1),
-        "memory MiB": resource.getrusage(resource.RUSAGE_SELF).ru_maxrss // 1024,
+        "CPU s": round(usage.ru_utime + usage.ru_stime, 1),
+        "memory MiB": usage.ru_maxrss // 1024,
     }
 
 

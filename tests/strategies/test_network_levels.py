@@ -21,6 +21,7 @@ from quorate.checker.strategies.vacuity import confirmation
 from quorate.models.language import (
     AtMost,
     Bag,
+    Clocks,
     Cluster,
     Crash,
     Fifo,
@@ -30,6 +31,7 @@ from quorate.models.language import (
     Protocol,
     Range,
     Symbol,
+    Timer,
     action,
     cluster,
     durable,
@@ -40,6 +42,7 @@ from quorate.models.language import (
     require,
     restart,
     vacuous_unless,
+    volatile,
 )
 
 from ..budgets import nothing
@@ -154,6 +157,42 @@ def test_a_pass_names_the_first_level_that_decides_it(model, level, row, engine)
 
 def test_a_reset_that_loses_a_message_is_found():
     assert unbounded(Sorted.with_process(ResettingShop)()).verdict == "violated"
+
+
+class TimedShop(Shop):
+    is_open: Timer | None = volatile(None)
+
+    @action
+    def open(self) -> None:
+        require(self.is_open is None)
+        self.is_open = Timer(5)
+
+
+class TimedResettingShop(TimedShop, ResettingShop):
+    pass
+
+
+class TimedAnyOrder(Delivery):
+    shops: Cluster[TimedShop] = cluster(1)
+    faults = (*Delivery.faults, Clocks(drift=1))
+
+
+class Timed(Sorted, TimedAnyOrder):
+    pass
+
+
+class TimedResetting(Timed):
+    shops: Cluster[TimedResettingShop] = cluster(1)
+
+
+@ENGINES
+def test_timers_change_neither_the_level_nor_what_a_crash_does_to_the_queues(engine):
+    assert unbounded(TimedAnyOrder(), engine).network_level == "repeating"
+    result = unbounded(Timed(), engine)
+    assert (result.verdict, result.network_level) == ("holds", "declared")
+    assert "loses no queued message" in rows(result)
+    result = unbounded(TimedResetting(), engine)
+    assert (result.verdict, result.faults) == ("violated", ())
 
 
 class NeverThird(Delivery):

@@ -7,10 +7,11 @@ from collections.abc import Collection, Iterator, Sequence
 from ....models.language import Byzantine, Crash, Fifo, RestoredDisk
 from ....models.language.aliases import nested_code
 from ....models.language.arithmetic import evaluate_bound
+from ....models.language.decorators import MethodRole
 from ....models.language.faults import Fault
 from ....models.language.recovery import with_callees
 from ....models.semantics import Kind, System
-from ....models.semantics.shape import ProcessShape
+from ....models.semantics.shape import ProcessShape, methods_with_role
 from .coverage import ANY, Parameters
 
 
@@ -72,7 +73,9 @@ def _describe_queues(system: System, faults: Sequence[Fault]) -> Iterator[str]:
 
 
 def _resets_queues(process: ProcessShape) -> bool:
-    functions = with_callees([getattr(process.cls, process.restart)], [process.cls]) if process.restart else []
+    # With timers, `process.restart` names a generated method.
+    restarts = [getattr(process.cls, name) for name in methods_with_role(process.cls, MethodRole.RESTART)]
+    functions = with_callees(restarts, [process.cls])
     return any("disconnect" in code.co_names for function in functions for code in nested_code(function.__code__))
 
 
