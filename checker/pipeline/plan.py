@@ -17,6 +17,7 @@ from ..frontend import compile_model
 from ..ir import Assert, walk
 from ..ir.roles import network_bound_names
 from ..loading.trace_matching import takes_a_retransmission
+from ..reduction.network_reads import find_closing_step
 from ..strategies.exhaustive import Engine
 from ..strategies.problem import add_never_property, has_safety_properties
 from ..strategies.unbounded_network import has_messages
@@ -278,4 +279,4 @@ def _gains_from_unbounded_network(protocol: Protocol, properties: tuple[str, ...
     if not (message_parameters(protocol) or bounds is BoundsMode.AUTOMATIC):
         return False
     program = compile_model(protocol)
-    return has_messages(program) and has_safety_properties(program, properties)
+    return has_messages(program) and has_safety_properties(program, properties) and not find_closing_step(program)

@@ -12,8 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
-from ...models.language import Fifo
-from ...models.semantics.network import StandIn
+from ...models.language import Place
 from .. import ir
 from ..ir.callgraph import walk_reachable
 from .monotonicity import Monotonicity, MonotonicityScope, network_readers
@@ -44,6 +43,21 @@ def find_network_reads(program: ir.Program, judged: Iterable[str]) -> NetworkRea
     return NetworkReads(classes, next(iter(reasons), ""), recorded)
 
 
+def find_closing_step(program: ir.Program) -> tuple[str, Place] | None:
+    """Return the reason and the place, if a step other than a restart calls `disconnect`.
+
+    A reset on restart only loses messages. Any other one is there to keep stale messages from arriving, so the
+    unbounded network would only find that they must not.
+    """
+    restarts = {process.restart for process in program.processes}
+    for name in program.steps:
+        nodes = () if name in restarts else walk_reachable(program, program.functions[name])
+        for node in nodes:
+            if isinstance(node, ir.Disconnect):
+                return f"the step {name.rpartition('.')[2]} closes a connection", node.place
+    return None
+
+
 def _list_nodes(scope: MonotonicityScope, properties: Sequence[ir.Property]) -> list[ir.Node]:
     """Return the code of those properties and vacuity witnesses that read the network."""
     functions = {name for prop in properties for name in (prop.function, prop.witness) if name in scope.asking}
@@ -68,12 +82,6 @@ def _transition_obstacles(scope: MonotonicityScope) -> Iterator[str]:
             for function in functions
             if function in scope.asking
         )
-    # A reset on restart only loses messages. Any other one is there to keep stale messages from arriving.
-    restarts = {process.restart for process in program.processes}
-    for function in program.steps if isinstance(program.network, Fifo | StandIn) else ():
-        nodes = () if function in restarts else walk_reachable(program, program.functions[function])
-        if any(isinstance(node, ir.Disconnect) for node in nodes):
-            yield f"the step {function.rpartition('.')[2]} closes a connection"
 
 
 def _property_obstacles(scope: MonotonicityScope, properties: Sequence[ir.Property]) -> Iterator[str]:

@@ -44,7 +44,7 @@ from ..reduction.abstraction import abstract_network, count_in_flight, fit_trace
 from ..reduction.builder import build_reduction
 from ..reduction.crashes import uncounted_faults, with_crashes_of
 from ..reduction.local_state_limit import explain_limit
-from ..reduction.network_reads import find_network_reads
+from ..reduction.network_reads import find_closing_step, find_network_reads
 from ..reduction.spurious import explain_spurious, propose_consumption
 from .exhaustive import aborted_run
 from .problem import CompiledProblem, has_safety_properties
@@ -147,6 +147,8 @@ def check_unbounded(
     is_ordered = has_queues(compiled.problem.system.protocol)
     if is_ordered and options.is_target:
         raise NotReducible("the states are needed with their queues")
+    if is_ordered and (closing := find_closing_step(compiled.program)):
+        raise NotReducible(closing[0])
     uncounted = uncounted_faults(compiled.program, compiled.problem.system) if any_crashes else {}
 
     def search(problem: CompiledProblem, given: Options) -> tuple[Result, list[SpuriousTrace]]:

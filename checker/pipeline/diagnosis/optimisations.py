@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from itertools import islice
 
-from ....models.language import ModelError, Place, Protocol
+from ....models.language import Fifo, ModelError, Place, Protocol
 from ....models.language.errors import place_of_attribute
 from ....models.language.protocol import source_class
 from ....models.semantics import Outcome, PropertyFailed
@@ -17,7 +17,7 @@ from ...core.results.diagnosis import DisabledOptimisation
 from ...core.results.warning import TaggedWarning, WarningKind, select_warnings
 from ...ir.callgraph import walk_reachable
 from ...reduction.abstraction import abstract_network
-from ...reduction.network_reads import find_network_reads
+from ...reduction.network_reads import find_closing_step, find_network_reads
 from ...strategies.problem import CompiledProblem
 from ...strategies.unbounded_network import has_messages
 from ..plan import Plan
@@ -81,6 +81,8 @@ def _network_obstacles(compiled: CompiledProblem) -> Iterator[tuple[str, Place |
     program, system, evaluator = compiled.program, compiled.problem.system, compiled.problem.evaluator
     if abstract_network(system.protocol) is None:
         yield "a history or step invariant may observe message loss", _locate_network(type(system.protocol))
+    if isinstance(program.network, Fifo) and (closing := find_closing_step(program)):
+        yield closing
     if reason := find_network_reads(program, ()).why_not:
         assumptions = (assumption.function for assumption in program.assumptions)
         yield reason, _locate_read(program, (*program.steps, *program.histories, *program.constraints, *assumptions))
@@ -99,9 +101,9 @@ def _network_obstacles(compiled: CompiledProblem) -> Iterator[tuple[str, Place |
 
 
 def _locate_read(program: ir.Program, functions: Iterable[str]) -> Place | None:
-    """Return the first call of `sent`, `under_way` or `disconnect` in these functions or their helpers."""
+    """Return the first call of `sent` or `under_way` in these functions or their helpers."""
     nodes = (node for name in functions for node in walk_reachable(program, program.functions[name]))
-    return next((node.place for node in nodes if isinstance(node, ir.Sent | ir.UnderWay | ir.Disconnect)), None)
+    return next((node.place for node in nodes if isinstance(node, ir.Sent | ir.UnderWay)), None)
 
 
 def _locate_network(model: type[Protocol]) -> Place | None:

@@ -23,7 +23,7 @@ from quorate.checker.pipeline import execute, goal_check
 from quorate.checker.pipeline.real_time import without_impossible
 from quorate.checker.pipeline.vacuity import warn_about_vacuity
 from quorate.checker.runtime.meter import STEP_SECONDS
-from quorate.checker.strategies.auto_bounds import driver, overtime
+from quorate.checker.strategies.auto_bounds import initial, overtime
 from quorate.checker.strategies.exhaustive import explore, run_on_engine
 from quorate.checker.strategies.problem import build_problem
 from quorate.checker.strategies.recovery import machine_code
@@ -247,11 +247,13 @@ def automatic(case, _):
 
 def starved(case, _):
     """Check with so little work that the declared bounds need overtime, or are too large even for that."""
-    initial = STEP_SECONDS * len(case.truth({}).states) / 4
+    seconds = STEP_SECONDS * len(case.truth({}).states) / 4
     with (
-        patch.object(driver, "INITIAL_SECONDS", initial),
-        patch.object(overtime, "INITIAL_SECONDS", initial),
-        patch.object(overtime, "OVERTIME_SECONDS", initial * (1000 if len(case.source) % 2 else 2)),
+        patch.object(initial, "INITIAL_SECONDS", seconds),
+        patch.object(initial, "FIRST_TRIAL_SECONDS", seconds),
+        patch.object(initial, "SECOND_TRIAL_SECONDS", 2 * seconds),
+        patch.object(overtime, "INITIAL_SECONDS", seconds),
+        patch.object(overtime, "OVERTIME_SECONDS", seconds * (1000 if len(case.source) % 2 else 2)),
     ):
         result = check_for(case.model(), recovery=False, threads=1)
     case.confirm(result)

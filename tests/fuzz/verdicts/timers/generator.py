@@ -65,7 +65,7 @@ def generate_steps(seed):
         f"rights: Cluster[Right] = cluster({random.choice([1, 1, 2])})",
         f"wait: int = {random.randint(1, 3)}",
         *["crashes: int = 1"] * ("crashes" in crash),
-        f"network = {random.choice(['MessageSet()', 'Bag(copies=1)', 'Fifo(capacity=2)'])}",
+        f"network = {random.choice(['MessageSet()', 'Bag(copies=1)' if seed % 5 else 'Fifo(capacity=2)'])}",
         f"faults = (Clocks({random.choice([0, 0, 34, 50, 100])}, {int(random.random() < 0.2)}), {crash})",
     ]
     classes = [_block(f"class {cls}(Process):", lines) for cls, lines in members.items()]
