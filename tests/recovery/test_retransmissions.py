@@ -92,9 +92,11 @@ def test_a_true_repeat_reaches_a_handler_that_is_not_idempotent(network):
     assert replay(violation.trace, model).outcome is Replay.REPRODUCED
 
 
-def test_automatic_bounds_finish_on_a_network_without_bounds():
-    result = check_for(Shop.with_network(Fifo())(banks=1, most=1))
-    assert (result.verdict, any("in flight" in warning for warning in result.warnings)) == (Verdict.HOLDS, True)
+@pytest.mark.parametrize("any_messages", [False, True])
+def test_automatic_bounds_finish_on_a_network_without_bounds(any_messages):
+    result = check_for(Shop.with_network(Fifo())(banks=1, most=1), any_messages=any_messages)
+    has_limit = any("in flight" in warning for warning in result.warnings)
+    assert (result.verdict, has_limit) == (Verdict.HOLDS, not any_messages)
 
 
 class BurstingTill(tills.Till):

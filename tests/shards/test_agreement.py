@@ -87,6 +87,7 @@ class Crowded(Crowd):
         return True
 
 
+@pytest.mark.usefixtures("no_second_level")  # which shards do not have
 @pytest.mark.parametrize("protocol", [Alone, Archive, Crowded, Outside, Rally, Ring])
 def test_engines_agree_on_unbounded_edge_cases(protocol: type[Protocol]) -> None:
     assert summarise_unbounded(protocol(), scale=Scale(shards=3)) == summarise_unbounded(protocol(), engine="reference")

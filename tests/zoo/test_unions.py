@@ -48,7 +48,7 @@ def test_proof_includes_message_subclasses() -> None:
 
 
 def test_subclasses_of_an_observed_message_are_observed() -> None:
-    assert find_network_reads(compile_model(Annexed), ["offers_are_low"]) == (frozenset({Offer, Annex}), "")
+    assert find_network_reads(compile_model(Annexed), ["offers_are_low"])[:2] == (frozenset({Offer, Annex}), "")
 
 
 def test_values_indices_and_cells_have_the_same_order() -> None:
