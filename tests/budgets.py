@@ -98,3 +98,11 @@ def a_few_bounds(stop_after):
 def no_second_level(monkeypatch):
     """Go from a spurious counterexample straight to the protocol's own network, as for a message that is sent twice."""
     monkeypatch.setattr("quorate.checker.strategies.unbounded_network.propose_consumption", lambda *_: None)
+
+
+@pytest.fixture
+def no_walks(monkeypatch):
+    """Leave a default check only its searches."""
+    monkeypatch.setattr("quorate.checker.strategies.auto_bounds.driver.AutomaticCheck._walks", nothing)
+    monkeypatch.setattr("quorate.checker.strategies.auto_bounds.driver.lowest_walks", lambda *_: ())
+    monkeypatch.setattr("quorate.checker.strategies.auto_bounds.long_walks.LongWalks.pursue", nothing)

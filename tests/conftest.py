@@ -17,6 +17,7 @@ from .budgets import (  # noqa: F401
     ample_time,
     given_bounds,
     no_second_level,
+    no_walks,
     no_watchdog,
     stop_after,
     until_decided,
