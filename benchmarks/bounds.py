@@ -15,6 +15,8 @@ The bugs in `benchmarks/held_out` are for measuring the search, never for tuning
 them. Those of HotStuff, KurrentDB and EPaxos were used for tuning all the same, and no longer count as unseen.
 They have no rules, and their fixed twins count as controls.
 
+The kind `standalone` has the whole protocols in `benchmarks/standalone`, whose fixed twins count as controls.
+
 The kind `respelled` has the bugs in `benchmarks/deep`, as written and after each harmless rewrite in `spellings.py`.
 `--kind held-out respelled` rewrites the held-out bugs too.
 
@@ -66,10 +68,10 @@ Row = dict[str, Any]
 Budget = float | str
 """Seconds for `--time`, or "default" or "minimum"."""
 
-KINDS = ("mutant", "candidate", "respelled", "control", "unchanged")
+KINDS = ("mutant", "candidate", "standalone", "respelled", "control", "unchanged")
 """The kinds of case that run by default."""
 
-BUG_KINDS = ("mutant", "candidate", "respelled", "held-out")
+BUG_KINDS = ("mutant", "candidate", "standalone", "respelled", "held-out")
 
 THRESHOLD_SECONDS = (3, 10, 30, 60, 300)
 """Wall times at which the summary counts the bugs found."""
@@ -101,6 +103,7 @@ HELD_OUT = Path(__file__).with_name("held_out") / "traces.txt"
 """The same for each held-out bug."""
 
 DEEP = sorted(Path(__file__).with_name("deep").glob("[a-z]*.py"))
+STANDALONE = sorted(Path(__file__).with_name("standalone").glob("[a-z]*.py"))
 
 COLUMNS = ("name", "rules", "verdict", "property", "length", "shortest", "seconds", "cpu")
 
@@ -126,6 +129,8 @@ def cases() -> Iterator[BoundsCase]:
     for candidate in CANDIDATES:
         kind, breaks = ("candidate", [candidate.breaks]) if candidate.breaks else ("control", [])
         yield BoundsCase(candidate.name, kind, candidate.words, frozenset(breaks), candidate.length)
+    for file in STANDALONE:
+        yield BoundsCase(file.stem, "control" if file.stem.endswith("_fixed") else "standalone", [str(file)])
     for file in DEEP:
         case = BoundsCase(file.stem, "respelled", [str(file)])
         yield from (case, *respelled_cases(case))
@@ -188,26 +193,39 @@ def qualified_name(found: type[Process] | type[Protocol]) -> str:
     return f"{found.__module__}:{found.__qualname__}"
 
 
+def saved_in(folder: str, case: BoundsCase) -> BoundsCase:
+    """Return a case that has arguments, after saving its source in a folder if it has one."""
+    if case.source is None:
+        return case
+    file = Path(folder, "respelled.py")
+    file.write_text(case.source)
+    return replace(case, arguments=[str(file)])
+
+
+def load_protocol(case: BoundsCase) -> Protocol:
+    """Load a case. Call it in a worker, because deleting the rules changes classes that other cases share."""
+    model = load_arguments(case.arguments)
+    if case.rules == "deleted":
+        delete_rules(model)
+    return model()
+
+
 def measure(budget: Budget, case: BoundsCase) -> Row:
     """Run one case with an empty cache, and return its row."""
     labels = {"name": case.name, "kind": case.kind, "rules": case.rules, "time": budget, "shortest": case.shortest}
     with tempfile.TemporaryDirectory() as folder:
-        if case.source is not None:
-            file = Path(folder, "respelled.py")
-            file.write_text(case.source)
-            case = replace(case, arguments=[str(file)])
+        case = saved_in(folder, case)
         if budget != "minimum":
             return labels | measure_command(case, budget, folder)
-        # in a worker, because deleting the rules changes classes that other cases share
         [row] = run_forked(lambda: [measure_minimum(case, folder)])
         return labels | row
 
 
-def measure_command(case: BoundsCase, budget: Budget, folder: str) -> Row:
+def measure_command(case: BoundsCase, budget: Budget, folder: str, seed: int = 0) -> Row:
     """Run `quorate check`."""
     options = [*([] if budget == "default" else ["--time", f"{budget:g}"]), "--format", "json", "--progress", "off"]
     module = "benchmarks.without_rules" if case.rules == "deleted" else "quorate.checker"
-    command = [sys.executable, "-m", module, "check", *case.arguments, *options]
+    command = [sys.executable, "-m", module, "check", *case.arguments, "--seed", str(seed), *options]
     process = run(command, Path(__file__).parents[1], {**os.environ, "QUORATE_CACHE_DIR": folder})
     return {"seconds": round(process.seconds, 2), "cpu": round(process.cpu, 2)} | parse_result(process)
 
@@ -216,11 +234,8 @@ def measure_minimum(case: BoundsCase, folder: str) -> Row:
     """Do the required runs in this process, up to the first violation."""
     started, cpu = time.monotonic(), sum(os.times()[:4])
     os.environ["QUORATE_CACHE_DIR"] = folder
-    model = load_arguments(case.arguments)
-    if case.rules == "deleted":
-        delete_rules(model)
     row: Row = {"verdict": "holds", "property": None, "length": None}
-    for outcome in run_required(model(), ends=lambda ended: own_violation(case, ended) is not None):
+    for outcome in run_required(load_protocol(case), ends=lambda ended: own_violation(case, ended) is not None):
         if violation := own_violation(case, outcome):
             length = violation.length if violation.found else None
             row = {"verdict": "violated", "property": violation.name, "length": length, "run": outcome.run.purpose}

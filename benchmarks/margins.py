@@ -1,0 +1,188 @@
+"""Measure how surely the default check finds each deep bug of `benchmarks.bounds`, with five seeds.
+
+    python -m benchmarks.margins --jobs 2 --out margins
+    python -m benchmarks.margins --only 'streamlet_*' --again --out margins
+
+A bug is deep if no search within the budget finds it, so that the seed decides. Each bug is taken with its design rules
+deleted, if it is known to break a guarantee. For each seed, the walks of the default check run one at a time until one
+finds the bug. Their work is counted, so the figures are the same on every machine. If they miss the bug, the whole
+check runs with that seed, since its searches may call for further walks.
+
+Updates `margins.json` after each bug, skips the work that it already holds, and writes `margins.md`. Exits with 1 if
+fewer than four of the five seeds find some bug that is not in `KNOWN_MISSES`.
+"""
+
+from __future__ import annotations
+
+import argparse
+import json
+import os
+import statistics
+import sys
+import tempfile
+from collections.abc import Callable, Iterator, Sequence
+from fnmatch import fnmatchcase
+from functools import partial
+from pathlib import Path
+
+from quorate.checker.core import Options
+from quorate.checker.core.runs import Outcome, Run, Search, Walks
+from quorate.checker.frontend import compile_model
+from quorate.checker.runtime.meter import Cost
+from quorate.checker.runtime.pool import map_unordered, run_forked
+from quorate.checker.strategies.auto_bounds.budget import BUDGET_SECONDS, SEARCHES_SECONDS, total_cost
+from quorate.checker.strategies.auto_bounds.driver import AutomaticCheck
+from quorate.checker.strategies.bounds.choices import Bounds
+from quorate.checker.strategies.query import SearchQuery
+from quorate.checker.strategies.scheduler import Scheduler, Work
+from quorate.models.language import Protocol
+
+from .bounds import (
+    BUG_KINDS,
+    BoundsCase,
+    Row,
+    cases,
+    held_out_cases,
+    load_protocol,
+    measure_command,
+    own_violation,
+    saved_in,
+    without_rules,
+    write,
+)
+
+SEEDS, LEAST_SEEDS = 5, 4
+
+WALKS_BUDGET = BUDGET_SECONDS - SEARCHES_SECONDS
+"""The nominal seconds that walks have even if the searches use up their share."""
+
+KNOWN_MISSES = ("raft-learners-counts-learners",)
+"""The bugs that need a parameter which no check raises."""
+
+WHOLE_CHECK = "the whole check"
+
+
+def list_bugs() -> list[BoundsCase]:
+    """Return each bug once: without its rules if that is possible."""
+    bugs = [case for case in (*cases(), *held_out_cases()) if case.kind in BUG_KINDS]
+    return list({case.name: case for case in (*bugs, *without_rules(bugs))}.values())
+
+
+def run_some(case: BoundsCase, protocol: Protocol, seed: int, is_wanted: Callable[[Run], bool]) -> list[Outcome]:
+    """Do the wanted runs of a default check until one finds the bug, and return their outcomes in that order."""
+    program = compile_model(protocol)
+    query = SearchQuery(program, protocol, None, (), True, Options(cached=True), any_messages=True)
+    check = AutomaticCheck(query, Bounds.of(program, protocol), seed)
+    outcomes: list[Outcome] = []
+
+    def perform(run: Run, end: float) -> Iterator[Outcome]:
+        if is_wanted(run):
+            outcomes.extend(check.perform(run, end))
+            yield outcomes[-1]
+        elif isinstance(run, Search) and run.is_initial and not run.is_trial:
+            yield Outcome(run, share=0.0, is_skipped=True, cost=Cost(SEARCHES_SECONDS))
+        else:
+            yield Outcome(run, share=0.0, is_skipped=True)
+
+    Scheduler(0).finish(Work(check.required(), perform, lambda outcome: own_violation(case, outcome) is not None))
+    return outcomes
+
+
+def find_by_search(case: BoundsCase, protocol: Protocol) -> str | None:
+    """Return the purpose of the search that finds a bug, or None if it is deep."""
+    outcomes = run_some(case, protocol, 0, lambda run: isinstance(run, Search) and not run.is_overtime)
+    return next((outcome.run.purpose for outcome in outcomes if own_violation(case, outcome)), None)
+
+
+def find_by_walks(case: BoundsCase, protocol: Protocol, seed: int, cache: str) -> Row | None:
+    """Return the walks that find a bug and the part of the budget that was used by then, or None for a miss."""
+    outcomes = run_some(case, protocol, seed, lambda run: isinstance(run, Walks))
+    if outcomes and own_violation(case, outcomes[-1]):
+        return {"run": outcomes[-1].run.purpose, "share": round(total_cost(outcomes) / WALKS_BUDGET, 3)}
+    if measure_command(case, "default", cache, seed)["verdict"] == "violated":
+        return {"run": WHOLE_CHECK, "share": max(1.0, round(total_cost(outcomes) / WALKS_BUDGET, 3))}
+    return None
+
+
+def complete(cache: str, seeds: int, job: tuple[BoundsCase, Row]) -> Row:
+    """Add to the row of a bug what it lacks."""
+    case, row = job
+
+    def work() -> Iterator[Row]:
+        os.environ["QUORATE_CACHE_DIR"] = cache
+        with tempfile.TemporaryDirectory() as folder:
+            saved = saved_in(folder, case)
+            protocol = load_protocol(saved)
+            if "search" not in row:
+                row["search"] = find_by_search(saved, protocol)
+            while not is_complete(row, seeds):
+                row["seeds"].append(find_by_walks(saved, protocol, len(row["seeds"]), cache))
+        yield row
+
+    [completed] = run_forked(work)
+    return completed
+
+
+def is_complete(row: Row, seeds: int) -> bool:
+    """Return whether a search finds the bug, or all seeds have been tried."""
+    return "search" in row and (row["search"] is not None or len(row["seeds"]) >= seeds)
+
+
+def list_shares(row: Row) -> list[float]:
+    """Return the part of the budget that each successful seed took."""
+    return [found["share"] for found in row["seeds"] if found]
+
+
+def is_lost(row: Row) -> bool:
+    """Return whether too many seeds miss a bug."""
+    return row["seeds"].count(None) > SEEDS - LEAST_SEEDS and row["name"] not in KNOWN_MISSES
+
+
+def markdown(table: Sequence[Row]) -> str:
+    """Render the deep bugs, from the thinnest margin to the widest."""
+    deep = [row for row in table if row["seeds"]]
+    deep.sort(key=lambda row: (-row["seeds"].count(None), -max(list_shares(row), default=0), row["name"]))
+    lines = [f"{len(deep)} of {len(table)} bugs are deep.", ""]
+    lines += ["| bug | seeds | median share | largest share | most often found by |", "|---|--:|--:|--:|---|"]
+    for row in deep:
+        shares = list_shares(row)
+        cells = [f"`{row['name']}`", f"{len(shares)} of {len(row['seeds'])}", "", "", ""]
+        if shares:
+            finder = statistics.mode(found["run"] for found in row["seeds"] if found)
+            cells[2:] = f"{statistics.median(shares):.0%}", f"{max(shares):.0%}", finder
+        lines.append(f"| {' | '.join(cells)} |")
+    return "\n".join(lines) + "\n"
+
+
+def main() -> None:
+    """Measure what is missing, and write the table."""
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--only", nargs="+", default=["*"], metavar="PATTERN", help="names to run, such as 'raft-*'")
+    parser.add_argument("--seeds", type=int, default=SEEDS, help="seeds for each deep bug; 0 runs only the searches")
+    parser.add_argument("--again", action="store_true", help="repeat stored walks, but keep the stored searches")
+    parser.add_argument("--jobs", type=int, default=1, help="bugs to measure at once")
+    parser.add_argument("--out", type=Path, default=Path("margins"), metavar="FILE", help="path without extension")
+    args = parser.parse_args()
+    stored = args.out.with_suffix(".json")
+    rows = {row["name"]: row for row in json.loads(stored.read_text())} if stored.exists() else {}
+    jobs = []
+    for case in list_bugs():
+        if any(fnmatchcase(case.name, pattern) for pattern in args.only):
+            row = rows.get(case.name, {"name": case.name, "rules": case.rules, "seeds": []})
+            if args.again:
+                row = row | {"seeds": []}
+            if not is_complete(row, args.seeds):
+                jobs.append((case, row))
+    with tempfile.TemporaryDirectory() as cache:
+        for row in map_unordered(partial(complete, cache, args.seeds), jobs, args.jobs):
+            rows[row["name"]] = row
+            write(args.out, list(rows.values()))
+            print(json.dumps(row), file=sys.stderr)
+    text = markdown(list(rows.values()))
+    args.out.with_suffix(".md").write_text(text)
+    print(text, end="")
+    sys.exit(any(map(is_lost, rows.values())))
+
+
+if __name__ == "__main__":
+    main()
