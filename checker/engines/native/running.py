@@ -133,11 +133,12 @@ def compile_native(
 def _model_code(program: ir.Program, problem: Problem, options: Options, slots: int, walks: bool) -> Code:
     evaluator, symmetry, reduction = problem.evaluator, problem.symmetry, problem.reduction
     may_pool = walks and options.ceiling is not None and options.is_target is None
-    variant = {
+    variant: dict[str, Any] = {
         "walks": walks,
         "isolated": not options.sharded,
         "brief": options.ceiling is not None,
         "prunes_overflow": walks and options.focus.prunes_overflow,
+        "counters": options.focus.counters if walks else (),
         "may_pool": may_pool,
     }
 

@@ -65,9 +65,8 @@ def _columns(bounds: Bounds, corner: Corner) -> Iterator[tuple[str, Level]]:
     clusters = [name for name in bounds.clusters if name not in bounds.byzantine]
     voters = [name for name in bounds.clusters if name in (*bounds.majorities, *bounds.byzantine)] or clusters
     yield from ((name, corner.voters if name in voters else corner.others) for name in clusters)
-    rounds = [bounds.rounds] if bounds.rounds else [name for name in bounds.other_ranges if name in bounds.counters]
     faults, symbols = map(bounds.names_with_role, (ParameterRole.FAULTS, ParameterRole.SYMBOLS))
-    columns = rounds, bounds.raisable_lengths, bounds.budgets, bounds.other_ranges, faults, symbols
+    columns = bounds.round_counters, bounds.raisable_lengths, bounds.budgets, bounds.other_ranges, faults, symbols
     for names, level in zip(columns, corner[2:], strict=True):
         yield from ((name, level) for name in names)
 
@@ -182,6 +181,17 @@ def lower_until_cheap(bounds: Bounds, parameters: Parameters) -> Parameters:
         current = _count_choices(bounds, parameters)
         helpful = [(rank, lower) for rank, lower in candidates if rank[1] < current]
         _, parameters = min(helpful or candidates, key=lambda candidate: candidate[0])
+    return parameters
+
+
+def raise_while_cheap(bounds: Bounds, parameters: Parameters, wanted: Mapping[str, int]) -> Parameters:
+    """Raise each bound towards its `wanted` value, one step at a time, while no step has too many choices."""
+    for name, highest in wanted.items():
+        while parameters[name] < highest:
+            higher = bounds.increase(parameters, name)
+            if higher == parameters or is_costly(bounds, higher):
+                break
+            parameters = higher
     return parameters
 
 

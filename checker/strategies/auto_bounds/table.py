@@ -18,6 +18,7 @@ from .corners import FIT, HIGH, Corner
 TOGETHER, ALONE, NEXT = "bounds together", "one bound at a time", "next sizes"
 DEEP, FIVE = "rounds and items", "five voters"
 WIDER, VALUES, PHASES, ROUNDS, CORNER = "wider bounds", "new values", "long walks", "by rounds", "high bounds"
+GRADUAL = "gradual rounds"
 
 
 class SearchRow(NamedTuple):
@@ -89,6 +90,7 @@ WALKS = (
     WalkRow(CORNER,           Corner(".",   ".",   HIGH,  HIGH,  HIGH,  HIGH,  HIGH,  "5+"),  512),
     WalkRow(CORNER,           Corner(".",   ".",   HIGH,  HIGH,  HIGH,  HIGH,  "3+",  "5+"),  2048),
     WalkRow(CORNER,           Corner(".",   ".",   "hi*", "hi*", HIGH,  "hi*", "1+",  "5+"),  512),
+    WalkRow(ROUNDS,           Corner(".",   ".",   "4+",  "3+",  "4+",  "+1",  "1+",  "2+"),  16384),
     WalkRow(VALUES,           Corner("3+",  ".",   "4+",  "3+",  "4+",  "+1",  "1+",  "2+"),  32768),
     WalkRow(VALUES,           Corner("5+",  ".",   "4+",  "2+",  "4+",  "1+",  ".",   "."),   32768),
     WalkRow(PHASES,           Corner("5+",  ".",   "15+", "5+",  "15+", ".",   ".",   "."),   32768),
@@ -96,6 +98,8 @@ WALKS = (
     WalkRow(ROUNDS,           Corner("3+",  ".",   "4+",  "3+",  "4+",  "+1",  "1+",  "2+"),  16384),
     WalkRow(ROUNDS,           Corner("5+",  ".",   "4+",  "3+",  "4+",  "1+",  ".",   "."),   32768),
 )
+FORKS = WalkRow(GRADUAL,      Corner("3+",  ".",   "9+",  "4+",  "9+",  "+1",  "1+",  "2+"),  8192)
+"""The walks of a model with rounds. A fork in a protocol that commits a chain of three blocks takes eight rounds."""
 # fmt: on
 
 
@@ -113,5 +117,6 @@ STYLES = {
     VALUES: Style(Focus(phased=True, seeks_values=True), 250, 3),
     PHASES: Style(Focus(phased=True), 250, 5),
     ROUNDS: Style(Focus(phased=True, seeks_values=True, by_rounds=True), 250, 3),
+    GRADUAL: Style(Focus(phased=True, seeks_values=True, by_rounds=True, is_gradual=True), 250, 3),
 }
 """A long walk has enough steps for several elections on five servers."""

@@ -187,6 +187,13 @@ class Bounds:
         return [name for name in self.names_with_role(ParameterRole.BOUND) if name not in known]
 
     @property
+    def round_counters(self) -> list[str]:
+        """The bound on the round number or, if no step shows which one that is, the bounds of all counters."""
+        if self.rounds:
+            return [self.rounds]
+        return [name for name in self.other_ranges if name in self.counters]
+
+    @property
     def computed(self) -> list[str]:
         """The bounds that steps compute with, such as the size of a ring. A higher value covers no lower one."""
         return [name for name in self.order if name in self._in_steps and name not in self.clusters]

@@ -13,11 +13,7 @@ from ..walk_layout import (
     DIGEST_COUNT,
     DIGESTS,
     HITS_AT,
-    RECORDS,
-    RECORDS_AT,
     SHORTEST,
-    SLACK,
-    TRUSTED_HITS,
     VALUE_FEATURES,
 )
 
@@ -46,23 +42,6 @@ def update_digests(archive: Words, before: Words, after: Words) -> Word:
             archive[DIGEST_COUNT] = field
             stale = 0
     return changed
-
-
-@kernel
-def rate_frugality(archive: Words, changed: Word, length: Word) -> Word:
-    """Return 1 if a changed field came to its value about as late as in any walk, -1 if none did, or 0 if unknown.
-
-    A counter that reaches a value late has skipped few values on the way, so the walk has made much of its bounds.
-    """
-    found = 0
-    while changed != 0:
-        record = archive[RECORDS_AT] + (archive[DIGESTS + ctz(changed)] & (RECORDS - 1))
-        longest = archive[record] & SHORTEST
-        if archive[record] >> HITS_AT >= TRUSTED_HITS and found != 1:
-            found = 1 if SLACK * length >= (SLACK - 1) * longest else -1
-        archive[record] += (1 << HITS_AT) + (length - longest if length > longest else 0)
-        changed &= changed - 1
-    return found
 
 
 @kernel

@@ -27,9 +27,9 @@ from ..walk_layout import (
     FEATURES,
     FRESH_SHARE,
     GOAL_CELLS,
+    GOAL_COST,
     GOAL_COUNTS,
     GOAL_FEATURE,
-    GOAL_LENGTH,
     GOAL_NODE,
     GOALS_AT,
     GOALS_PER_STEP,
@@ -58,8 +58,6 @@ from ..walk_layout import (
     NODE_PARENT,
     NODES_AT,
     PHASED,
-    RECORDS,
-    RECORDS_AT,
     ROUND_CONTENDERS,
     ROUND_STEPS,
     SAME_PROCESS,
@@ -85,8 +83,6 @@ def clear_archive(archive: Words) -> Word:
     archive[NODE_COUNT] = 0
     archive[TOP_STAGE] = 0
     archive[LONGEST_ROUND] = 0
-    for record in range(RECORDS if archive[RECORDS_AT] else 0):
-        archive[archive[RECORDS_AT] + record] = 0
     archive[IDLE_WALKS] = 0
     for stage in range(STAGES):
         archive[GOAL_COUNTS + stage] = 0
@@ -141,12 +137,12 @@ def record_step(worker: Words, archive: Words, path: Words, mark: Word, broken: 
             return 0  # Ever longer walks would fill the archive with states that have no rounds left.
         else:
             new = count_features(archive, table, mark & (KINDS - 1), own_kinds, length)
-        keep_walk(archive, path, length, stage, new)
+        keep_walk(archive, path, length, stage, new, length)
     return 0
 
 
 @kernel
-def keep_walk(archive: Words, path: Words, length: Word, stage: Word, new: Word) -> Word:
+def keep_walk(archive: Words, path: Words, length: Word, stage: Word, new: Word, cost: Word) -> Word:
     """Save the walk in a stage, unless the address of its `new` feature is -1 or the archive is full."""
     if new >= 0:
         archive[IDLE_WALKS] = 0
@@ -154,7 +150,7 @@ def keep_walk(archive: Words, path: Words, length: Word, stage: Word, new: Word)
         goal = archive[GOALS_AT] + GOAL_CELLS * (stage * archive[NODE_LIMIT] + archive[GOAL_COUNTS + stage])
         archive[goal + GOAL_NODE] = save_walk(archive, path, length)
         archive[goal + GOAL_FEATURE] = new
-        archive[goal + GOAL_LENGTH] = 1 if archive[HELD_AT] else length
+        archive[goal + GOAL_COST] = cost
         archive[GOAL_COUNTS + stage] += 1
         archive[IDLE_STEPS] = 0
         if stage > archive[TOP_STAGE]:
@@ -235,7 +231,7 @@ def draw_stage(worker: Words, archive: Words) -> Word:
 
 @kernel
 def rarest_goal(worker: Words, archive: Words, stage: Word) -> Word:
-    """Return the node of a saved walk, preferring one that is short and whose feature has few hits."""
+    """Return the node of a saved walk, preferring one that is cheap and whose feature has few hits."""
     first = archive[GOALS_AT] + GOAL_CELLS * stage * archive[NODE_LIMIT]
     count = CONTENDERS
     if archive[HELD_AT]:
@@ -253,7 +249,7 @@ def rarest_goal(worker: Words, archive: Words, stage: Word) -> Word:
     least = -1
     for i in range(count):
         goal = drawn[i]
-        cost = (archive[archive[goal + GOAL_FEATURE]] >> HITS_AT) * archive[goal + GOAL_LENGTH]
+        cost = (archive[archive[goal + GOAL_FEATURE]] >> HITS_AT) * archive[goal + GOAL_COST]
         if least < 0 or cost < least:
             best = goal
             least = cost

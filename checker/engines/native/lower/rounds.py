@@ -1,0 +1,84 @@
+"""Kernels that read from packed states what a gradual round needs. They decide no verdict."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from typing import NamedTuple
+
+from .....models.language.arithmetic import names_in
+from .... import ir
+from ....ir.fits import parts
+from ..contract import MAX_SECTION
+from ..layout.bitsets import BitSet
+from ..layout.faults import ByzantineLayout
+from ..layout.pack import Packing
+from ..layout.reps import ArrayRep, MapRep, OptionalRep, ProductRep, Rep, Scalar, UnionRep
+from .signals import read_cell
+
+
+class _Counter(NamedTuple):
+    """A cell with a round number or, if it has a `first_member`, with a bit for each round from that one on."""
+
+    cell: int
+    first_member: int | None = None
+
+
+def round_kernels(program: ir.Program, packing: Packing, bounds: Collection[str]) -> Iterator[str]:
+    """Generate `highest_counter` for the fields that these `bounds` limit, and `correct_processes`."""
+    yield from ("def highest_counter(s: Words) -> Word:", "    highest = -1")
+    for cell, first_member in _list_counters(program, packing, bounds):
+        value, place = read_cell(packing, "s", cell), packing.places[cell]
+        if not place.bits:
+            continue
+        if first_member is None:
+            yield f"    n = {value} + {place.lo}"
+        else:
+            yield f"    n = {63 + first_member} - clz({value})"
+        yield "    highest = n if n > highest else highest"
+    yield from ("    return highest", "", "")
+    layout = packing.layout
+    yield "def correct_processes(s: Words) -> Word:"
+    yield f"    found = {(1 << min(len(layout.system.refs), MAX_SECTION)) - 1}"
+    for fault in layout.faults:
+        if isinstance(fault, ByzantineLayout):
+            yield f"    found &= ~{read_cell(packing, 's', fault.faulty)}"
+    yield from ("    return found << 1", "", "")
+
+
+def _list_counters(program: ir.Program, packing: Packing, bounds: Collection[str]) -> Iterator[_Counter]:
+    layout = packing.layout
+    fields = {process.type.classes[0]: process.fields for process in program.processes}
+    records = [("", layout.shared, program.shared)]
+    for number, ref in enumerate(layout.system.refs):
+        records.append((ref.cluster, layout.base(number), fields[layout.system.shape.classes[ref.cluster]]))
+    for owner, base, declared in records:
+        for field in declared:
+            offset, rep = layout.field(owner, field.name)
+            yield from _find_counters(field.type, rep, base + offset, bounds)
+
+
+def _find_counters(type_: ir.Type, rep: Rep, cell: int, bounds: Collection[str]) -> Iterator[_Counter]:
+    """Yield the round numbers within a value that begins at `cell`. Sets of records and keys of maps are left out."""
+    match rep:
+        case Scalar() if _is_round(type_, bounds):
+            yield _Counter(cell)
+        case BitSet(item=Scalar(lo=int(lowest))) if rep.cells == 1 and _is_round(parts(type_)[0], bounds):
+            yield _Counter(cell, lowest)
+        case OptionalRep(item=item):
+            yield from _find_counters(parts(type_)[0], item, cell + 1, bounds)
+        case UnionRep():
+            for number, (part, record) in enumerate(zip(reversed(parts(type_)), rep.records, strict=True)):
+                yield from _find_counters(part, record, cell + rep.offset(number) + 1, bounds)
+        case ProductRep(items=items):
+            for number, (part, item) in enumerate(zip(parts(type_), items, strict=True)):
+                yield from _find_counters(part, item, cell + rep.offset(number), bounds)
+        case ArrayRep(item=item):
+            for number in range(rep.most):
+                yield from _find_counters(parts(type_)[0], item, cell + 1 + number * item.cells, bounds)
+        case MapRep(value=item):
+            for number in range(rep.count):
+                yield from _find_counters(parts(type_)[1], item, cell + number * item.cells, bounds)
+
+
+def _is_round(type_: ir.Type, bounds: Collection[str]) -> bool:
+    return isinstance(type_, ir.Int) and type_.hi is not None and any(name in bounds for name in names_in(type_.hi))
