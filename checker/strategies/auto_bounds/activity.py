@@ -34,14 +34,17 @@ class Activity:
         if outcome.run.is_initial and outcome.is_exhaustive and not result.violations:
             self.first_result = f"searched {pluralise(result.distinct_states, 'state')} at the declared bounds"
 
-    def statistics(self, running: Sequence[Run]) -> Statistics:
-        """Describe the running search, or else the running walks."""
+    def statistics(self, running: Sequence[Run], initial_states: int) -> Statistics:
+        """Describe the running search, or else the running walks. An initial search has `initial_states` so far."""
         searches = [run for run in running if isinstance(run, Search)]
         shown = next((run.parameters for run in (*searches, *running)), self.given)
         changed = {name: value for name, value in shown.items() if value != self.given[name]}
         verb = "walking" if running and not searches else "searching"
         within = f"{verb} at {format_bounds(changed) or 'the declared bounds'}"
-        if self.states or self.steps:
-            within += f"  {pluralise(self.states, 'state')} and {pluralise(self.steps, 'random step')} so far"
+        states = self.states
+        if any(search.is_initial for search in searches):
+            states += initial_states
+        if states or self.steps:
+            within += f"  {pluralise(states, 'state')} and {pluralise(self.steps, 'random step')} so far"
         doing = IN_OVERTIME if any(search.is_overtime for search in searches) else ""
         return Statistics(started=self.since, within=within, doing=doing, so_far=self.first_result)

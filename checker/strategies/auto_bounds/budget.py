@@ -108,10 +108,10 @@ def _is_trial(outcome: Outcome) -> bool:
 
 
 def _is_extra(outcome: Outcome) -> bool:
-    """Return whether a search was beyond the budget, or has to leave its allowance to the protocol's own network."""
+    """Return whether a run was beyond the budget, or has to leave its allowance to the protocol's own network."""
     run = outcome.run
     if not isinstance(run, Search):
-        return False
+        return isinstance(run, Walks) and run.waits_for is not None
     if run.is_trial:
         return run.is_initial
     return run.is_overtime or (run.consumption is not None and not outcome.is_exhaustive)

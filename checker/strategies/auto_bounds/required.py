@@ -158,6 +158,9 @@ def _walks(query: SearchQuery, bounds: Bounds) -> Iterator[Walks]:
         for starred in list_starred(bounds, row.corner):
             run = plan_walks(bounds, row, starred)
             is_smaller = any(run.parameters[name] < bounds.given[name] for name in bounds.clusters)
+            # With Byzantine members, many rounds are mostly left to the gradual walks.
+            if row.purpose == PHASES and is_byzantine(query.program):
+                run = replace(run, count=min(run.count, table.FORKS.walks))
             if not (is_smaller and query.asks_reachability):
                 yield run
         # A higher value of a bound that steps compute with, such as the size of a ring, covers no lower one.
@@ -240,7 +243,12 @@ def lowest_walks(bounds: Bounds, seed: int, turns: Iterable[int]) -> Iterator[Wa
 @once_per_check
 def has_costly_steps(program: Program) -> bool:
     """Return whether steps call `heard` or take forged messages, which makes them several times slower."""
-    return bool(heard_classes(program)) or any(isinstance(fault, Byzantine) for fault in program.faults)
+    return bool(heard_classes(program)) or is_byzantine(program)
+
+
+def is_byzantine(program: Program) -> bool:
+    """Return whether some processes may be Byzantine."""
+    return any(isinstance(fault, Byzantine) for fault in program.faults)
 
 
 @once_per_check

@@ -106,11 +106,11 @@ class SelfCheck:
         self.reserve([words_of(level[0], level[0].start)])
         self.compare(words_of(*chosen) for chosen in self._chosen(level))
 
-    def compare(self, states: Iterable[list[int]]) -> None:
-        """Cross-check each state."""
+    def compare(self, states: Iterable[list[int]], *, with_symmetry: bool = True) -> None:
+        """Cross-check each state and, `with_symmetry`, that renaming its processes changes no behaviour."""
         for words in states:
             with self._model.lock:
-                self._checker.compare(words)
+                self._checker.compare(words, with_symmetry=with_symmetry)
 
     def _chosen(self, level: list[WorkItem]) -> Iterator[tuple[WorkItem, int]]:
         numbers = ((item, i) for item in level for i in range(item.start, item.end))
@@ -160,14 +160,14 @@ class _Comparison:
         self._attempts = lru_cache(_REMEMBERED)(lambda state: list(model.system.attempts(state)))
         self._expected_verdict = lru_cache(_REMEMBERED)(model.verdict)
 
-    def compare(self, words: list[int]) -> None:
+    def compare(self, words: list[int], *, with_symmetry: bool) -> None:
         """Compare a state's encoding, verdict, reductions and steps."""
         before = self._code.decode(words)
         again = self._code.encode(before)
         _require_equal("the state encoding", list(map(signed, again)), words, before)
         self._compare_state(before, before)
         with suppress(StepFailed):
-            if self._has_few_images(before):
+            if with_symmetry and self._has_few_images(before):
                 self._model.symmetry.check(before, self._model.evaluator)
             if self._model.reduction:
                 self._model.reduction.check(self._model.system, before)
