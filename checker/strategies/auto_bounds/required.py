@@ -158,8 +158,8 @@ def _walks(query: SearchQuery, bounds: Bounds) -> Iterator[Walks]:
         for starred in list_starred(bounds, row.corner):
             run = plan_walks(bounds, row, starred)
             is_smaller = any(run.parameters[name] < bounds.given[name] for name in bounds.clusters)
-            # With Byzantine members, many rounds are mostly left to the gradual walks.
-            if row.purpose == PHASES and is_byzantine(query.program):
+            # With Byzantine members, gradual rounds find the same bugs as soon, and so get most of the long walks.
+            if run.focus and bounds.round_counters and is_byzantine(query.program):
                 run = replace(run, count=min(run.count, table.FORKS.walks))
             if not (is_smaller and query.asks_reachability):
                 yield run
