@@ -5,11 +5,12 @@
 
 A bug is deep if no search within the budget finds it, so that the seed decides. Each bug is taken with its design rules
 deleted, if it is known to break a guarantee. For each seed, the walks of the default check run one at a time until one
-finds the bug. Their work is counted, so the figures are the same on every machine. If they miss the bug, the whole
-check runs with that seed, since its searches may call for further walks.
+finds the bug. Their work is counted, so the figures are the same on every machine. The *share* is the part of the walks
+of that kind, such as "gradual rounds", that had been taken by then. If they all miss the bug, the whole check runs with
+that seed, since its searches may call for further walks.
 
 Updates `margins.json` after each bug, skips the work that it already holds, and writes `margins.md`. Exits with 1 if
-fewer than four of the five seeds find some bug that is not in `KNOWN_MISSES`.
+fewer than four of the five seeds find some bug.
 """
 
 from __future__ import annotations
@@ -21,6 +22,7 @@ import statistics
 import sys
 import tempfile
 from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
 from fnmatch import fnmatchcase
 from functools import partial
 from pathlib import Path
@@ -30,7 +32,7 @@ from quorate.checker.core.runs import Outcome, Run, Search, Walks
 from quorate.checker.frontend import compile_model
 from quorate.checker.runtime.meter import Cost
 from quorate.checker.runtime.pool import map_unordered, run_forked
-from quorate.checker.strategies.auto_bounds.budget import BUDGET_SECONDS, SEARCHES_SECONDS, total_cost
+from quorate.checker.strategies.auto_bounds.budget import SEARCHES_SECONDS, total_cost
 from quorate.checker.strategies.auto_bounds.driver import AutomaticCheck
 from quorate.checker.strategies.bounds.choices import Bounds
 from quorate.checker.strategies.query import SearchQuery
@@ -53,55 +55,68 @@ from .bounds import (
 
 SEEDS, LEAST_SEEDS = 5, 4
 
-WALKS_BUDGET = BUDGET_SECONDS - SEARCHES_SECONDS
-"""The nominal seconds that walks have even if the searches use up their share."""
-
-KNOWN_MISSES = ("raft-learners-counts-learners",)
-"""The bugs that need a parameter which no check raises."""
+OUT_OF_REACH = ("raft-learners-counts-learners",)
+"""The bugs that are left out, because they need a parameter which no check raises."""
 
 WHOLE_CHECK = "the whole check"
 
 
 def list_bugs() -> list[BoundsCase]:
     """Return each bug once: without its rules if that is possible."""
-    bugs = [case for case in (*cases(), *held_out_cases()) if case.kind in BUG_KINDS]
+    bugs = [case for case in (*cases(), *held_out_cases()) if case.kind in BUG_KINDS and case.name not in OUT_OF_REACH]
     return list({case.name: case for case in (*bugs, *without_rules(bugs))}.values())
 
 
 def run_some(case: BoundsCase, protocol: Protocol, seed: int, is_wanted: Callable[[Run], bool]) -> list[Outcome]:
-    """Do the wanted runs of a default check until one finds the bug, and return their outcomes in that order."""
+    """Do the wanted runs of a default check in turn, and return their outcomes. After a find, they are skipped."""
     program = compile_model(protocol)
-    query = SearchQuery(program, protocol, None, (), True, Options(cached=True), any_messages=True)
+    query = SearchQuery(program, protocol, None, (), True, Options(), any_messages=True)
     check = AutomaticCheck(query, Bounds.of(program, protocol), seed)
     outcomes: list[Outcome] = []
 
     def perform(run: Run, end: float) -> Iterator[Outcome]:
+        skipped = Outcome(run, share=0.0, is_skipped=True)
         if is_wanted(run):
-            outcomes.extend(check.perform(run, end))
+            outcomes.extend([skipped] if find_violating(case, outcomes) else check.perform(run, end))
             yield outcomes[-1]
         elif isinstance(run, Search) and run.is_initial and not run.is_trial:
-            yield Outcome(run, share=0.0, is_skipped=True, cost=Cost(SEARCHES_SECONDS))
+            # The later walks get what the searches leave, so assume that they leave nothing.
+            yield replace(skipped, cost=Cost(SEARCHES_SECONDS))
         else:
-            yield Outcome(run, share=0.0, is_skipped=True)
+            yield skipped
 
-    Scheduler(0).finish(Work(check.required(), perform, lambda outcome: own_violation(case, outcome) is not None))
+    Scheduler(0).finish(Work(check.required(), perform, ends=lambda outcome: False))
     return outcomes
+
+
+def find_violating(case: BoundsCase, outcomes: Sequence[Outcome]) -> Outcome | None:
+    """Return the outcome that has the bug, if any."""
+    return next((outcome for outcome in outcomes if own_violation(case, outcome)), None)
 
 
 def find_by_search(case: BoundsCase, protocol: Protocol) -> str | None:
     """Return the purpose of the search that finds a bug, or None if it is deep."""
     outcomes = run_some(case, protocol, 0, lambda run: isinstance(run, Search) and not run.is_overtime)
-    return next((outcome.run.purpose for outcome in outcomes if own_violation(case, outcome)), None)
+    found = find_violating(case, outcomes)
+    return found.run.purpose if found else None
 
 
 def find_by_walks(case: BoundsCase, protocol: Protocol, seed: int, cache: str) -> Row | None:
-    """Return the walks that find a bug and the part of the budget that was used by then, or None for a miss."""
+    """Return the kind of walks that finds a bug, the share of their budget and the work of all walks until then."""
     outcomes = run_some(case, protocol, seed, lambda run: isinstance(run, Walks))
-    if outcomes and own_violation(case, outcomes[-1]):
-        return {"run": outcomes[-1].run.purpose, "share": round(total_cost(outcomes) / WALKS_BUDGET, 3)}
+    seconds = round(total_cost(outcomes), 1)
+    if found := find_violating(case, outcomes):
+        return {"run": found.run.purpose, "share": round(measure_share(found, outcomes), 3), "seconds": seconds}
     if measure_command(case, "default", cache, seed)["verdict"] == "violated":
-        return {"run": WHOLE_CHECK, "share": max(1.0, round(total_cost(outcomes) / WALKS_BUDGET, 3))}
+        return {"run": WHOLE_CHECK, "share": 1.0, "seconds": seconds}
     return None
+
+
+def measure_share(found: Outcome, outcomes: Sequence[Outcome]) -> float:
+    """Return the part of the runs of one purpose, weighted by their allowances, that came before a find."""
+    alike = [outcome for outcome in outcomes if outcome.run.purpose == found.run.purpose and not outcome.lacks_native]
+    earlier = sum(outcome.run.allowance for outcome in alike if outcome is not found and not outcome.is_skipped)
+    return (earlier + found.share * found.run.allowance) / sum(outcome.run.allowance for outcome in alike)
 
 
 def complete(cache: str, seeds: int, job: tuple[BoundsCase, Row]) -> Row:
@@ -135,7 +150,7 @@ def list_shares(row: Row) -> list[float]:
 
 def is_lost(row: Row) -> bool:
     """Return whether too many seeds miss a bug."""
-    return row["seeds"].count(None) > SEEDS - LEAST_SEEDS and row["name"] not in KNOWN_MISSES
+    return row["seeds"].count(None) > SEEDS - LEAST_SEEDS
 
 
 def markdown(table: Sequence[Row]) -> str:
@@ -143,13 +158,15 @@ def markdown(table: Sequence[Row]) -> str:
     deep = [row for row in table if row["seeds"]]
     deep.sort(key=lambda row: (-row["seeds"].count(None), -max(list_shares(row), default=0), row["name"]))
     lines = [f"{len(deep)} of {len(table)} bugs are deep.", ""]
-    lines += ["| bug | seeds | median share | largest share | most often found by |", "|---|--:|--:|--:|---|"]
+    lines += ["| bug | seeds | median share | largest share | most often found by | median work, s |"]
+    lines += ["|---|--:|--:|--:|---|--:|"]
     for row in deep:
         shares = list_shares(row)
-        cells = [f"`{row['name']}`", f"{len(shares)} of {len(row['seeds'])}", "", "", ""]
-        if shares:
-            finder = statistics.mode(found["run"] for found in row["seeds"] if found)
-            cells[2:] = f"{statistics.median(shares):.0%}", f"{max(shares):.0%}", finder
+        cells = [f"`{row['name']}`", f"{len(shares)} of {len(row['seeds'])}", "", "", "", ""]
+        if finds := [found for found in row["seeds"] if found]:
+            finder = statistics.mode(found["run"] for found in finds)
+            seconds = statistics.median(found["seconds"] for found in finds)
+            cells[2:] = f"{statistics.median(shares):.0%}", f"{max(shares):.0%}", finder, f"{seconds:.0f}"
         lines.append(f"| {' | '.join(cells)} |")
     return "\n".join(lines) + "\n"
 

@@ -189,7 +189,7 @@ def _search(run: Search, problem: CompiledProblem, options: Options) -> Result:
 
 
 def _walk(run: Run, problem: CompiledProblem, options: Options) -> tuple[Result, float]:
-    """Return the result of the walks, and the part of them that the allowance paid for."""
+    """Return the result of the walks, and the part of them that was taken."""
     assert isinstance(run, Walks)
     walks = WalkOptions(run.count, run.steps, run.seed)
 
@@ -199,5 +199,7 @@ def _walk(run: Run, problem: CompiledProblem, options: Options) -> tuple[Result,
         return Walker(given, options, walks)
 
     finished = run_on_engine("auto", problem, options, reference, partial(NativeWalker, walks=walks), walks=True)
-    share = finished.statistics.walks / run.count if options.limits.is_out_of_work else 1.0
-    return finished.result(), share
+    result = finished.result()
+    if options.limits.is_out_of_work or result.violations:
+        return result, finished.statistics.walks / run.count
+    return result, 1.0

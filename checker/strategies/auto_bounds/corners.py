@@ -6,7 +6,7 @@ every cluster counts as voters. If no step compares round numbers, every counter
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from math import prod
 from typing import NamedTuple
 
@@ -184,10 +184,10 @@ def lower_until_cheap(bounds: Bounds, parameters: Parameters) -> Parameters:
     return parameters
 
 
-def raise_while_cheap(bounds: Bounds, parameters: Parameters, wanted: Mapping[str, int]) -> Parameters:
-    """Raise each bound towards its `wanted` value, one step at a time, while no step has too many choices."""
-    for name, highest in wanted.items():
-        while parameters[name] < highest:
+def raise_while_cheap(bounds: Bounds, parameters: Parameters, wanted: Parameters, names: Iterable[str]) -> Parameters:
+    """Raise some bounds towards their `wanted` values, by one at a time, while no step has too many choices."""
+    for name in names:
+        while parameters[name] < wanted[name]:
             higher = bounds.increase(parameters, name)
             if higher == parameters or is_costly(bounds, higher):
                 break

@@ -179,8 +179,13 @@ def afford(bounds: Bounds, parameters: Parameters, messages: int) -> tuple[Param
     """Return the parameters for walks with cheap steps and room for `messages` each, and what that leaves out."""
     wanted = with_room(bounds, parameters, messages)
     cheap = lower_until_cheap(bounds, wanted)
+    return cheap, describe_lowered(bounds, wanted, cheap)
+
+
+def describe_lowered(bounds: Bounds, wanted: Parameters, cheap: Parameters) -> str:
+    """Return what walks leave out at `cheap` bounds, or "" if none is lower than `wanted`."""
     lowered = [name for name in bounds.order if cheap[name] < wanted[name]]
-    return cheap, f"some walks at higher {', '.join(lowered)}, whose steps have too many choices" if lowered else ""
+    return f"some walks at higher {', '.join(lowered)}, whose steps have too many choices" if lowered else ""
 
 
 def plan_walks(bounds: Bounds, row: WalkRow, starred: str = "", base: Parameters | None = None) -> Walks:

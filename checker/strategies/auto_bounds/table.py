@@ -87,10 +87,11 @@ WALKS = (
     WalkRow(WIDER,            Corner("+1",  "+1",  "2+",  "2+",  "2+",  "2+",  "1+",  "."),   4096),
     WalkRow(WIDER,            Corner("4+",  "4+",  "2+",  "2+",  "2+",  "2+",  "1+",  "."),   4096),
     WalkRow(WIDER,            Corner("5+",  "5+",  "2+",  "2+",  "2+",  "2+",  "3+",  "5+"),  4096),
+    # With timers, each further process makes every step far more costly, so this row keeps the declared clusters.
+    WalkRow(ROUNDS,           Corner(".",   ".",   "4+",  "3+",  "4+",  "+1",  "1+",  "2+"),  16384),
     WalkRow(CORNER,           Corner(".",   ".",   HIGH,  HIGH,  HIGH,  HIGH,  HIGH,  "5+"),  512),
     WalkRow(CORNER,           Corner(".",   ".",   HIGH,  HIGH,  HIGH,  HIGH,  "3+",  "5+"),  2048),
     WalkRow(CORNER,           Corner(".",   ".",   "hi*", "hi*", HIGH,  "hi*", "1+",  "5+"),  512),
-    WalkRow(ROUNDS,           Corner(".",   ".",   "4+",  "3+",  "4+",  "+1",  "1+",  "2+"),  16384),
     WalkRow(VALUES,           Corner("3+",  ".",   "4+",  "3+",  "4+",  "+1",  "1+",  "2+"),  32768),
     WalkRow(VALUES,           Corner("5+",  ".",   "4+",  "2+",  "4+",  "1+",  ".",   "."),   32768),
     WalkRow(PHASES,           Corner("5+",  ".",   "15+", "5+",  "15+", ".",   ".",   "."),   32768),

@@ -1,8 +1,9 @@
-"""Kernels that read from packed states what a gradual round needs. They decide no verdict."""
+"""Kernels that read from packed states how far a walk has got in its rounds. They decide no verdict."""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from itertools import chain
 from typing import NamedTuple
 
 from .....models.language.arithmetic import names_in
@@ -13,6 +14,7 @@ from ..layout.bitsets import BitSet
 from ..layout.faults import ByzantineLayout
 from ..layout.pack import Packing
 from ..layout.reps import ArrayRep, MapRep, OptionalRep, ProductRep, Rep, Scalar, UnionRep
+from ..layout.state import StateLayout
 from .signals import read_cell
 
 
@@ -24,19 +26,22 @@ class _Counter(NamedTuple):
 
 
 def round_kernels(program: ir.Program, packing: Packing, bounds: Collection[str]) -> Iterator[str]:
-    """Generate `highest_counter` for the fields that these `bounds` limit, and `correct_processes`."""
-    yield from ("def highest_counter(s: Words) -> Word:", "    highest = -1")
-    for cell, first_member in _list_counters(program, packing, bounds):
-        value, place = read_cell(packing, "s", cell), packing.places[cell]
-        if not place.bits:
-            continue
-        if first_member is None:
-            yield f"    n = {value} + {place.lo}"
-        else:
-            yield f"    n = {63 + first_member} - clz({value})"
-        yield "    highest = n if n > highest else highest"
-    yield from ("    return highest", "", "")
+    """Generate `highest_counter` and `stale_timer` for the round numbers within `bounds`, and `correct_processes`."""
     layout = packing.layout
+    fields = {process.type.classes[0]: process.fields for process in program.processes}
+    owned = [
+        list(
+            _list_counters(
+                layout, ref.cluster, layout.base(number), fields[layout.system.shape.classes[ref.cluster]], bounds
+            )
+        )
+        for number, ref in enumerate(layout.system.refs)
+    ]
+    shared = _list_counters(layout, "", layout.shared, program.shared, bounds)
+    yield "def highest_counter(s: Words) -> Word:"
+    yield from _find_highest(packing, chain(shared, *owned))
+    yield from ("    return highest", "", "")
+    yield from _stale_timer(program, packing, owned)
     yield "def correct_processes(s: Words) -> Word:"
     yield f"    found = {(1 << min(len(layout.system.refs), MAX_SECTION)) - 1}"
     for fault in layout.faults:
@@ -45,16 +50,46 @@ def round_kernels(program: ir.Program, packing: Packing, bounds: Collection[str]
     yield from ("    return found << 1", "", "")
 
 
-def _list_counters(program: ir.Program, packing: Packing, bounds: Collection[str]) -> Iterator[_Counter]:
-    layout = packing.layout
-    fields = {process.type.classes[0]: process.fields for process in program.processes}
-    records = [("", layout.shared, program.shared)]
-    for number, ref in enumerate(layout.system.refs):
-        records.append((ref.cluster, layout.base(number), fields[layout.system.shape.classes[ref.cluster]]))
-    for owner, base, declared in records:
-        for field in declared:
-            offset, rep = layout.field(owner, field.name)
-            yield from _find_counters(field.type, rep, base + offset, bounds)
+def _find_highest(packing: Packing, counters: Iterable[_Counter]) -> Iterator[str]:
+    """Generate code that sets `highest`."""
+    yield "    highest = -1"
+    for cell, first_member in counters:
+        value, place = read_cell(packing, "s", cell), packing.places[cell]
+        if not place.bits:
+            continue
+        if first_member is None:
+            yield f"    n = {value} + {place.lo}"
+        else:
+            yield f"    n = {63 + first_member} - clz({value})"
+        yield "    highest = n if n > highest else highest"
+
+
+def _stale_timer(program: ir.Program, packing: Packing, owned: Sequence[Sequence[_Counter]]) -> Iterator[str]:
+    layout, timers = packing.layout, program.timing.fields if program.timing else ()
+    yield from ("def stale_timer(s: Words) -> Word:", "    found = 0")
+    for cluster, (first, size) in layout.clusters.items():
+        members = range(first, first + size)
+        offsets = [layout.field(cluster, timer.name)[0] for timer in timers if timer.cluster == cluster]
+        if not offsets or size < 2 or not owned[first]:
+            continue
+        for member in members:
+            yield from _find_highest(packing, owned[member])
+            yield f"    round{member} = highest"
+        for member in members:
+            ahead = " + ".join(f"(round{other} > round{member})" for other in members if other != member)
+            yield f"    if 2 * ({ahead}) >= {size}:"
+            for number, offset in enumerate(offsets, 1):
+                yield f"        if {read_cell(packing, 's', layout.base(member) + offset)} and found < {number}:"
+                yield f"            found = {number}"
+    yield from ("    return found", "", "")
+
+
+def _list_counters(
+    layout: StateLayout, owner: str, base: int, fields: Iterable[ir.Field], bounds: Collection[str]
+) -> Iterator[_Counter]:
+    for field in fields:
+        offset, rep = layout.field(owner, field.name)
+        yield from _find_counters(field.type, rep, base + offset, bounds)
 
 
 def _find_counters(type_: ir.Type, rep: Rep, cell: int, bounds: Collection[str]) -> Iterator[_Counter]:

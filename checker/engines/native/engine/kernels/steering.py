@@ -10,13 +10,15 @@ Design rules tend to break one after another on the way to a broken guarantee. E
 a stage with features of its own, and the highest stage gets half of the walks. In phased walks, so is the first step
 that shortens a sequence, since what a process remembers about the lost items may now be wrong.
 
-Walks that seek values have the features of `novelty` instead.
+Walks that seek values have the features of `novelty` instead. A lease does its harm after the others have gone on to a
+later round, so each timer that still runs then has a stage too.
 
 The archive belongs to a family of consecutive walks, which one thread runs in order.
 """
 
 from __future__ import annotations
 
+from ...contract import stale_timer
 from ...dialect.intrinsics import Word, Words, at, cells, copy, kernel, lshr, popcount, prefetch, udiv, urem
 from ..control import LENGTH, WORDS
 from ..walk_layout import (
@@ -124,6 +126,8 @@ def record_step(worker: Words, archive: Words, path: Words, mark: Word, broken: 
     own_kinds = archive[KINDS_BY_ACTOR + (mark >> MARK_ACTOR_AT)]
     if count_kind(archive, mark) or broken & ~earlier or archive[PHASED]:
         stage = popcount(earlier | broken)
+        if archive[SEEKS_VALUES]:
+            stage += stale_timer(at(path, (length - 1) * WORDS))
         if stage >= archive[STAGES_USED]:
             stage = archive[STAGES_USED] - 1
         saved = archive[GOAL_COUNTS + stage]
