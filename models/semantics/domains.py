@@ -322,6 +322,11 @@ class RecordDomain(Domain):
         """The names of the fields, in the order of `items`."""
         return record_fields(self.cls)
 
+    @cached_property
+    def listed(self) -> tuple[Any, ...]:
+        """All values, for a caller that goes through them many times."""
+        return tuple(self.values())
+
     def _parts_of(self, value: Any) -> tuple[Any, ...]:
         return tuple(getattr(value, name) for name in self.field_names)
 

@@ -38,7 +38,7 @@ class Forgeries:
             for kind, handler in self._shape.shapes[target.cluster].handlers.items():
                 if handler.accepts(source):
                     require_enumerable(handler.message, f"the forged messages of class {kind.__name__}")
-                    forged += [Envelope(source, target, message) for message in handler.message.values()]
+                    forged += [Envelope(source, target, message) for message in handler.message.listed]
             forged.sort(key=self._key)
             self._steps[source, number] = tuple(self._moves.delivery_step(number, envelope) for envelope in forged)
         return self._steps[source, number]

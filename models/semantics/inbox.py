@@ -8,7 +8,7 @@ from typing import Any, Generic, TypeVar, cast
 from ..language import MessageSet, ModelError, Ref
 from ..language.process import Hear, Where
 from ..language.records import is_signed
-from .cardinality import require_enumerable
+from .cardinality import cardinality, require_enumerable
 from .shape import Shape
 from .state import Envelope, snapshot_value
 from .steps import StepFailed
@@ -18,6 +18,9 @@ T = TypeVar("T")
 Senders = frozenset[Ref[Any]]
 
 NOBODY: Senders = frozenset()
+
+MAX_LISTED = 4096
+"""The number of messages of a class up to which they are built once for all questions, and not as each needs them."""
 
 
 class Inbox:
@@ -115,7 +118,8 @@ class Question:
             if inbox.faulty and self.is_forgeable is None:
                 domain = self._shape.resolver.record(self.kind)
                 require_enumerable(domain, f"the forged messages of class {self.kind.__name__}")
-                self.forgery = next(filter(matches, domain.values()), None)
+                messages = domain.listed if cardinality(domain) <= MAX_LISTED else domain.values()
+                self.forgery = next(filter(matches, messages), None)
                 self.is_forgeable = self.forgery is not None
         return cast(Senders, self.recall(inbox))
 

@@ -139,6 +139,7 @@ def _model_code(program: ir.Program, problem: Problem, options: Options, slots: 
         "brief": options.ceiling is not None,
         "prunes_overflow": walks and options.focus.prunes_overflow,
         "counters": options.focus.counters if walks else (),
+        "is_gradual": walks and options.focus.is_gradual,
         "may_pool": may_pool,
     }
 

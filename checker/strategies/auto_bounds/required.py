@@ -40,6 +40,9 @@ COSTLY_LIMIT = 1_200_000
 SMALL_MODEL_NODES = 800
 """The IR nodes up to which a model compiles fast. Paxos has about 1,000."""
 
+BYZANTINE_WALKS = 8192
+"""The most long walks of a row for a Byzantine protocol with rounds. Gradual ones find the same bugs as soon."""
+
 STEPS_PER_RAISE = 25
 """The steps that a walk needs to use up one more round or entry."""
 
@@ -158,9 +161,8 @@ def _walks(query: SearchQuery, bounds: Bounds) -> Iterator[Walks]:
         for starred in list_starred(bounds, row.corner):
             run = plan_walks(bounds, row, starred)
             is_smaller = any(run.parameters[name] < bounds.given[name] for name in bounds.clusters)
-            # With Byzantine members, gradual rounds find the same bugs as soon, and so get most of the long walks.
             if run.focus and bounds.round_counters and is_byzantine(query.program):
-                run = replace(run, count=min(run.count, table.FORKS.walks))
+                run = replace(run, count=min(run.count, BYZANTINE_WALKS))
             if not (is_smaller and query.asks_reachability):
                 yield run
         # A higher value of a bound that steps compute with, such as the size of a ring, covers no lower one.

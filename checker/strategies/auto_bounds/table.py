@@ -99,7 +99,7 @@ WALKS = (
     WalkRow(ROUNDS,           Corner("3+",  ".",   "4+",  "3+",  "4+",  "+1",  "1+",  "2+"),  16384),
     WalkRow(ROUNDS,           Corner("5+",  ".",   "4+",  "3+",  "4+",  "1+",  ".",   "."),   32768),
 )
-FORKS = WalkRow(GRADUAL,      Corner("3+",  ".",   "9+",  "4+",  "9+",  "+1",  "1+",  "2+"),  8192)
+FORKS = WalkRow(GRADUAL,      Corner("3+",  ".",   "9+",  "4+",  "9+",  "+1",  "1+",  "2+"),  4096)
 """The walks of a model with rounds. A fork in a protocol that commits a chain of three blocks takes eight rounds."""
 # fmt: on
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator
 from itertools import chain
 from typing import NamedTuple
 
@@ -25,29 +25,40 @@ class _Counter(NamedTuple):
     first_member: int | None = None
 
 
-def round_kernels(program: ir.Program, packing: Packing, bounds: Collection[str]) -> Iterator[str]:
-    """Generate `highest_counter` and `stale_timer` for the round numbers within `bounds`, and `correct_processes`."""
+def gradual_kernels(program: ir.Program, packing: Packing, bounds: Collection[str]) -> Iterator[str]:
+    """Generate `highest_counter` for the round numbers that these `bounds` limit, and `correct_processes`."""
     layout = packing.layout
-    fields = {process.type.classes[0]: process.fields for process in program.processes}
-    owned = [
-        list(
-            _list_counters(
-                layout, ref.cluster, layout.base(number), fields[layout.system.shape.classes[ref.cluster]], bounds
-            )
-        )
-        for number, ref in enumerate(layout.system.refs)
-    ]
-    shared = _list_counters(layout, "", layout.shared, program.shared, bounds)
+    owners = (None, *range(len(layout.system.refs)))
     yield "def highest_counter(s: Words) -> Word:"
-    yield from _find_highest(packing, chain(shared, *owned))
+    yield from _find_highest(packing, chain(*(_list_counters(program, layout, owner, bounds) for owner in owners)))
     yield from ("    return highest", "", "")
-    yield from _stale_timer(program, packing, owned)
     yield "def correct_processes(s: Words) -> Word:"
     yield f"    found = {(1 << min(len(layout.system.refs), MAX_SECTION)) - 1}"
     for fault in layout.faults:
         if isinstance(fault, ByzantineLayout):
             yield f"    found &= ~{read_cell(packing, 's', fault.faulty)}"
     yield from ("    return found << 1", "", "")
+
+
+def stale_timer_kernel(program: ir.Program, packing: Packing, bounds: Collection[str]) -> Iterator[str]:
+    """Generate `stale_timer` for the round numbers that these `bounds` limit."""
+    layout, timers = packing.layout, program.timing.fields if program.timing else ()
+    yield from ("def stale_timer(s: Words) -> Word:", "    found = 0")
+    for cluster, (first, size) in layout.clusters.items():
+        members = range(first, first + size)
+        offsets = [layout.field(cluster, timer.name)[0] for timer in timers if timer.cluster == cluster]
+        if not offsets or size < 2:
+            continue
+        for member in members:
+            yield from _find_highest(packing, _list_counters(program, layout, member, bounds))
+            yield f"    round{member} = highest"
+        for member in members:
+            ahead = " + ".join(f"(round{other} > round{member})" for other in members if other != member)
+            yield f"    if 2 * ({ahead}) >= {size}:"
+            for number, offset in enumerate(offsets, 1):
+                yield f"        if {read_cell(packing, 's', layout.base(member) + offset)} and found < {number}:"
+                yield f"            found = {number}"
+    yield from ("    return found", "", "")
 
 
 def _find_highest(packing: Packing, counters: Iterable[_Counter]) -> Iterator[str]:
@@ -64,29 +75,15 @@ def _find_highest(packing: Packing, counters: Iterable[_Counter]) -> Iterator[st
         yield "    highest = n if n > highest else highest"
 
 
-def _stale_timer(program: ir.Program, packing: Packing, owned: Sequence[Sequence[_Counter]]) -> Iterator[str]:
-    layout, timers = packing.layout, program.timing.fields if program.timing else ()
-    yield from ("def stale_timer(s: Words) -> Word:", "    found = 0")
-    for cluster, (first, size) in layout.clusters.items():
-        members = range(first, first + size)
-        offsets = [layout.field(cluster, timer.name)[0] for timer in timers if timer.cluster == cluster]
-        if not offsets or size < 2 or not owned[first]:
-            continue
-        for member in members:
-            yield from _find_highest(packing, owned[member])
-            yield f"    round{member} = highest"
-        for member in members:
-            ahead = " + ".join(f"(round{other} > round{member})" for other in members if other != member)
-            yield f"    if 2 * ({ahead}) >= {size}:"
-            for number, offset in enumerate(offsets, 1):
-                yield f"        if {read_cell(packing, 's', layout.base(member) + offset)} and found < {number}:"
-                yield f"            found = {number}"
-    yield from ("    return found", "", "")
-
-
 def _list_counters(
-    layout: StateLayout, owner: str, base: int, fields: Iterable[ir.Field], bounds: Collection[str]
+    program: ir.Program, layout: StateLayout, number: int | None, bounds: Collection[str]
 ) -> Iterator[_Counter]:
+    """Yield the round numbers of a process, or for None those in the shared fields."""
+    owner, base, fields = "", layout.shared, program.shared
+    if number is not None:
+        owner, base = layout.system.refs[number].cluster, layout.base(number)
+        cls = layout.system.shape.classes[owner]
+        fields = next(process.fields for process in program.processes if process.type.classes[0] is cls)
     for field in fields:
         offset, rep = layout.field(owner, field.name)
         yield from _find_counters(field.type, rep, base + offset, bounds)
