@@ -150,7 +150,7 @@ def list_shares(row: Row) -> list[float]:
 
 def is_lost(row: Row) -> bool:
     """Return whether too many seeds miss a bug."""
-    return row["seeds"].count(None) > SEEDS - LEAST_SEEDS
+    return len(row["seeds"]) - len(list_shares(row)) > SEEDS - LEAST_SEEDS
 
 
 def markdown(table: Sequence[Row]) -> str:

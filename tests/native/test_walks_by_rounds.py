@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from typing import Annotated
 
 from quorate.checker.core.focus import Focus
@@ -109,24 +108,3 @@ def test_a_round_ends_on_a_network_that_keeps_its_messages():
 
 def test_a_lost_message_arrives_in_a_later_round():
     assert walk(RollCall(), ["nobody_is_late"], BY_ROUNDS, walks=512, steps=250).violation.name == "nobody_is_late"
-
-
-class Spender(Teacher):
-    """A teacher who may skip numbers, so that only a frugal run has all six calls."""
-
-    @action
-    def call(self, number: Number) -> None:
-        require(number > self.number)
-        self.number = number
-        self.present = set()
-        self.broadcast(Call(number), to=Pupil)
-
-
-class SkippingRollCall(RollCall):
-    teachers: Cluster[Spender] = cluster(1)
-    pupils: Cluster[Pupil] = cluster(2)
-
-
-def test_frugal_walks_use_every_round():
-    frugal = replace(BY_ROUNDS, is_frugal=True)
-    assert walk(SkippingRollCall(), ["some_call_fails"], frugal, walks=2048, steps=250).violation.length == 6 * 5

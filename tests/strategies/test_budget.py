@@ -235,12 +235,13 @@ def test_too_large_names_a_smaller_cluster_if_no_bound_can_be_lower():
 def test_spare_time_repeats_every_kind_of_long_walk_with_new_seeds():
     automatic = driver.AutomaticCheck(query_of(Raft()), bounds_of(Raft()), 0)
     runs = list(islice(automatic.endless_walks(7), 48))
-    assert {run.purpose for run in runs} == {"random bounds", "long walks", "new values", "by rounds", "high bounds"}
+    long = {"long walks", "new values", "by rounds", "gradual rounds", "high bounds"}
+    assert {run.purpose for run in runs} == {"random bounds", *long}
     assert len({(run.purpose, run.seed) for run in runs}) == len(runs)
     assert not any(run.is_required for run in runs)
 
 
 def test_a_model_that_declares_many_rounds_gets_walks_with_more():
     automatic = driver.AutomaticCheck(query_of(RollCall()), bounds_of(RollCall()), 0)
-    [run, *_] = (each for each in islice(automatic.endless_walks(0), 20) if each.purpose == "many rounds")
-    assert (run.parameters["calls"], run.focus.is_frugal) == (11, True)
+    [run, *_] = (each for each in islice(automatic.endless_walks(0), 20) if each.purpose == "gradual rounds")
+    assert (run.parameters["calls"], run.focus.is_gradual) == (11, True)

@@ -145,11 +145,11 @@ class Brancher(Maker):
         self.serial = min(serial, len(ancestors))
 
 
-@pytest.mark.parametrize(("declared", "walked", "is_lowered"), [(5, 9, False), (6, 8, True)])
-def test_walks_of_many_rounds_reach_nine_with_a_set_of_rounds_and_say_if_they_stay_lower(declared, walked, is_lowered):
+@pytest.mark.parametrize(("declared", "walked", "is_lowered"), [(2, 9, False), (5, 9, False), (6, 9, True)])
+def test_gradual_walks_reach_nine_with_a_set_of_rounds_and_say_if_they_stay_lower(declared, walked, is_lowered):
     protocol = Factory.with_process(Brancher)(serials=declared)
     check = AutomaticCheck(query_of(protocol), bounds_of(protocol), 0)
-    run = next(each for each in check.endless_walks(0) if each.purpose == "many rounds")
+    run = next(each for each in check.endless_walks(0) if each.purpose == "gradual rounds")
     assert (run.parameters["serials"], "serials" in run.left_out) == (walked, is_lowered)
 
 

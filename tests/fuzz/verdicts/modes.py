@@ -18,6 +18,7 @@ from quorate.checker.core.results.coverage import OVERTIME
 from quorate.checker.core.results.proof import Answer
 from quorate.checker.engines.native import running
 from quorate.checker.engines.native.engine import NativeWalker
+from quorate.checker.engines.native.engine.walk_layout import GRADUAL_FAMILY
 from quorate.checker.frontend import compile_model
 from quorate.checker.pipeline import execute, goal_check
 from quorate.checker.pipeline.real_time import without_impossible
@@ -110,9 +111,11 @@ def sampled(case, bounds):
 def walks(case, bounds):
     """Take each kind of walk that seeks values, in a small bag. They may miss a violation, but not invent one."""
     problem = build_problem(compile_model(case.model), case.model(**bounds), None)
-    plain = Focus(phased=True, seeks_values=True, prunes_overflow=True)
-    walker = partial(NativeWalker, walks=WalkOptions(512, 60))
-    for focus in (replace(plain, by_rounds=True, is_frugal=True), replace(plain, by_rounds=True), plain):
+    plain = Focus(phased=True, seeks_values=True, prunes_overflow=True, counters=tuple(case.numbers))
+    by_rounds = replace(plain, by_rounds=True)
+    # Only the second family of gradual walks imitates.
+    for focus, count in ((replace(by_rounds, is_gradual=True), 2 * GRADUAL_FAMILY), (by_rounds, 512), (plain, 512)):
+        walker = partial(NativeWalker, walks=WalkOptions(count, 60))
         options = Options(threads=1, brief=True, focus=focus)
         with patch.object(running, "MAX_WALK_SLOTS", 3):
             result = run_on_engine("native", problem, options, None, walker, walks=True).result()

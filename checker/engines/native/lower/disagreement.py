@@ -23,18 +23,30 @@ _FIELD = """\
 
 def disagreement_kernels(layout: StateLayout) -> Iterator[str]:
     """Generate `disagreement`, and a kernel that compares two values for each field in which processes can disagree."""
-    body = []
-    for cluster, (first, size) in layout.clusters.items():
-        for offset, rep in layout.records[cluster].fields.values():
-            if size > 1 and (lines := list(_count_unshared(rep, 0))):
-                name = f"disagree{len(body)}"
-                yield from (f"def {name}(a: Words, b: Words) -> Word:", "    only_a = 0", "    only_b = 0")
-                yield from (f"    {line}" for line in lines)
-                yield from ("    return only_a if only_a < only_b else only_b", "", "")
-                address = layout.base(first) + offset
-                body.append(_FIELD.format(name=name, size=size, first=address, stride=layout.stride(cluster)))
+    body: list[str] = []
+    for rep, first, stride, size in _list_copies(layout):
+        if size > 1 and (lines := list(_count_unshared(rep, 0))):
+            name = f"disagree{len(body)}"
+            yield from (f"def {name}(a: Words, b: Words) -> Word:", "    only_a = 0", "    only_b = 0")
+            yield from (f"    {line}" for line in lines)
+            yield from ("    return only_a if only_a < only_b else only_b", "", "")
+            body.append(_FIELD.format(name=name, size=size, first=first, stride=stride))
     yield from ("def disagreement(s: Words, m: Words) -> Word:", "    unpack(s, m)", "    total = 0")
     yield from (*body, "    return total", "", "")
+
+
+def _list_copies(layout: StateLayout) -> Iterator[tuple[Rep, int, int, int]]:
+    """Yield each value of which several processes have one, with the address of the first, their distance and number.
+
+    A model without processes keeps them in shared maps from symbols.
+    """
+    for cluster, (first, size) in layout.clusters.items():
+        for offset, rep in layout.records[cluster].fields.values():
+            if size:
+                yield rep, layout.base(first) + offset, layout.stride(cluster), size
+    for offset, rep in layout.records[""].fields.values():
+        if isinstance(rep, MapRep) and isinstance(rep.key, Scalar) and rep.key.kind == "symbol":
+            yield rep.value, layout.shared + offset, rep.value.cells, rep.count
 
 
 def _count_unshared(rep: Rep, cell: int) -> Iterator[str]:

@@ -34,7 +34,7 @@ from ..walk_layout import (
     IDLE_ROUND,
     IDLE_STEPS,
     IS_TOO_HIGH,
-    JUMP_SHARE,
+    LATE,
     LEAD,
     LEAD_STEPS,
     LUCK,
@@ -54,7 +54,8 @@ from .moves import draw, draw_weights, find_in_lead, weigh_actions
 @kernel
 def begin_gradual_round(worker: Words, archive: Words, here: Words) -> Word:
     """Set the ceiling, and choose the processes that the round leaves out and those that get a turn."""
-    archive[CEILING] = highest_counter(here) + 1 if draw(worker, JUMP_SHARE) else NO_CEILING
+    # Some counters must jump. A round for late messages is rare, but always follows one that had no step.
+    archive[CEILING] = NO_CEILING if archive[LATE] else highest_counter(here) + 1
     correct = correct_processes(here)
     awake = correct
     if draw(worker, COMPLETE_SHARE):
