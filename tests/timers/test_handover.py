@@ -29,7 +29,7 @@ def handovers(model, *earlier):
 def test_a_handover_has_a_second_heartbeat_with_and_without_faults():
     runs = runs_of(handovers(TimedLeaseRaft), Outcome)
     names = "servers", "terms", "entries", "reads", "crashes"
-    assert {tuple(run.parameters[name] for name in names) for run in runs} == {(3, 2, 2, 2, 0), (3, 2, 2, 2, 1)}
+    assert {tuple(run.parameters[name] for name in names) for run in runs} == {(3, 2, 2, 2, n) for n in (0, 1, 3)}
     assert len({run.seed for run in runs}) == len(runs)
     assert all(run.is_required for run in runs)
 
@@ -40,7 +40,7 @@ def test_a_model_without_timers_takes_no_such_walks():
 
 @pytest.mark.parametrize(
     ("servers", "exhaustive", "any_messages", "crashes"),
-    [(3, True, True, {1}), (3, False, True, {0, 1}), (3, True, False, {0, 1}), (4, True, True, {0, 1})],
+    [(3, True, True, {1, 3}), (3, False, True, {0, 1, 3}), (3, True, False, {0, 1, 3}), (4, True, True, {0, 1, 3})],
 )
 def test_only_a_search_that_covers_them_replaces_them(servers, exhaustive, any_messages, crashes):
     parameters = TimedLeaseRaft(servers=servers, entries=2, requests=2, batch=2, reads=2).parameters
