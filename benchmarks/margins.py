@@ -116,7 +116,9 @@ def measure_share(found: Outcome, outcomes: Sequence[Outcome]) -> float:
     """Return the part of the runs of one purpose, weighted by their allowances, that came before a find."""
     alike = [outcome for outcome in outcomes if outcome.run.purpose == found.run.purpose and not outcome.lacks_native]
     earlier = sum(outcome.run.allowance for outcome in alike if outcome is not found and not outcome.is_skipped)
-    return (earlier + found.share * found.run.allowance) / sum(outcome.run.allowance for outcome in alike)
+    # A run ends at its number of walks or at its allowance, whichever comes first.
+    own = min(max(found.share * found.run.allowance, found.cost.seconds), found.run.allowance)
+    return (earlier + own) / sum(outcome.run.allowance for outcome in alike)
 
 
 def complete(cache: str, seeds: int, job: tuple[BoundsCase, Row]) -> Row:

@@ -9,6 +9,7 @@ import pytest
 
 from quorate.checker.core.runs import Outcome, Walks
 from quorate.checker.frontend import compile_model
+from quorate.checker.runtime.meter import Cost
 
 from ..models.guarantees import benchmark as bounds
 
@@ -39,6 +40,8 @@ def test_the_share_counts_only_the_runs_of_one_purpose():
     others = [Outcome(replace(run, purpose="by rounds")), Outcome(run, lacks_native=True)]
     outcomes = [*others, Outcome(run), found, Outcome(run, is_skipped=True), Outcome(run, is_skipped=True)]
     assert margins.measure_share(found, outcomes) == 1.5 / 4
+    costly = replace(found, cost=Cost(3.0))
+    assert margins.measure_share(costly, [costly]) == 3 / 4
 
 
 def test_the_thinnest_margin_leads_and_two_misses_lose_a_bug():
