@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.checker.core.runs import Walks
+from quorate.checker.core.runs import Outcome, Walks
 from quorate.checker.strategies.auto_bounds.driver import AutomaticCheck
 from quorate.models.byzantine.hotstuff import HotStuff
 from quorate.models.language import Cluster, cluster, require
@@ -91,6 +91,15 @@ def test_the_planned_walks_find_a_fork(name, declared):
     check, planned = list_gradual_runs(load_standalone(name)(**declared))
     outcomes = (outcome for run in planned for outcome in check.perform(run, float("inf")))
     assert any(outcome.result.violations for outcome in outcomes)
+
+
+@pytest.mark.parametrize(("share", "further"), [(0.2, 6), (0.6, 0)])
+def test_more_follow_if_costly_steps_cut_them_short(share, further):
+    check, planned = list_gradual_runs(HotStuff())
+    earlier = [replace(ended(run, exhaustive=False), share=share) for run in planned]
+    for outcome in earlier:
+        vars(outcome.result).update(engine="native", actions={}, reached=())
+    assert [run.purpose for run in runs_of(check._long.pursue(earlier), Outcome)] == further * ["gradual rounds"]
 
 
 def test_they_leave_out_two_of_seven():

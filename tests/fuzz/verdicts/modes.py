@@ -19,6 +19,7 @@ from quorate.checker.core.results.proof import Answer
 from quorate.checker.engines.native import running
 from quorate.checker.engines.native.engine import NativeWalker
 from quorate.checker.engines.native.engine.walk_layout import GRADUAL_FAMILY
+from quorate.checker.engines.native.layout import network
 from quorate.checker.frontend import compile_model
 from quorate.checker.pipeline import execute, goal_check
 from quorate.checker.pipeline.real_time import without_impossible
@@ -113,11 +114,14 @@ def walks(case, bounds):
     problem = build_problem(compile_model(case.model), case.model(**bounds), None)
     plain = Focus(phased=True, seeks_values=True, prunes_overflow=True, counters=tuple(case.numbers))
     by_rounds = replace(plain, by_rounds=True)
+    # Every other set of messages is kept in slots, behind a filter.
+    names = "MAX_BIT_STORE_SIZE", "BITS_PER_BROADCAST", "MAX_WIDE_BIT_STORE_SIZE"
+    limits = {name: getattr(network, name) if len(case.source) % 2 else 0 for name in names}
     # Only the second family of gradual walks imitates.
     for focus, count in ((replace(by_rounds, is_gradual=True), 2 * GRADUAL_FAMILY), (by_rounds, 512), (plain, 512)):
         walker = partial(NativeWalker, walks=WalkOptions(count, 60))
         options = Options(threads=1, brief=True, focus=focus)
-        with patch.object(running, "MAX_WALK_SLOTS", 3):
+        with patch.object(running, "MAX_WALK_SLOTS", 3), patch.multiple(network, **limits):
             result = run_on_engine("native", problem, options, None, walker, walks=True).result()
         for violation in without_impossible(result).violations:
             case.confirm_violation(violation, bounds)

@@ -46,6 +46,7 @@ from ..operations.compare import equal, short_circuit_and
 from ..operations.domains import is_member
 from ..operations.loops import decode_member, emit_break_if
 from ..operations.messages import bits_from, visit_messages
+from ..payload_filter import may_be_stored
 from .comprehensions import bind_scope
 from .masks import MAX_MASK_BITS, try_filter
 
@@ -163,7 +164,10 @@ def condition(f: InlineFrame, e: ir.HeardWhere, message: Value) -> Cell:
 def _stored_exactly(f: InlineFrame, e: ir.Heard, message: Flat) -> Cell:
     store = _dense_store(f)
     if store is None or not message.rep.size:
-        return _scan(f, e, partial(equal, f, message))
+        senders = f.writer.variable(0)
+        with f.writer.nest(f"if {may_be_stored(f, _kind(f, e), message)}:"):
+            f.writer.set(senders, _scan(f, e, partial(equal, f, message)))
+        return senders
     index = f.writer.let(index_of(message.rep, message.cells)[1])
     if message.rep.size <= CELL_BITS:
         return _gather(f, e, store, [(0, message.rep.size, f.writer.let(bit(index)))])

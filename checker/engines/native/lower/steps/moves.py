@@ -45,6 +45,7 @@ from ..kernel.cells import Cell, add, bit, bit_and, call, multiply, sub, udiv, u
 from ..kernel.context import Context
 from ..methods.kernels import new_frame, new_kernel
 from ..operations.messages import block_codes, code_table, decode_endpoints, decode_kind, decode_message
+from ..payload_filter import reserve_filter
 from ..signals import signal_kernels
 from .actions import lower_protocol_action
 from .candidates import (
@@ -93,6 +94,7 @@ class MoveBuilder(StepBuilder):
         self._packing = packing
         # A step that is disabled in the end may still have variants that a crash interrupts.
         self._turns = reserve_candidates(context) if self.shuffles and not context.cuts else 0
+        reserve_filter(context)
         self._menu = new_frame(new_kernel(context, writes=True), "open_moves")
         self._next = 0
         changed = ir.walk(*changed_functions(context.program))
