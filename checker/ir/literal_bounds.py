@@ -9,8 +9,10 @@ from ...models.language import Bag, Byzantine, Fifo
 from ...models.language.arithmetic import names_in
 from ...models.language.domains import Bound
 from ...models.language.faults import Fault
+from .fits import parts
 from .program import Program
 from .roles import symbol_classes
+from .types import Int
 
 
 class LiteralBound(NamedTuple):
@@ -39,6 +41,18 @@ def literal_bounds(program: Program) -> list[LiteralBound]:
     """Return the literal fault counts, bounds on messages and numbers of symbols."""
     found = (LiteralBound(owner, keyword, value) for owner, keyword, value in _declared(program) if value is not None)
     return [bound for bound in found if not names_in(bound.value)]
+
+
+def literal_ranges(program: Program) -> set[int]:
+    """Return the upper ends of the ranges within the fields of processes that are written as numbers."""
+    found = set()
+    types = [field.type for process in program.processes for field in process.fields]
+    while types:
+        type_ = types.pop()
+        types += parts(type_)
+        if isinstance(type_, Int) and isinstance(type_.hi, int):
+            found.add(type_.hi)
+    return found
 
 
 def fault_budget(fault: Fault) -> tuple[str, Bound]:

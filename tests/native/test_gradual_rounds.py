@@ -16,6 +16,7 @@ from quorate.models.raft import Raft
 from ..models.guarantees import benchmark
 from ..pipeline.test_long_walks import walk
 from ..strategies.plans import bounds_of, ended, query_of, runs_of
+from .lowering import load
 from .test_walks_by_rounds import BY_ROUNDS, Call, Number, Pupil, RollCall, Teacher
 
 GRADUAL = replace(BY_ROUNDS, is_gradual=True, counters=("calls",))
@@ -91,6 +92,15 @@ def test_the_planned_walks_find_a_fork(name, declared):
     check, planned = list_gradual_runs(load_standalone(name)(**declared))
     outcomes = (outcome for run in planned for outcome in check.perform(run, float("inf")))
     assert any(outcome.result.violations for outcome in outcomes)
+
+
+def test_rounds_with_a_literal_range_get_them_too(tmp_path):
+    [file] = (file for file in benchmark.STANDALONE if file.stem == "streamlet_two_epochs")
+    source = file.read_text().replace('"epochs")', "7)").replace("    epochs: int = 4\n", "")
+    source = source.replace("self.epoch += 1", "require(self.epoch < 7)\n        self.epoch += 1")
+    check, planned = list_gradual_runs(load(tmp_path, source).Streamlet())
+    assert {run.focus.counters for run in planned} == {(7,)}
+    assert any(outcome.result.violations for run in planned for outcome in check.perform(run, float("inf")))
 
 
 @pytest.mark.parametrize(("share", "further"), [(0.2, 6), (0.6, 0)])

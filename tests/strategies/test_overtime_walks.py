@@ -10,6 +10,7 @@ from itertools import count
 import pytest
 
 from quorate.checker import check_for
+from quorate.checker.cli.progress import format_progress
 from quorate.checker.core import Statistics
 from quorate.checker.core.runs import Outcome, Search, Walks
 from quorate.checker.runtime.meter import Cost
@@ -86,5 +87,5 @@ def test_they_find_a_bug_beyond_the_declared_bounds(monkeypatch):
 def test_the_progress_line_counts_the_states_of_the_running_search():
     progress, activity = InitialProgress(), Activity({}, 0.0, states=5)
     progress.report(SEARCH, Statistics(distinct=1000))
-    assert "1,005 states" in activity.statistics([SEARCH], progress.states).within
+    assert "1,005 states" in format_progress("model", activity.statistics([SEARCH], progress.states))
     assert " 5 states" in activity.statistics([WALKS], progress.states).within

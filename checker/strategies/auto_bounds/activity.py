@@ -44,7 +44,11 @@ class Activity:
         states = self.states
         if any(search.is_initial for search in searches):
             states += initial_states
+        counts = ""
         if states or self.steps:
-            within += f"  {pluralise(states, 'state')} and {pluralise(self.steps, 'random step')} so far"
-        doing = IN_OVERTIME if any(search.is_overtime for search in searches) else ""
+            counts = f"{pluralise(states, 'state')} and {pluralise(self.steps, 'random step')} so far"
+            within += f"  {counts}"
+        doing = ""
+        if any(search.is_overtime for search in searches):
+            doing = f"{counts}  {IN_OVERTIME}".strip()
         return Statistics(started=self.since, within=within, doing=doing, so_far=self.first_result)

@@ -25,7 +25,7 @@ class _Counter(NamedTuple):
     first_member: int | None = None
 
 
-def gradual_kernels(program: ir.Program, packing: Packing, bounds: Collection[str]) -> Iterator[str]:
+def gradual_kernels(program: ir.Program, packing: Packing, bounds: Collection[str | int]) -> Iterator[str]:
     """Generate `highest_counter` for the round numbers that these `bounds` limit, and `correct_processes`."""
     layout = packing.layout
     owners = (None, *range(len(layout.system.refs)))
@@ -40,7 +40,7 @@ def gradual_kernels(program: ir.Program, packing: Packing, bounds: Collection[st
     yield from ("    return found << 1", "", "")
 
 
-def stale_timer_kernel(program: ir.Program, packing: Packing, bounds: Collection[str]) -> Iterator[str]:
+def stale_timer_kernel(program: ir.Program, packing: Packing, bounds: Collection[str | int]) -> Iterator[str]:
     """Generate `stale_timer` for the round numbers that these `bounds` limit."""
     layout, timers = packing.layout, program.timing.fields if program.timing else ()
     yield from ("def stale_timer(s: Words) -> Word:", "    found = 0")
@@ -76,7 +76,7 @@ def _find_highest(packing: Packing, counters: Iterable[_Counter]) -> Iterator[st
 
 
 def _list_counters(
-    program: ir.Program, layout: StateLayout, number: int | None, bounds: Collection[str]
+    program: ir.Program, layout: StateLayout, number: int | None, bounds: Collection[str | int]
 ) -> Iterator[_Counter]:
     """Yield the round numbers of a process, or for None those in the shared fields."""
     owner, base, fields = "", layout.shared, program.shared
@@ -89,7 +89,7 @@ def _list_counters(
         yield from _find_counters(field.type, rep, base + offset, bounds)
 
 
-def _find_counters(type_: ir.Type, rep: Rep, cell: int, bounds: Collection[str]) -> Iterator[_Counter]:
+def _find_counters(type_: ir.Type, rep: Rep, cell: int, bounds: Collection[str | int]) -> Iterator[_Counter]:
     """Yield the round numbers within a value that begins at `cell`. Sets of records and keys of maps are left out."""
     match rep:
         case Scalar() if _is_round(type_, bounds):
@@ -112,5 +112,7 @@ def _find_counters(type_: ir.Type, rep: Rep, cell: int, bounds: Collection[str])
                 yield from _find_counters(parts(type_)[1], item, cell + number * item.cells, bounds)
 
 
-def _is_round(type_: ir.Type, bounds: Collection[str]) -> bool:
-    return isinstance(type_, ir.Int) and type_.hi is not None and any(name in bounds for name in names_in(type_.hi))
+def _is_round(type_: ir.Type, bounds: Collection[str | int]) -> bool:
+    if not isinstance(type_, ir.Int) or type_.hi is None:
+        return False
+    return any(bound in bounds for bound in (type_.hi, *names_in(type_.hi)))
