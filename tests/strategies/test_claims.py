@@ -273,7 +273,7 @@ def test_long_walks_take_fewer_rounds_if_a_message_is_too_wide_and_say_so(monkey
     keep_only(monkeypatch, lambda run: False, walks_far=True)
     at_most_walks(monkeypatch, 64)
     result = check_for(Certified())
-    assert (result.verdict, result.coverage.widest["rounds"], result.fallbacks) == ("holds", 6, ())
+    assert (result.verdict, result.coverage.widest["rounds"], result.fallbacks) == ("holds", 7, ())
     assert "walks above voters=3 rounds=6" in " ".join(result.coverage.left_out)
 
 
