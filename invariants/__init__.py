@@ -6,6 +6,10 @@ A protocol that offers the interface (methods and fields of those names) lists t
 
 from ..models.language.star_imports import protect as _protect
 from ._deprecated import votes_safe as votes_safe
+from .clients import (
+    ClientOf,
+    RecordedClient,
+)
 from .configurations import (
     active_configurations_overlap,
     committed_by_members,
@@ -81,6 +85,11 @@ from .logs import (
     quorum_log,
     state_machine_safety,
 )
+from .orders import (
+    sequentially_consistent,
+    serializable,
+    strictly_linearizable,
+)
 from .primary_order import (
     broadcast_agreement,
     epoch_begun_with_history,
@@ -103,7 +112,6 @@ from .reads import (
 )
 from .recording import (
     ClientHistory,
-    RecordedClient,
 )
 from .replicated_slots import (
     acknowledged_votes_cast,
@@ -136,6 +144,7 @@ __all__ = [
     "Chooses",
     "ChoosesProposed",
     "ClientHistory",
+    "ClientOf",
     "Commits",
     "Decides",
     "Elects",
@@ -214,6 +223,8 @@ __all__ = [
     "read_covers_predecessors",
     "read_current",
     "read_your_writes",
+    "sequentially_consistent",
+    "serializable",
     "single_leader_per_epoch",
     "single_leader_per_epoch_ever",
     "slot_agreement",
@@ -222,6 +233,7 @@ __all__ = [
     "slot_votes_safe",
     "snapshot_sound",
     "state_machine_safety",
+    "strictly_linearizable",
     "total_order",
     "validity",
     "vote_once",
@@ -230,6 +242,7 @@ __all__ = [
 
 _LATER_NAMES = (
     "ClientHistory",
+    "ClientOf",
     "RecordedClient",
     "acknowledged_votes_cast",
     "committed_by_own_entry",
@@ -249,7 +262,10 @@ _LATER_NAMES = (
     "read_confirmed",
     "read_covers_predecessors",
     "read_your_writes",
+    "sequentially_consistent",
+    "serializable",
     "slot_votes_kept",
+    "strictly_linearizable",
 )
 """The names that a model may have defined for itself before this package had them."""
 

@@ -9,11 +9,14 @@ from __future__ import annotations
 
 import typing
 from collections.abc import Callable
+from dataclasses import is_dataclass, replace
 from enum import Enum
 from typing import Any
 
 from ..models.language import explanation, vacuous_unless
 from ..models.language.explanations import Phrase
+from ..models.language.inheritance import objects_to
+from .recording import object_to_objects
 
 INITIAL, NO_SOURCE = -1, -2
 """The source of a read that returns None, and of one that is pending. Any other is a position in the history."""
@@ -158,19 +161,33 @@ def _has_monotonic_reads(past: tuple[Any, ...]) -> bool:
     )
 
 
-def _describe_conflict(past: tuple[Any, ...], holds: Callable[[tuple[Any, ...]], bool]) -> Phrase:
-    """Name a few operations that violate a property by themselves. Only explanations call it: it is not compiled."""
+def find_conflict(past: tuple[Any, ...], holds: Callable[[tuple[Any, ...]], bool]) -> list[Any]:
+    """Return a few operations that violate a property by themselves. Only explanations call it: it is not compiled."""
     needed = list(past)
     # A write goes last and only if no read that is left may have seen it, so the rest is a history of its own.
-    for operation in sorted(past, key=lambda candidate: (candidate.writes, -candidate.begun)):
+    for operation in sorted(past, key=lambda candidate: (before_failure(candidate).writes, -candidate.begun)):
         rest = tuple(other for other in needed if other is not operation)
-        is_seen = any(_is_answered_read(read) and _may_supply(operation, read) for read in rest)
+        is_seen = any(_is_answered_read(read) and _may_supply(before_failure(operation), read) for read in rest)
         if not is_seen and not holds(rest):
             needed.remove(operation)
+    return needed
+
+
+def before_failure(operation: Any) -> Any:
+    """Return a write that has failed as it was before, and any other operation as it is."""
+    has_failed = operation.ended is None and not getattr(operation, "writes", True) and operation.value is not None
+    return replace(operation, writes=True) if has_failed and is_dataclass(operation) else operation
+
+
+def _describe_conflict(past: tuple[Any, ...], holds: Callable[[tuple[Any, ...]], bool]) -> Phrase:
+    needed = find_conflict(past, holds)
     text = _describe_operation(needed[0])
     for position, operation in enumerate(needed[1:], 1):
-        is_later = _precedes(needed[position - 1], operation)
-        text += f"; {'then' if is_later else 'meanwhile'} {_describe_operation(operation)}"
+        if before_failure(needed[position - 1]) is not needed[position - 1]:
+            text += f"; yet {_describe_operation(operation)}"
+        else:
+            is_later = _precedes(needed[position - 1], operation)
+            text += f"; {'then' if is_later else 'meanwhile'} {_describe_operation(operation)}"
     if len(needed) == 1:
         text += ", which nobody had begun to write"
     return Phrase(text)
@@ -178,7 +195,9 @@ def _describe_conflict(past: tuple[Any, ...], holds: Callable[[tuple[Any, ...]],
 
 def _describe_operation(operation: Any) -> str:
     value = "nothing" if operation.value is None else _show(operation.value)
-    if not operation.writes:
+    if before_failure(operation) is not operation:
+        verb, preposition = "failed to write", "to"
+    elif not operation.writes:
         verb, preposition = "read", "from"
     else:
         verb, preposition = ("began to write" if operation.ended is None else "wrote"), "to"
@@ -207,7 +226,7 @@ def linearizable(p: Stores) -> bool:
     """Each read and write appears to take effect at one moment between its invocation and its response.
 
     Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects", 1990. A write without a
-    response may take effect at any later time, or never.
+    response may take effect at any later time, or never. With `ClientOf`, it checks the operations of that object.
     """
     return _is_linearizable(p.past_operations())
 
@@ -219,6 +238,7 @@ def _read_follows_own_write(p: Stores) -> bool:
     )
 
 
+@objects_to(object_to_objects)
 @vacuous_unless(_read_follows_own_write)
 @explanation("{_describe_conflict(p.past_operations(), _reads_own_writes)}")
 def read_your_writes(p: Stores) -> bool:
@@ -240,6 +260,7 @@ def _value_was_read_twice(p: Stores) -> bool:
     )
 
 
+@objects_to(object_to_objects)
 @vacuous_unless(_value_was_read_twice)
 @explanation("{_describe_conflict(p.past_operations(), _has_monotonic_reads)}")
 def monotonic_reads(p: Stores) -> bool:
@@ -249,3 +270,11 @@ def monotonic_reads(p: Stores) -> bool:
     clients may be in any order, but a reader cannot see it change.
     """
     return _has_monotonic_reads(p.past_operations())
+
+
+TEST_OF: dict[Callable[..., bool], Callable[[tuple[Any, ...]], bool]] = {
+    linearizable: _is_linearizable,
+    read_your_writes: _reads_own_writes,
+    monotonic_reads: _has_monotonic_reads,
+}
+"""The test of a history behind each property."""

@@ -12,6 +12,8 @@ import typing
 from typing import Any
 
 from ..models.language import explanation, vacuous_unless
+from ..models.language.inheritance import objects_to
+from .recording import object_to_objects, object_to_recording
 
 
 class Operates(typing.Protocol):
@@ -86,6 +88,7 @@ def _no_value_returns(p: Operates) -> bool:
     )
 
 
+@objects_to(object_to_objects)
 @vacuous_unless(_something_was_read, required=True)
 def linearizable_register(p: Operates) -> bool:
     """Every history of reads and writes is linearizable.
@@ -155,6 +158,7 @@ def _lists_keep_the_order(p: Appends) -> bool:
     )
 
 
+@objects_to(object_to_recording)
 @vacuous_unless(_something_was_read, required=True)
 def linearizable_log(p: Appends) -> bool:
     """Every history of appends and reads is linearizable.

@@ -1,95 +1,32 @@
-"""Base classes that record the history of client operations, for the properties in `consistency`.
+"""The base class of protocols that record the operations of their clients, for the properties in `consistency`.
 
-A client notes its latest invocation and response in ghost fields, since it can see no other state. After each step, a
-history method of the protocol copies them to `past`, where the operations of all clients have a common order.
-
-Each subscript makes a subclass whose fields have the user's types. That needs annotations which are evaluated at once,
-so this module does not import `annotations` from `__future__`.
+After each step, a history method copies what a client has noted to `past`, where the operations of all clients have a
+common order. Like `clients`, this module needs annotations which are evaluated at once.
 """
 
-import sys
+import ast
+from contextlib import suppress
 from dataclasses import replace
-from functools import cache
-from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Generic, Literal
+from functools import cache, partial
+from types import FunctionType
+from typing import TYPE_CHECKING, Annotated, Any, Generic, TypeVar
 
-from ..models.language import AtMost, ModelError, Place, Process, Protocol, Range, Ref, ghost, history, only, record
-from ..models.language.protocol import ProcessesOf
+from ..models.language import AtMost, ModelError, Protocol, Range, Ref, ghost, history, only, record
+from ..models.language.aliases import nested_code, rewrite
+from ..models.language.decorators import MethodRole, methods_with_role
+from ..models.language.errors import place_of, place_of_attribute
+from ..models.language.parsing import parse_python
+from ..models.language.protocol import ProcessesOf, cluster_classes
+from .clients import ClientOf, Count, Recorded, RecordedClient, declaration_error, optional
 
-if TYPE_CHECKING:
-    from typing_extensions import TypeVar
+Client = TypeVar("Client", bound=Recorded)
 
-    Key = TypeVar("Key", default=None)
-else:
-    from typing import TypeVar
+PRELOADED = -1
+"""The time of the operations that `@initial` has completed."""
 
-    Key = TypeVar("Key")
+MAX_PRELOADS = 4
 
-Value = TypeVar("Value")
-Client = TypeVar("Client", bound="RecordedClient[Any, Any]")
-
-Kind = Literal["read", "write"]
-Count = Annotated[int, Range(0, "operations")]
-Moment = Annotated[int, Range(0, "2 * operations")]
-
-
-class RecordedClient(Process, Generic[Value, Key]):
-    """A process whose reads and writes are recorded: `class Client(RecordedClient[Value, Key])`.
-
-    `Value` is the type of the written values. Leave out `Key` if there is only one register. The protocol must derive
-    from `ClientHistory`.
-    """
-
-    _recorded_types: ClassVar[tuple[Any, Any]]
-
-    _recorded_invocations: Count = ghost(0)
-    _recorded_responses: Count = ghost(0)
-    _recorded_is_pending: bool = ghost(False)
-    _recorded_is_write: bool = ghost(False)
-    if TYPE_CHECKING:
-        _recorded_key: Key | None
-        _recorded_value: Value | None
-        _recorded_result: Value | None
-    else:
-
-        def __class_getitem__(cls, types: Any) -> type:
-            types = types if isinstance(types, tuple) else (types, None)
-            if cls is not RecordedClient or len(types) != 2:
-                raise _declaration_error(f"{cls.__name__}[...] has the wrong types", _CLIENT_EXAMPLE)
-            if unbounded := {int, str, bytes, float}.intersection(types):
-                what, example = (
-                    f"{unbounded.pop().__name__} is not a finite domain",
-                    'Annotated[int, Range(1, "values")]',
-                )
-                raise _declaration_error(what, f"use a Symbol class, a Literal, or {example}")
-            return _client_class(*types)
-
-    def __init_subclass__(cls) -> None:
-        super().__init_subclass__()
-        if not hasattr(cls, "_recorded_types"):
-            what = f"{cls.__name__} does not say what its values are"
-            raise _declaration_error(what, _CLIENT_EXAMPLE)
-
-    def invoke(self, kind: Kind, value: Value | None = None, key: Key | None = None) -> None:
-        """Record that an operation begins: `self.invoke("write", value, key)` or `self.invoke("read", key=key)`.
-
-        If the previous one has had no response, it stays pending: it may take effect at any time, or never.
-        """
-        assert (kind == "write") == (value is not None), "a write needs a value other than None, and a read has none"
-        self._recorded_invocations += 1
-        self._recorded_is_pending = True
-        self._recorded_is_write = kind == "write"
-        self._recorded_value = value
-        self._recorded_key = key
-
-    def respond(self, value: Value | None = None) -> None:
-        """Record that the latest operation has succeeded. A read passes its result: None if nothing was written."""
-        assert self._recorded_is_pending, "a response needs an operation that is pending"
-        self._recorded_responses += 1
-        self._recorded_is_pending = False
-        self._recorded_result = value
-
-
-_CLIENT_EXAMPLE = "write class Client(RecordedClient[Value]), or RecordedClient[Value, Key] for several registers"
+Moment = Annotated[int, Range(PRELOADED, "2 * operations")]
 
 
 class ClientHistory(Protocol, Generic[Client]):
@@ -100,63 +37,166 @@ class ClientHistory(Protocol, Generic[Client]):
 
     operations: int = 2
 
+    # These two have positions in `past`.
+    _recorded_failures: frozenset[Count] = ghost(frozenset())
+    _recorded_timeouts: dict[Count, Moment] = ghost({})
+    _recorded_clients = ProcessesOf(Recorded)
+
     if TYPE_CHECKING:
         past: tuple[Any, ...]
+        _recorded_preloads: tuple[Any, ...]
+        _recorded_types: tuple[Any, ...]
+
+        def _recorded_invocation(self, client: Any) -> Any: ...
+        def _recorded_answered(self, pending: Any, client: Any) -> Any: ...
+        def _recorded_failed(self, pending: Any) -> Any: ...
+        def _recorded_preload(self, operation: Any) -> None: ...
+        def _recorded_data(self) -> tuple[Any, ...]: ...
+
+        # The sequential object, for the search in `orders`.
+        def _recorded_start(self) -> Any: ...
+        def _recorded_perform(self, state: Any, operation: Any) -> tuple[Any, Any] | None: ...
+        def _recorded_only_reads(self, operation: Any) -> bool: ...
+        def _recorded_answer(self, operation: Any) -> Any: ...
     else:
 
         def __class_getitem__(cls, client: Any) -> type:
             if cls is not ClientHistory or not hasattr(client, "_recorded_types"):
-                what = f"{cls.__name__}[...] needs a process class that derives from RecordedClient[...]"
-                raise _declaration_error(what, _CLIENT_EXAMPLE)
-            return _protocol_class(*client._recorded_types)
+                what = (
+                    f"{cls.__name__}[...] needs a process class that derives from RecordedClient[...] or ClientOf[...]"
+                )
+                raise declaration_error(
+                    what, "write class Client(RecordedClient[Value]), or Client(ClientOf[Register])"
+                )
+            if issubclass(client, ClientOf):
+                return _object_history_class(*client._recorded_types)
+            return _register_history_class(*client._recorded_types)
 
     def __init_subclass__(cls) -> None:
-        super().__init_subclass__()
         if not hasattr(cls, "past"):
             what = f"{cls.__name__} does not say who its clients are"
-            raise _declaration_error(what, f"write class {cls.__name__}(ClientHistory[Client])")
+            raise declaration_error(what, f"write class {cls.__name__}(ClientHistory[Client])")
+        processes: list[type] = []
+        with suppress(ModelError):  # the front end reports it, unless the class is only defined later
+            processes += cluster_classes(cls).values()
+        _require_one_object(cls, processes)
+        _record_initial_calls(cls, processes)
+        super().__init_subclass__()
 
     def past_operations(self) -> tuple[Any, ...]:
-        """Return the operations so far. Each has `client`, `writes`, `key`, `value`, `begun` and `ended`."""
-        return self.past
+        """Return the operations so far. Each has `client`, `begun` and `ended`.
+
+        Those on a register also have `writes`, `key` and `value`, and those on an object `request` and `answer`.
+        """
+        return self._recorded_data() + self.past
+
+    @history
+    def _record_operations(self, before: Protocol) -> None:
+        calls = sum(client._recorded_invocations + client._recorded_responses for client in self._recorded_clients)
+        ended = sum(old.ended is not None for old in self.past)
+        if calls > len(self.past) + ended + len(self._recorded_failures) + len(self._recorded_timeouts):
+            self._record_news(only(client for client in self._recorded_clients if self._has_news(client)))
+
+    def _record_preloads(self) -> None:
+        """Move a complete operation of `@initial` out of `past`, so that it does not count towards the bound."""
+        self._record_operations(self)
+        if len(self.past) == 1 and self.past[0].ended is not None:
+            self._recorded_preload(replace(self.past[0], begun=PRELOADED, ended=PRELOADED))
+            assert len(self._recorded_preloads) <= MAX_PRELOADS, "@initial can complete at most four operations"
+            self.past = ()
+            for client in self._recorded_clients:
+                client._recorded_forget()
+
+    def _new_invocations(self, client: Recorded) -> int:
+        return client._recorded_invocations - sum(old.client == client.id for old in self.past)
+
+    def _new_responses(self, client: Recorded) -> int:
+        known = sum(old.client == client.id and self._recorded_is_over(old) for old in self.past)
+        return client._recorded_responses - known
+
+    def _recorded_is_over(self, operation: Any) -> bool:
+        position = operation.begun // 2
+        return operation.ended is not None or position in self._recorded_failures or position in self._recorded_timeouts
+
+    def _has_news(self, client: Recorded) -> bool:
+        return self._new_invocations(client) + self._new_responses(client) > 0
+
+    def _record_news(self, client: Recorded) -> None:
+        invocations, responses = self._new_invocations(client), self._new_responses(client)
+        assert max(invocations, responses) == 1, "a step can call invoke once and respond once"
+        if responses > 0 and client._recorded_is_pending:
+            self._record_response(client)
+        if invocations > 0:
+            self.past += (self._recorded_invocation(client),)
+        if responses > 0 and not client._recorded_is_pending:
+            self._record_response(client)
+
+    def _record_response(self, client: Recorded) -> None:
+        latest = max(old.begun for old in self.past if old.client == client.id)
+        operation = self.past[latest // 2]
+        if client._recorded_ending == "answered":
+            operation = self._recorded_answered(operation, client)
+        elif client._recorded_ending == "failed":
+            self._recorded_failures |= {latest // 2}
+            operation = self._recorded_failed(operation)
+        else:
+            self._recorded_timeouts[latest // 2] = 2 * len(self.past) - 1
+        self.past = tuple(operation if old.begun == latest else old for old in self.past)
 
 
-def _declaration_error(what: str, instead: str) -> ModelError:
-    """Return an error at the user's class statement, which has called the function that raises it."""
-    statement = sys._getframe(2)
-    place = Place(statement.f_code.co_filename, statement.f_lineno)
-    return ModelError("client-history", what, place=place, instead=instead)
+def _require_one_object(cls: Any, processes: list[type]) -> None:
+    """Raise `ModelError` for a client of another object than the history's. Two registers may differ in their types."""
+    for process in processes:
+        types = getattr(process, "_recorded_types", cls._recorded_types)
+        if types != cls._recorded_types and 1 in (len(types), len(cls._recorded_types)):
+            what = f"{process.__name__} is a client of another object than the history of {cls.__name__} records"
+            advice = "give one class the methods of both, and derive all clients from ClientOf[That]"
+            raise ModelError("client-history", what, place=place_of(cls), instead=advice)
 
 
-def _optional(hint: Any) -> Any:
-    """Return the type of a field that may be unset. One that is always None would have no domain."""
-    return (Literal["no key"] if hint is None else hint) | None
+def _record_initial_calls(cls: Any, processes: list[type]) -> None:
+    """Make the `@initial` methods record each operation that they run, since no history method follows them."""
+    initials = [getattr(cls, name) for name in methods_with_role(cls, MethodRole.INITIAL)]
+    if not initials:
+        return
+    members = [item for owner in (cls, *processes) for base in owner.__mro__ for item in vars(base).items()]
+    mentions = [(name, _list_names(member)) for name, member in members if isinstance(member, FunctionType)]
+    recording = {"invoke", "respond", "_recorded_end"}
+    while callers := {name for name, names in mentions if names & recording} - recording:
+        recording |= callers
+    for method in initials:
+        if _list_names(method) & recording and "_record_preloads" not in _list_names(method):
+            rewrite(method, partial(_insert_recording, recording))
+        if "_record_preloads" in _list_names(method):
+            cls._recorded_preloads = ghost(())  # a constant until now, so that the states of other models are smaller
+
+
+def _list_names(function: FunctionType) -> set[str]:
+    return {name for code in nested_code(function.__code__) for name in code.co_names}
+
+
+def _insert_recording(recording: set[str], definition: ast.FunctionDef) -> bool:
+    """Put a call of `_record_preloads` after each statement that calls one of the `recording` methods."""
+
+    class Inserter(ast.NodeTransformer):
+        def visit(self, node: ast.AST) -> Any:
+            if not isinstance(node, ast.Expr | ast.Assign | ast.AnnAssign | ast.AugAssign):
+                return self.generic_visit(node)
+            if not any(isinstance(part, ast.Attribute) and part.attr in recording for part in ast.walk(node)):
+                return node
+            (call,) = parse_python(f"{definition.args.args[0].arg}._record_preloads()").body
+            for part in ast.walk(call):
+                ast.copy_location(part, node)
+            return [node, call]
+
+    Inserter().visit(definition)
+    return True
 
 
 # The classes below get their types at run time. mypy cannot read a variable as an annotation or as a type argument.
 @cache
-def _client_class(value_type: Any, key_type: Any) -> type:
-    optional_value, optional_key = _optional(value_type), _optional(key_type)
-
-    class TypedClient(RecordedClient):  # type: ignore[type-arg]
-        _recorded_types = value_type, key_type
-        _recorded_key: optional_key = ghost(None)  # type: ignore[valid-type]
-        _recorded_value: optional_value = ghost(None)  # type: ignore[valid-type]
-        _recorded_result: optional_value = ghost(None)  # type: ignore[valid-type]
-
-        # With these annotations, the error for an argument of another type is at the user's call.
-        def invoke(self, kind: Kind, value: optional_value = None, key: optional_key = None) -> None:  # type: ignore[valid-type]
-            super().invoke(kind, value, key)
-
-        def respond(self, value: optional_value = None) -> None:  # type: ignore[valid-type]
-            super().respond(value)
-
-    return TypedClient
-
-
-@cache
-def _operation_class(value_type: Any, key_type: Any) -> Any:
-    optional_value, optional_key = _optional(value_type), _optional(key_type)
+def _register_operation_class(value_type: Any, key_type: Any) -> Any:
+    optional_value, optional_key = optional(value_type), optional(key_type)
 
     @record
     class Operation:
@@ -176,50 +216,144 @@ def _operation_class(value_type: Any, key_type: Any) -> Any:
     return Operation
 
 
-def _unpickle_operation(value_type: Any, key_type: Any, fields: tuple[Any, ...]) -> Any:
-    return _operation_class(value_type, key_type)(*fields)
-
-
 @cache
-def _protocol_class(value_type: Any, key_type: Any) -> type:
-    operation_class = _operation_class(value_type, key_type)
+def _register_history_class(value_type: Any, key_type: Any) -> type:
+    operation_class = _register_operation_class(value_type, key_type)
+    optional_value = optional(value_type)
+    registers = dict[optional(key_type), optional_value]  # type: ignore[misc, valid-type]
 
     class TypedHistory(ClientHistory):  # type: ignore[type-arg]
         if not TYPE_CHECKING:
             past: Annotated[tuple[operation_class, ...], AtMost("operations")] = ghost(())
-        _recorded_clients = ProcessesOf(RecordedClient)
+            _recorded_preloads: Annotated[tuple[operation_class, ...], AtMost(MAX_PRELOADS)] = ()
+        _recorded_types = value_type, key_type
 
-        @history
-        def _record_operations(self, before: Protocol) -> None:
-            if any(self._has_news(client) for client in self._recorded_clients):
-                self._record_news(only(client for client in self._recorded_clients if self._has_news(client)))
+        def _recorded_data(self) -> tuple[operation_class, ...]:  # type: ignore[valid-type]
+            return self._recorded_preloads
 
-        def _new_invocations(self, client: RecordedClient) -> int:  # type: ignore[type-arg]
-            return client._recorded_invocations - sum(old.client == client.id for old in self.past)
+        def _recorded_preload(self, operation: Any) -> None:
+            if operation.writes:
+                others = tuple(old for old in self._recorded_preloads if old.key != operation.key)
+                self._recorded_preloads = (*others, operation)
 
-        def _new_responses(self, client: RecordedClient) -> int:  # type: ignore[type-arg]
-            known = sum(old.client == client.id and old.ended is not None for old in self.past)
-            return client._recorded_responses - known
+        def _recorded_invocation(self, client: Any) -> Any:
+            is_write, key, value = client._recorded_is_write, client._recorded_key, client._recorded_value
+            return operation_class(client.id, is_write, key, value, 2 * len(self.past), None)
 
-        def _has_news(self, client: RecordedClient) -> bool:  # type: ignore[type-arg]
-            return self._new_invocations(client) + self._new_responses(client) > 0
-
-        def _record_news(self, client: RecordedClient) -> None:  # type: ignore[type-arg]
-            invocations, responses = self._new_invocations(client), self._new_responses(client)
-            assert max(invocations, responses) == 1, "a step can call invoke once and respond once"
-            if responses > 0 and client._recorded_is_pending:
-                self._record_response(client)
-            if invocations > 0:
-                is_write, key, value = client._recorded_is_write, client._recorded_key, client._recorded_value
-                self.past += (operation_class(client.id, is_write, key, value, 2 * len(self.past), None),)
-            if responses > 0 and not client._recorded_is_pending:
-                self._record_response(client)
-
-        def _record_response(self, client: RecordedClient) -> None:  # type: ignore[type-arg]
-            latest = max(old.begun for old in self.past if old.client == client.id)
-            pending = self.past[latest // 2]
+        def _recorded_answered(self, pending: Any, client: Any) -> Any:
             value = pending.value if pending.writes else client._recorded_result
-            answered = replace(pending, value=value, ended=2 * len(self.past) - 1)
-            self.past = tuple(answered if old.begun == latest else old for old in self.past)
+            return replace(pending, value=value, ended=2 * len(self.past) - 1)
+
+        def _recorded_failed(self, pending: Any) -> Any:
+            return replace(pending, writes=False)  # a pending read, which no property has to explain
+
+        def _recorded_start(self) -> registers:
+            return {}
+
+        def _recorded_perform(self, state: registers, operation: Any) -> tuple[registers, optional_value] | None:  # type: ignore[valid-type]
+            if operation.writes:
+                return state | {operation.key: operation.value}, operation.value
+            return state, state.get(operation.key)
+
+        def _recorded_only_reads(self, operation: Any) -> bool:
+            return not operation.writes
+
+        def _recorded_answer(self, operation: Any) -> Any:
+            return operation.value
 
     return TypedHistory
+
+
+@cache
+def _object_operation_class(cls: type) -> Any:
+    from ..models.language.specifications.objects import read_object  # other models start sooner without it
+
+    target = read_object(cls)
+    request_type, optional_answer = target.request_type, optional(target.answer_type)
+
+    @record
+    class Operation:
+        """A request with its answer. `ended` is None unless it has been answered."""
+
+        client: Ref[ClientOf]  # type: ignore[type-arg]
+        request: request_type  # type: ignore[valid-type]
+        answer: optional_answer  # type: ignore[valid-type]
+        begun: Moment
+        ended: Moment | None
+
+        def __reduce__(self) -> tuple[Any, ...]:
+            return _unpickle_object_operation, (cls, (self.client, self.request, self.answer, self.begun, self.ended))
+
+    return Operation
+
+
+def _unpickle_operation(value_type: Any, key_type: Any, fields: tuple[Any, ...]) -> Any:
+    return _register_operation_class(value_type, key_type)(*fields)
+
+
+def _unpickle_object_operation(cls: type, fields: tuple[Any, ...]) -> Any:
+    return _object_operation_class(cls)(*fields)
+
+
+@cache
+def _object_history_class(cls: type) -> type:
+    from ..models.language.specifications.objects import define_object_methods  # as above
+
+    operation_class = _object_operation_class(cls)
+
+    class TypedHistory(ClientHistory):  # type: ignore[type-arg]
+        if not TYPE_CHECKING:
+            past: Annotated[tuple[operation_class, ...], AtMost("operations")] = ghost(())
+            _recorded_preloads: Annotated[tuple[operation_class, ...], AtMost(MAX_PRELOADS)] = ()
+            _recorded_start, _recorded_perform, _recorded_only_reads = define_object_methods(cls, operation_class)
+        _recorded_types = (cls,)
+
+        def _recorded_data(self) -> tuple[operation_class, ...]:  # type: ignore[valid-type]
+            return self._recorded_preloads
+
+        def _recorded_preload(self, operation: Any) -> None:
+            self._recorded_preloads += (operation,)
+
+        def _recorded_invocation(self, client: Any) -> Any:
+            return operation_class(client.id, client._recorded_request, None, 2 * len(self.past), None)
+
+        def _recorded_answered(self, pending: Any, client: Any) -> Any:
+            return replace(pending, answer=client._recorded_result, ended=2 * len(self.past) - 1)
+
+        def _recorded_failed(self, pending: Any) -> Any:
+            return pending
+
+        def _recorded_answer(self, operation: Any) -> Any:
+            return operation.answer
+
+    return TypedHistory
+
+
+def sequential_object(cls: type) -> type | None:
+    """Return the object of a protocol whose clients derive from `ClientOf`, and otherwise None."""
+    types = getattr(cls, "_recorded_types", ()) if issubclass(cls, ClientHistory) else ()
+    return types[0] if len(types) == 1 else None
+
+
+def object_to_objects(cls: Any) -> ModelError | None:
+    """Return the error for a property of reads and writes, if a protocol records the operations on an object."""
+    target = sequential_object(cls)
+    if target is None or cls.past_operations is not ClientHistory.past_operations:
+        return None
+    what = f"{cls.__name__} lists a property of reads and writes, but its clients use {target.__name__}"
+    advice = "check linearizable, sequentially_consistent or serializable, or derive them from RecordedClient"
+    return ModelError("client-history", what, place=place_of_attribute(cls, "invariants"), instead=advice)
+
+
+def object_to_recording(cls: Any) -> ModelError | None:
+    """Return the error for `linearizable_log`, if a protocol leaves its history to `ClientHistory`."""
+    if getattr(cls, "past_operations", None) is not ClientHistory.past_operations:
+        return None
+    return ModelError(
+        "client-history",
+        f"linearizable_log cannot check the history that {cls.__name__} records",
+        place=place_of_attribute(cls, "invariants"),
+        because="it needs a past_operations method of your own, whose reads have the whole list",
+        instead="write the list as a class Log with a method for each request, derive the clients from ClientOf[Log], "
+        "and check linearizable",
+    )

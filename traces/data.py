@@ -2,24 +2,31 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal
 from functools import cached_property
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ..models.language.phases import Phase
 from ..models.language.protocol import source_class, substituted_processes
 from ..models.semantics import State, System
+from ..models.semantics.properties import properties
 from ..models.semantics.recovery import UNRESTRICTED, RecoveryScope
+from .abstract_steps import describe_abstract_steps
 from .errors import Json
 from .evidence import encode_step_in, find_evidence
 from .moments import ASSUMED, NO_EVIDENCE, Evidence, Kind, Moment, Reason
+from .operations import Interval, list_intervals
 from .phases import assign_phases
 from .real_clocks import find_objection
 from .states import encode_sent, encode_state
 from .steps import encode_faulty
 from .times import NO_TIMES, find_times
 from .watching import WatchList
+
+if TYPE_CHECKING:
+    from .why.orders import Conflict
 
 
 class StoredDefinition(NamedTuple):
@@ -123,6 +130,27 @@ class TraceData:
     def phases(self) -> tuple[Phase | None, ...]:
         """The phase of each step according to `@in_phase`, or None if it has none."""
         return assign_phases(self)
+
+    @cached_property
+    def intervals(self) -> list[Interval]:
+        """The operations of the clients, if the protocol derives from `ClientHistory`."""
+        return list_intervals(self.system, self.moments)
+
+    @cached_property
+    def conflict(self) -> Conflict | None:
+        """The operations that violate a property of the client history, if the trace ends with that."""
+        last = self.moments[-1].state
+        if self.kind != "invariant" or last is None or not self.intervals:
+            return None
+        from .why.orders import find_conflict  # it imports the properties, which few checks need
+
+        checked = [declared.function for declared in properties(self.system.shape) if declared.name == self.violated]
+        return find_conflict(self.system.new_view().load(last), checked[0]) if checked else None
+
+    @cached_property
+    def abstract_steps(self) -> Mapping[int, list[str]]:
+        """The actions and changes of the refined specifications, as lines for each step that has any."""
+        return describe_abstract_steps(self.system, self.moments)
 
     @cached_property
     def values(self) -> list[dict[str, str]]:

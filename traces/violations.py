@@ -17,6 +17,7 @@ from .moments import Kind, Reason
 from .recovery import explain_stuck, recovery_checker
 from .trace import Trace
 from .why import explain, explain_failure
+from .why.refinement import explain_refinement, make_reason
 
 Run = Sequence[tuple[Step, State]]
 """Steps paired with their resulting states, in order."""
@@ -118,6 +119,8 @@ def _find_reasons(trace: Trace) -> tuple[Reason, ...]:
     system = trace.system
     before, last = (trace.moments[-2].state if trace.length else None), trace.moments[-1]
     if trace.kind in ("invariant", "step invariant") and last.state is not None:
+        if reasons := _explain_specified(trace):
+            return reasons
         states = [last.state] if trace.kind == "invariant" or before is None else [before, last.state]
         return explain(find_property(system, trace.violated), *(_load_view(system, state) for state in states))
     if trace.kind == "stuck" and last.state is not None:
@@ -126,6 +129,15 @@ def _find_reasons(trace: Trace) -> tuple[Reason, ...]:
         cause = reproduce_exception(system, before, last.step, last.state)
         return () if cause is None else explain_failure(cause)
     return ()
+
+
+def _explain_specified(trace: Trace) -> tuple[Reason, ...] | None:
+    """Explain a violation of a specification in its own terms. Return None for any other property."""
+    conflict = trace.conflict
+    if conflict and conflict.sentence:
+        return (make_reason(conflict.sentence, conflict.place),)
+    states = [moment.state for moment in trace.moments if moment.state is not None]
+    return explain_refinement(trace.system, trace.violated, states)
 
 
 def _load_view(system: System, state: State) -> View:

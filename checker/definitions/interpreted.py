@@ -17,11 +17,10 @@ from types import FunctionType, ModuleType
 
 from ...models.language import Process, Protocol
 from ...models.language.aliases import nested_code, rewritten_definition
-from ...models.language.decorators import MethodRole
+from ...models.language.decorators import MethodRole, methods_with_role
 from ...models.language.fields import ParameterDescriptor
 from ...models.language.protocol import cluster_classes
 from ...models.language.records import is_record_like
-from ...models.semantics.shape import methods_with_role
 from ...traces.why.scope import Unexplained, load_source_text
 from .compiled import ValueEncoder
 from .parts import make_name

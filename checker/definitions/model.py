@@ -13,14 +13,14 @@ from types import FunctionType
 
 from ...models.language import Crash, Protocol
 from ...models.language.aliases import nested_code
-from ...models.language.decorators import CostRole, MethodRole, has_cost_role
+from ...models.language.decorators import CostRole, MethodRole, has_cost_role, methods_with_role
 from ...models.language.external import is_external
 from ...models.language.fields import StorageClass
 from ...models.language.recovery import RecoveryGoal, RecoveryRole, recovery_goals, recovery_roles
 from ...models.language.temporal import FairnessDeclaration, fairness_settings, temporal_declarations
 from ...models.semantics.domains import IntDomain, SequenceDomain
 from ...models.semantics.properties import Property, properties
-from ...models.semantics.shape import Shape, methods_with_role
+from ...models.semantics.shape import Shape
 from ...models.semantics.timers.timing import ASSUMPTION
 from ..frontend import compile_model
 from .compiled import ValueEncoder

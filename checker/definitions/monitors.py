@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 
-from ...invariants import recording
+from ...invariants import clients, recording
 from .. import ir
 from ..ir.callgraph import direct_callees, reachable_functions, walk_reachable
 from .compiled import (
@@ -123,7 +123,8 @@ class CompiledCode:
         """Return the methods with assertions. Those of `RecordedClient` only guard against its misuse."""
         steps = [*self._steps, *self._helpers]
         events = [event for step in steps for event in step.events if event.kind is EventKind.ASSERTION]
-        own = [event.function for event in events if event.function.place.file != recording.__file__]
+        library = clients.__file__, recording.__file__
+        own = [event.function for event in events if event.function.place.file not in library]
         return list(dict.fromkeys(source_name(function.name) for function in own))
 
     def find_predicates(self, methods: Sequence[str]) -> list[list[str]]:

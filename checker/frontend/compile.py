@@ -9,7 +9,7 @@ from types import FunctionType, MappingProxyType
 from typing import Any
 
 from ...models.language import Crash, Has, ModelError, Protocol
-from ...models.language.decorators import MethodRole, is_also_lemma, keeps_message
+from ...models.language.decorators import MethodRole, is_also_lemma, keeps_message, methods_with_role
 from ...models.language.disks import disk_fields
 from ...models.language.faults import stateful_faults
 from ...models.language.fields import StorageClass
@@ -17,10 +17,11 @@ from ...models.language.hints import type_hints
 from ...models.language.inheritance import find_witness
 from ...models.language.proofs import premises_of
 from ...models.language.records import is_signed
+from ...models.language.refinement import replaced_types
 from ...models.language.temporal import temporal_predicates
 from ...models.semantics.properties import interface
 from ...models.semantics.retransmissions import retransmitting, takes_retransmissions
-from ...models.semantics.shape import action_names, methods_with_role
+from ...models.semantics.shape import action_names
 from .. import ir
 from ..ir.callgraph import reachable_functions
 from ..ir.timers import is_timer
@@ -93,7 +94,7 @@ def lower_protocol(cls: type[Protocol]) -> tuple[ir.Program, FunctionCompiler]:
 
     Raises: `ModelError` if the declarations are too broken to translate any.
     """
-    annotations, sources = Annotations(), SourceIndex()
+    annotations, sources = Annotations(replaced_types(cls)), SourceIndex()
     collector = DeclarationCollector(cls, annotations, sources)
     symbols = collector.symbols()
     check_settings(cls, sources)

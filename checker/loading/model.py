@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar
 from ...models.language import ModelError, Process, Protocol
 from ...models.language.errors import suggest_names
 from ...models.language.parameters import without_derived
+from ...models.language.refinement import refinements_of
 from ...traces import Recording, recorded_parameters
 from . import bundled
 from .importing import can_import, import_file, import_module, shared_imports
@@ -178,6 +179,8 @@ def _select_class(module: ModuleType, where: str, class_name: str, kind: ClassKi
     own = bundled.defined_subclasses(module, kind.cls)
     if class_name:
         return _find_class(module, where, class_name, kind)
+    if kind is PROTOCOL:
+        own = _without_specifications(own)
     if len(own) == 1:
         return next(iter(own.values()))
     if not own:
@@ -189,6 +192,12 @@ def _select_class(module: ModuleType, where: str, class_name: str, kind: ClassKi
     choices = ", ".join(f"{where}:{name}" for name in own)
     what = f"{where} defines {len(own)} {kind.nouns}"
     raise ModelError("several-models", what, instead=f"name one of {choices}")
+
+
+def _without_specifications(classes: dict[str, Any]) -> dict[str, Any]:
+    """Leave out the protocols that another one refines, unless they refine one themselves."""
+    refined = [refinement.spec.cls for cls in classes.values() for refinement in refinements_of(cls).values()]
+    return {name: cls for name, cls in classes.items() if cls not in refined or refinements_of(cls)}
 
 
 def _find_class(module: ModuleType, where: str, class_name: str, kind: ClassKind[T]) -> type[T]:

@@ -9,11 +9,13 @@ from dataclasses import replace
 from ...models.language.never import NEVER_PREFIX, NeverInvariant
 from ...models.language.protocol import as_instance_of, with_never
 from ..core import Result, Verdict
+from ..core.results.verdict import decide
 from ..core.results.warning import WarningKind, select_warnings
 from ..ir import walk
 from ..ir.changes import changed_functions
 from ..strategies.problem import CompiledProblem
-from ..strategies.vacuity.overlap import warn_about_overlap
+from ..strategies.vacuity.histories import warn_about_history
+from ..strategies.vacuity.mappings import MappingSearch
 from ..strategies.vacuity.search import OtherViolation, WitnessSearch
 from ..strategies.vacuity.tautologies import list_tautologies
 from ..strategies.vacuity.untaken import LineSearch
@@ -45,7 +47,10 @@ def warn_about_vacuity(result: Result, main: PhaseResult, search: Callable[[Plan
         warnings = witnesses.warnings(seek, compiled.problem.samples)
         if seek is not None:
             is_raised = plan.main.bounds is BoundsMode.AUTOMATIC
-            warnings += warn_about_overlap(compiled.program, compiled.problem.system, names, seek, is_raised=is_raised)
+            warnings += warn_about_history(compiled.program, compiled.problem.system, names, seek, is_raised=is_raised)
+            mappings = MappingSearch(compiled.program, compiled.problem.system, names, is_raised=is_raised)
+            warnings += mappings.warnings(seek, main.result)
+            result = decide(result, mappings.doubts) if mappings.doubts else result
         if not plan.request.is_brief and plan.request.never is None:
             warnings += _look_at_the_source(compiled, main.result, names, idle, (*result.warnings, *warnings))
     except KeyboardInterrupt:

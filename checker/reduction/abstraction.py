@@ -10,14 +10,13 @@ from itertools import pairwise
 
 from ...models.language import Bag, Fifo, MessageSet, Protocol
 from ...models.language.arithmetic import evaluate_bound
-from ...models.language.decorators import MethodRole
+from ...models.language.decorators import MethodRole, methods_with_role
 from ...models.language.domains import Bound
 from ...models.language.faults import byzantine_parameters
 from ...models.language.protocol import as_instance_of, try_parameters
 from ...models.semantics import Envelope, Kind, Outcome, State, Step, StepFailed, System
 from ...models.semantics.network import NetworkSemantics, StandIn, build_network_semantics
 from ...models.semantics.retransmissions import takes_retransmissions, with_retransmissions
-from ...models.semantics.shape import methods_with_role
 from ...traces import Moment, Trace
 from ...traces.network_usage import needed_capacity
 from ...traces.partial_replay import PartialReplayer

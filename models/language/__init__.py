@@ -44,6 +44,7 @@ from .protocol import Cluster, Faults, Has, Invariants, Member, Protocol, Sent, 
 from .quorums import heard
 from .records import message, record
 from .recovery import operator_action, recovery_goal, retransmission, timer
+from .refinement import refines
 from .sizes import Figures, Size, Sizes
 from .temporal import Fairness, StrongFairness, WeakFairness, always_eventually, eventually, eventually_always, leads_to
 from .timers import Timer, outlasts
@@ -129,6 +130,7 @@ __all__ = [
     "receive",
     "record",
     "recovery_goal",
+    "refines",
     "require",
     "restart",
     "retransmission",
@@ -152,6 +154,7 @@ _LATER_NAMES = (
     "heard",
     "is_faulty",
     "outlasts",
+    "refines",
     "sync",
 )
 """The names that a model may have defined for itself before the language had them, or that suit a process."""

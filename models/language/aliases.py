@@ -5,16 +5,20 @@ from __future__ import annotations
 import ast
 import copy
 import tokenize
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, is_dataclass
 from functools import wraps
 from types import CodeType, FunctionType
 from typing import Any
 
+from .decorators import F
 from .parsing import parse_python, synthetic_tree
 
 PROPERTY_ADAPTERS: dict[Callable[..., bool], Callable[[type], Callable[..., bool] | None]] = {}
 """For a shared invariant, a function that returns the variant that suits a protocol class, or None to omit it."""
+
+_DETACHED = "__quorate_detached__"
+_GIVES_WAY = "__quorate_gives_way__"
 
 
 @dataclass(frozen=True)
@@ -65,6 +69,26 @@ def field_name(cls: type, name: str) -> str:
     definitions = [vars(base)[name] for base in cls.__mro__ if name in vars(base)]
     aliases = [definition for definition in definitions if isinstance(definition, FieldAlias)]
     return aliases[0].new if aliases and len(aliases) == len(definitions) else name
+
+
+def gives_way(method: F) -> F:
+    """Mark a method that a released base class has gained. Its subclasses may already use the name in another way."""
+    vars(method)[_GIVES_WAY] = True
+    return method
+
+
+def is_giving_way(member: object) -> bool:
+    """Return whether a member is marked with `gives_way`."""
+    return isinstance(member, FunctionType) and _GIVES_WAY in vars(member)
+
+
+def keep_inherited(cls: type, base: type) -> None:
+    """Keep the methods of `base` that give way from hiding what `cls` inherits from its later base classes."""
+    for name, method in vars(base).items():
+        if is_giving_way(method):
+            first, *others = (vars(owner)[name] for owner in cls.__mro__ if name in vars(owner))
+            if first is method and others:
+                setattr(cls, name, others[0])
 
 
 def resolve_keywords(cls: type, call: ast.Call) -> ast.Call:
@@ -122,6 +146,12 @@ def rewrite(function: FunctionType, edit: Callable[[ast.FunctionDef], bool]) -> 
     The front end reads the edited tree through `rewritten_definition`, so all engines run the same code.
     """
     code = function.__code__
+    if is_detached(function):
+        definition = copy.deepcopy(vars(function)["__quorate_definition__"])
+        if edit(definition):
+            function.__code__ = compile_detached(definition, code.co_filename, code.co_freevars)
+            detach(function, definition)
+        return
     try:
         module = _parse_again(code.co_filename)
     except (OSError, SyntaxError, ValueError):
@@ -144,6 +174,31 @@ def rewrite(function: FunctionType, edit: Callable[[ast.FunctionDef], bool]) -> 
             by_position = {(inner.co_name, inner.co_firstlineno): inner for inner in nested_code(compiled)}
             function.__code__ = by_position[code.co_name, code.co_firstlineno]
             vars(function)["__quorate_definition__"] = node
+
+
+def compile_detached(definition: ast.FunctionDef, file: str, closure: Sequence[str]) -> CodeType:
+    """Compile a definition that is in no module, with these variables in its closure."""
+    module = parse_python(
+        f"def outer({', '.join(closure)}):\n    if False: ({''.join(f'{name}, ' for name in closure)})"
+    )
+    outer, inner = module.body[0], copy.copy(definition)
+    assert isinstance(outer, ast.FunctionDef)
+    for node in ast.walk(outer.body[0]):
+        ast.copy_location(node, definition)
+    inner.body = [*definition.body, *outer.body]  # dead code, since a variable may be needed only by an annotation
+    outer.body = [inner]
+    compiled = compile(ast.fix_missing_locations(module), file, "exec", dont_inherit=True)
+    return next(code for code in nested_code(compiled) if code.co_name == definition.name)
+
+
+def detach(function: FunctionType, definition: ast.FunctionDef) -> None:
+    """Record the definition of a function from `compile_detached`, for the front end and for `rewrite`."""
+    vars(function).update({_DETACHED: True, "__quorate_definition__": definition})
+
+
+def is_detached(function: object) -> bool:
+    """Return whether a function was generated, and given to `detach`."""
+    return hasattr(function, _DETACHED)
 
 
 def _parse_again(file: str) -> ast.Module:

@@ -6,6 +6,8 @@ from collections.abc import Callable
 from enum import Enum
 from typing import Any, TypeVar, overload
 
+from .memo import once_per_check
+
 F = TypeVar("F", bound=Callable[..., Any])
 T = TypeVar("T")
 
@@ -30,6 +32,24 @@ def method_role(method: object) -> MethodRole | None:
     """Return the role of a decorated method, or None."""
     role = getattr(method, "__quorate_mark__", None)
     return role if isinstance(role, MethodRole) else None
+
+
+REFINEMENT_PREFIX = "_refinement_"
+"""The start of the names of the fields and methods that `@refines` generates, which reports leave out."""
+
+
+@once_per_check
+def methods_with_role(cls: type, mark: MethodRole) -> tuple[str, ...]:
+    """Return the names of the methods with this role, base classes first. An override keeps its base's position.
+
+    The history method of a refinement comes last, since a mapping may read the ghost fields that the others write.
+    """
+    roles: dict[str, MethodRole | None] = {}
+    for base in reversed(cls.__mro__):
+        for name, member in vars(base).items():
+            roles[name] = method_role(member) or roles.get(name)  # an undecorated override inherits the role
+    names = [name for name, role in roles.items() if role is mark]
+    return tuple(sorted(names, key=lambda name: name.startswith(REFINEMENT_PREFIX)))
 
 
 _ALSO_LEMMA = "__quorate_helps__"

@@ -10,6 +10,9 @@ from typing import Any
 
 from .class_source import line_of_attribute
 
+JOINER = "\N{MIDDLE DOT}"
+"""The character for the dot in generated names such as `self·log`. Python allows it in a name; messages show a dot."""
+
 
 @dataclass(frozen=True)
 class Place:
@@ -74,6 +77,7 @@ class ModelError(Exception):
         because: str = "",
         instead: str = "",
     ) -> None:
+        what, because, instead = (text.replace(JOINER, ".") for text in (what, because, instead))
         super().__init__(what)
         self.code = code
         self.what = what

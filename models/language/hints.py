@@ -26,6 +26,11 @@ def _own_annotations(cls: type) -> Mapping[str, Any]:
     return dict(vars(cls).get("__annotations__", {}))
 
 
+def add_annotation(cls: type, name: str, hint: object) -> None:
+    """Annotate an attribute that is added to a class after its statement."""
+    cls.__annotations__ = {**_own_annotations(cls), name: hint}
+
+
 def is_class_variable(cls: type, name: str) -> bool:
     """Return whether a class itself annotates a name with `ClassVar`, even if that cannot be evaluated yet."""
     hint = _own_annotations(cls).get(name)

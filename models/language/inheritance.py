@@ -2,10 +2,32 @@
 
 from __future__ import annotations
 
+from abc import ABC, abstractmethod
 from collections.abc import Callable
 from typing import Any
 
+from .decorators import F
+from .errors import ModelError
+
 PROPERTY_LISTS = ("invariants", "step_invariants", "lemmas")
+
+_OBJECTION = "__quorate_objection__"
+
+
+class DeferredMember(ABC):
+    """A member of a class body that needs the whole class, with its parameters, to take effect."""
+
+    @abstractmethod
+    def expand(self, cls: Any, name: str) -> None:
+        """Replace this member in a class that has or inherits it."""
+
+
+def expand_members(cls: type) -> None:
+    """Expand the deferred members of a class, including those of a plain base class."""
+    members = {name: member for base in reversed(cls.__mro__) for name, member in vars(base).items()}
+    for name, member in members.items():
+        if DeferredMember in type(member).__mro__:  # `isinstance` is slow for an abstract class
+            member.expand(cls, name)
 
 
 def merge_property_lists(cls: type) -> None:
@@ -24,6 +46,24 @@ def merge_property_lists(cls: type) -> None:
                 id(function): function for owner in owners for function in vars(owner)[name] if function not in excluded
             }
             setattr(cls, name, tuple(merged.values()))
+
+
+def objects_to(objection: Callable[[Any], ModelError | None]) -> Callable[[F], F]:
+    """Give a reusable property a function that returns the error for a protocol class that it cannot check."""
+
+    def mark(function: F) -> F:
+        vars(function)[_OBJECTION] = objection
+        return function
+
+    return mark
+
+
+def reject_unsuited_properties(cls: Any) -> None:
+    """Raise `ModelError` if a protocol lists an invariant that objects to it."""
+    for function in cls.invariants if isinstance(cls.invariants, tuple) else ():
+        objection = getattr(function, _OBJECTION, None)
+        if objection and (error := objection(cls)):
+            raise error
 
 
 def most_derived(classes: list[type]) -> list[type]:

@@ -15,6 +15,7 @@ from .fields import (
     declared_as,
     reject_reserved_names,
 )
+from .inheritance import expand_members
 from .values import Ref
 
 P = TypeVar("P", bound="Process")
@@ -91,6 +92,7 @@ class Process:
         reject_reserved_names(
             cls, Process, [k for k, v in vars(cls).items() if isinstance(v, FieldDeclaration | ParameterDescriptor)]
         )
+        expand_members(cls)
         cls._as_written = cls._declared
 
     @property

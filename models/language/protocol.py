@@ -23,7 +23,7 @@ from .fields import (
     reject_reserved_names,
 )
 from .hints import annotated_names, is_class_variable, type_hints
-from .inheritance import merge_property_lists
+from .inheritance import expand_members, merge_property_lists, reject_unsuited_properties
 from .networks import Bag, Fifo, Network
 from .never import NeverInvariant
 from .parameter_constraints import validate_parameters
@@ -172,6 +172,7 @@ class Protocol:
         cls._source_verified = False
         lineage = [base for base in reversed(cls.__mro__) if issubclass(base, Protocol) and base is not Protocol]
         cls._parameter_names = tuple(dict.fromkeys(name for base in lineage for name in _own_parameters(base)))
+        expand_members(cls)
         cls._as_written = _declarations(cls)
         _reject_volatile_fields(cls)
         adapt_properties(cls)
@@ -179,6 +180,7 @@ class Protocol:
     def __init__(self, /, **parameters: object) -> None:
         if not self._source_verified:
             reject_stale_modules()
+            reject_unsuited_properties(type(self))
             type(self)._source_verified = True
         known = {**self._clusters, **self._defaults}
         for name in parameters:

@@ -9,8 +9,7 @@ from types import FrameType
 from typing import Any
 
 from ..language import Place
-from ..language.decorators import MethodRole
-from .shape import methods_with_role
+from ..language.decorators import MethodRole, methods_with_role
 from .state import State
 from .steps import Kind, Step
 from .system import System

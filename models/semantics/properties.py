@@ -10,14 +10,14 @@ from itertools import pairwise
 from typing import Any, NamedTuple
 
 from ..language import Has, ModelError, Protocol
-from ..language.decorators import MethodRole, is_design_rule, method_role
+from ..language.decorators import MethodRole, is_design_rule, method_role, methods_with_role
 from ..language.errors import place_of
 from ..language.hints import annotated_names, type_hints
 from ..language.inheritance import find_witness, most_derived
 from ..language.memo import once_per_check
 from ..language.orders import ORDERS, in_every_order
 from .facts import facts_of
-from .shape import Shape, methods_with_role
+from .shape import Shape
 from .steps import Step
 from .views import View
 

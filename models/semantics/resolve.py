@@ -38,9 +38,18 @@ from .opaque import EXTERNAL_DOMAINS
 
 
 class Resolver:
-    """A converter from annotations to domains, for fixed parameters and process identities."""
+    """A converter from annotations to domains, for fixed parameters and process identities.
 
-    def __init__(self, parameters: Mapping[str, Any], members: Callable[[type[Process]], tuple[Ref[Any], ...]]) -> None:
+    `replaced` has the types of specifications that stand for types of the model.
+    """
+
+    def __init__(
+        self,
+        parameters: Mapping[str, Any],
+        members: Callable[[type[Process]], tuple[Ref[Any], ...]],
+        replaced: Mapping[type, Any] = types.MappingProxyType({}),
+    ) -> None:
+        self.replaced = replaced
         self._parameters = parameters
         self._members = members
         self._records: dict[type, RecordDomain] = {}
@@ -113,6 +122,8 @@ class Resolver:
         return union if len(some) == len(arguments) else OptionalDomain(union)
 
     def _class(self, hint: type) -> Domain:
+        if hint in self.replaced:
+            return self.domain(self.replaced[hint])
         if hint is bool:
             return BoolDomain()
         if hint is types.NoneType:

@@ -12,17 +12,17 @@ from operator import or_
 from typing import Any
 
 from ..language import ModelError, Process, Protocol, Ref
-from ..language.decorators import MethodRole, keeps_message, method_role
+from ..language.decorators import MethodRole, keeps_message, methods_with_role
 from ..language.disks import DiskFields, disk_fields
 from ..language.errors import place_of
 from ..language.fields import FieldDeclaration, StorageClass
 from ..language.forwarding import FORWARDED
 from ..language.hints import is_admitted, type_hints
 from ..language.loops import prepare_loops
-from ..language.memo import once_per_check
 from ..language.protocol import cluster_classes, reject_assignments
 from ..language.records import MESSAGES, union_order
 from ..language.recovery import retransmissions_of
+from ..language.refinement import replaced_types
 from ..language.timers import RunningTimer
 from .cardinality import require_enumerable
 from .domains import BoolDomain, IdentityDomain, NamedDomain, OutOfDomainError, RecordDomain, TupleDomain
@@ -167,7 +167,7 @@ class Shape:
         facts = self.facts
         self.refs = tuple(Ref[Any](c, i) for c in self.classes for i in range(protocol.parameters[c]))
         self._members: dict[type[Process], tuple[Ref[Any], ...]] = {}
-        self.resolver = Resolver(protocol.parameters, self.members)
+        self.resolver = Resolver(protocol.parameters, self.members, replaced_types(cls))
         retransmits = takes_retransmissions(cls)
         self.timing = timing = facts.timing
         self.shapes: dict[str, ProcessShape] = {}
@@ -314,16 +314,6 @@ def _is_outside(field: NamedDomain, value: Any) -> bool:
         return field.domain.check(value) is not None
     except OutOfDomainError:
         return True
-
-
-@once_per_check
-def methods_with_role(cls: type, mark: MethodRole) -> tuple[str, ...]:
-    """Return the names of the methods with this role, base classes first. An override keeps its base's position."""
-    roles: dict[str, MethodRole | None] = {}
-    for base in reversed(cls.__mro__):
-        for name, member in vars(base).items():
-            roles[name] = method_role(member) or roles.get(name)  # an undecorated override inherits the role
-    return tuple(name for name, role in roles.items() if role is mark)
 
 
 def action_names(cls: type, retransmits: bool) -> tuple[str, ...]:

@@ -7,7 +7,7 @@ from enum import Enum
 
 from quorate.checker import with_node
 from quorate.models.language import Crash, Ref, Symbol, action, durable
-from quorate.models.language.decorators import MethodRole
+from quorate.models.language.decorators import MethodRole, methods_with_role
 from quorate.models.language.protocol import cluster_classes
 from quorate.models.language.recovery import recovery_goals
 from quorate.models.semantics import Kind, Step, StepFailed
@@ -15,7 +15,6 @@ from quorate.models.semantics import domains as d
 from quorate.models.semantics.faults import FaultEffect
 from quorate.models.semantics.local_transitions import Effect
 from quorate.models.semantics.node_protocol import from_json
-from quorate.models.semantics.shape import methods_with_role
 from quorate.traces.states import decode_envelope, encode_envelope
 
 NEVER_BLOCKED = """

@@ -12,6 +12,7 @@ from ..formatting import format_encoded_message, format_encoded_step, format_env
 from ..lasso import describe_loop
 from ..message_flow import track_messages
 from ..moments import Reason
+from ..operations import describe_calls, describe_preloads
 from ..phases import PHASE_MEANINGS
 from ..show import pluralise, printable
 from ..states import encode_envelope
@@ -88,6 +89,7 @@ def format_first_state(trace: TraceData) -> Iterator[str]:
     parts = [(f"{part.owner}.{part.name}".removeprefix("."), part.value) for part in entries]
     width = max((len(name) for name, _ in parts), default=0)
     yield from (f"        {name:<{width}}  {value}" for name, value in parts)
+    yield from (f"        {line}" for line in describe_preloads(trace.system, trace.moments[0]))
     yield from (f"        {text}  {value}" for text, value in trace.values[0].items())
 
 
@@ -98,8 +100,10 @@ def annotate_steps(trace: TraceData, sends: bool = True) -> Iterator[tuple[dict[
         lost = [encode_envelope(trace.system, f.envelope) for f in flown if f.lost == step["number"]]
         notes = [
             *format_circumstances(step),
-            *_format_changes(before, step, lost if step["kind"] != "lose" or step["sent"] else []),
+            *describe_calls(trace.intervals, step["number"]),
+            *_format_changes(trace, before, step, lost if step["kind"] != "lose" or step["sent"] else []),
             *(_format_sends(step) if sends else ()),
+            *trace.abstract_steps.get(step["number"], ()),
         ]
         yield step, [*notes, *_format_watched(trace, step["number"])]
 
@@ -127,8 +131,12 @@ def format_cut(step: dict[str, Any]) -> Iterator[str]:
         yield f"not sent: {message}"
 
 
-def _format_changes(before: dict[str, Any], step: dict[str, Any], lost: list[dict[str, Any]]) -> Iterator[str]:
+def _format_changes(
+    trace: TraceData, before: dict[str, Any], step: dict[str, Any], lost: list[dict[str, Any]]
+) -> Iterator[str]:
     changes = list_changed_parts(before["state"], step["state"])
+    if trace.intervals:  # they have lines of their own
+        changes = [change for change in changes if change.path.partition("[")[0] != "past"]
     width = max((len(_format_path(change, step)) for change in changes), default=0)
     for change in changes:
         yield f"{_format_path(change, step):<{width}}  {change.describe()}"

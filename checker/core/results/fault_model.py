@@ -7,11 +7,11 @@ from collections.abc import Collection, Iterator, Sequence
 from ....models.language import Byzantine, Crash, Fifo, RestoredDisk
 from ....models.language.aliases import nested_code
 from ....models.language.arithmetic import evaluate_bound
-from ....models.language.decorators import MethodRole
+from ....models.language.decorators import MethodRole, methods_with_role
 from ....models.language.faults import Fault
 from ....models.language.recovery import with_callees
 from ....models.semantics import Kind, System
-from ....models.semantics.shape import ProcessShape, methods_with_role
+from ....models.semantics.shape import ProcessShape
 from .coverage import ANY, Parameters
 
 

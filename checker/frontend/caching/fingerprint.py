@@ -51,7 +51,7 @@ _IMPURE_BUILTINS = frozenset(
     | {"vars", "copyright", "credits", "exit", "help", "license", "quit"}
 )
 _REFLECTION = frozenset({"__builtins__", "__dict__", "__getattribute__", "__globals__", "__subclasses__"})
-_IRRELEVANT = frozenset({"__init_subclass__", "__slotnames__", "_abc_impl", "_source_verified"})
+_IRRELEVANT = frozenset({"__init_subclass__", "__slotnames__", "_abc_impl", "_refinements", "_source_verified"})
 """Class attributes that have already had their effect, or that only remember something."""
 
 _ATOMS = frozenset({type(None), bool, int, float, complex, bytes, type(...)})

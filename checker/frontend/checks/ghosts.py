@@ -20,7 +20,12 @@ Ghosts = frozenset[tuple[type, str]]
 def check_ghosts(program: ir.Program) -> Iterator[ModelError]:
     """Report reads of ghost state in steps, except in assertions and updates of ghost fields."""
     ghosts = _find_ghosts(program)
+    # This part of the history method of `ClientHistory` also runs in `@initial`, and writes only ghost fields.
+    recorders = [name for name in program.functions if name.endswith("._record_preloads")]
+    recording = {function.name for function in reachable_functions(program, *recorders)}
     for function in reachable_functions(program, *program.steps):
+        if function.name in recording:
+            continue
         for read in ir.walk(*function.body):
             if isinstance(read, ir.IsDown | ir.IsFaulty):
                 code = "fault-in-step" if isinstance(read, ir.IsDown) else "faulty-in-step"

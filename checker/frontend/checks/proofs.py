@@ -5,9 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ....models.language import ModelError
-from ....models.language.decorators import MethodRole
+from ....models.language.decorators import MethodRole, methods_with_role
 from ....models.language.proofs import proof_ghosts, proof_members
-from ....models.semantics.shape import methods_with_role
 from ... import ir
 from ...ir.callgraph import reachable_functions
 from ..errors import make_error, suggest_name

@@ -13,12 +13,13 @@ from types import FunctionType
 from typing import Any
 
 from ....models.language import Cluster, ModelError, Process, Protocol, Symbol
-from ....models.language.decorators import MethodRole
+from ....models.language.aliases import is_giving_way
+from ....models.language.decorators import MethodRole, methods_with_role
 from ....models.language.fields import FieldDeclaration, ParameterDescriptor
 from ....models.language.hints import annotated_names, type_hints
 from ....models.language.records import is_frozen_dataclass, is_named_tuple, record_fields
 from ....models.language.temporal import is_fairness_setting
-from ....models.semantics.shape import message_classes, methods_with_role
+from ....models.semantics.shape import message_classes
 from ... import ir
 from ..errors import make_error, suggest_name
 from .source import SourceIndex, place_of
@@ -205,7 +206,7 @@ class DeclarationCollector:
             bases = [base for base in lineage if name in vars(base)]
             for above, below in pairwise(bases):
                 kind, hidden = type(vars(above)[name]), type(vars(below)[name])
-                if hidden in (FunctionType, property) and kind is not hidden:
+                if hidden in (FunctionType, property) and kind is not hidden and not is_giving_way(vars(below)[name]):
                     details = {"owner": above.__name__, "name": name, "base": below.__name__, "actual": kind.__name__}
                     self._report("hidden-method", above, name, **details)
 

@@ -18,10 +18,9 @@ from ....models.language import (
     Protocol,
 )
 from ....models.language.arithmetic import names_in
-from ....models.language.decorators import MethodRole, method_role
+from ....models.language.decorators import MethodRole, method_role, methods_with_role
 from ....models.language.domains import Bound
 from ....models.language.protocol import source_class
-from ....models.semantics.shape import methods_with_role
 from ... import ir
 from ..errors import make_error, suggest_name, unsupported
 from .source import SourceIndex

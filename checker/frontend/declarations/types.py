@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import types
 import typing
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from enum import Enum
 from typing import Any
 
@@ -27,9 +27,13 @@ def origin_of(hint: Hint) -> object:
 
 
 class Annotations:
-    """A translator from annotations to IR types that caches record types."""
+    """A translator from annotations to IR types that caches record types.
 
-    def __init__(self) -> None:
+    `replaced` has the types of specifications that stand for types of the model.
+    """
+
+    def __init__(self, replaced: Mapping[type, Hint] = types.MappingProxyType({})) -> None:
+        self._replaced = replaced
         self._records: dict[type, ir.RecordT] = {}
         self._constants: dict[type, None] = {}
         self.processes: tuple[type[Process], ...] = ()
@@ -148,6 +152,8 @@ class Annotations:
         return ir.SeqT(known[0]) if Ellipsis in arguments else ir.TupleT(known)
 
     def _class(self, hint: type) -> ir.Type | None:
+        if hint in self._replaced:
+            return self._find(self._replaced[hint])
         if hint in (bool, int, types.NoneType):
             return {bool: ir.Bool(), int: ir.Int(), types.NoneType: ir.NoneT()}[hint]
         if issubclass(hint, Enum | Symbol) and hint is not Symbol:

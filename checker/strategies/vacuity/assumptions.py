@@ -12,10 +12,9 @@ from random import Random
 from typing import NamedTuple
 
 from ....models.language import ModelError, Protocol
-from ....models.language.decorators import MethodRole
+from ....models.language.decorators import MethodRole, methods_with_role
 from ....models.language.errors import place_of
 from ....models.semantics import Outcome, State, Step, System
-from ....models.semantics.shape import methods_with_role
 from ....models.semantics.walks import advance, candidate_steps
 from ....traces import Moment
 from ....traces.show import format_source_path

@@ -8,11 +8,10 @@ from functools import cached_property
 from typing import Any
 
 from ....models.language import ModelError, Protocol, Ref
-from ....models.language.decorators import MethodRole
+from ....models.language.decorators import MethodRole, methods_with_role
 from ....models.language.protocol import cluster_classes
 from ....models.semantics import StepFailed, System
 from ....models.semantics.retransmissions import with_retransmissions
-from ....models.semantics.shape import methods_with_role
 from ....traces import Trace, verify
 from ...core import SelfCheckFailed
 from .bounds import CostBounds

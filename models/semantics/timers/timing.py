@@ -10,6 +10,7 @@ from typing import Annotated, Any, NamedTuple, TypeVar
 
 from ...language import AtMost, Clocks, Process, Protocol, Range, Ref
 from ...language.arithmetic import evaluate_bound, names_in
+from ...language.decorators import REFINEMENT_PREFIX
 from ...language.domains import Bound
 from ...language.protocol import Extension
 
@@ -17,6 +18,8 @@ T = TypeVar("T")
 
 PREFIX = "_timing_"
 """The start of the names of generated fields and methods, which reports leave out."""
+
+_HIDDEN = (PREFIX, "_recorded_", REFINEMENT_PREFIX)
 
 FILE_PREFIX = "<timers-"
 
@@ -44,8 +47,8 @@ def is_generated_file(name: str) -> bool:
 
 
 def declared_only(fields: Mapping[str, T]) -> dict[str, T]:
-    """Return the fields that the model itself declares, without those of timers and of `RecordedClient`."""
-    return {name: value for name, value in fields.items() if not name.startswith((PREFIX, "_recorded_"))}
+    """Return the fields that the model itself declares, without those of timers, histories and refinements."""
+    return {name: value for name, value in fields.items() if not name.startswith(_HIDDEN)}
 
 
 class Durations(NamedTuple):

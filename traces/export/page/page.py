@@ -13,6 +13,7 @@ from ...data import TraceData
 from ...format import open_recording, write
 from ...naming import name_of
 from ..picture.diagram import draw_trace, read_diagram_css
+from ..picture.intervals import INTERVAL_STYLE, draw_intervals
 from ..text import format_trace_title
 from ..viewer_data import build_viewer_data
 from .document import embed_json, render_document
@@ -41,7 +42,7 @@ def render_trace_page(about: str, head: Sequence[Element], traces: Sequence[tupl
         return render_document(about, body, [])
     body[0].extend(build_viewer([trace for trace, _ in traces]))
     body.append(embed_json("traces", [_build_payload(*entry) for entry in traces]))
-    return render_document(about, body, ["viewer.js", "report.js"], read_diagram_css())
+    return render_document(about, body, ["viewer.js", "report.js"], read_diagram_css() + INTERVAL_STYLE)
 
 
 def build_viewer(traces: Sequence[TraceData]) -> list[Element]:
@@ -50,14 +51,22 @@ def build_viewer(traces: Sequence[TraceData]) -> list[Element]:
     columns = add(None, "div", class_="columns")
     _add_panel(columns)
     stage = add(columns, "section", class_="stage", id="stage", tabindex=0, aria_label="Diagram")
-    for number, drawn in enumerate(drawings):
-        add(stage, "figure", id=f"drawing-{number}").append(drawn)
+    for number, (trace, drawn) in enumerate(zip(traces, drawings, strict=True)):
+        figure = add(stage, "figure", id=f"drawing-{number}")
+        if trace.intervals:
+            figure.append(
+                _without_style(draw_intervals(trace.intervals, trace.conflict.positions if trace.conflict else ()))
+            )
+        figure.append(drawn)
     return [_build_header(), columns, add(None, "pre", id="printed")]
 
 
 def draw_embedded(trace: TraceData) -> Element:
     """Draw all steps, omitting the styles that the page provides."""
-    drawn = draw_trace(trace, range(1, trace.length + 1), STAGE_WIDTH)
+    return _without_style(draw_trace(trace, range(1, trace.length + 1), STAGE_WIDTH))
+
+
+def _without_style(drawn: Element) -> Element:
     drawn.remove(next(child for child in drawn if child.tag == "style"))
     return drawn
 

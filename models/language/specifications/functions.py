@@ -1,0 +1,216 @@
+"""Turn the methods of a specification into functions over an immutable state, which a property can call.
+
+The functions are ordinary Python, so the reference engine runs them and the front end translates them like any helper.
+"""
+
+from __future__ import annotations
+
+import ast
+import inspect
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import suppress
+from types import FunctionType, GenericAlias, NoneType
+from typing import Any
+
+from ..errors import JOINER, ModelError, Place, place_of
+from ..loops import prepare_loops
+from ..protocol import Protocol
+from .effects import Aliases, Effects, changes_arguments
+from .references import Lower, Lowered, References, variable_of
+from .scope import evaluate_hints, locate, read_definition, statements_at
+from .state import Specification, mutable_depth
+from .statements import StatePassing, sharing_error
+
+MODEL = f"model{JOINER}"
+"""The first parameter of a generated function. The model supplies parameters and domains."""
+
+
+class Draft:
+    """A function on its way to a generated one. `receivers` are its parameters that hold the specification.
+
+    Attributes:
+        effects: Those of the function and its callees.
+        writes: The places at which the function itself writes a field of its first receiver, each with that field.
+    """
+
+    def __init__(
+        self,
+        spec: Specification,
+        function: FunctionType,
+        definition: ast.FunctionDef,
+        receivers: tuple[str, ...],
+        lower: Lower,
+        model: str = MODEL,
+    ) -> None:
+        self._spec, self._function, self._receivers, self._model = spec, function, receivers, model
+        self.definition = definition
+        self.references = References(spec, function, receivers, model, lower)
+        definition.body = [self.references.visit(statement) for statement in definition.body]
+        self._owners = {variable_of(name, field): (name, field) for name in receivers for field in spec.fields}
+        depths = {variable: mutable_depth(spec.fields[field].hint) for variable, (_, field) in self._owners.items()}
+        self._aliases = Aliases(definition, {name: depth for name, depth in depths.items() if depth is not None})
+        first, file = next(iter(receivers), ""), function.__code__.co_filename
+        self._rewriter = StatePassing(spec, self.references, self._aliases, first, model, file)
+        assigned, changed = list(self._list_assignments()), list(self._list_changes())
+        self.writes = [(self._own_field(variable, node), node) for variable, node in (*assigned, *changed)]
+        own = Effects(*(frozenset(self._owners[variable][1] for variable, _ in found) for found in (assigned, changed)))
+        self.effects = self._rewriter.effects = own.join(self._rewriter.effects_of(definition))
+        self._reject_stale_aliases()
+
+    def _list_assignments(self) -> Iterator[tuple[str, ast.expr]]:
+        for statement in self.definition.body:
+            for node in ast.walk(statement):
+                if isinstance(node, ast.Name) and node.id in self._owners and not isinstance(node.ctx, ast.Load):
+                    yield node.id, node
+
+    def _list_changes(self) -> Iterator[tuple[str, ast.expr]]:
+        yield from self._aliases.list_changes()
+        for call, helper in self.references.helpers.items():
+            for argument in (*call.args, *(keyword.value for keyword in call.keywords)):
+                roots = sorted(self._aliases.roots_of(argument))
+                if roots and changes_arguments(read_definition(helper)):
+                    yield from ((root, argument) for root in roots)
+
+    def _own_field(self, variable: str, node: ast.expr) -> str:
+        receiver, field = self._owners[variable]
+        if receiver != self._receivers[0]:
+            raise self.references.error(node, f"{variable} is a field of another state", "only read it")
+        for inner in ast.walk(self.definition):
+            is_nested = isinstance(inner, ast.FunctionDef) and inner is not self.definition
+            if is_nested and isinstance(node, ast.Name) and node in ast.walk(inner):
+                raise self.references.error(node, f"a nested function writes {variable}", "make it a method")
+        return field
+
+    def _reject_stale_aliases(self) -> None:
+        """Reject a variable for a collection that is used after a helper has changed its own copy of it."""
+        names = [node for node in ast.walk(self.definition) if isinstance(node, ast.Name)]
+        for call, callee in self.references.callees.items():
+            assert isinstance(call, ast.Call)
+            stale = callee.effects.changed | (callee.effects.written & self.effects.changed)
+            for use in names:
+                binding = self._aliases.bindings.get(use.id)
+                if binding is None or use.id in self._owners or not isinstance(use.ctx, ast.Load):
+                    continue
+                for root in sorted(self._aliases.roots_of(use)):
+                    if self._owners[root][1] in stale and self._may_come_between(binding, call, use):
+                        raise sharing_error(self.references, use, root)
+
+    def _may_come_between(self, binding: ast.expr, call: ast.Call, use: ast.Name) -> bool:
+        if _start(binding) > _start(call):
+            return False
+        if _start(use) > _start(call):
+            return True
+        loops = [loop for loop in ast.walk(self.definition) if isinstance(loop, ast.For | ast.While)]
+        return any({call, use} <= set(ast.walk(loop)) and binding not in ast.walk(loop) for loop in loops)
+
+    def finish(self, name: str, hints: Mapping[str, Any], note: str = "", *, is_from_defaults: bool = False) -> Lowered:
+        """Compile the function. With `is_from_defaults`, its receiver is no parameter but starts as a new state."""
+        definition, rewriter, spec = self.definition, self._rewriter, self._spec
+        result = hints.get("return", NoneType)
+        rewriter.has_result, rewriter.note = result not in (None, NoneType), note
+        body = definition.body
+        if not self.effects.is_pure and (not rewriter.has_result or _admits_none(result)):
+            body = [*body, *statements_at("return", body[-1])] if not isinstance(body[-1], ast.Return) else body
+        start = self._list_first_statements(is_from_defaults)
+        definition.body = [*statements_at("\n".join(start), definition), *rewriter.rewrite_block(body)]
+        rewriter.pass_states(definition)
+        definition.name = name
+        self._declare_parameters(is_from_defaults)
+        annotations = {**hints, self._model: Protocol, **dict.fromkeys(self._receivers, spec.state_type)}
+        if is_from_defaults:
+            del annotations[self._receivers[0]]
+        if not self.effects.is_pure:
+            outcome = GenericAlias(tuple, (spec.state_type, result)) if rewriter.has_result else spec.state_type
+            annotations["return"] = outcome if is_from_defaults else outcome | None
+        function = spec.scope.derive(self._function, ast.fix_missing_locations(definition), annotations)
+        if note:
+            prepare_loops(function, ())  # the front end never sees this function, and a loop may rely on a guard
+        return Lowered(function, self.effects, rewriter.has_result)
+
+    def _list_first_statements(self, is_from_defaults: bool) -> Iterator[str]:
+        """Yield the statements that give the variables of the fields their values."""
+        spec = self._spec
+        for receiver, used in self.references.used.items():
+            is_first = receiver == self._receivers[0]
+            for position, (field, declared) in enumerate(spec.fields.items()):
+                if is_from_defaults:
+                    default = spec.write_value(declared.default, declared.hint, self._model)
+                    yield f"{variable_of(receiver, field)}: {spec.scope.name_of(declared.hint)} = {default}"
+                elif field in used or (is_first and field in self.effects.written):
+                    yield self._rewriter.declare(receiver, field, f"{receiver}[{position}]")
+
+    def _declare_parameters(self, is_from_defaults: bool) -> None:
+        """Add the model to the parameters. Annotations and defaults are attributes of the function instead."""
+        arguments = self.definition.args
+        if is_from_defaults:
+            arguments.args = [argument for argument in arguments.args if argument.arg != self._receivers[0]]
+        if self._model == MODEL:
+            (arguments.posonlyargs or arguments.args).insert(0, ast.copy_location(ast.arg(MODEL), self.definition))
+        for argument in ast.walk(arguments):
+            if isinstance(argument, ast.arg):
+                argument.annotation = None
+        arguments.defaults, arguments.kw_defaults = [], [None for _ in arguments.kwonlyargs]
+        self.definition.returns = None
+
+
+def _start(node: ast.expr) -> tuple[int, int]:
+    return node.lineno, node.col_offset
+
+
+def _admits_none(hint: Any) -> bool:
+    return NoneType in getattr(hint, "__args__", ())
+
+
+class PureFunctions:
+    """The generated functions of a specification, each made when it is first needed.
+
+    With `note`, a guard that fails only tells its place to that function, so that an explanation can say what an
+    action would have done.
+    """
+
+    def __init__(self, spec: Specification, note: Callable[[Place], None] | None = None) -> None:
+        self.spec = spec
+        self.note = spec.scope.name_of(note) if note else ""
+        self._lowered: dict[tuple[FunctionType, tuple[str, ...]], Lowered] = {}
+        self._running: list[FunctionType] = []
+
+    def lower_method(self, method: FunctionType, receivers: int = 1) -> Lowered:
+        """Return the generated function for a method, or for a function whose first parameters are receivers."""
+        return self.lower(method, method.__code__.co_varnames[:receivers])
+
+    def lower(self, function: FunctionType, receivers: tuple[str, ...], call: ast.Call | None = None) -> Lowered:
+        """Return the generated function. Raises: `ModelError`."""
+        if (function, receivers) in self._lowered:
+            return self._lowered[function, receivers]
+        if function in self._running:
+            place = locate(self._running[-1].__code__.co_filename, call) if call else place_of(function)
+            raise ModelError("recursion", f"{function.__name__} calls itself", place=place, instead="write a loop")
+        self._running.append(function)
+        try:
+            draft = Draft(self.spec, function, read_definition(function), receivers, self.lower)
+            lowered = draft.finish(self.name_for(function), self.hints_of(function), self.note)
+        finally:
+            self._running.pop()
+        self._lowered[function, receivers] = lowered
+        return lowered
+
+    def name_for(self, function: FunctionType) -> str:
+        """Return the name of a generated function. It differs from those of the model's own methods."""
+        return f"{self.spec.cls.__name__}{JOINER}{function.__name__}"
+
+    def hints_of(self, function: FunctionType) -> dict[str, Any]:
+        """Return the annotations of a function. An override inherits those that it omits."""
+        definitions = [vars(base).get(function.__name__) for base in reversed(self.spec.cls.__mro__)]
+        earlier = definitions[: definitions.index(function)] if function in definitions else []
+        hints: dict[str, Any] = {}
+        for inherited in earlier:
+            if isinstance(inherited, FunctionType):
+                with suppress(ModelError):  # the override may no longer need it
+                    hints |= evaluate_hints(inherited)
+        hints |= evaluate_hints(function)
+        if "return" not in hints:
+            what = f"the result of {function.__qualname__} has no annotation"
+            advice = f"write def {function.__name__}(...) -> bool, or -> None"
+            raise ModelError("missing-annotation", what, place=place_of(function), instead=advice)
+        own = (*inspect.signature(function, follow_wrapped=False).parameters, "return")
+        return {name: hint for name, hint in hints.items() if name in own}

@@ -1,0 +1,208 @@
+"""Lower a sequential object, a plain class with a method for each request, to functions for the search for an order."""
+
+from __future__ import annotations
+
+import ast
+import typing
+from collections.abc import Iterator
+from functools import cache, reduce
+from operator import or_
+from types import FunctionType, GenericAlias, NoneType, UnionType
+from typing import Any, ClassVar, NamedTuple
+
+from ..aliases import nested_code
+from ..decorators import MethodRole, methods_with_role
+from ..errors import ModelError, Place, place_of, place_of_attribute
+from ..fields import FieldDeclaration, ParameterDescriptor
+from ..hints import expand_aliases
+from ..process import Process
+from ..protocol import Protocol
+from ..records import is_frozen_dataclass
+from .functions import PureFunctions
+from .references import Lowered
+from .scope import GeneratedScope, evaluate_hints, locate, read_definition, visible_names
+from .state import Field, Specification, list_parts, without_bounds
+
+_EXAMPLE = "def get(self, m: Get) -> Found, where Get and Found are records"
+
+
+class Method(NamedTuple):
+    """An operation of the object, with the classes of its requests and the type of its answer."""
+
+    function: FunctionType
+    requests: tuple[type, ...]
+    answer: Any
+
+
+class SequentialObject:
+    """The operations of a class, and the types of all their requests and answers. Raises: `ModelError`."""
+
+    def __init__(self, cls: type) -> None:
+        self.cls = cls
+        if issubclass(cls, Protocol | Process) or any(methods_with_role(cls, role) for role in MethodRole):
+            what = f"{cls.__name__} is not a plain class"
+            advice = "write a class without a base class or decorated methods; to start with data, give fields defaults"
+            raise _error(what, place_of(cls), advice)
+        self.methods = list(self._list_methods())
+        if not self.methods:
+            raise _error(f"{cls.__name__} has no operation", place_of(cls), f"write a method such as {_EXAMPLE}")
+        self.request_type = reduce(or_, self._index_requests())
+        self.answer_type = self._unite_answers()
+
+    def _list_methods(self) -> Iterator[Method]:
+        members = {name: member for base in reversed(self.cls.__mro__) for name, member in vars(base).items()}
+        functions = [getattr(member, "fget", member) for member in members.values()]
+        codes = [function.__code__ for function in functions if isinstance(function, FunctionType)]
+        mentioned = {name for code in codes for inner in nested_code(code) for name in inner.co_names}
+        for name, function in members.items():
+            if name.startswith("_") or not isinstance(function, FunctionType):
+                continue
+            hints, parameters = self._inherited_hints(name), function.__code__.co_varnames[1:][:1]
+            requests = _list_members(hints.get(parameters[0])) if function.__code__.co_argcount == 2 else ()
+            if requests and all(map(is_frozen_dataclass, requests)) and "return" in hints:
+                yield Method(function, requests, hints["return"])
+            elif name not in mentioned:
+                what = f"{function.__qualname__} does not take one request and declare its answer"
+                raise _error(what, place_of(function), f"write {_EXAMPLE}; start the name of a helper with _")
+
+    def _inherited_hints(self, name: str) -> dict[str, Any]:
+        hints: dict[str, Any] = {}
+        for base in reversed(self.cls.__mro__):
+            if isinstance(vars(base).get(name), FunctionType):
+                hints |= evaluate_hints(vars(base)[name])
+        return hints
+
+    def _index_requests(self) -> dict[type, Method]:
+        index: dict[type, Method] = {}
+        for method in self.methods:
+            for request in method.requests:
+                if (other := index.setdefault(request, method)) is not method:
+                    what = f"{other.function.__name__} and {method.function.__name__} both take {request.__name__}"
+                    raise _error(what, place_of(method.function), "start the name of a helper with _")
+        return index
+
+    def _unite_answers(self) -> Any:
+        """Return the type of all answers other than None, or None if there are no others."""
+        kinds: dict[Any, Method] = {}
+        for method in self.methods:
+            if _is_unbounded(method.answer):
+                what = f"the answer of {method.function.__qualname__} is not a finite domain"
+                advice = 'bound it: Annotated[int, Range(0, "operations")], Annotated[list[Job], AtMost("operations")]'
+                raise _error(what, place_of(method.function), advice)
+            for kind in _list_members(method.answer):
+                if kind not in (None, NoneType):
+                    kinds.setdefault(kind, method)
+        plain = [method for kind, method in kinds.items() if not is_frozen_dataclass(kind)]
+        if plain and len(kinds) > 1:
+            other = next((method for method in kinds.values() if method is not plain[0]), plain[0])
+            what = f"{plain[0].function.__name__} and {other.function.__name__} have answers of different types"
+            advice = "put each answer in a record, such as Found(value) and Swapped(succeeded); None needs none"
+            raise _error(what, place_of(plain[0].function), advice)
+        return reduce(or_, kinds) if kinds else None
+
+
+@cache
+def read_object(cls: type) -> SequentialObject:
+    """Return the operations of a class. Raises: `ModelError`."""
+    return SequentialObject(cls)
+
+
+def _error(what: str, place: Place | None, advice: str) -> ModelError:
+    return ModelError("sequential-object", what, place=place, instead=advice)
+
+
+def _list_members(hint: Any) -> tuple[Any, ...]:
+    return typing.get_args(hint) if typing.get_origin(hint) in (typing.Union, UnionType) else (hint,)
+
+
+def _is_unbounded(hint: Any) -> bool:
+    """Return whether a type has a number or sequence without a bound. The front end checks the fields of records."""
+    if is_frozen_dataclass(hint):
+        return False
+    plain = without_bounds(hint)
+    is_sequence = typing.get_origin(plain) is list or Ellipsis in typing.get_args(plain)
+    if plain is hint and (is_sequence or plain in (int, str, float, bytes)):
+        return True
+    return any(map(_is_unbounded, list_parts(plain)))
+
+
+def _read_fields(cls: type) -> tuple[dict[str, Field], dict[str, str]]:
+    """Return the fields of an object with their first values, and the attributes that stand for parameters."""
+    try:
+        instance = cls()
+    except Exception as error:
+        what = f"{cls.__name__}() fails: {error}"
+        raise _error(what, place_of(cls), "give every field a default, and __init__ no arguments") from error
+    hints = {**dict(_list_hints_of_constructors(cls)), **evaluate_hints(cls)}
+    fields, parameters = {}, {}
+    for name, hint in hints.items():
+        default = vars(instance).get(name, getattr(cls, name, Field)) if hasattr(instance, "__dict__") else None
+        if isinstance(default, ParameterDescriptor):
+            parameters[name] = default.name
+        elif default is Field:
+            raise _error(f"{cls.__name__}.{name} has no default", place_of(cls), f"write {name}: ... = its first value")
+        elif ClassVar not in (hint, typing.get_origin(hint)) and typing.Final not in (hint, typing.get_origin(hint)):
+            value = getattr(instance, name)
+            fields[name] = Field(hint, value.default if isinstance(value, FieldDeclaration) else value)
+    for name in getattr(instance, "__dict__", {}).keys() - hints.keys():
+        place = place_of_attribute(cls, "__init__")
+        raise _error(f"{cls.__name__}.{name} has no annotation", place, f"write self.{name}: its type = ...")
+    if not fields:
+        raise _error(f"{cls.__name__} has no fields", place_of(cls), "annotate its state: value: Value | None = None")
+    return fields, parameters
+
+
+def _list_hints_of_constructors(cls: type) -> Iterator[tuple[str, Any]]:
+    """Yield the fields that an `__init__` annotates, as in `self.value: Value | None = None`."""
+    for base in reversed(cls.__mro__):
+        constructor = vars(base).get("__init__")
+        if not isinstance(constructor, FunctionType) or constructor.__code__.co_filename == "<string>":
+            continue
+        for node in ast.walk(read_definition(constructor)):
+            if isinstance(node, ast.AnnAssign) and isinstance(node.target, ast.Attribute):
+                try:
+                    yield (
+                        node.target.attr,
+                        expand_aliases(eval(ast.unparse(node.annotation), visible_names(constructor))),
+                    )
+                except NameError as error:
+                    place = locate(constructor.__code__.co_filename, node.annotation)
+                    raise _error(f"{error.name} is not defined yet", place, "define it above the protocol") from error
+
+
+def define_object_methods(cls: type, operation_class: type) -> tuple[FunctionType, FunctionType, FunctionType]:
+    """Define the protocol's methods `_recorded_start`, `_recorded_perform` and `_recorded_only_reads`.
+
+    The second returns the next state of the object with the answer, or None if the operation must wait.
+    """
+    target, (fields, parameters) = read_object(cls), _read_fields(cls)
+    scope = GeneratedScope(operation_class.__module__)
+    spec = Specification(cls, fields, parameters, lambda name, model: f"{model}.{name}", {}, scope)
+    functions, state = PureFunctions(spec), spec.state_type
+    answer = evaluate_hints(operation_class)["answer"]
+    lines = ["def _recorded_perform(self, state, operation):", "request = operation.request"]
+    reads = []
+    requests = [(request, method) for method in target.methods for request in method.requests]
+    for number, (request, method) in enumerate(sorted(requests, key=lambda pair: -len(pair[0].__mro__))):
+        lowered = functions.lower_method(method.function)
+        lines.append(f"if isinstance(request, {scope.name_of(request)}):")
+        call = f"{scope.name_of(lowered.function)}(self, state, request)"
+        lines += (f"    {line}" for line in _write_outcome(lowered, call, f"outcome{number}"))
+        reads.append(
+            f"if isinstance(operation.request, {scope.name_of(request)}): return {not lowered.effects.written}"
+        )
+    outcome = GenericAlias(tuple, (state, answer)) | None
+    perform = scope.define(
+        "\n    ".join([*lines, "return None"]), state=state, operation=operation_class, returns=outcome
+    )
+    lines = ["def _recorded_only_reads(self, operation):", *reads, "return False"]
+    only_reads = scope.define("\n    ".join(lines), operation=operation_class, returns=bool)
+    start = scope.define(f"def _recorded_start(self): return {spec.write_defaults('self')}", returns=state)
+    return start, perform, only_reads
+
+
+def _write_outcome(lowered: Lowered, call: str, variable: str) -> list[str]:
+    if lowered.effects.is_pure:
+        return [f"return state, {call}"] if lowered.has_result else [call, "return state, None"]
+    outcome = f"{variable}[0], {variable}[1]" if lowered.has_result else f"{variable}, None"
+    return [f"{variable} = {call}", f"if {variable} is None: return None", f"return {outcome}"]
