@@ -1,13 +1,16 @@
 """Consistency as an order of the recorded operations in which the sequential object gives the same answers.
 
 The search is that of Wing and Gong, "Testing and Verifying Concurrent Objects", 1993. It places one operation after
-another, and goes back at a wrong answer. It remembers its latest dead ends, as in Lowe, "Testing for Linearizability",
-2017. The properties differ only in the operations that must come first.
+another, and goes back at a wrong answer. The properties differ only in the operations that must come first.
+
+It looks only for the *best* order: the one with the fewest pending operations, and among those the first by kind and
+position. So it may skip a choice whenever each order that continues it could be changed to a better one.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 from enum import Enum
 from typing import TYPE_CHECKING, Any
 
@@ -16,6 +19,7 @@ from ..models.language.aliases import PROPERTY_ADAPTERS
 from ..models.language.errors import place_of
 from ..models.language.inheritance import objects_to
 from . import consistency
+from .clients import Count
 from .recording import ClientHistory, sequential_object
 
 if TYPE_CHECKING:
@@ -25,7 +29,8 @@ else:
 
 MAX_ATTEMPTS = 10_000_000
 
-MAX_DEAD_ENDS = 64
+READ, WRITE, PENDING, USELESS = range(4)
+"""The kinds of operation, in the order in which they are tried. The last kind can neither take effect nor be wrong."""
 
 
 class Order(Enum):
@@ -51,19 +56,6 @@ def expires_before(p: History, order: Order, earlier: Any, later: Any) -> bool:
     return order is Order.STRICT and p._recorded_timeouts.get(earlier.begun // 2, later.begun) < later.begun
 
 
-def _list_candidates(p: History) -> list[int]:
-    """Return the positions of the operations that may be placed: first the reads, and last the pending ones."""
-    past = p.past
-    reads = [at for at, old in enumerate(past) if old.ended is not None and p._recorded_only_reads(old)]
-    writes = [at for at, old in enumerate(past) if old.ended is not None and not p._recorded_only_reads(old)]
-    pending = [
-        at
-        for at, old in enumerate(past)
-        if old.ended is None and at not in p._recorded_failures and not p._recorded_only_reads(old)
-    ]
-    return reads + writes + pending
-
-
 def first_state(p: History) -> Any:
     """Return the state of the object after the operations that `@initial` has completed."""
     state = p._recorded_start()
@@ -72,6 +64,67 @@ def first_state(p: History) -> Any:
         assert outcome is not None, "the object makes an operation of @initial wait"
         state = outcome[0]
     return state
+
+
+def _kind_of(p: History, operation: Any) -> int:
+    if operation.ended is not None:
+        return READ if p._recorded_only_reads(operation) else WRITE
+    if p._recorded_only_reads(operation) or operation.begun // 2 in p._recorded_failures:
+        return USELESS
+    return PENDING
+
+
+def _explain(p: History, state: Any, operation: Any) -> Any:
+    """Return the state after an operation, or None if it must wait or has got another answer."""
+    outcome = p._recorded_perform(state, operation)
+    if outcome is None or (operation.ended is not None and outcome[1] != p._recorded_answer(operation)):
+        return None
+    return outcome[0]
+
+
+def _may_come_next(p: History, order: Order, placed: frozenset[Count], operation: Any) -> bool:
+    return not any(
+        expires_before(p, order, operation, other)
+        if other.begun // 2 in placed
+        else must_precede(order, other, operation)
+        for other in p.past
+    )
+
+
+def _can_wait(p: History, order: Order, operation: Any) -> bool:
+    """Return whether an operation may take effect at any later time, or never."""
+    position = operation.begun // 2
+    is_limited = position in p._recorded_failures or (order is Order.STRICT and position in p._recorded_timeouts)
+    return operation.ended is None and not is_limited
+
+
+def _has_earlier_twin(p: History, order: Order, placed: frozenset[Count], operation: Any) -> bool:
+    """Return whether a pending operation could change places with an earlier one that has the same request."""
+    return _can_wait(p, order, operation) and any(
+        other.begun < operation.begun
+        and other.begun // 2 not in placed
+        and _can_wait(p, order, other)
+        and replace(other, client=operation.client, begun=operation.begun) == operation
+        and _may_come_next(p, order, placed, other)
+        for other in p.past
+    )
+
+
+def _has_better_order(p: History, order: Order, start: Any, first: Any, second: Any, end: Any) -> bool:
+    """Return whether two operations lead from `start` to `end` without the first, or in a better order."""
+    is_swappable = (_kind_of(p, second), second.begun) < (_kind_of(p, first), first.begun)
+    is_swappable = is_swappable and not (must_precede(order, first, second) or expires_before(p, order, first, second))
+    if not is_swappable and first.ended is not None:
+        return False
+    middle = _explain(p, start, second)
+    if middle is None:
+        return False
+    return (first.ended is None and middle == end) or (is_swappable and _explain(p, middle, first) == end)
+
+
+def _is_final_choice(p: History, order: Order, operation: Any) -> bool:
+    """Return whether an operation that fits can come next in any order. A read can, unless that ends a time-out."""
+    return _kind_of(p, operation) == READ and not any(expires_before(p, order, other, operation) for other in p.past)
 
 
 def has_order(p: History, order: Order) -> bool:
@@ -83,33 +136,39 @@ def has_order(p: History, order: Order) -> bool:
     start = first_state(p)
     states = [start for _ in past]
     chosen = [0 for _ in past]
-    is_placed = [False for _ in past]
-    depth, cursor = 0, 0
+    placed: frozenset[Count] = frozenset()
+    depth, kind, position = 0, READ, 0
     for _ in range(MAX_ATTEMPTS):
-        if cursor == len(past):
+        if position == len(past):
+            kind, position = kind + 1, 0
+        if kind == USELESS:
             if depth == 0:
                 return False
             depth -= 1
-            cursor = chosen[depth]
-            is_placed[cursor] = False
-            unexplained += past[cursor].ended is not None
-        elif not is_placed[cursor] and cursor not in p._recorded_failures:
-            operation = past[cursor]
-            if not any(
-                expires_before(p, order, operation, other) if is_placed[at] else must_precede(order, other, operation)
-                for at, other in enumerate(past)
-            ):
-                outcome = p._recorded_perform(states[depth], operation)
-                if outcome is not None and (operation.ended is None or outcome[1] == p._recorded_answer(operation)):
-                    unexplained -= operation.ended is not None
-                    if unexplained == 0:
-                        return True
-                    is_placed[cursor], chosen[depth] = True, cursor
+            position = chosen[depth]
+            placed -= {position}
+            kind = _kind_of(p, past[position])
+            unexplained += kind != PENDING
+            if _is_final_choice(p, order, past[position]):
+                kind, position = USELESS, -1
+        elif position not in placed and _kind_of(p, past[position]) == kind:
+            operation, state = past[position], states[depth]
+            is_open = _may_come_next(p, order, placed, operation) and not _has_earlier_twin(p, order, placed, operation)
+            after = _explain(p, state, operation) if is_open else None
+            if after is not None and not (kind == PENDING and after == state):
+                if unexplained == 1 and kind != PENDING:
+                    return True
+                if depth == 0 or not _has_better_order(
+                    p, order, states[depth - 1], past[chosen[depth - 1]], operation, after
+                ):
+                    unexplained -= kind != PENDING
+                    placed |= {position}
+                    chosen[depth] = position
                     depth += 1
-                    states[depth] = outcome[0]
-                    cursor = -1
-        cursor += 1
-    raise ValueError("the history is too long to search for an order")
+                    states[depth] = after
+                    kind, position = READ, -1
+        position += 1
+    raise ValueError("the history is too long to search for an order; lower the parameter operations")
 
 
 def _answer_follows_answer(p: History) -> bool:

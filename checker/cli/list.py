@@ -28,7 +28,7 @@ def command(part: str, mutants: bool, verbose: bool, style: str) -> None:
     With PART, list only the models whose name contains it.
     """
     # Programs check each model of the JSON list, so it omits those that need --node.
-    everything = bundled.mutants() if mutants else bundled.everything(external=style != "json")
+    everything = bundled.mutants() if mutants else bundled.everything(external=style != "json", refinements=True)
     models = [model for model in everything if bundled.canonical(part) in bundled.canonical(model.name)]
     if style == "json":
         print_stdout(json.dumps([_data(model) for model in models], indent=2))

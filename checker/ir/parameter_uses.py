@@ -16,7 +16,6 @@ from typing import NamedTuple
 
 from ...models.language import Bag, Byzantine, Fifo
 from ...models.language.arithmetic import names_in, rises_with
-from ...models.language.decorators import REFINEMENT_PREFIX
 from ...models.language.parameters import Derived
 from .expressions import (
     Arithmetic,
@@ -226,17 +225,16 @@ class _CodeUses:
         for field in (*program.shared, *(field for process in program.processes for field in process.fields)):
             yield from self._with_callees(_summarise([field.default]), field.name, Use.VALUE)
         properties = (*program.properties, *program.temporal)
-        mappings = [name for name in program.histories if name.rpartition(".")[2].startswith(REFINEMENT_PREFIX)]
         predicates = [name for declared in properties for name in (declared.function, declared.witness) if name]
         roles = {
             Use.VALUE: [
                 *program.steps,
-                *(name for name in program.histories if name not in mappings),
+                *(name for name in program.histories if name not in program.mappings),
                 *(condition.function for condition in program.fault_conditions),
             ],
             Use.CONSTRAINT: program.constraints,
             Use.ASSUMPTION: [assumption.function for assumption in program.assumptions],
-            Use.PROPERTY: [*predicates, *mappings],
+            Use.PROPERTY: [*predicates, *program.mappings],
             Use.FITS: program.rules,
         }
         for role, names in roles.items():

@@ -6,6 +6,7 @@ from collections.abc import Callable, Mapping
 from types import FunctionType
 
 from ...models.language import Bag, Fifo, MessageSet, Place, Process, Protocol
+from ...models.language.decorators import REFINEMENT_PREFIX
 from ...models.language.faults import Fault
 from ...models.language.fields import StorageClass
 from ...models.language.orders import Reordering
@@ -199,6 +200,11 @@ class Program(Node):
     def steps(self) -> tuple[str, ...]:
         """The names of the functions that take a step or choose an initial state."""
         return (*self.initial, *self.actions, *(name for process in self.processes for name in process.steps))
+
+    @property
+    def mappings(self) -> tuple[str, ...]:
+        """The history methods of refinements. Each decides only its own property, and ignores a stuttering step."""
+        return tuple(name for name in self.histories if name.rpartition(".")[2].startswith(REFINEMENT_PREFIX))
 
     @property
     def properties(self) -> tuple[Property, ...]:

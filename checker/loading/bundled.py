@@ -19,13 +19,16 @@ from ...models.language.proofs import is_proof_class
 
 T = TypeVar("T")
 
-FAMILIES = ("byzantine", "paxos", "raft", "registers", "viewstamped", "zab", "classic")
+REFINEMENTS = "refinements"
+"""The family of the protocols with a refinement mapping. Its members leave their short names to the originals."""
+
+FAMILIES = (REFINEMENTS, "byzantine", "paxos", "raft", "registers", "viewstamped", "zab", "classic")
 """The packages of related models."""
 
-EXTENSION_PREFIXES = ("raft.", "zab.")
+EXTENSION_PREFIXES = ("raft.", "zab.", f"{REFINEMENTS}.")
 """Families whose members extend one protocol and are listed with its name as a prefix."""
 
-LATER_NAMES = ("lease_lock", "timed_lease")
+LATER_NAMES = ("committed_log", "lease_lock", "timed_lease")
 """The names that `module:Class` may have used for a module of the user before they were bundled."""
 
 MUTANT_PREFIX = "mutant:"
@@ -96,9 +99,14 @@ def default_protocol(module: ModuleType) -> type[Protocol] | None:
     return chosen[0] if chosen else None
 
 
-def everything(*, external: bool = False) -> Iterator[BundledModel]:
-    """Import and yield every bundled model, with the classic examples last. `external` adds those that need a node."""
+def everything(*, external: bool = False, refinements: bool = False) -> Iterator[BundledModel]:
+    """Import and yield the bundled models, with the classic examples last.
+
+    `external` adds those that need a node, and `refinements` those that only add a refinement mapping to another.
+    """
     for module, name in sorted(_listed_names().items(), key=_listing_order):
+        if name.startswith(f"{REFINEMENTS}.") and not refinements:
+            continue
         models = _models_in(importlib.import_module(module), name)
         yield from (bundled for bundled in models if external or not is_external(bundled.model))
 

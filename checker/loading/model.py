@@ -209,7 +209,7 @@ def _find_class(module: ModuleType, where: str, class_name: str, kind: ClassKind
 
 
 def _unknown_model_error(name: str) -> ModelError:
-    known = [m.name for m in (*bundled.everything(external=True), *bundled.mutants())]
+    known = [m.name for m in (*bundled.everything(external=True, refinements=True), *bundled.mutants())]
     advice = did_you_mean(name, known, "run quorate list to see the bundled models, or give a file")
     return ModelError("unknown-model", f"there is no model {name}", instead=advice)
 

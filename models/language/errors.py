@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import inspect
 import linecache
+import re
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
@@ -61,6 +62,11 @@ def suggest_names(name: str, known: list[str]) -> str:
     return "choose one of " + ", ".join(known) if known else "there is none to choose from"
 
 
+def as_written(text: str) -> str:
+    """Return a text with its generated names as the user wrote them: `self·log` as `self.log`, `Local·3` as `Local`."""
+    return re.sub(rf"{JOINER}\d+", "", text).replace(JOINER, ".")
+
+
 class ModelError(Exception):
     """An error in a model or in the options of a check, as opposed to an internal error.
 
@@ -77,7 +83,7 @@ class ModelError(Exception):
         because: str = "",
         instead: str = "",
     ) -> None:
-        what, because, instead = (text.replace(JOINER, ".") for text in (what, because, instead))
+        what, because, instead = (as_written(text) for text in (what, because, instead))
         super().__init__(what)
         self.code = code
         self.what = what

@@ -79,7 +79,7 @@ class ModelFacts(NamedTuple):
                 raise ModelError("heard-limit", what, place=place, because=because, instead=f"make {name} {wanted}")
 
 
-_TRANSLATED = ("byzantine", "epaxos", "kafka", "fsync", "lease_lock", "timed_lease")
+_TRANSLATED = ("byzantine", "epaxos", "kafka", "fsync", "refinements", "lease_lock", "timed_lease")
 """The bundled modules that have facts other than the defaults. A test compares the others with their IR."""
 
 _KNOWN: WeakKeyDictionary[type[Protocol], ModelFacts] = WeakKeyDictionary()

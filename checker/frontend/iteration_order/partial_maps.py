@@ -23,7 +23,7 @@ def may_lack_keys(program: ir.Program, function: str, table: ir.Expr) -> bool:
         return False
     flow = _flow_of(program)
     sources = BreadthFirst([Value(function, table)], lambda value: _list_sources(flow, value))
-    return any(_is_partial(source.expr) for source in sources)
+    return any(_is_partial(program, source.expr) for source in sources)
 
 
 def _is_stored(table: ir.Expr) -> bool:
@@ -51,7 +51,7 @@ def _holds_map(type_: ir.Type) -> bool:
     return isinstance(type_, ir.MapT) or any(map(_holds_map, ir.parts(type_)))
 
 
-def _is_partial(node: ir.Node) -> bool:
+def _is_partial(program: ir.Program, node: ir.Node) -> bool:
     if not isinstance(node, ir.MakeMap | ir.MapOf | ir.Literal) or type(node.type) is not ir.MapT:
         return False
     match node:
@@ -59,6 +59,13 @@ def _is_partial(node: ir.Node) -> bool:
             return any(member not in table for member in members)
         case ir.MapOf(key=ir.Local(name=key), generators=[ir.Generator(conditions=[]) as clause]):
             return key != clause.target.name or not _lists_all(strip(clause.iterable), node.type.key)
+        case ir.MapOf(
+            key=ir.Identity(owner=ir.Local(name=process)),
+            generators=[ir.Generator(conditions=[], iterable=ir.Processes(clusters=listed)) as clause],
+            type=ir.MapT(key=ir.RefT(cls=cls)),
+        ):
+            needed = [cluster.name for cluster in program.clusters if issubclass(cluster.process.classes[0], cls)]
+            return process != clause.target.name or not set(needed) <= set(listed)
     return True
 
 
@@ -71,7 +78,7 @@ def _has_partial_maps(program: ir.Program) -> bool:
     """Return whether a program uses such a map for anything but an update."""
     nodes = list(ir.walk(*program.functions.values()))
     updates = {id(node.entries) for node in nodes if isinstance(node, ir.MapUpdate)}
-    return any(_is_partial(node) and id(node) not in updates for node in nodes)
+    return any(_is_partial(program, node) and id(node) not in updates for node in nodes)
 
 
 @once_per_check

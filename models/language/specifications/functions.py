@@ -9,6 +9,7 @@ import ast
 import inspect
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
+from itertools import takewhile
 from types import FunctionType, GenericAlias, NoneType
 from typing import Any
 
@@ -17,9 +18,9 @@ from ..loops import prepare_loops
 from ..protocol import Protocol
 from .effects import Aliases, Effects, changes_arguments
 from .references import Lower, Lowered, References, variable_of
-from .scope import evaluate_hints, locate, read_definition, statements_at
-from .state import Specification, mutable_depth
-from .statements import StatePassing, sharing_error
+from .scope import evaluate_hints, expression_at, locate, read_definition, statements_at
+from .state import Specification, is_collection, mutable_depth
+from .statements import Block, StatePassing, sharing_error
 
 MODEL = f"model{JOINER}"
 """The first parameter of a generated function. The model supplies parameters and domains."""
@@ -111,9 +112,11 @@ class Draft:
         body = definition.body
         if not self.effects.is_pure and (not rewriter.has_result or _admits_none(result)):
             body = [*body, *statements_at("return", body[-1])] if not isinstance(body[-1], ast.Return) else body
-        start = self._list_first_statements(is_from_defaults)
-        definition.body = [*statements_at("\n".join(start), definition), *rewriter.rewrite_block(body)]
-        rewriter.pass_states(definition)
+        if is_from_defaults:
+            definition.body = [*self._declare_defaults(), *rewriter.rewrite_block(body)]
+            rewriter.pass_states(definition.body)
+        else:
+            definition.body = self._rewrite_method(body)
         definition.name = name
         self._declare_parameters(is_from_defaults)
         annotations = {**hints, self._model: Protocol, **dict.fromkeys(self._receivers, spec.state_type)}
@@ -127,17 +130,38 @@ class Draft:
             prepare_loops(function, ())  # the front end never sees this function, and a loop may rely on a guard
         return Lowered(function, self.effects, rewriter.has_result)
 
-    def _list_first_statements(self, is_from_defaults: bool) -> Iterator[str]:
-        """Yield the statements that give the variables of the fields their values."""
-        spec = self._spec
+    def _declare_defaults(self) -> Block:
+        """Return the statements that give a field its default, unless the first use of it is an assignment."""
+        spec, statements = self._spec, list[ast.stmt]()
+        for field, declared in spec.fields.items():
+            variable = variable_of(self._receivers[0], field)
+            if not _is_assigned_first(self.definition.body, variable, self._receivers[0]):
+                default = spec.write_value(declared.default, declared.hint, self._model)
+                text = f"{variable}: {spec.scope.name_of(declared.hint)} = {default}"
+                statements += statements_at(text, self.definition)
+        return statements
+
+    def _rewrite_method(self, body: Block) -> Block:
+        """Return the body with a variable for each field that it uses.
+
+        A collection gets its variable only after the first guards. Most calls end there, and so never copy it.
+        """
+        rewriter, spec = self._rewriter, self._spec
+        count = len(list(takewhile(rewriter.is_plain_guard, body)))
+        early, late, positions = list[str](), list[str](), dict[str, str]()
         for receiver, used in self.references.used.items():
-            is_first = receiver == self._receivers[0]
             for position, (field, declared) in enumerate(spec.fields.items()):
-                if is_from_defaults:
-                    default = spec.write_value(declared.default, declared.hint, self._model)
-                    yield f"{variable_of(receiver, field)}: {spec.scope.name_of(declared.hint)} = {default}"
-                elif field in used or (is_first and field in self.effects.written):
-                    yield self._rewriter.declare(receiver, field, f"{receiver}[{position}]")
+                value, is_written = f"{receiver}[{position}]", field in self.effects.written
+                if receiver == self._receivers[0] and is_written and is_collection(declared.hint):
+                    positions[variable_of(receiver, field)] = value
+                    late.append(rewriter.declare(receiver, field, value))
+                elif field in used or (receiver == self._receivers[0] and is_written):
+                    early.append(rewriter.declare(receiver, field, value))
+        guards = [_Substitution(positions).visit(guard) for guard in rewriter.rewrite_block(body[:count])]
+        rest = rewriter.rewrite_block(body[count:])
+        rewriter.pass_states(rest)
+        early_block, late_block = (statements_at("\n".join(lines), self.definition) for lines in (early, late))
+        return [*early_block, *guards, *late_block, *rest]
 
     def _declare_parameters(self, is_from_defaults: bool) -> None:
         """Add the model to the parameters. Annotations and defaults are attributes of the function instead."""
@@ -151,6 +175,24 @@ class Draft:
                 argument.annotation = None
         arguments.defaults, arguments.kw_defaults = [], [None for _ in arguments.kwonlyargs]
         self.definition.returns = None
+
+
+class _Substitution(ast.NodeTransformer):
+    def __init__(self, expressions: Mapping[str, str]) -> None:
+        self._expressions = expressions
+
+    def visit_Name(self, node: ast.Name) -> ast.expr:
+        return expression_at(self._expressions[node.id], node) if node.id in self._expressions else node
+
+
+def _is_assigned_first(body: Block, variable: str, receiver: str) -> bool:
+    """Return whether a block assigns a variable before anything can read it, be it through the receiver or a return."""
+    for statement in body:
+        nodes = list(ast.walk(statement))
+        uses = [node for node in nodes if isinstance(node, ast.Name) and node.id in (variable, receiver)]
+        if uses or any(isinstance(node, ast.Return) for node in nodes):
+            return isinstance(statement, ast.Assign) and uses == statement.targets
+    return False
 
 
 def _start(node: ast.expr) -> tuple[int, int]:

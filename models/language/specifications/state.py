@@ -177,6 +177,11 @@ def without_bounds(hint: Any) -> Any:
     return typing.get_args(hint)[0] if typing.get_origin(hint) is Annotated else hint
 
 
+def is_collection(hint: Any) -> bool:
+    """Return whether a type is a sequence, set or map, and so has no union for a guard to narrow."""
+    return typing.get_origin(without_bounds(hint)) in (*_MUTABLE, tuple, frozenset)
+
+
 def list_parts(hint: Any) -> list[Any]:
     """Return the types of the values that a value of this type directly contains."""
     if is_record_like(hint):

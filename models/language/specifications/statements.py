@@ -78,6 +78,18 @@ class StatePassing:
             value = self._spec.write_copy(field, value)
         return f"{variable_of(receiver, field)}: {self._spec.scope.name_of(self._spec.fields[field].hint)} = {value}"
 
+    def is_plain_guard(self, node: ast.stmt) -> bool:
+        """Return whether a statement is a docstring, or a `require` whose condition changes nothing."""
+        match node:
+            case ast.Expr(value=ast.Constant()):
+                return True
+            case ast.Expr(value=ast.Call(args=[condition]) as call) if self._references.special.get(call) is require:
+                parts = set(ast.walk(condition))
+                is_changing = any(changed in parts for _, changed in self._aliases.list_changes())
+                is_opaque = any(isinstance(part, ast.NamedExpr) or part in self._references.helpers for part in parts)
+                return self.effects_of(condition).is_pure and not is_changing and not is_opaque
+        return False
+
     def rewrite_block(self, block: Sequence[ast.stmt]) -> Block:
         """Return the statements that replace a block."""
         rewritten: Block = []
@@ -268,9 +280,9 @@ class StatePassing:
         names = {part.id for part in ast.walk(node) if isinstance(part, ast.Name)}
         return self._receiver in names or any(self._fields.get(name) in fields for name in names)
 
-    def pass_states(self, definition: ast.FunctionDef) -> None:
+    def pass_states(self, block: Block) -> None:
         """Give each generated function the current state in the place of the receiver."""
-        for call in ast.walk(definition):
+        for call in ast.walk(ast.Module(block, [])):
             if isinstance(call, ast.Call) and call in self._references.callees:
                 for parent, operand in list(_list_operands(call)):
                     if _is_name(operand, self._receiver):

@@ -11,7 +11,7 @@ from ..kernel.frame import InlineFrame, MutableLocal
 from ..kernel.values import Flat, LazyEntries, ProcessPointer, StatePointer, Value, widen
 from ..operations.access import at_memory, is_large, make_temporary, store_value
 from ..operations.coerce import get_item, materialise
-from ..operations.entries import MapVariable
+from ..operations.entries import MapVariable, make_entries
 from ..operations.snapshot import snapshot, snapshot_cell
 from ..operations.types import local_rep
 
@@ -32,6 +32,8 @@ def assign_target(f: InlineFrame, target: ir.Target, value: Value) -> None:
     elif target.name in f.reassigned:
         _assign_variable(f, target, value)
     else:
+        if isinstance(value, LazyEntries) and f.context.reps.of_type(value.type) is None:
+            value = make_entries(f, target.type, value.put)  # an annotation may bound the sequences in the map
         f.locals[target.name] = snapshot(f, value)
 
 

@@ -62,6 +62,9 @@ def _compound(context: Context, type_: ir.Type) -> Rep | None:
         case ir.SeqT(item=item):
             inner = rep_of(context, item)
             return inner and ArrayRep(inner, DEFAULT_SEQUENCE_CAPACITY)
+        case ir.MapT(key=key, value=value) if type(type_) is ir.MapT:
+            table, inner = context.reps.of_type(ir.MapT(key, ir.Bool())), rep_of(context, value)
+            return table.of(inner) if isinstance(table, MapRep) and inner else None
         case ir.SetT(item=item):
             inner = rep_of(context, item)
             return set_of(context, inner) if inner else None

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 
 from ......models.semantics.domains import NamedDomain
@@ -10,6 +11,7 @@ from ..... import ir
 from .....ir.cuts import CutStep
 from ...layout.reps import Rep, Scalar
 from ...step_notes import POINT_MASK
+from ..errors import NotNative
 from ..kernel.cells import Cell, add, call, compare
 from ..kernel.context import Context
 from ..kernel.frame import Kernel
@@ -227,9 +229,18 @@ def _check_outbox(kernel: Kernel) -> None:
 
 def lower_history(context: Context) -> StepKernel:
     """Generate `history(m)`, which updates the ghost fields."""
+    if context.program.mappings:
+        with suppress(NotNative):  # some expressions need the constants of an unrolled loop
+            return _lower_history(context, rolls_mappings=True)
+    return _lower_history(context, rolls_mappings=False)
+
+
+def _lower_history(context: Context, *, rolls_mappings: bool) -> StepKernel:
+    """Like those of a property, the loops of a refinement would dominate the time to compile if they were unrolled."""
     kernel = _probed_kernel(context, "history")
     before, after = Flat(StatePointer(), (0,)), Flat(StatePointer(), (context.after,))
     for function in context.program.histories:
+        kernel.compact |= rolls_mappings and function in context.program.mappings
         lower_function(kernel, function, after, [before])
     _check_fields(kernel, "", context.system.shape.fields, context.after + context.layout.shared)
     kernel.writer.stop_unless(0, DONE)

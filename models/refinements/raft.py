@@ -1,0 +1,39 @@
+"""Raft refines a committed log."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ..language import Map, Ref, only, refines
+from ..raft import Entry, Raft, Server
+from .committed_log import CommittedLog
+
+
+class RefinedRaft(Raft):
+    """Raft, with the entries that were first committed at each index as the abstract log."""
+
+    # The log comes from a ghost, but `known` ties it to the logs of the servers. Only a crash restarts one.
+    @refines(CommittedLog, Node=Ref[Server], Command=Entry, from_ghosts=["log"], unused=["restart"])
+    def is_one_log(self, spec: Any) -> None:
+        """The servers commit prefixes of one log that only grows."""
+        spec.log = self.first_committed()
+        spec.known = Map({server.id: server.log[: server.commit] for server in self.servers})
+
+    @is_one_log.steps
+    def log_steps(self, after: RefinedRaft, spec: Any) -> None:
+        """Append the entries that a step commits for the first time, and then let its server know them."""
+        if len(after.committed) > len(self.committed):
+            for entry in after.first_committed()[len(spec.log) :]:
+                spec.append(entry)
+        server = only((new.id for new in after.servers if new.commit != self.servers[new.id].commit), default=None)
+        if server is None:
+            return
+        if after.servers[server].commit == 0:
+            spec.restart(server)
+        else:
+            spec.learn(server, after.servers[server].commit)
+
+    def first_committed(self) -> tuple[Entry, ...]:
+        """Return the entries in the history variable `committed`, in the order of their indices."""
+        indices = range(1, len(self.committed) + 1)
+        return tuple(only(first.entry for first in self.committed if first.index == index) for index in indices)
