@@ -42,6 +42,10 @@ def list_others(coverage: Coverage) -> list[str]:
         if not any(is_within(parameters, other) for other in wider):
             states = pluralise(search.distinct_states, "state") + _name_level(search.network_level, coverage)
             lines.append(f"{format_searched(parameters, coverage)}: {states}")
+    if monitored := coverage.any_operations:
+        states = pluralise(monitored.distinct_states, "state") + _name_level(monitored.network_level, coverage)
+        bounds = format_searched({**seen, **monitored.changed, "operations": ANY}, coverage)
+        lines.append(f"{bounds}, for linearizable: {states}")
     return lines
 
 

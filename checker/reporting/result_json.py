@@ -123,6 +123,7 @@ def _coverage(coverage: Coverage) -> dict[str, Any]:
         "runs": [asdict(run) | {"parameters": _plain(run.parameters)} for run in coverage.runs],
         "minimum_met": coverage.minimum_met,
         "also_explored": [_search(search) for search in coverage.also_explored],
+        "any_operations": coverage.any_operations and _search(coverage.any_operations),
         "simulated_only": coverage.simulated_only and _plain(coverage.simulated_only),
     }
 

@@ -17,8 +17,8 @@ class RefinedPaxos(Paxos):
     def is_voting(self, spec: Any) -> None:
         """The acceptors promise and vote as if each could see the votes of the others."""
         spec.max_bal = Map({acceptor.id: acceptor.promised for acceptor in self.acceptors})
-        spec.votes = Map({acceptor.id: self.votes_of(acceptor) for acceptor in self.acceptors})
+        spec.votes = Map({acceptor.id: self.abstract_votes(acceptor) for acceptor in self.acceptors})
 
-    def votes_of(self, acceptor: Any) -> frozenset[Vote]:
+    def abstract_votes(self, acceptor: Acceptor) -> frozenset[Vote]:
         """Return the votes that an acceptor has cast."""
         return frozenset(Vote(vote.ballot, vote.value) for vote in acceptor.cast)

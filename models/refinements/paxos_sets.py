@@ -16,8 +16,8 @@ class RefinedPaxosSets(PaxosSets):
     def is_voting(self, spec: Any) -> None:
         """The acceptors promise and vote as if each could see the votes of the others."""
         spec.max_bal = self.max_bal
-        spec.votes = Map({acceptor: self.votes_of(acceptor) for acceptor in self.domain(Acceptor)})
+        spec.votes = Map({acceptor: self.abstract_votes(acceptor) for acceptor in self.domain(Acceptor)})
 
-    def votes_of(self, acceptor: Any) -> frozenset[Vote]:
+    def abstract_votes(self, acceptor: Acceptor) -> frozenset[Vote]:
         """Return the votes that an acceptor has sent."""
         return frozenset(Vote(sent.bal, sent.val) for sent in self.votes if sent.acc == acceptor)  # type: ignore[arg-type]  # the mapping replaces Value

@@ -99,11 +99,13 @@ class _Search:
         wrong, target = self._past[position], sequential_object(type(self._protocol))
         outcome = self._protocol._recorded_perform(prefix.state, wrong)
         start = "after " + ", then ".join(map(self._name, prefix.placed)) if prefix.placed else "at the start"
-        right = "makes it wait" if outcome is None else f"answers {show(outcome[1])}"
-        sentence = (
-            f"{wrong.client} got {show(self._protocol._recorded_answer(wrong))} for {format_request(wrong)}; "
-            f"{start}, {target.__name__ if target else 'a register'} {right}"
-        )
+        answer, request = self._protocol._recorded_answer(wrong), format_request(wrong)
+        seen, right = f"got {show(answer)} for {request}", "does not allow it"
+        if outcome is not None:
+            right = f"answers {show(outcome[1])}"
+        elif answer is None:
+            seen = f"completed {request}"
+        sentence = f"{wrong.client} {seen}; {start}, {target.__name__ if target else 'a register'} {right}"
         remark, excused = self._find_excuse()
         writes = [at for at in prefix.placed if not self._protocol._recorded_only_reads(self._past[at])]
         return Conflict(

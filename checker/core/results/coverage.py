@@ -122,6 +122,8 @@ class Coverage:
     """The reason for which each parameter or cluster that is not raised keeps its value."""
     network_level: NetworkLevel = field(default="declared", kw_only=True)
     """The network of the search that has covered `seen`."""
+    any_operations: PartialSearch | None = field(default=None, kw_only=True)
+    """The search that covers `linearizable` for any number of operations, with all its other parameters."""
     on_messages: tuple[str, ...] = field(default=(), compare=False, repr=False)
     """Internal: the parameters that only bound messages."""
     is_found_by_walks: bool = field(default=False, compare=False, repr=False)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from enum import Enum
 from types import FunctionType, GenericAlias
 from typing import Any
@@ -20,7 +20,7 @@ from ..protocol import Protocol
 from ..records import is_record_like
 from ..values import Ref, Symbol
 from .scope import GeneratedScope, evaluate_hints
-from .state import Field, Specification, list_parts, mutable_depth
+from .state import Field, Specification, mutable_depth, walk_types
 
 
 class RefinementReader:
@@ -51,7 +51,7 @@ class RefinementReader:
     def _read_replacement(self, name: str, hint: Any) -> tuple[type, Any]:
         modules = [sys.modules[base.__module__] for base in self._cls.__mro__ if base not in (Protocol, object)]
         known = {key: value for module in reversed(modules) for key, value in vars(module).items() if _is_type(value)}
-        known |= {part.__name__: part for part in self._walk_types(self._list_hints(), {}) if _is_type(part)}
+        known |= {part.__name__: part for part in walk_types(*self._list_hints()) if _is_type(part)}
         if name not in known:
             what = f"{self._cls.__name__} has no Symbol class, Enum or record {name}"
             raise self.error(what, suggest_names(name, list(known)))
@@ -81,21 +81,14 @@ class RefinementReader:
             hints += evaluate_hints(getattr(cls, name)).values()
         return hints
 
-    def _walk_types(self, hints: list[Any], opaque: Mapping[type, Any]) -> Iterator[Any]:
-        """Yield some types and all their parts, including bounds, but not the parts of an `opaque` class."""
-        for hint in hints:
-            yield hint
-            if not (isinstance(hint, type) and hint in opaque):
-                yield from self._walk_types(list_parts(hint), opaque)
-
     def _check_types(self) -> None:
         for own in [own for own, hint in self._replaced.items() if own is hint]:
             del self._replaced[own]
-        for part in self._walk_types(list(self._replaced.values()), {}):
+        for part in walk_types(*self._replaced.values()):
             if isinstance(part, type) and part in self._replaced:
                 what = f"{part.__name__} is replaced, but is also a part of a replacement"
                 raise self.error(what, "give the specification a type of its own")
-        for part in self._walk_types(self._list_hints(), self._replaced):
+        for part in walk_types(*self._list_hints(), opaque=self._replaced):
             bounds: list[int | str] = []
             if isinstance(part, Range):
                 bounds = [part.lo, part.hi]

@@ -5,7 +5,7 @@ from __future__ import annotations
 import copy
 import re
 import typing
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Container, Iterator, Mapping
 from dataclasses import dataclass
 from enum import Enum
 from types import GenericAlias, NoneType, UnionType
@@ -190,6 +190,14 @@ def list_parts(hint: Any) -> list[Any]:
     if typing.get_origin(hint) is Ref:
         return []
     return list(typing.get_args(hint))
+
+
+def walk_types(*hints: Any, opaque: Container[type] = ()) -> Iterator[Any]:
+    """Yield some types and all their parts, including bounds, but not the parts of an `opaque` class."""
+    for hint in hints:
+        yield hint
+        if not (isinstance(hint, type) and hint in opaque):
+            yield from walk_types(*list_parts(hint), opaque=opaque)
 
 
 def mutable_depth(hint: Any) -> int | None:

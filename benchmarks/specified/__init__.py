@@ -1,0 +1,1 @@
+"""Protocols that are checked against a specification, and their equivalents without one."""

@@ -1,0 +1,117 @@
+"""After a pass with automatic bounds, check linearizability for any number of operations, at the initial bounds.
+
+The list of operations is a part of the state, so the other searches reach only three or four. A monitor needs no such
+bound, and has fewer states if the protocol has no counters of its own. It can only add a line or a violation: whatever
+else becomes of its search, the pass stands.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+
+from ...models.language import AtMost, ModelError, Protocol, Range
+from ...models.semantics import Outcome, PropertyEvaluator, System
+from ...traces import Moment, Trace, explained
+from ...traces.operations import records_operations
+from ..core import Limits, Result, Verdict
+from ..core.results.coverage import PartialSearch
+from ..core.results.result import Violation
+from ..ir import Program
+from ..ir.callgraph import fields_read
+from ..ir.parameter_uses import ParameterUses
+from .commands import follow_up_arguments
+from .phases import PhaseResult
+from .plan import Plan
+from .request import BoundsMode
+
+PROPERTY, BOUND = "linearizable", "operations"
+
+MAX_STATES = 500_000
+"""The states after which the search gives up. That takes a few seconds."""
+
+_HISTORY_PARTS = ("past", "_recorded_", "_record_operations")
+
+
+def check_any_operations(result: Result, main: PhaseResult, search: Callable[[Plan], Result]) -> Result:
+    """Return a pass with what the monitor adds to its coverage, or the violation that it finds."""
+    plan, compiled, coverage = main.phase.searches, main.compiled, result.coverage
+    if result.verdict is not Verdict.HOLDS or result.interrupted or not (plan and compiled and coverage):
+        return result
+    request = plan.request
+    if request.is_brief or request.begin or BOUND in request.explicit or PROPERTY not in main.result.properties:
+        return result
+    if not records_operations(compiled.problem.system) or not _suits_a_monitor(compiled.program):
+        return result
+    try:
+        found = search(_plan_search(plan))
+    except ModelError:  # the guesses do not fit the native engine, or a step fails
+        found = None
+    if found is not None and found.interrupted:
+        return replace(result, interrupted=True)
+    if found is not None and found.verdict is Verdict.HOLDS and found.exhaustive and BOUND not in found.cut:
+        parameters = {name: value for name, value in found.parameters.items() if name != BOUND}
+        covered = PartialSearch(parameters, found.distinct_states, found.depth, found.network_level)
+        return replace(result, coverage=replace(coverage, any_operations=covered))
+    if found is not None and (trace := _retake(found, plan.protocol)):
+        violation = Violation(PROPERTY, "invariant", trace, shortest=False)
+        parameters, verdicts = dict(trace.system.protocol.parameters), {PROPERTY: Verdict.VIOLATED}
+        found = replace(found, violations=(violation,), properties=verdicts, parameters=parameters, warnings=())
+        return replace(found, follow_up=follow_up_arguments(plan, found))
+    is_large = found is not None and not found.violations
+    reason = "too large for this check" if is_large else "a monitor cannot follow this model"
+    omission = f"a search for any number of operations ({reason})"
+    return replace(result, coverage=replace(coverage, left_out=(*coverage.left_out, omission)))
+
+
+def _suits_a_monitor(program: Program) -> bool:
+    """Return whether only the history depends on the number of operations, and the object has no counter or list."""
+    from ...invariants import consistency, orders, recording  # importing the properties would slow every check
+    from ...invariants.monitoring import types_of_monitor
+    from ...models.language.specifications.state import walk_types
+
+    cls: type = program.cls
+    is_listed = consistency.linearizable in program.cls.invariants or orders.linearizable in program.cls.invariants
+    if not is_listed or vars(recording.ClientHistory)["past_operations"] is not getattr(cls, "past_operations", None):
+        return False
+    checked = {name for declared in program.properties for name in (declared.function, declared.witness)}
+    users = {use.subject for use in ParameterUses(program).all if use.parameter == BOUND} - checked
+    if any(not user.rpartition(".")[2].startswith(_HISTORY_PARTS) for user in users):
+        return False
+    others = [name for name in program.histories if not name.endswith(_HISTORY_PARTS)]
+    others += [*program.steps, *program.constraints, *(assumption.function for assumption in program.assumptions)]
+    if "past" in fields_read(program, *(program.functions[name] for name in others)):
+        return False
+    # A guess beyond a bound would prune its step, although the protocol can take it.
+    is_object = recording.sequential_object(cls) is not None
+    return not (is_object and any(isinstance(part, Range | AtMost) for part in walk_types(types_of_monitor(cls)[1])))
+
+
+def _plan_search(plan: Plan) -> Plan:
+    from ...invariants.monitoring import MONITOR, with_monitor  # as above
+
+    given = plan.safety or plan.main
+    limits = Limits(generated=20 * MAX_STATES, states=MAX_STATES, memory=given.limits.memory)
+    search = replace(given, bounds=BoundsMode.FIXED, engine="native", limits=limits, deadlock=False, seconds=None)
+    request = replace(plan.request, deadlock=False, keep_going=False, cluster=None, symmetry=True)
+    variant = with_monitor(type(plan.protocol))(**plan.protocol.parameters)
+    return Plan(variant, (MONITOR,), request, replace(search, scale=None), None)
+
+
+def _retake(found: Result, protocol: Protocol) -> Trace | None:
+    """Return the monitor's counterexample as a run of the protocol itself, if that violates the property too."""
+    monitored = found.violations[0].found if found.violations else None
+    if monitored is None or monitored.kind != "invariant":
+        return None
+    parameters = dict(monitored.system.protocol.parameters)
+    for operations in range(parameters[BOUND], monitored.length + 1):
+        system = System(type(protocol)(**parameters | {BOUND: operations}), monitored.system.without)
+        moments: list[Moment] = []
+        for moment in monitored.moments:
+            outcome = system.take(moments[-1].state if moments else None, moment.step)
+            if not isinstance(outcome, Outcome):
+                break
+            moments.append(Moment.of(moment.step, outcome))
+            if any(PropertyEvaluator(system, [PROPERTY]).broken(outcome.state)):
+                return explained(Trace(system, tuple(moments), "invariant", PROPERTY))
+    return None
