@@ -19,6 +19,7 @@ GUIDES = [
     "docs/quick-reference.md",
     "docs/change.md",
     "docs/databases.md",
+    "docs/refinement.md",
     "docs/faults.md",
     "docs/timers.md",
     "docs/liveness.md",

@@ -45,8 +45,9 @@ def label(module: str, name: str) -> str:
 
 def properties(module: str) -> list[str]:
     """Return the names of a module's invariants in definition order."""
-    members = vars(import_module(module)).items()
-    return [n for n, member in members if inspect.isfunction(member) and member.__module__ == module and n[0] != "_"]
+    members, exported = vars(import_module(module)).items(), vars(import_module("quorate.invariants"))
+    own = [(name, member) for name, member in members if inspect.isfunction(member) and member.__module__ == module]
+    return [name for name, member in own if exported.get(name) is member]
 
 
 def link(module: str, name: str) -> str:
