@@ -176,7 +176,8 @@ def find_conflict(past: tuple[Any, ...], holds: Callable[[tuple[Any, ...]], bool
 def before_failure(operation: Any) -> Any:
     """Return a write that has failed as it was before, and any other operation as it is."""
     has_failed = operation.ended is None and not getattr(operation, "writes", True) and operation.value is not None
-    return replace(operation, writes=True) if has_failed and is_dataclass(operation) else operation
+    is_recorded: bool = is_dataclass(operation)  # a history of the user's own has no failures
+    return replace(operation, writes=True) if has_failed and is_recorded else operation
 
 
 def _describe_conflict(past: tuple[Any, ...], holds: Callable[[tuple[Any, ...]], bool]) -> Phrase:

@@ -14,6 +14,7 @@ from ..models.language import Map, Protocol, Ref, every, ghost, history, invaria
 from ..models.language.hints import type_hints
 from ..models.language.protocol import cluster_classes
 from .clients import Ending, Recorded, optional
+from .orders import History
 from .recording import sequential_object
 
 MONITOR = "monitor_has_a_guess"
@@ -48,7 +49,7 @@ def with_monitor(model: Any) -> type[Protocol]:
         _recorded_guesses: Map[key_type, frozenset[Guess] | None] = ghost(every(None))  # type: ignore[valid-type]
 
         @history
-        def _record_operations(self, before: Protocol) -> None:
+        def _record_operations(self, before: History) -> None:
             clients = zip(before._recorded_clients, self._recorded_clients, strict=True)
             moved = only(
                 (new.id for old, new in clients if old._recorded_calls() != new._recorded_calls()), default=None
@@ -67,7 +68,7 @@ def with_monitor(model: Any) -> type[Protocol]:
             key = self._recorded_key_of(operation)
             guesses = self._recorded_guesses[key]
             if guesses is None:
-                no_effects = Map({other: None for other in self.domain(Recorded)})
+                no_effects: Map[Ref[Recorded], Effect | None] = Map({other: None for other in self.domain(Recorded)})
                 guesses = frozenset({Guess(self._recorded_first(), no_effects)})
             if caller._recorded_ending == "failed":
                 self._recorded_guesses[key] = frozenset(old for old in guesses if old.effects[caller.id] is None)

@@ -247,13 +247,13 @@ def _register_history_class(value_type: Any, key_type: Any) -> type:
         def _recorded_failed(self, pending: Any) -> Any:
             return replace(pending, writes=False)  # a pending read, which no property has to explain
 
-        def _recorded_start(self) -> registers:
+        def _recorded_start(self) -> registers:  # type: ignore[valid-type]
             return {}
 
         def _recorded_perform(self, state: registers, operation: Any) -> tuple[registers, optional_value] | None:  # type: ignore[valid-type]
             if operation.writes:
                 return state | {operation.key: operation.value}, operation.value
-            return state, state.get(operation.key)
+            return state, state.get(operation.key)  # type: ignore[attr-defined]
 
         def _recorded_only_reads(self, operation: Any) -> bool:
             return not operation.writes
@@ -331,7 +331,7 @@ def _object_history_class(cls: type) -> type:
 
 def sequential_object(cls: type) -> type | None:
     """Return the object of a protocol whose clients derive from `ClientOf`, and otherwise None."""
-    types = getattr(cls, "_recorded_types", ()) if issubclass(cls, ClientHistory) else ()
+    types: tuple[Any, ...] = getattr(cls, "_recorded_types", ()) if issubclass(cls, ClientHistory) else ()
     return types[0] if len(types) == 1 else None
 
 

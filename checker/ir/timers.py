@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from ...models.language.decorators import REFINEMENT_PREFIX
 from ...models.language.timers import RunningTimer
 from ...models.semantics.timers.timing import PREFIX
 from .. import ir
@@ -16,5 +17,5 @@ def is_timer(type_: ir.Type) -> bool:
 
 
 def declared(fields: Iterable[ir.Field]) -> list[ir.Field]:
-    """Return the fields that a model can name, which are those that were not generated for its timers."""
-    return [field for field in fields if not field.name.startswith(PREFIX)]
+    """Return the fields that a model can name, which are those not generated for timers or refinements."""
+    return [field for field in fields if not field.name.startswith((PREFIX, REFINEMENT_PREFIX))]

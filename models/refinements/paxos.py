@@ -21,4 +21,4 @@ class RefinedPaxos(Paxos):
 
     def abstract_votes(self, acceptor: Acceptor) -> frozenset[Vote]:
         """Return the votes that an acceptor has cast."""
-        return frozenset(Vote(vote.ballot, vote.value) for vote in acceptor.cast)
+        return frozenset(Vote(vote.ballot, vote.value) for vote in acceptor.cast)  # type: ignore[arg-type]  # the mapping replaces Value

@@ -185,6 +185,8 @@ def format_causes(trace: TraceData, *, in_full: bool = False) -> Iterator[list[s
     The sentence of an `@explanation` stands for all the expressions. With `in_full`, they follow it.
     """
     explained = next((reason for reason in trace.why if reason.sentence), None)
+    if explained and explained.sentence == explained.expression:  # one about a specification has no other form
+        explained = None
     if explained:
         yield [explained.sentence + ("" if in_full else _format_location(explained))]
     if in_full or not explained:

@@ -37,9 +37,8 @@ def explain_refinement(system: System, violated: str, states: Sequence[State]) -
 
 def make_reason(sentence: str, place: Place | None) -> Reason:
     """Return a reason that consists of a sentence about a line of the user's."""
-    if place is None:
-        return Reason(sentence, "", 0, sentence=sentence)
-    return Reason(_quote(place), format_source_path(place.file), place.line, sentence=sentence)
+    file, line = (format_source_path(place.file), place.line) if place else ("", 0)
+    return Reason(sentence, file, line, sentence=sentence)
 
 
 def _quote(place: Place) -> str:

@@ -9,7 +9,7 @@ from operator import and_
 from random import Random
 
 from ....models.semantics import Envelope, State, Step, System
-from ....models.semantics.timers.timing import PREFIX
+from ....models.semantics.timers.timing import declared_only
 from ....traces import Trace
 from ....traces.formatting import format_encoded, format_envelope
 from ....traces.states import encode_envelope
@@ -71,7 +71,7 @@ def _relevant_facts(system: System, state: State, step: Step, violated: str) -> 
             matters = reads_messages or (owner, value) == ("in flight", step.envelope)
         else:
             matters = name in everywhere or (name in own and (step.process is None or owner == repr(step.process)))
-        if matters and not name.startswith(PREFIX):
+        if matters and declared_only({name: value}):
             yield owner, name, value
 
 

@@ -133,7 +133,8 @@ def _explain(case: ReportCase, entry: ReportEntry) -> list[str]:
         return list(case.found.explain())
     reasons = entry.trace.why if entry.trace else ()
     lines = [line.strip() for reason in reasons for line in format_reason_lines(reason)]
-    return [f"because {entry.explanation}", *lines] if entry.explanation else lines
+    is_news = entry.explanation and not any(entry.explanation in line for line in lines)
+    return [f"because {entry.explanation}", *lines] if is_news else lines
 
 
 def inline_code(text: str) -> str:

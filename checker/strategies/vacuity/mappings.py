@@ -43,7 +43,7 @@ class MappingSearch:
 
     def warnings(self, seek: Seek, result: Result) -> list[str]:
         """Return the warnings, and add to `doubts` if a mapping never changes. Raises: as `seek_witness`."""
-        warnings = []
+        warnings: list[str] = []
         for refinement in self._refinements:
             unseen = _Unseen(refinement, self._system)
             self._observe(unseen, result)

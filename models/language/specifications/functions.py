@@ -54,9 +54,12 @@ class Draft:
         self._rewriter = StatePassing(spec, self.references, self._aliases, first, model, file)
         assigned, changed = list(self._list_assignments()), list(self._list_changes())
         self.writes = [(self._own_field(variable, node), node) for variable, node in (*assigned, *changed)]
-        own = Effects(*(frozenset(self._owners[variable][1] for variable, _ in found) for found in (assigned, changed)))
+        own = Effects(self._fields_in(assigned), self._fields_in(changed))
         self.effects = self._rewriter.effects = own.join(self._rewriter.effects_of(definition))
         self._reject_stale_aliases()
+
+    def _fields_in(self, writes: list[tuple[str, ast.expr]]) -> frozenset[str]:
+        return frozenset(self._owners[variable][1] for variable, _ in writes)
 
     def _list_assignments(self) -> Iterator[tuple[str, ast.expr]]:
         for statement in self.definition.body:
@@ -110,8 +113,11 @@ class Draft:
         result = hints.get("return", NoneType)
         rewriter.has_result, rewriter.note = result not in (None, NoneType), note
         body = definition.body
-        if not self.effects.is_pure and (not rewriter.has_result or _admits_none(result)):
-            body = [*body, *statements_at("return", body[-1])] if not isinstance(body[-1], ast.Return) else body
+        may_end = not isinstance(body[-1], ast.Return) and (not rewriter.has_result or _admits_none(result))
+        if may_end and not self.effects.is_pure:
+            # The front end takes the fields for dead unless a later line reads them.
+            below = (definition.end_lineno or definition.lineno) + 1
+            body = [*body, ast.Return(lineno=below, end_lineno=below, col_offset=0, end_col_offset=1)]
         if is_from_defaults:
             definition.body = [*self._declare_defaults(), *rewriter.rewrite_block(body)]
             rewriter.pass_states(definition.body)

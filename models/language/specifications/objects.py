@@ -5,10 +5,11 @@ from __future__ import annotations
 import ast
 import typing
 from collections.abc import Iterator
+from dataclasses import dataclass
 from functools import cache, reduce
 from operator import or_
 from types import FunctionType, GenericAlias, NoneType, UnionType
-from typing import Any, ClassVar, NamedTuple
+from typing import Any, ClassVar
 
 from ..aliases import nested_code
 from ..decorators import MethodRole, methods_with_role
@@ -26,7 +27,8 @@ from .state import Field, Specification, list_parts, without_bounds
 _EXAMPLE = "def get(self, m: Get) -> Found, where Get and Found are records"
 
 
-class Method(NamedTuple):
+@dataclass(frozen=True)
+class Method:
     """An operation of the object, with the classes of its requests and the type of its answer."""
 
     function: FunctionType

@@ -11,9 +11,10 @@ import ast
 import inspect
 import sys
 from collections.abc import Callable
+from dataclasses import dataclass
 from enum import Enum
 from types import FunctionType, MethodType, ModuleType
-from typing import Any, NamedTuple
+from typing import Any
 
 from ..decorators import present, require
 from ..errors import JOINER, ModelError, suggest_names
@@ -28,7 +29,8 @@ _MISSING = object()
 _LANGUAGE = Protocol.__module__.rpartition(".")[0]
 
 
-class Lowered(NamedTuple):
+@dataclass(frozen=True)
+class Lowered:
     """A generated function. It takes the model, and then the arguments of the original.
 
     If it is pure, it returns the original's result. Otherwise it returns None if a guard fails, and else the next

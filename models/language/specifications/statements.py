@@ -15,7 +15,7 @@ import ast
 from collections.abc import Iterator, Sequence
 from functools import reduce
 from itertools import count
-from typing import Any
+from typing import Any, get_origin
 
 from ..decorators import present, require
 from ..errors import JOINER, ModelError
@@ -23,7 +23,7 @@ from ..values import every
 from .effects import Aliases, Effects
 from .references import References, variable_of
 from .scope import at, expression_at, locate, statements_at
-from .state import Specification, list_parts, without_bounds
+from .state import Specification, list_parts, walk_types, without_bounds
 
 Block = list[ast.stmt]
 
@@ -120,12 +120,22 @@ class StatePassing:
                     self._reject_effects(case.guard, "the guard of a case")
                     case.body = self.rewrite_block(case.body)
                 out.append(node)
+            case ast.AugAssign(target=ast.Name() as target) if (
+                self._is_rebound(target.id) and self.effects_of(node).written
+            ):
+                value = ast.BinOp(at(ast.Name(target.id, ast.Load()), target), node.op, node.value)
+                self._rewrite(at(ast.Assign([target], value), node), out)
             case ast.FunctionDef():
                 self._reject_effects(node, "a nested function")
                 out.append(node)
             case _:
                 self._hoist_operands(node, out)
                 out.append(self._typed(node))
+
+    def _is_rebound(self, variable: str) -> bool:
+        """Return whether a variable is a field that an operator such as `+=` assigns, and does not change in place."""
+        field = self._spec.fields.get(self._fields.get(variable, ""))
+        return field is not None and not any(get_origin(part) in (list, set, dict) for part in walk_types(field.hint))
 
     def _with_blocks(self, node: ast.If | ast.For | ast.While) -> ast.stmt:
         node.body, node.orelse = self.rewrite_block(node.body), self.rewrite_block(node.orelse)

@@ -1,0 +1,265 @@
+"""The search for an order agrees with a search over all orders, which runs the user's own class."""
+
+from __future__ import annotations
+
+from copy import deepcopy
+from dataclasses import dataclass, replace
+from itertools import combinations, permutations
+from random import Random
+from typing import Annotated, Literal
+
+import pytest
+
+from quorate.checker import check
+from quorate.invariants import (
+    ClientHistory,
+    ClientOf,
+    RecordedClient,
+    linearizable,
+    orders,
+    sequentially_consistent,
+    serializable,
+    strictly_linearizable,
+)
+from quorate.invariants.monitoring import MONITOR, with_monitor
+from quorate.models.language import Cluster, Range, action, cluster, constraint, durable, record, require
+from quorate.models.language.decorators import Disabled
+from quorate.models.semantics import Kind, Outcome, PropertyEvaluator, Step, StepFailed, System
+from quorate.traces.why.orders import find_conflict
+
+Small = Annotated[int, Range(0, 2)]
+PROPERTIES = (linearizable, strictly_linearizable, sequentially_consistent, serializable)
+
+
+@record
+class Put:
+    value: Small
+
+
+@record
+class Add:
+    pass
+
+
+@record
+class Take:
+    pass
+
+
+@record
+class Get:
+    pass
+
+
+Request = Put | Add | Take | Get
+
+
+class Cell:
+    """It has a blind write, an operation that commutes with itself, one that waits, and a read."""
+
+    value: Small = 0
+
+    def put(self, m: Put) -> None:
+        self.value = m.value
+
+    def add(self, m: Add) -> None:
+        self.value = (self.value + 1) % 3
+
+    def take(self, m: Take) -> Small:
+        require(self.value > 0)
+        taken, self.value = self.value, 0
+        return taken
+
+    def get(self, m: Get) -> Small:
+        return self.value
+
+    def _run(self, request):
+        return getattr(self, type(request).__name__.lower())(request)
+
+
+class Register:
+    value = None
+
+    def _run(self, request):
+        if isinstance(request, Put):
+            self.value = request.value
+            return None
+        return self.value
+
+
+class Ending:
+    is_waiting: bool = durable(False)
+
+    @action
+    def end(self, how: Literal["answered", "failed", "timed out"], answer: Small | None) -> None:
+        require(self.is_waiting and (answer is None or how == "answered"))
+        self.is_waiting = False
+        if how == "answered":
+            self.respond(answer)
+        elif how == "failed":
+            self.fail()
+        else:
+            self.time_out()
+
+
+class CellClient(Ending, ClientOf[Cell]):
+    @action
+    def begin(self, request: Request) -> None:
+        self.is_waiting = True
+        self.invoke(request)
+
+
+class RegisterClient(Ending, RecordedClient[Small]):
+    @action
+    def begin(self, request: Put | Get) -> None:
+        self.is_waiting = True
+        if isinstance(request, Put):
+            self.invoke("write", request.value)
+        else:
+            self.invoke("read")
+
+
+class Cells(ClientHistory[CellClient]):
+    clients: Cluster[CellClient] = cluster(3)
+    operations: int = 6
+    invariants = PROPERTIES
+
+
+class Registers(ClientHistory[RegisterClient]):
+    clients: Cluster[RegisterClient] = cluster(3)
+    operations: int = 6
+    invariants = PROPERTIES
+
+
+OBJECTS = {Cells: Cell, Registers: Register}
+
+
+@dataclass(frozen=True)
+class Call:
+    client: int
+    request: object
+    begun: int
+    how: str = "pending"
+    ended: int | None = None
+    answer: int | None = None
+
+
+def must_come_first(name, first, second):
+    has_ended = first.how == "answered" or (first.how == "timed out" and name == "strictly_linearizable")
+    if not has_ended or first.ended > second.begun or name == "serializable":
+        return False
+    return name != "sequentially_consistent" or first.client == second.client
+
+
+def is_explained(order, target):
+    for call in order:
+        try:
+            answer = target._run(call.request)
+        except Disabled:
+            return False
+        if call.how == "answered" and answer != call.answer:
+            return False
+    return True
+
+
+def holds_naively(name, calls, cls):
+    answered = [call for call in calls if call.how == "answered"]
+    optional = [call for call in calls if call.how in ("pending", "timed out")]
+    subsets = (subset for size in range(len(optional) + 1) for subset in combinations(optional, size))
+    return any(
+        is_explained(order, cls())
+        for subset in subsets
+        for order in permutations([*answered, *subset])
+        if not any(must_come_first(name, later, earlier) for earlier, later in combinations(order, 2))
+    )
+
+
+def plausible_answer(calls, position, cls, random):
+    """Return the answer that an operation gets after some of the others, so that most histories have an order."""
+    target = cls()
+    for other in calls:
+        if other is not calls[position] and random.random() < 0.7:
+            is_explained([replace(other, how="pending")], target)
+    try:
+        return deepcopy(target)._run(calls[position].request)
+    except Disabled:
+        return 1
+
+
+def walk(model, seed, *, is_orderly=False):
+    """Yield the steps of a random history, with its calls so far. An orderly client ends each, and never times out."""
+    random, calls, pending = Random(seed), [], {}
+    requests = [Put(1), Put(2), Get(), Get(), *([Add(), Add(), Take()] if model is Cells else [])]
+    for time in range(13):
+        client = random.randrange(3)
+        if client in pending and (is_orderly or random.random() < 0.9):
+            position = pending.pop(client)
+            how = random.choice(["answered"] * 5 + ["failed", "answered" if is_orderly else "timed out"])
+            answer = plausible_answer(calls, position, OBJECTS[model], random) if how == "answered" else None
+            calls[position] = replace(calls[position], how=how, ended=time, answer=answer)
+            yield (client, "end", how, answer), calls
+        elif len(calls) < 6:
+            pending[client] = len(calls)
+            calls.append(Call(client, random.choice(requests), time))
+            yield (client, "begin", calls[-1].request), calls
+
+
+def follow(system, steps):
+    ((_, outcome),) = system.initial()
+    for (client, name, *arguments), calls in steps:
+        outcome = next(system.results_of(outcome.state, Step(Kind.ACTION, name, system.refs[client], tuple(arguments))))
+        yield outcome, calls
+
+
+@pytest.mark.parametrize("model", OBJECTS)
+def test_each_property_has_the_verdict_of_a_search_over_all_orders(model, seeds=range(120)):
+    system = System(model())
+    evaluator, verdicts = PropertyEvaluator(system), set()
+    for seed in seeds:
+        *_, (outcome, calls) = follow(system, walk(model, seed))
+        broken = {declared.name: declared.function for declared in evaluator.broken(outcome.state)}
+        naive = {check.__name__ for check in PROPERTIES if not holds_naively(check.__name__, calls, OBJECTS[model])}
+        assert broken.keys() == naive, (seed, calls)
+        assert all(find_conflict(system.new_view().load(outcome.state), test).positions for test in broken.values())
+        verdicts.add(len(naive))
+    assert verdicts >= {0, 2, 4}
+
+
+@pytest.mark.parametrize("model", OBJECTS)
+def test_the_monitor_has_no_guess_from_the_first_answer_without_an_order(model, seeds=range(40)):
+    system = System(with_monitor(model)())
+    evaluator, verdicts = PropertyEvaluator(system, [MONITOR]), set()
+    for seed in seeds:
+        for outcome, calls in follow(system, walk(model, seed, is_orderly=True)):
+            holds = holds_naively("linearizable", calls, OBJECTS[model])
+            assert holds != any(evaluator.broken(outcome.state)), (seed, calls)
+            verdicts.add(holds)
+            if not holds:
+                break
+    assert verdicts == {True, False}
+
+
+@pytest.mark.parametrize("last", [(0, "begin", Get()), (0, "end", "timed out", None)])
+def test_the_monitor_gives_up_on_an_abandoned_operation(last):
+    steps = [((0, "begin", Put(1)), ()), (last, ())]
+    (first, _), (second, _) = follow(System(with_monitor(Cells)()), steps)
+    assert isinstance(first, Outcome)
+    assert isinstance(second, StepFailed)
+
+
+class Pruned(Cells):
+    """The number of states depends on the verdict in each of them."""
+
+    clients: Cluster[CellClient] = cluster(2)
+    operations: int = 2
+    invariants = ()
+
+    @constraint
+    def has_orders(self) -> bool:
+        return orders.has_order(self, orders.Order.STRICT) == orders.has_order(self, orders.Order.PER_CLIENT)
+
+
+def test_machine_code_has_the_same_verdict_in_every_state():
+    reference, native = (check(Pruned(), engine=name, symmetry=True) for name in ("reference", "native"))
+    assert (native.distinct_states, native.cut) == (reference.distinct_states, reference.cut)
+    assert native.cut["has_orders"] > 0
