@@ -15,6 +15,9 @@ from types import MappingProxyType
 from typing import NamedTuple
 from urllib.parse import quote, unquote
 
+from ...models.language.errors import PLUMBING, as_written
+from ...models.semantics.timers.timing import HIDDEN
+
 SCHEME = 1
 """The version of the forms. A stored definition of another one is ignored."""
 
@@ -236,7 +239,8 @@ def list_causes(parts: Sequence[Part]) -> list[str]:
     # If the definition's own function has changed, a helper that only one version uses is a mere consequence.
     least = 1 if all(part.test for part in code) else 2
     names = [name for subject, count in helpers.items() if count >= least for name in list_names(subject)[:1]]
-    causes = {split_name(name)[1][-1] for name in names}
+    spelled = [split_name(name)[1][-1] for name in names]
+    causes = {as_written(name) for name in spelled if not name.endswith(PLUMBING) and not name.startswith(HIDDEN)}
     for part in parts:
         kind, path = split_name(part.step.partition(" ")[0])
         if kind == "step":

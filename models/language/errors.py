@@ -14,6 +14,9 @@ from .class_source import line_of_attribute
 JOINER = "\N{MIDDLE DOT}"
 """The character for the dot in generated names such as `self·log`. Python allows it in a name; messages show a dot."""
 
+PLUMBING = JOINER * 2
+"""The end of the name of a generated function that stands for no code of the user."""
+
 
 @dataclass(frozen=True)
 class Place:
@@ -64,7 +67,7 @@ def suggest_names(name: str, known: list[str]) -> str:
 
 def as_written(text: str) -> str:
     """Return a text with its generated names as the user wrote them: `self·log` as `self.log`, `Local·3` as `Local`."""
-    return re.sub(rf"{JOINER}\d+", "", text).replace(JOINER, ".")
+    return re.sub(rf"{JOINER}\d+|{PLUMBING}", "", text).replace(JOINER, ".")
 
 
 class ModelError(Exception):

@@ -4,6 +4,8 @@ import pytest
 
 from quorate.checker import check
 from quorate.checker.core import Verdict
+from quorate.models.language.protocol import substituted_processes
+from quorate.models.language.refinement import refinements_of
 from quorate.models.mutants import MUTANTS
 from quorate.models.refinements.paxos import RefinedPaxos
 from quorate.models.refinements.paxos_sets import RefinedPaxosSets
@@ -11,8 +13,6 @@ from quorate.models.refinements.raft import RefinedRaft
 from quorate.models.refinements.two_phase_commit import RefinedTwoPhaseCommit
 from quorate.models.refinements.voting import RefinedVoting
 from quorate.models.refinements.zab import RefinedZab
-from quorate.models.language.protocol import substituted_processes
-from quorate.models.language.refinement import refinements_of
 
 
 @pytest.mark.parametrize(
@@ -39,10 +39,10 @@ def test_a_refinement_holds_with_the_states_and_the_symmetry_of_the_original(ref
 @pytest.mark.parametrize(
     ("refined", "name", "guard"),
     [
-        (RefinedTwoPhaseCommit, "two-phase-commit-by-majority", "require(all(state in"),
+        (RefinedTwoPhaseCommit, "two-phase-commit-by-majority", "require(self.local[rm] is Local.PREPARED)"),
         (RefinedPaxosSets, "paxos-sets-proposes-anything", "require(self.shows_safe_at("),
-        (RefinedRaft, "raft-lowers-commit", "learn("),
-        (RefinedZab, "zab-delivers-again", "learn("),
+        (RefinedRaft, "raft-commits-whole-log", "but after learn(node="),
+        (RefinedZab, "zab-keeps-history", "no action is named for this step"),
     ],
 )
 def test_a_refinement_alone_finds_a_known_bug(refined, name, guard):

@@ -1,11 +1,10 @@
-"""The generated functions do what the user's methods do in CPython, and a refinement has the verdict of a naive search."""
+"""Generated functions do what the user's methods do in CPython, and a refinement has a naive search's verdict."""
 
 from itertools import islice, product
 
 import pytest
 
 from quorate.checker import check
-from quorate.models.language import ModelError
 from quorate.models.language.decorators import Disabled
 from quorate.models.language.refinement import refinements_of
 from quorate.models.semantics import Outcome, System

@@ -212,10 +212,10 @@ def follow(system, steps):
 
 
 @pytest.mark.parametrize("model", OBJECTS)
-def test_each_property_has_the_verdict_of_a_search_over_all_orders(model, seeds=range(120)):
+def test_each_property_has_the_verdict_of_a_search_over_all_orders(model):
     system = System(model())
     evaluator, verdicts = PropertyEvaluator(system), set()
-    for seed in seeds:
+    for seed in range(120):
         *_, (outcome, calls) = follow(system, walk(model, seed))
         broken = {declared.name: declared.function for declared in evaluator.broken(outcome.state)}
         naive = {check.__name__ for check in PROPERTIES if not holds_naively(check.__name__, calls, OBJECTS[model])}
@@ -226,10 +226,10 @@ def test_each_property_has_the_verdict_of_a_search_over_all_orders(model, seeds=
 
 
 @pytest.mark.parametrize("model", OBJECTS)
-def test_the_monitor_has_no_guess_from_the_first_answer_without_an_order(model, seeds=range(40)):
+def test_the_monitor_has_no_guess_from_the_first_answer_without_an_order(model):
     system = System(with_monitor(model)())
     evaluator, verdicts = PropertyEvaluator(system, [MONITOR]), set()
-    for seed in seeds:
+    for seed in range(40):
         for outcome, calls in follow(system, walk(model, seed, is_orderly=True)):
             holds = holds_naively("linearizable", calls, OBJECTS[model])
             assert holds != any(evaluator.broken(outcome.state)), (seed, calls)

@@ -74,7 +74,8 @@ FROM_GHOST = (
 )
 ANY_START = (
     "    @action\n    def open",
-    "    @initial\n    def start(self, is_open: bool) -> None:\n        self.is_open = is_open\n\n    @action\n    def open",
+    "    @initial\n    def start(self, is_open: bool) -> None:\n        self.is_open = is_open\n\n"
+    "    @action\n    def open",
 )
 
 
@@ -192,7 +193,8 @@ def test_an_action_that_walks_never_reach_is_found_by_a_search(edits, tmp_path):
 
 def test_the_invariants_of_the_specification_are_checked_at_the_bounds_of_the_model(tmp_path):
     claim = to_pool(
-        '    @invariant\n    @explanation("{self.used} are used")\n    def is_low(self) -> bool:\n        return self.used < 2'
+        '    @invariant\n    @explanation("{self.used} are used")\n'
+        "    def is_low(self) -> bool:\n        return self.used < 2"
     )
     result = verdict_of(tmp_path, *claim)
     assert (result.violation.name, because(result)) == ("is_pool.is_low", "2 are used")
@@ -217,7 +219,8 @@ def test_a_mapping_in_a_plain_base_class_is_checked(tmp_path):
 def test_a_specification_with_a_history_and_a_refinement_of_its_own(tmp_path):
     source = POOL + (
         "\n    grabs: Small = ghost(0)\n\n"
-        "    @history\n    def note(self, before: Counter) -> None:\n        self.grabs += self.taken - before.taken\n\n"
+        "    @history\n    def note(self, before: Counter) -> None:\n"
+        "        self.grabs += self.taken - before.taken\n\n"
         "class Lowest(Protocol):\n    permits: int = 2\n    steps: Small = shared(0)\n\n"
         "    @action\n    def go(self) -> None:\n        require(self.steps < 3)\n        self.steps += 1\n\n"
         "    @refines(Counter)\n    def is_counter(self, spec: Counter) -> None:\n"
@@ -284,7 +287,8 @@ def test_a_saved_trace_is_reproduced_fixed_or_stale(tmp_path, monkeypatch):
     status, output = run("replay", "bug.json", "--model", "wrong_pool.py")
     assert (status, "needs require(self.is_open)" in output) == (1, True)
     assert run("replay", "bug.json", "--model", "right_pool.py")[0] == 0
-    assert run("replay", "bug.json", "--model", "lax_pool.py")[0] == 3
+    status, output = run("replay", "bug.json", "--model", "lax_pool.py")
+    assert (status, "(through Pool.take)" in output) == (2, True)
 
 
 @pytest.mark.parametrize(

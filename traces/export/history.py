@@ -40,21 +40,27 @@ def list_events(trace: TraceData) -> list[Event]:
             because="its first state is assumed, so earlier client operations are unknown",
             instead="export it as text, or any other format",
         )
-    past = _read_operations(trace)
+    past, failed = _read_operations(trace)
     listed = any(hasattr(operation, "seen") for operation in past)
     keys = list(dict.fromkeys(getattr(operation, "key", None) for operation in past))
     timed = []
     for operation in past:
-        for time, event in _list_timed_events(operation, _ValueNumbering(past), listed):
+        numbers = _ValueNumbering(past)
+        if operation in failed:
+            events = _list_failed_events(operation, numbers)
+        else:
+            events = _list_timed_events(operation, numbers, listed)
+        for time, event in events:
             if keys != [None]:
                 event["value"] = [keys.index(operation.key), event["value"]]
             timed.append((time, event))
     return [{"index": index, **event} for index, (_, event) in enumerate(sorted(timed, key=lambda one: one[0]))]
 
 
-def _read_operations(trace: TraceData) -> tuple[Any, ...]:
+def _read_operations(trace: TraceData) -> tuple[tuple[Any, ...], list[Any]]:
+    """Return all operations, and those of them that have failed."""
     state = next(moment.state for moment in reversed(trace.moments) if moment.state is not None)
-    protocol = trace.system.new_view().load(state)
+    protocol: Any = trace.system.new_view().load(state)
     if not hasattr(protocol, "past_operations"):
         raise ModelError(
             "no-history",
@@ -62,7 +68,14 @@ def _read_operations(trace: TraceData) -> tuple[Any, ...]:
             instead="give it a method past_operations, as quorate.invariants.linearizability describes it",
         )
     operations: tuple[Any, ...] = protocol.past_operations()
-    return operations
+    if any(hasattr(operation, "request") and not hasattr(operation, "writes") for operation in operations):
+        raise ModelError(
+            "no-history",
+            f"the history of {type(protocol).__name__} has operations on an object of its own",
+            because="this format describes registers and lists",
+            instead="export it as text or html, which show each operation",
+        )
+    return operations, [protocol.past[position] for position in getattr(protocol, "_recorded_failures", ())]
 
 
 class _ValueNumbering:
@@ -75,6 +88,14 @@ class _ValueNumbering:
     def of(self, value: Any) -> int | None:
         """Return a value's id, allocating one if it was never written. None stays None."""
         return None if value is None else self._known.setdefault(value, len(self._known) + 1)
+
+
+def _list_failed_events(operation: Any, numbers: _ValueNumbering) -> Iterator[tuple[float, Event]]:
+    """Yield an invocation and its failure. The history keeps no time for that, since no check depends on it."""
+    kind = "read" if operation.value is None else "write"
+    about = {"process": operation.client.index, "f": kind, "value": numbers.of(operation.value)}
+    yield operation.begun, {"type": "invoke", **about}
+    yield operation.begun, {"type": "fail", **about}
 
 
 def _list_timed_events(operation: Any, numbers: _ValueNumbering, listed: bool) -> Iterator[tuple[float, Event]]:

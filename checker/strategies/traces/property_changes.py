@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 
 from ....models.language import Protocol
@@ -9,8 +10,9 @@ from ....models.language.recovery import recovery_goals
 from ....models.semantics import PropertyFailed, System
 from ....models.semantics.properties import evaluate_predicate
 from ....traces import Recording, Replay, Replayed
+from ...definitions.compiled import list_uses
 from ...definitions.model import Definitions
-from ...definitions.parts import Role, list_causes
+from ...definitions.parts import Part, Role, list_causes, list_names
 from ...definitions.stored import Edits, find_edits
 from ...ir import Assert, Program
 from ...ir.callgraph import walk_reachable
@@ -44,7 +46,7 @@ def judge_fixed(
             return blame_the_property(fixed)
     if edits and edits.changes.own and not fixed.reason:
         # The property's code is cleared if it still forbids the recorded state. Nothing can clear its monitor.
-        has_other_monitor = any(part.role != Role.OWN for part in edits.changes.own)
+        has_other_monitor = _is_any_in_monitor(edits.changes.own, program)
         if fixed.has_recorded_behaviour and (has_other_monitor or not forbids) and _is_only_cause(fixed, edits):
             return blame_the_property(fixed, edits)
         if has_other_monitor or (not is_invariant and fixed.has_recorded_behaviour):
@@ -62,6 +64,16 @@ def blame_the_property(replayed: Replayed, edits: Edits | None = None) -> Replay
     states = "the states are" if replayed.is_as_recorded else "the protocol's own fields are"
     reason = f"{states} as recorded, so {_name_of(replayed)} holds only because it has changed{_describe_causes(edits)}"
     return replace(replayed, outcome=Replay.STALE, action="", reason=reason)
+
+
+def _is_any_in_monitor(parts: Sequence[Part], program: Program) -> bool:
+    """Return whether a part decides what the steps record: a ghost write, or a helper or constant that one uses."""
+    steps = [program.functions[name] for name in (*program.steps, *program.histories)]
+    used = set(list_uses(program, walk_reachable(program, *steps)))
+    for part in parts:
+        if part.role != Role.OWN or (part.test and used.intersection(list_names(part.subject))):
+            return True
+    return False
 
 
 def _is_only_cause(fixed: Replayed, edits: Edits) -> bool:

@@ -15,7 +15,7 @@ from types import FunctionType, GenericAlias
 from typing import Annotated, Any
 
 from ..decorators import REFINEMENT_PREFIX, MethodRole, methods_with_role, require
-from ..errors import JOINER, ModelError, place_of
+from ..errors import JOINER, PLUMBING, ModelError, place_of
 from ..protocol import Protocol
 from ..values import Map
 from .effects import Effects
@@ -48,7 +48,7 @@ class Links:
 
     def _define(self, name: str, signature: str, lines: Sequence[str], **hints: Any) -> FunctionType:
         """Define a function of the model and of the parameters in `signature`."""
-        header = f"def {self._spec.cls.__name__}{JOINER}{name}(model, {signature}):"
+        header = f"def {self._spec.cls.__name__}{JOINER}{name}{PLUMBING}(model, {signature}):"
         return self._spec.scope.define("\n    ".join([header, *lines]), model=Protocol, **hints)
 
     def _lower_predicate(self, name: str) -> FunctionType:

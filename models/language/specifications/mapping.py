@@ -15,7 +15,7 @@ from typing import Any
 
 from ..aliases import is_detached
 from ..decorators import MethodRole, history, invariant, methods_with_role, step_invariant, vacuous_unless
-from ..errors import JOINER, suggest_names
+from ..errors import JOINER, PLUMBING, suggest_names
 from ..fields import ghost
 from ..protocol import Protocol
 from .declaration import RefinementReader
@@ -78,7 +78,7 @@ class Refinement:
             raise self._reader.error(
                 what, "only assign its fields; name actions in a method with @" + f"{self.name}.steps"
             )
-        return draft.finish(f"{self.name}{JOINER}mapping", {"return": None}, is_from_defaults=True).function
+        return draft.finish(f"{self.name}{JOINER}0", {"return": None}, is_from_defaults=True).function
 
     def list_members(self, prefix: str) -> Iterator[tuple[str, object]]:
         """Yield the members for the body of the model. The names of the hidden ones start with `prefix`."""
@@ -98,7 +98,7 @@ class Refinement:
         yield follow, history(scope.define("\n    ".join(lines), before=Protocol, returns=None))
         # With `@initial`, every abstract state may be an initial one, as the hours of a clock are.
         has_moved = "True" if self.links.initials else f"model.{moved}"
-        witness = scope.define(f"def has_moved(model): return {has_moved}", model=Protocol, returns=bool)
+        witness = scope.define(f"def has_moved{PLUMBING}(model): return {has_moved}", model=Protocol, returns=bool)
         test = f"not self.{broken} and (self.{moved} or {is_initial}(self, {self._map}(self)))"
         holds = scope.define(f"def {self.name}(self): return {test}", returns=bool)
         summary = f"It starts as {cls.__name__} does, and each step is one of {cls.__name__} or changes nothing there."

@@ -19,7 +19,8 @@ T = TypeVar("T")
 PREFIX = "_timing_"
 """The start of the names of generated fields and methods, which reports leave out."""
 
-_HIDDEN = (PREFIX, "_recorded_", REFINEMENT_PREFIX)
+HIDDEN = (PREFIX, "_recorded_", REFINEMENT_PREFIX)
+"""The same for timers, client histories and refinements."""
 
 FILE_PREFIX = "<timers-"
 
@@ -48,7 +49,7 @@ def is_generated_file(name: str) -> bool:
 
 def declared_only(fields: Mapping[str, T]) -> dict[str, T]:
     """Return the fields that the model itself declares, without those of timers, histories and refinements."""
-    return {name: value for name, value in fields.items() if not name.startswith(_HIDDEN)}
+    return {name: value for name, value in fields.items() if not name.startswith(HIDDEN)}
 
 
 class Durations(NamedTuple):

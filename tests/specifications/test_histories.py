@@ -1,0 +1,289 @@
+"""Client histories as a user meets them: objects, the ways in which an operation ends, and what a check prints."""
+
+import json
+import pickle
+from pathlib import Path
+
+import pytest
+
+from quorate.checker import check
+from quorate.checker.core import Verdict
+from quorate.models.language import ModelError
+from quorate.traces.export.history import export_history_json
+
+from ..compare.pairs import edited, weakenings
+from ..manual import run
+from ..native.lowering import load
+
+SPECIFIED = Path(__file__).parents[2] / "benchmarks" / "specified"
+
+STORE = """\
+from __future__ import annotations
+from typing import Annotated
+from quorate.invariants import *
+from quorate.models.language import *
+
+class Value(Symbol, size="values"):
+    pass
+
+@message
+class Put:
+    value: Value
+
+@message
+class Get:
+    pass
+
+@message
+class Reply:
+    value: Value | None
+
+@message
+class Refusal:
+    pass
+
+class Cell:
+    value: Value | None = None
+
+    def put(self, m: Put) -> Reply:
+        self.value = m.value
+        return Reply(None)
+
+    def get(self, m: Get) -> Reply:
+        return Reply(self.value)
+
+class Server(Process):
+    value: Value | None = durable(None)
+
+    @receive
+    def on_put(self, m: Put, sender: Ref[Client]) -> None:
+        self.value = m.value
+        self.send(sender, Reply(None))
+
+    @receive
+    def on_get(self, m: Get, sender: Ref[Client]) -> None:
+        self.send(sender, Reply(self.value))
+
+class Client(ClientOf[Cell]):
+    is_waiting: bool = durable(False)
+    is_gone: bool = durable(False)
+
+    @action
+    def begin(self, m: Put | Get) -> None:
+        require(not self.is_waiting)
+        self.is_waiting = True
+        self.invoke(m)
+        self.broadcast(m, to=Server)
+
+    @receive
+    def on_reply(self, m: Reply | Refusal) -> None:
+        require(not self.is_gone)
+        self.is_waiting = False
+        if isinstance(m, Refusal):
+            self.fail()
+        else:
+            self.respond(m)
+
+class Store(ClientHistory[Client]):
+    servers: Cluster[Server] = cluster(1)
+    clients: Cluster[Client] = cluster(2)
+    values: int = 2
+    operations: int = 3
+    network = Fifo()
+    invariants = (linearizable,)
+
+    @fits
+    def has_one_server(self) -> bool:
+        return len(self.servers) == 1
+"""
+
+INVOKES = """if isinstance(m, Put):
+            self.invoke("write", m.value)
+        else:
+            self.invoke("read")"""
+AS_REGISTER = (
+    *("ClientOf[Cell]", "RecordedClient[Value]"),
+    *("self.invoke(m)", INVOKES),
+    *("self.respond(m)", "self.respond(m.value)"),
+)
+KINDS = pytest.mark.parametrize("kind", [(), AS_REGISTER], ids=["object", "register"])
+
+WRITES = "        self.value = m.value\n        self.send(sender, Reply(None))"
+REFUSES = (
+    WRITES,
+    "        self.send(sender, Refusal() if self.value is not None else Reply(None))\n"
+    + ("        if self.value is None:\n            self.value = m.value"),
+)
+REFUSES_LATE = (
+    WRITES,
+    "        self.send(sender, Refusal() if self.value is not None else Reply(None))\n"
+    + ("        self.value = m.value"),
+)
+GIVES_UP = (
+    "class Store(",
+    """\
+    @action
+    def give_up(self) -> None:
+        require(self.is_waiting and not self.is_gone)
+        self.is_gone = True
+        self.time_out()
+
+class Store(""",
+)
+STRICT = "(linearizable,)", "(strictly_linearizable,)"
+FILLED = (
+    "    @fits",
+    """\
+    @initial
+    def start(self, writer: Ref[Client], value: Value) -> None:
+        for server in self.servers:
+            server.value = value
+        self.clients[writer].call(Put(value))
+
+    @fits""",
+    "    @action\n    def begin",
+    """\
+    def call(self, m: Put) -> None:
+        self.invoke(m)
+        self.respond(Reply(None))
+
+    @action
+    def begin""",
+)
+TIRES = (
+    *(WRITES, "        if self.puts < 17:\n            self.puts += 1\n            self.value = m.value\n"
+      "        self.send(sender, Reply(None))"),
+    *("= durable(None)", "= durable(None)\n    puts: Annotated[int, Range(0, 17)] = durable(0)"),
+)  # fmt: skip
+
+
+def check_store(edits, folder, **options):
+    return check(load(folder, edited(STORE, *edits)).Store(), **options)
+
+
+def write_store(edits, folder):
+    file = folder / f"store_{folder.name}.py"
+    file.write_text(edited(STORE, *edits))
+    return str(file)
+
+
+@pytest.mark.parametrize(
+    ("model", "options", "status", "text"),
+    [
+        ("on_call.py:ValidatesReads", "-p operations=3", 0, "HOLDS"),
+        ("on_call.py:SnapshotIsolation", "--property serializable", 1, "Rota answers"),
+        ("swaps.py:Swaps", "-p operations=3", 0, "HOLDS"),
+        ("swaps.py:FailsOnConflict", "-p operations=3", 1, "invokes Swap("),
+        ("job_queue.py:JobQueue", "-p operations=3", 0, "HOLDS"),
+        ("job_queue.py:ServesTwice", "-p operations=3", 1, "Queue answers"),
+    ],
+)
+def test_a_verdict_is_in_the_words_of_the_object(model, options, status, text):
+    found, output = run("check", f"{SPECIFIED}/{model}", "--exactly", "--symmetry", *options.split())
+    assert (found, text in output) == (status, True)
+    assert "_recorded" not in output
+    assert "\N{MIDDLE DOT}" not in output
+
+
+@KINDS
+@pytest.mark.parametrize(
+    ("edits", "verdict"),
+    [
+        ((), Verdict.HOLDS),
+        (REFUSES, Verdict.HOLDS),
+        (REFUSES_LATE, Verdict.VIOLATED),
+        (GIVES_UP, Verdict.HOLDS),
+        ((*GIVES_UP, *STRICT), Verdict.VIOLATED),
+    ],
+    ids=["answers", "refuses", "refuses after writing", "gives up", "writes after a time-out"],
+)
+def test_each_ending_of_an_operation_has_its_meaning(kind, edits, verdict, tmp_path):
+    result = check_store((*kind, *edits), tmp_path, symmetry=True, exactly=True)
+    assert (result.verdict, result.warnings) == (verdict, ())
+
+
+def test_both_kinds_of_client_have_the_same_states(tmp_path):
+    counts = {check_store(kind, tmp_path, symmetry=True).distinct_states for kind in ((), AS_REGISTER)}
+    assert len(counts) == 1
+
+
+@pytest.mark.parametrize(
+    ("edits", "verdict"),
+    [((), Verdict.HOLDS), (("server.value = value", "pass"), Verdict.VIOLATED)],
+)
+def test_the_object_starts_with_what_initial_has_completed(edits, verdict, tmp_path):
+    assert check_store((*FILLED, *edits), tmp_path).verdict is verdict
+
+
+@pytest.mark.parametrize(
+    ("edits", "warning"),
+    [
+        (STRICT, "no operation times out"),
+        (("def begin(self, m: Put | Get)", "def begin(self, m: Put)"), "Cell.get is never checked"),
+    ],
+)
+def test_a_history_with_nothing_to_compare_has_a_warning(edits, warning, tmp_path):
+    assert any(warning in text for text in check_store(edits, tmp_path).warnings)
+
+
+@pytest.mark.parametrize(
+    "edits",
+    [
+        ("    is_gone: bool", "    time_out: bool", "self.is_gone", "self.time_out"),
+        ("    @action\n    def begin", "    def fail(self) -> None:\n        pass\n\n    @action\n    def begin"),
+    ],
+)
+def test_a_client_keeps_its_own_fail_or_time_out(edits, tmp_path):
+    assert check_store((*AS_REGISTER, *edits), tmp_path).verdict is Verdict.HOLDS
+
+
+@pytest.mark.parametrize(
+    ("edits", "text"),
+    [
+        (("def get(self, m: Get) -> Reply", "def get(self, m: Get)"), "does not take one request"),
+        (("def get(self, m: Get)", "def get(self, m: Put)"), "both take Put"),
+        (("def get(self, m: Get) -> Reply", "def get(self, m: Get) -> int"), "not a finite domain"),
+        (("    value: Value | None = None", "    value: Value | None"), "has no default"),
+        (("class Cell:", "class Cell(Protocol):"), "not a plain class"),
+        ((*AS_REGISTER, "(linearizable,)", "(linearizable_log,)"), "linearizable_log"),
+    ],
+)
+def test_a_wrong_declaration_has_an_error_at_the_users_line(edits, text, tmp_path):
+    with pytest.raises(ModelError, match=text) as raised:
+        check_store(edits, tmp_path)
+    assert Path(raised.value.place.file).parent == tmp_path
+
+
+def test_a_change_of_the_object_is_a_weakening(tmp_path):
+    lax = edited(STORE, "return Reply(self.value)", "return Reply(None)")
+    (weakening,) = weakenings(load(tmp_path, STORE).Store(), load(tmp_path, lax).Store())
+    assert "linearizable" in weakening
+    assert "Cell.get" in weakening
+
+
+def test_operations_survive_pickling(tmp_path):
+    trace = check_store(REFUSES_LATE, tmp_path).violation.trace
+    past = trace.system.new_view().load(trace.moments[-1].state).past
+    assert pickle.loads(pickle.dumps(past)) == past
+
+
+def test_the_page_draws_the_operations(tmp_path):
+    page = tmp_path / "trace.html"
+    status, output = run("check", write_store(REFUSES_LATE, tmp_path), "--exactly", "--trace", str(page))
+    assert (status, "fails" in output) == (1, True)
+    assert "conflict" in page.read_text()
+
+
+def test_a_jepsen_history_has_the_failed_write(tmp_path):
+    trace = check_store((*AS_REGISTER, *REFUSES_LATE), tmp_path).violation.trace
+    events = [(event["type"], event["f"]) for event in json.loads(export_history_json(trace))]
+    assert events[events.index(("fail", "write")) - 1] == ("invoke", "write")
+    with pytest.raises(ModelError, match="an object of its own"):
+        export_history_json(check_store(REFUSES_LATE, tmp_path).violation.trace)
+
+
+@pytest.mark.usefixtures("given_bounds")
+@pytest.mark.parametrize(("edits", "status", "text"), [((), 0, "operations=any"), (TIRES, 1, "VIOLATED")])
+def test_the_default_check_covers_any_number_of_operations(edits, status, text, tmp_path):
+    found, output = run("check", write_store(edits, tmp_path))
+    assert (found, text in output) == (status, True)
