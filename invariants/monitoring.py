@@ -13,6 +13,7 @@ from typing import Any
 from ..models.language import Map, Protocol, Ref, every, ghost, history, invariant, only, record
 from ..models.language.hints import type_hints
 from ..models.language.protocol import cluster_classes
+from ..models.language.specifications.freezing import define_conversions
 from .clients import Ending, Recorded, optional
 from .orders import History
 from .recording import sequential_object
@@ -33,7 +34,8 @@ def types_of_monitor(cls: Any) -> tuple[Any, Any, Any]:
 # The classes below get their bases and types at run time, which mypy cannot follow.
 def with_monitor(model: Any) -> type[Protocol]:
     """Return the variant of a protocol that derives from `ClientHistory`."""
-    key_type, state_type, answer_type = types_of_monitor(model)
+    key_type, plain_type, answer_type = types_of_monitor(model)
+    state_type, freeze, thaw = define_conversions(plain_type, __name__)
 
     @record
     class Effect:
@@ -46,6 +48,7 @@ def with_monitor(model: Any) -> type[Protocol]:
 
     class Monitored(_OfObject if sequential_object(model) else _OfRegisters, model):  # type: ignore[misc]
         invariants = ()
+        _recorded_freeze, _recorded_thaw = freeze, thaw
         _recorded_guesses: Map[key_type, frozenset[Guess] | None] = ghost(every(None))  # type: ignore[valid-type]
 
         @history
@@ -69,7 +72,7 @@ def with_monitor(model: Any) -> type[Protocol]:
             guesses = self._recorded_guesses[key]
             if guesses is None:
                 no_effects: Map[Ref[Recorded], Effect | None] = Map({other: None for other in self.domain(Recorded)})
-                guesses = frozenset({Guess(self._recorded_first(), no_effects)})
+                guesses = frozenset({Guess(self._recorded_freeze(self._recorded_first()), no_effects)})
             if caller._recorded_ending == "failed":
                 self._recorded_guesses[key] = frozenset(old for old in guesses if old.effects[caller.id] is None)
                 return
@@ -87,10 +90,10 @@ def with_monitor(model: Any) -> type[Protocol]:
             self._recorded_guesses[key] = frozenset(Guess(old.state, old.effects | {caller.id: None}) for old in right)
 
         def _recorded_take_effect(self, guess: Guess, operation: Any) -> Guess:
-            outcome = self._recorded_apply(guess.state, operation)
+            outcome = self._recorded_apply(self._recorded_thaw(guess.state), operation)
             if outcome is None:
                 return guess
-            return Guess(outcome[0], guess.effects | {operation.client: Effect(outcome[1])})
+            return Guess(self._recorded_freeze(outcome[0]), guess.effects | {operation.client: Effect(outcome[1])})
 
         @invariant
         def monitor_has_a_guess(self) -> bool:

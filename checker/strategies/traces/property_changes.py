@@ -70,10 +70,8 @@ def _is_any_in_monitor(parts: Sequence[Part], program: Program) -> bool:
     """Return whether a part decides what the steps record: a ghost write, or a helper or constant that one uses."""
     steps = [program.functions[name] for name in (*program.steps, *program.histories)]
     used = set(list_uses(program, walk_reachable(program, *steps)))
-    for part in parts:
-        if part.role != Role.OWN or (part.test and used.intersection(list_names(part.subject))):
-            return True
-    return False
+    helpers = {name for part in parts if part.test for name in list_names(part.subject)}
+    return any(part.role != Role.OWN for part in parts) or not used.isdisjoint(helpers)
 
 
 def _is_only_cause(fixed: Replayed, edits: Edits) -> bool:

@@ -1,0 +1,60 @@
+"""Convert between a value with lists, sets and dicts and its hashable form, which can be a member of a set."""
+
+from __future__ import annotations
+
+import typing
+from types import FunctionType, GenericAlias
+from typing import Annotated, Any, NamedTuple
+
+from ..values import Map
+from .scope import GeneratedScope
+from .state import without_bounds
+
+
+class Conversion(NamedTuple):
+    """The hashable type for some type, and the expressions that convert a value to it and back."""
+
+    frozen_type: Any
+    freeze: str
+    thaw: str
+
+
+def define_conversions(hint: Any, module: str) -> tuple[Any, FunctionType, FunctionType]:
+    """Return the hashable type for a type, and the methods `_recorded_freeze` and `_recorded_thaw`.
+
+    Records and unions stay as they are, so one that contains a list is still not hashable.
+    """
+    scope = GeneratedScope(module)
+    frozen_type, freeze, thaw = _convert(hint, "value", scope, 0)
+    return (
+        frozen_type,
+        scope.define(f"def _recorded_freeze(self, value): return {freeze}", value=hint, returns=frozen_type),
+        scope.define(f"def _recorded_thaw(self, value): return {thaw}", value=frozen_type, returns=hint),
+    )
+
+
+def _convert(hint: Any, value: str, scope: GeneratedScope, depth: int) -> Conversion:
+    origin, arguments = typing.get_origin(hint), typing.get_args(hint)
+    if origin is Annotated:
+        plain = _convert(without_bounds(hint), value, scope, depth)
+        return plain._replace(frozen_type=Annotated.__class_getitem__((plain.frozen_type, *arguments[1:])))  # type: ignore[attr-defined]
+    if origin is set:
+        return Conversion(GenericAlias(frozenset, arguments), f"frozenset({value})", f"set({value})")
+    if origin is tuple and Ellipsis not in arguments:
+        parts = [_convert(part, f"{value}[{index}]", scope, depth) for index, part in enumerate(arguments)]
+        types, freezes, thaws = zip(*parts, strict=True)
+        return Conversion(GenericAlias(tuple, types), f"({', '.join(freezes)},)", f"({', '.join(thaws)},)")
+    if origin not in (list, dict, Map):
+        return Conversion(hint, value, value)
+    key, name = f"key{depth}", f"item{depth}"
+    item = _convert(arguments[-1], name, scope, depth + 1)
+    if origin is list:
+        loop = f"for {name} in {value}"
+        sequence = GenericAlias(tuple, (item.frozen_type, ...))
+        return Conversion(sequence, f"tuple({item.freeze} {loop})", f"[{item.thaw} {loop}]")
+    loop = f"for {key}, {name} in {value}"
+    if origin is dict:
+        pairs = GenericAlias(frozenset, GenericAlias(tuple, (arguments[0], item.frozen_type)))
+        return Conversion(pairs, f"frozenset(({key}, {item.freeze}) {loop}.items())", f"{{{key}: {item.thaw} {loop}}}")
+    freeze, thaw = (f"{scope.name_of(Map)}({{{key}: {part} {loop}.items()}})" for part in (item.freeze, item.thaw))
+    return Conversion(GenericAlias(Map, (arguments[0], item.frozen_type)), freeze, thaw)
