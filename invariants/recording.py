@@ -102,7 +102,8 @@ class ClientHistory(Protocol, Generic[Client]):
         self._record_operations(self)
         if len(self.past) == 1 and self.past[0].ended is not None:
             self._recorded_preload(replace(self.past[0], begun=PRELOADED, ended=PRELOADED))
-            assert len(self._recorded_preloads) <= MAX_PRELOADS, "@initial can complete at most four operations"
+            if len(self._recorded_preloads) > MAX_PRELOADS:
+                raise ValueError("@initial can complete at most four operations")
             self.past = ()
             for client in self._recorded_clients:
                 client._recorded_forget()

@@ -195,9 +195,10 @@ def _select_class(module: ModuleType, where: str, class_name: str, kind: ClassKi
 
 
 def _without_specifications(classes: dict[str, Any]) -> dict[str, Any]:
-    """Leave out the protocols that another one refines, unless they refine one themselves."""
+    """Leave out the protocols that another one refines and their bases, unless they refine one themselves."""
     refined = [refinement.spec.cls for cls in classes.values() for refinement in refinements_of(cls).values()]
-    return {name: cls for name, cls in classes.items() if cls not in refined or refinements_of(cls)}
+    parts = {base for spec in refined for base in spec.__mro__}
+    return {name: cls for name, cls in classes.items() if cls not in parts or refinements_of(cls)}
 
 
 def _find_class(module: ModuleType, where: str, class_name: str, kind: ClassKind[T]) -> type[T]:

@@ -84,7 +84,7 @@ def _suits_a_monitor(program: Program) -> bool:
         return False
     # A guess beyond a bound would prune its step, although the protocol can take it.
     is_object = recording.sequential_object(cls) is not None
-    return not (is_object and any(isinstance(part, Range | AtMost) for part in walk_types(types_of_monitor(cls)[1])))
+    return not (is_object and any(isinstance(part, Range | AtMost) for part in walk_types(*types_of_monitor(cls))))
 
 
 def _plan_search(plan: Plan) -> Plan:

@@ -33,7 +33,12 @@ class Place:
         return linecache.getline(self.file, self.line).rstrip()
 
     def __str__(self) -> str:
-        return f"{self.file}:{self.line}:{self.column}"
+        shown = GENERATED_FROM.get(self.file, self)
+        return f"{shown.file}:{shown.line}:{shown.column}"
+
+
+GENERATED_FROM: dict[str, Place] = {}
+"""The class or method of the user that a message names in place of a generated file."""
 
 
 def place_of(thing: Any) -> Place | None:
@@ -90,7 +95,7 @@ class ModelError(Exception):
         super().__init__(what)
         self.code = code
         self.what = what
-        self.place = place
+        self.place = place and GENERATED_FROM.get(place.file, place)
         self.because = because
         self.instead = instead
 

@@ -99,8 +99,9 @@ class ProcessesOf:
     def __get__(self, protocol: Protocol | None, owner: type[Protocol]) -> Any:
         if protocol is None:
             return self
-        names = (name for name, cls in cluster_classes(owner).items() if issubclass(cls, self.cls))
-        return tuple(process for name in names for process in getattr(protocol, name))
+        # Annotations cannot be read here: while two versions are compared, the module of neither is installed.
+        processes = (process for name in owner._clusters for process in getattr(protocol, name))
+        return tuple(process for process in processes if isinstance(process, self.cls))
 
 
 class Has(typing.Protocol[I_co]):

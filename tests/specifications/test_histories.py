@@ -8,6 +8,7 @@ import pytest
 
 from quorate.checker import check
 from quorate.checker.core import Verdict
+from quorate.invariants.monitoring import with_monitor
 from quorate.models.language import ModelError
 from quorate.traces.export.history import export_history_json
 
@@ -150,6 +151,31 @@ FILLED = (
     @action
     def begin""",
 )
+TWO_LISTS = (
+    "\n    def put(self, m: Put) -> Reply:",
+    """\
+    old: list[Value] = []
+    new: list[Value] = []
+
+    def put(self, m: Put) -> Reply:
+        self.new.append(m.value)
+        pass  # put""",
+)
+WITH_ROWS = (
+    *("value: Value | None = None", 'rows: dict[bool, Annotated[list[Value], AtMost("operations")]] = {}'),
+    *("self.value = m.value\n        return", "self.rows.setdefault(True, []).append(m.value)\n        return"),
+    *("return Reply(self.value)", "return Reply(self.rows[True][-1] if self.rows else None)"),
+)
+WITH_DICT = (
+    *("value: Value | None = None", "values: dict[bool, Value] = {}"),
+    *("self.value = m.value\n        return", "self.values[True] = m.value\n        return"),
+    *("return Reply(self.value)", "return Reply(self.values.get(True))"),
+)
+WITH_SET = (
+    *("value: Value | None = None", "values: set[Value] = set()"),
+    *("self.value = m.value\n        return", "self.values = {m.value}\n        return"),
+    *("return Reply(self.value)", "return Reply(only(self.values, default=None))"),
+)
 TIRES = (
     *(WRITES, "        if self.puts < 17:\n            self.puts += 1\n            self.value = m.value\n"
       "        self.send(sender, Reply(None))"),
@@ -245,6 +271,11 @@ def test_a_client_keeps_its_own_fail_or_time_out(edits, tmp_path):
         (("def get(self, m: Get) -> Reply", "def get(self, m: Get) -> int"), "not a finite domain"),
         (("    value: Value | None = None", "    value: Value | None"), "has no default"),
         (("class Cell:", "class Cell(Protocol):"), "not a plain class"),
+        (("class Cell:", "class Cell:\n    count: int = 'a'"), "Cell.count starts as 'a'"),
+        (("class Cell:", "import collections\nclass Cell:\n    n: dict[bool, int] = collections.Counter()"), "Counter"),
+        (("class Cell:", "class Cell:\n    rows: list[list[bool]] = [[]] * 2"), "starts with an object"),
+        ((*TWO_LISTS, "pass  # put", "self.old = self.new"), "refer to the same object"),
+        ((*TWO_LISTS, "pass  # put", "same = self.new\n        self.old = same"), "refer to the same object"),
         ((*AS_REGISTER, "(linearizable,)", "(linearizable_log,)"), "linearizable_log"),
     ],
 )
@@ -259,6 +290,40 @@ def test_a_change_of_the_object_is_a_weakening(tmp_path):
     (weakening,) = weakenings(load(tmp_path, STORE).Store(), load(tmp_path, lax).Store())
     assert "linearizable" in weakening
     assert "Cell.get" in weakening
+
+
+def test_a_comparison_follows_the_operations_of_the_clients(tmp_path):
+    base, candidate = tmp_path / "base_store.py", tmp_path / "candidate_store.py"
+    base.write_text(edited(STORE, *AS_REGISTER))
+    candidate.write_text(edited(STORE, *AS_REGISTER, *REFUSES))
+    _, output = run("compare", str(base), str(candidate), "--exactly")
+    assert "Refusal()" in output
+
+
+@pytest.mark.parametrize(
+    "edits", [WITH_ROWS, (*TWO_LISTS, "pass  # put", "self.old, self.new = self.new, []")], ids=["nested", "moved"]
+)
+@pytest.mark.parametrize(("server", "verdict"), [((), Verdict.HOLDS), (REFUSES_LATE, Verdict.VIOLATED)])
+def test_an_object_can_keep_its_value_in_collections(edits, server, verdict, tmp_path):
+    assert check_store((*edits, *server), tmp_path).verdict is verdict
+
+
+@pytest.mark.parametrize("edits", [WITH_DICT, WITH_SET], ids=["dict", "set"])
+@pytest.mark.parametrize(("server", "verdict"), [((), Verdict.HOLDS), (REFUSES_LATE, Verdict.VIOLATED)])
+def test_the_monitor_follows_an_object_with_a_mutable_field(edits, server, verdict, tmp_path):
+    model = with_monitor(load(tmp_path, edited(STORE, *edits, *server)).Store)
+    result = check(model(), symmetry=True, engine="native")
+    assert result.verdict is verdict
+
+
+def test_an_answer_can_be_a_list(tmp_path):
+    edits = (
+        *("m: Put) -> Reply", "m: Put) -> None", "\n        return Reply(None)", ""),
+        *("m: Get) -> Reply", "m: Get) -> Annotated[list[Value], AtMost(1)]"),
+        *("return Reply(self.value)", "return [] if self.value is None else [self.value]"),
+        *("self.respond(m)", "self.respond(None if m.value is None else [m.value])"),
+    )
+    assert "Cell answers []" in check_store(edits, tmp_path).violation.trace.why[0].sentence
 
 
 def test_operations_survive_pickling(tmp_path):

@@ -243,6 +243,7 @@ def test_a_specification_with_a_history_and_a_refinement_of_its_own(tmp_path):
         (("require(self.is_open)", "require(self.is_opne)"), "specification", "require(self.is_opne)"),
         (("self.used += count", "self.used += cuont"), "unknown-name", "self.used += cuont"),
         ((*NAMED, "spec.take(1)", "spec.used += 1"), "specification", "spec.used += 1"),
+        (("count: Annotated[int, Range(1, 1)]", "count: int"), "no-domain", "@action"),
         ((*NAMED, "spec.take(1)", "spec.take()"), "specification", "spec.take()"),
         ((MAPPING, f"{MAPPING}        spec.open()\n"), "refinement", "@refines(Pool)"),
     ],
@@ -299,3 +300,69 @@ def test_a_proof_covers_the_steps_and_the_initial_states(edits, status, tmp_path
     file = tmp_path / f"proved_{tmp_path.name}.py"
     file.write_text(edited(POOL, *edits))
     assert run("prove", str(file))[0] == status
+
+
+RETYPED = """\
+from __future__ import annotations
+from enum import IntEnum
+from quorate.models.language import *
+
+class Level(IntEnum):
+    LOW = 0
+    HIGH = 1
+
+class Height(IntEnum):
+    LOW = 0  # own
+    HIGH = 1  # own
+
+@record
+class Mark:
+    level: Level
+    is_final: bool
+
+@record
+class Note:
+    level: Height
+    is_final: bool  # own
+
+class Base(Protocol):
+    mark: Mark = shared(Mark(Level.LOW, False))
+
+class Rising(Base):
+    @action
+    def rise(self, to: Level) -> None:
+        require(to > self.mark.level)
+        self.mark = Mark(to, True)
+
+class Lift(Protocol):
+    note: Note = shared(Note(Height.LOW, False))
+
+    @action
+    def go(self) -> None:
+        self.note = Note(Height.HIGH, True)
+
+    @refines(Rising, Level=Height, Mark=Note)
+    def rises(self, spec: Rising) -> None:
+        spec.mark = self.note
+"""
+METHOD = "    is_final: bool\n", "    is_final: bool\n    def top(self) -> Level:\n        return Level.HIGH\n"
+
+
+def test_the_class_with_the_mapping_is_checked_with_its_own_types(tmp_path):
+    file = tmp_path / "lift.py"
+    file.write_text(RETYPED)
+    assert run("check", str(file), "--exactly")[0] == 0
+
+
+@pytest.mark.parametrize(
+    ("edits", "text"),
+    [
+        (("LOW = 0  # own", "LOW = 2"), "an Enum with the members LOW = 0, HIGH = 1"),
+        (("    level: Height\n    is_final: bool  # own", "    is_final: bool\n    level: Height"), "level, is_final"),
+        (METHOD, "Mark.top"),
+        ((*METHOD, ", Mark=Note", ""), "Mark.top"),
+    ],
+)
+def test_a_replacement_cannot_change_the_meaning_of_the_specification(edits, text, tmp_path):
+    with pytest.raises(ModelError, match=text):
+        load(tmp_path, edited(RETYPED, *edits))

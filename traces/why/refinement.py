@@ -136,7 +136,11 @@ class _Mismatch:
         if not calls or calls[-1].result is None:
             return "no action is named for this step", place
         named = ", then ".join(map(format_call, calls))
-        return f"after {named}, {self._format_changes(old, calls[-1].result)}", place
+        parts = list(zip(self._spec.fields, old, calls[-1].result, new, strict=True))
+        if unchanged := [name for name, first, reached, wanted in parts if first == reached != wanted]:
+            return f"after {named}, {unchanged[0]} has not changed", place
+        wrong = tuple(first if reached == wanted else reached for _, first, reached, wanted in parts)
+        return f"after {named}, {self._format_changes(old, wrong)}", place
 
 
 def _distance(call: Call) -> tuple[int, list[int]]:

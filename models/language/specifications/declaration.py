@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from enum import Enum
 from types import FunctionType, GenericAlias
 from typing import Any
 
+from ..aliases import nested_code
 from ..arithmetic import names_in
 from ..decorators import REFINEMENT_PREFIX, MethodRole, methods_with_role
 from ..domains import AtMost, Range
@@ -17,7 +18,7 @@ from ..hints import expand_aliases
 from ..parameters import Derived
 from ..process import Process
 from ..protocol import Protocol
-from ..records import is_record_like
+from ..records import is_record_like, record_fields
 from ..values import Ref, Symbol
 from .scope import GeneratedScope, evaluate_hints
 from .state import Field, Specification, mutable_depth, walk_types
@@ -40,7 +41,7 @@ class RefinementReader:
         own = {name: declared for name, declared in spec._declared.items() if not name.startswith(REFINEMENT_PREFIX)}
         fields = {name: Field(hints[name], declared.default) for name, declared in own.items()}
         parameters = {name: name for name in spec._parameter_names}
-        scope = GeneratedScope(model.__module__)
+        scope = GeneratedScope(model.__module__, place_of(mapping))
         self.spec = Specification(spec, fields, parameters, self._read_parameter, self._replaced, scope)
         self._check_types()
 
@@ -59,13 +60,13 @@ class RefinementReader:
         if isinstance(hint, type) and issubclass(hint, Process):
             hint = GenericAlias(Ref, hint)
         if issubclass(own, Enum):
-            members = [member.name for member in enum_members(own)]
-            is_enum = isinstance(hint, type) and issubclass(hint, Enum)
-            if not is_enum or {member.name for member in enum_members(hint)} != set(members):
-                what = f"{name} can only be replaced by an Enum with the members {', '.join(members)}"
+            if not (isinstance(hint, type) and issubclass(hint, Enum)) or _list_members(hint) != _list_members(own):
+                what = f"{name} can only be replaced by an Enum with the members {', '.join(_list_members(own))}"
                 raise self.error(what, "leave the keyword out, and convert the values in the mapping")
-        elif is_record_like(own) and not is_record_like(hint):
-            raise self.error(f"{name} can only be replaced by a record", "make it a Symbol class in the specification")
+        elif is_record_like(own):
+            if not is_record_like(hint) or _describe_record(hint) != _describe_record(own):
+                what = f"{name} can only be replaced by a record with {_describe_record(own)}"
+                raise self.error(what, "leave the keyword out, and convert the values in the mapping")
         elif isinstance(hint, int | str) or hint in (int, str):
             raise self.error(f"{name}={hint!r} is not a finite type", f"write a type such as {name}=Ref[Server]")
         elif issubclass(own, Symbol) and mutable_depth(hint) is not None:
@@ -88,6 +89,9 @@ class RefinementReader:
             if isinstance(part, type) and part in self._replaced:
                 what = f"{part.__name__} is replaced, but is also a part of a replacement"
                 raise self.error(what, "give the specification a type of its own")
+        for part in walk_types(*self._list_hints(), *self._replaced):
+            if _is_type(part):
+                self._check_methods(part)
         for part in walk_types(*self._list_hints(), opaque=self._replaced):
             bounds: list[int | str] = []
             if isinstance(part, Range):
@@ -99,6 +103,15 @@ class RefinementReader:
             for name in (name for bound in bounds for name in names_in(bound)):
                 if not self._is_shared(name):
                     raise self._missing_parameter(name, part)
+
+    def _check_methods(self, cls: type) -> None:
+        """Reject a method of a record or Enum that a replacement would change, or that would miss a replacement."""
+        replaced = {own.__name__ for own in self._replaced}
+        for name, method in _list_own_methods(cls):
+            mentioned = {word for code in nested_code(method.__code__) for word in code.co_names}
+            if cls in self._replaced or not replaced.isdisjoint(mentioned):
+                what = f"the method {cls.__name__}.{name} uses a type that {self._mapping.__name__} replaces"
+                raise ModelError("refinement", what, place=place_of(method), instead="make it a plain function")
 
     def _is_shared(self, name: str) -> bool:
         return name in self._model._clusters or name in self._model._parameter_names
@@ -126,6 +139,25 @@ class RefinementReader:
         if isinstance(user, type):
             advice = f"say what {user.__name__} stands for, as in {user.__name__}=Ref[Server]; or {advice}"
         return self.error(what, advice, "parameters are shared by name, so that a check raises them together")
+
+
+def _list_members(cls: type[Enum]) -> list[str]:
+    return [f"{member.name} = {member.value!r}" for member in enum_members(cls)]
+
+
+def _describe_record(cls: type) -> str:
+    """Return what the code of a specification can observe of a record, apart from its methods."""
+    kind = " in a NamedTuple" if issubclass(cls, tuple) else ""
+    return f"the fields {', '.join(record_fields(cls))}{kind}"
+
+
+def _list_own_methods(cls: type) -> Iterator[tuple[str, FunctionType]]:
+    """Yield the methods and properties that the user has written in a class or its bases."""
+    for base in cls.__mro__:
+        for name, member in vars(base).items() if _is_type(base) else ():
+            method = getattr(member, "fget", None) or getattr(member, "__func__", member)
+            if isinstance(method, FunctionType) and not name.startswith("__") and method.__module__ == base.__module__:
+                yield name, method
 
 
 def _is_type(value: object) -> bool:

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Iterator, Mapping
+from itertools import product
 from typing import NamedTuple
 
 _MUTATORS = frozenset(
@@ -54,7 +55,7 @@ class Aliases:
     """
 
     def __init__(self, definition: ast.FunctionDef, roots: Mapping[str, int]) -> None:
-        self._definition = definition
+        self._definition, self._roots = definition, roots
         self._depths = {name: {name: depth} for name, depth in roots.items()}
         """For each variable and root, how many more accesses may still give a mutable part of that root."""
         self.bindings: dict[str, ast.expr] = {}
@@ -126,6 +127,34 @@ class Aliases:
                 case _:
                     continue
             yield from ((root, changed) for root in sorted(self.roots_of(changed)))
+
+    def list_stores(self) -> Iterator[tuple[str, str, ast.expr]]:
+        """Yield each root, another root of which it gets a mutable part, and the expression for that part."""
+        for node in ast.walk(self._definition):
+            match node:
+                case ast.Assign(targets=[ast.Tuple(elts=targets)], value=ast.Tuple(elts=values)):
+                    stores = list(zip(targets, values, strict=False))
+                case ast.Assign(targets=targets, value=value):
+                    stores = [(target, value) for target in targets]
+                case ast.Call(func=ast.Attribute(value=owner, attr="append" | "insert" | "setdefault"), args=values):
+                    stores = [(ast.Subscript(owner, value), value) for value in values]
+                case _:
+                    continue
+            for target, value in stores:
+                holders = self.roots_of(target.value) if isinstance(target, ast.Subscript) else set()
+                if isinstance(target, ast.Name) and target.id in self._roots:
+                    holders = {target.id}
+                for holder, part in product(sorted(holders), _list_items(value)):
+                    yield from ((holder, source, part) for source in sorted(self.roots_of(part) - {holder}))
+
+
+def _list_items(node: ast.expr) -> Iterator[ast.expr]:
+    """Yield an expression, or the items of a display."""
+    if isinstance(node, ast.List | ast.Tuple | ast.Dict):
+        for item in node.values if isinstance(node, ast.Dict) else node.elts:
+            yield from _list_items(item)
+    else:
+        yield node
 
 
 def changes_arguments(definition: ast.FunctionDef) -> bool:

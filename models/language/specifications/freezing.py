@@ -6,7 +6,7 @@ import typing
 from types import FunctionType, GenericAlias
 from typing import Annotated, Any, NamedTuple
 
-from ..values import Map
+from ..values import Map, only
 from .scope import GeneratedScope
 from .state import without_bounds
 
@@ -55,6 +55,10 @@ def _convert(hint: Any, value: str, scope: GeneratedScope, depth: int) -> Conver
     loop = f"for {key}, {name} in {value}"
     if origin is dict:
         pairs = GenericAlias(frozenset, GenericAlias(tuple, (arguments[0], item.frozen_type)))
-        return Conversion(pairs, f"frozenset(({key}, {item.freeze}) {loop}.items())", f"{{{key}: {item.thaw} {loop}}}")
+        # The front end cannot know that the keys of the pairs are distinct.
+        found = f"{scope.name_of(only)}({name} for other{depth}, {name} in {value} if other{depth} == {key})"
+        restored = _convert(arguments[-1], found, scope, depth + 1).thaw
+        thaw = f"{{{key}: {restored} for {key} in frozenset(pair{depth}[0] for pair{depth} in {value})}}"
+        return Conversion(pairs, f"frozenset(({key}, {item.freeze}) {loop}.items())", thaw)
     freeze, thaw = (f"{scope.name_of(Map)}({{{key}: {part} {loop}.items()}})" for part in (item.freeze, item.thaw))
     return Conversion(GenericAlias(Map, (arguments[0], item.frozen_type)), freeze, thaw)

@@ -45,6 +45,7 @@ class Draft:
     ) -> None:
         self._spec, self._function, self._receivers, self._model = spec, function, receivers, model
         self.definition = definition
+        _mangle_private_names(function, definition)
         self.references = References(spec, function, receivers, model, lower)
         definition.body = [self.references.visit(statement) for statement in definition.body]
         self._owners = {variable_of(name, field): (name, field) for name in receivers for field in spec.fields}
@@ -106,6 +107,21 @@ class Draft:
             return True
         loops = [loop for loop in ast.walk(self.definition) if isinstance(loop, ast.For | ast.While)]
         return any({call, use} <= set(ast.walk(loop)) and binding not in ast.walk(loop) for loop in loops)
+
+    def list_shared(self) -> Iterator[tuple[set[str], ModelError]]:
+        """Yield the pairs of fields that still share a collection at the end, each with the error for that."""
+        for holder, source, node in self._aliases.list_stores():
+            (receiver, field), (other, origin) = self._owners[holder], self._owners[source]
+            is_moved = any(name == origin and write.lineno >= node.lineno for name, write in self._releases(node))
+            if receiver == other and not is_moved:
+                what = f"after this, {holder} and {source} refer to the same object, and a method changes it"
+                yield {field, origin}, self.references.error(node, what, "store a .copy()")
+
+    def _releases(self, stored: ast.expr) -> list[tuple[str, ast.expr]]:
+        """Return the writes that may end a field's hold on a stored value: for the whole field, only an assignment."""
+        if isinstance(stored, ast.Name) and stored.id in self._owners:
+            return [(self._owners[variable][1], node) for variable, node in self._list_assignments()]
+        return self.writes
 
     def finish(self, name: str, hints: Mapping[str, Any], note: str = "", *, is_from_defaults: bool = False) -> Lowered:
         """Compile the function. With `is_from_defaults`, its receiver is no parameter but starts as a new state."""
@@ -201,6 +217,14 @@ def _is_assigned_first(body: Block, variable: str, receiver: str) -> bool:
     return False
 
 
+def _mangle_private_names(function: FunctionType, definition: ast.FunctionDef) -> None:
+    """Rename attributes such as `__count`, as Python does in a class."""
+    owner = function.__qualname__.rpartition(".")[0].rpartition(".")[2].lstrip("_")
+    for node in ast.walk(definition):
+        if isinstance(node, ast.Attribute) and node.attr.startswith("__") and not node.attr.endswith("__"):
+            node.attr = f"_{owner}{node.attr}"
+
+
 def _start(node: ast.expr) -> tuple[int, int]:
     return node.lineno, node.col_offset
 
@@ -221,6 +245,7 @@ class PureFunctions:
         self.note = spec.scope.name_of(note) if note else ""
         self._lowered: dict[tuple[FunctionType, tuple[str, ...]], Lowered] = {}
         self._running: list[FunctionType] = []
+        self._shared: list[tuple[set[str], ModelError]] = []
 
     def lower_method(self, method: FunctionType, receivers: int = 1) -> Lowered:
         """Return the generated function for a method, or for a function whose first parameters are receivers."""
@@ -236,10 +261,16 @@ class PureFunctions:
         self._running.append(function)
         try:
             draft = Draft(self.spec, function, read_definition(function), receivers, self.lower)
+            self._shared += draft.list_shared()
             lowered = draft.finish(self.name_for(function), self.hints_of(function), self.note)
         finally:
             self._running.pop()
         self._lowered[function, receivers] = lowered
+        # Generated code copies a field before it changes it, so a second name would not see the change.
+        changed = {field for known in self._lowered.values() for field in known.effects.changed}
+        for fields, error in self._shared:
+            if fields & changed:
+                raise error
         return lowered
 
     def name_for(self, function: FunctionType) -> str:

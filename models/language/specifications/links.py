@@ -49,7 +49,9 @@ class Links:
     def _define(self, name: str, signature: str, lines: Sequence[str], **hints: Any) -> FunctionType:
         """Define a function of the model and of the parameters in `signature`."""
         header = f"def {self._spec.cls.__name__}{JOINER}{name}{PLUMBING}(model, {signature}):"
-        return self._spec.scope.define("\n    ".join([header, *lines]), model=Protocol, **hints)
+        action = name.removeprefix("links_")
+        origin = place_of(getattr(self._spec.cls, action)) if action in (*self.initials, *self.actions) else None
+        return self._spec.scope.define("\n    ".join([header, *lines]), origin, model=Protocol, **hints)
 
     def _lower_predicate(self, name: str) -> FunctionType:
         return require_pure(self._functions, getattr(self._spec.cls, name))

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import ast
+import inspect
 import typing
+from collections import deque
 from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cache, reduce
@@ -13,12 +15,13 @@ from typing import Any, ClassVar
 
 from ..aliases import nested_code
 from ..decorators import MethodRole, methods_with_role
-from ..errors import ModelError, Place, place_of, place_of_attribute
+from ..errors import ModelError, Place, place_of
 from ..fields import FieldDeclaration, ParameterDescriptor
 from ..hints import expand_aliases
 from ..process import Process
 from ..protocol import Protocol
 from ..records import is_frozen_dataclass
+from ..values import Map, MapDefault
 from .functions import PureFunctions
 from .references import Lowered
 from .scope import GeneratedScope, evaluate_hints, locate, read_definition, visible_names
@@ -147,11 +150,39 @@ def _read_fields(cls: type) -> tuple[dict[str, Field], dict[str, str]]:
             value = getattr(instance, name)
             fields[name] = Field(hint, value.default if isinstance(value, FieldDeclaration) else value)
     for name in getattr(instance, "__dict__", {}).keys() - hints.keys():
-        place = place_of_attribute(cls, "__init__")
+        place = place_of(inspect.getattr_static(cls, "__init__"))
         raise _error(f"{cls.__name__}.{name} has no annotation", place, f"write self.{name}: its type = ...")
     if not fields:
         raise _error(f"{cls.__name__} has no fields", place_of(cls), "annotate its state: value: Value | None = None")
+    _check_defaults(cls, fields)
     return fields, parameters
+
+
+def _check_defaults(cls: type, fields: dict[str, Field]) -> None:
+    """Raise `ModelError` for a first value that generated code would not copy faithfully."""
+    owners: dict[int, str] = {}
+    for name, field in fields.items():
+        expected = typing.get_origin(without_bounds(field.hint)) or without_bounds(field.hint)
+        if expected in (bool, int, list, set, dict) and not isinstance(field.default, expected | MapDefault):
+            what = f"{cls.__name__}.{name} starts as {field.default!r}, which is no {expected.__name__}"
+            raise _error(what, place_of(cls), "correct its annotation or its first value")
+        for value in _walk_values(field.default):
+            is_derived = isinstance(value, list | set | dict) and type(value) not in (list, set, dict, Map)
+            if is_derived or isinstance(value, float | bytes | deque):
+                what = f"{cls.__name__}.{name} has a {type(value).__name__}, which a model does not support"
+                raise _error(what, place_of(cls), "use an int, or a plain list, set or dict")
+            if isinstance(value, list | set | dict):
+                if id(value) in owners:
+                    what = f"{cls.__name__}.{name} starts with an object that {owners[id(value)]} has already"
+                    raise _error(what, place_of(cls), "create a list, set or dict for each place")
+                owners[id(value)] = name
+
+
+def _walk_values(value: Any) -> Iterator[Any]:
+    yield value
+    if isinstance(value, list | tuple | dict):
+        for item in value.values() if isinstance(value, dict) else value:
+            yield from _walk_values(item)
 
 
 def _list_hints_of_constructors(cls: type) -> Iterator[tuple[str, Any]]:
@@ -178,16 +209,18 @@ def define_object_methods(cls: type, operation_class: type) -> tuple[FunctionTyp
     The second returns the next state of the object with the answer, or None if the operation must wait.
     """
     target, (fields, parameters) = read_object(cls), _read_fields(cls)
-    scope = GeneratedScope(operation_class.__module__)
+    scope = GeneratedScope(operation_class.__module__, place_of(cls))
     spec = Specification(cls, fields, parameters, lambda name, model: f"{model}.{name}", {}, scope)
     functions, state = PureFunctions(spec), spec.state_type
     answer = evaluate_hints(operation_class)["answer"]
     lines = ["def _recorded_perform(self, state, operation):", "request = operation.request"]
+    # With one result, the alias analysis does not take the None of one method for a tuple beside the list of another.
+    lines += [f"after: {scope.name_of(state)} = state", f"answer: {scope.name_of(answer)} = None"]
     reads = []
     requests = [(request, method) for method in target.methods for request in method.requests]
     for number, (request, method) in enumerate(sorted(requests, key=lambda pair: -len(pair[0].__mro__))):
         lowered = functions.lower_method(method.function)
-        lines.append(f"if isinstance(request, {scope.name_of(request)}):")
+        lines.append(f"{'elif' if number else 'if'} isinstance(request, {scope.name_of(request)}):")
         call = f"{scope.name_of(lowered.function)}(self, state, request)"
         lines += (f"    {line}" for line in _write_outcome(lowered, call, f"outcome{number}"))
         reads.append(
@@ -195,7 +228,7 @@ def define_object_methods(cls: type, operation_class: type) -> tuple[FunctionTyp
         )
     outcome = GenericAlias(tuple, (state, answer)) | None
     perform = scope.define(
-        "\n    ".join([*lines, "return None"]), state=state, operation=operation_class, returns=outcome
+        "\n    ".join([*lines, "return after, answer"]), state=state, operation=operation_class, returns=outcome
     )
     lines = ["def _recorded_only_reads(self, operation):", *reads, "return False"]
     only_reads = scope.define("\n    ".join(lines), operation=operation_class, returns=bool)
@@ -205,6 +238,6 @@ def define_object_methods(cls: type, operation_class: type) -> tuple[FunctionTyp
 
 def _write_outcome(lowered: Lowered, call: str, variable: str) -> list[str]:
     if lowered.effects.is_pure:
-        return [f"return state, {call}"] if lowered.has_result else [call, "return state, None"]
-    outcome = f"{variable}[0], {variable}[1]" if lowered.has_result else f"{variable}, None"
-    return [f"{variable} = {call}", f"if {variable} is None: return None", f"return {outcome}"]
+        return [f"answer = {call}" if lowered.has_result else call]
+    outcome = f"after, answer = {variable}[0], {variable}[1]" if lowered.has_result else f"after = {variable}"
+    return [f"{variable} = {call}", f"if {variable} is None: return None", outcome]

@@ -87,7 +87,7 @@ class References(ast.NodeTransformer):
     def visit_Name(self, node: ast.Name) -> ast.expr:
         if node.id in self._receivers:
             what = f"{node.id} is used as a value, which a specification cannot be"
-            raise self.error(node, what, "use its fields and methods, or pass it to a plain function")
+            raise self.error(node, what, "use its fields and methods, or pass it to a function defined above")
         return self._replace_types(node) or node
 
     def _replace_types(self, node: ast.expr) -> ast.expr | None:

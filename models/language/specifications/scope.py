@@ -16,7 +16,7 @@ from types import CellType, FunctionType
 from typing import Any, TypeVar
 
 from ..aliases import compile_detached, detach, rewritten_definition
-from ..errors import JOINER, ModelError, Place, place_of
+from ..errors import GENERATED_FROM, JOINER, ModelError, Place, place_of
 from ..hints import type_hints
 from ..parsing import parse_python, register_source
 
@@ -26,9 +26,10 @@ MAX_CACHED_FILES = 32
 
 
 class GeneratedScope:
-    """A namespace for generated code. `module` is the name of the module that it counts as a part of."""
+    """A namespace for generated code, which counts as a part of `module`. Its errors are shown at `origin`."""
 
-    def __init__(self, module: str) -> None:
+    def __init__(self, module: str, origin: Place | None = None) -> None:
+        self._origin = origin
         self._globals = {"__name__": module}
         self._cells: dict[str, CellType] = {}
 
@@ -46,9 +47,11 @@ class GeneratedScope:
         """Return all generated names and some others, to evaluate an expression with."""
         return {name: cell.cell_contents for name, cell in self._cells.items()} | others
 
-    def define(self, text: str, **hints: Any) -> FunctionType:
+    def define(self, text: str, origin: Place | None = None, /, **hints: Any) -> FunctionType:
         """Compile the text of one function. `hints` are its annotations, with `returns` for the result."""
         file = f"<specification-{hashlib.sha256(text.encode()).hexdigest()[:12]}>"
+        if shown := origin or self._origin:
+            GENERATED_FROM[file] = shown
         tree = parse_python(text, file)
         register_source(file, f"{text}\n", tree)
         (definition,) = tree.body

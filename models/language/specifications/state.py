@@ -104,12 +104,23 @@ class Specification:
 
     def write_copy(self, field: str, value: str) -> str:
         """Return the expression for a copy of a field's value that may be changed in place."""
-        depth = mutable_depth(self.fields[field].hint)
+        return self._write_copy_of(self.fields[field].hint, value, 0)
+
+    def _write_copy_of(self, hint: Any, value: str, level: int) -> str:
+        """Copy each item separately where possible. With `deepcopy`, the front end has to assume that two are one."""
+        depth, plain = mutable_depth(hint), without_bounds(hint)
         if depth is None:
             return value
+        origin, key, item = typing.get_origin(plain), f"_key{level}", f"_item{level}"
+        if origin not in _MUTABLE:
+            return f"{self.scope.name_of(copy.deepcopy)}({value})"
         if depth == 0:
-            return f"{value}.copy()"
-        return f"{self.scope.name_of(copy.deepcopy)}({value})"
+            return f"{value}.copy()" if level == 0 or origin is Map else f"{origin.__name__}({value})"
+        copied = self._write_copy_of(typing.get_args(plain)[-1], item, level + 1)
+        if origin is list:
+            return f"[{copied} for {item} in {value}]"
+        entries = f"{{{key}: {copied} for {key}, {item} in {value}.items()}}"
+        return entries if origin is dict else f"{self.scope.name_of(Map)}({entries})"
 
     def write_fits(self, hint: Any, value: str, model: str, depth: int = 0) -> str:
         """Return the test whether a value is within the bounds of its type, or an empty string if it has none."""
