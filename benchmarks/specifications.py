@@ -63,7 +63,7 @@ class Measurement(NamedTuple):
 
 def run_check(model: str, options: str, cache: str) -> tuple[int, float]:
     """Run a check that must hold, and return its distinct states and the CPU seconds."""
-    command = [sys.executable, "-m", "quorate.checker", "check", model, "--exactly", "--threads", "1", "--json"]
+    command = [sys.executable, "-m", "quorate.checker", "check", model, "--exactly", "--threads", "1", "--format=json"]
     environment = os.environ | {"QUORATE_CACHE_DIR": cache}
     before = resource.getrusage(resource.RUSAGE_CHILDREN)
     process = subprocess.run([*command, *options.split()], env=environment, capture_output=True, text=True, check=False)
