@@ -224,7 +224,8 @@ def sequentially_consistent(p: History) -> bool:
 def serializable(p: History) -> bool:
     """The operations appear to take effect one after another, in some order.
 
-    Each operation is a transaction. For strict serializability, check `linearizable`.
+    Papadimitriou, "The Serializability of Concurrent Database Updates", 1979. Each operation is a transaction.
+    For strict serializability, check `linearizable`.
     """
     return has_order(p, Order.ANY)
 

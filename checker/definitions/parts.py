@@ -18,7 +18,7 @@ from urllib.parse import quote, unquote
 from ...models.language.errors import PLUMBING, as_written
 from ...models.semantics.timers.timing import HIDDEN
 
-SCHEME = 1
+SCHEME = 2
 """The version of the forms. A stored definition of another one is ignored."""
 
 DIGEST_DIGITS = 10

@@ -91,7 +91,7 @@ def test_renamed_fields_and_helpers_leave_a_trace_fixed(quorate, bug):
 
 
 @pytest.mark.parametrize(
-    "definition", [None, {"scheme": 0, "parts": []}, {"scheme": 1, "parts": [["?", ":", "a:", "b"]]}]
+    "definition", [None, {"scheme": 0, "parts": []}, {"scheme": 2, "parts": [["?", ":", "a:", "b"]]}]
 )
 def test_a_trace_without_a_usable_definition_still_replays(quorate, definition):
     trace = save_and_fix(quorate, PRINTER, FORGETS)

@@ -14,10 +14,10 @@ from ..native.lowering import load
 
 @pytest.mark.parametrize(
     ("source", "name", "digest"),
-    [(PRINTER, "Office", "2325b19731"), (CACHE, "Cache", "ba9070daac")],
+    [(PRINTER, "Office", "2325b19731"), (CACHE, "Cache", "7cf3c4d32b")],
     ids=["printer", "cache"],
 )
 def test_the_parts_are_those_of_their_scheme(tmp_path, source, name, digest):
     definitions = Definitions(getattr(load(tmp_path, source), name)())
     parts = [sorted(definitions.get(key).parts) for key in definitions.keys]
-    assert (SCHEME, digest_of([parts, definitions.list_steps()])) == (1, digest)
+    assert (SCHEME, digest_of([parts, definitions.list_steps()])) == (2, digest)

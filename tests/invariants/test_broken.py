@@ -6,6 +6,7 @@ import pytest
 
 import quorate.invariants
 from quorate.checker import Verdict, check
+from quorate.invariants import sequentially_consistent, serializable, strictly_linearizable
 from quorate.models.language import Protocol
 from quorate.models.mutants import MUTANTS
 
@@ -15,6 +16,10 @@ from .toys import DecreasingTerms, Disagreement, FutureTerms, NoDecision, Unprop
 
 def mutant(name: str, **parameters: int) -> Protocol:
     return MUTANTS[name].protocol(**parameters)
+
+
+class Unordered(Anything):
+    invariants = (strictly_linearizable, sequentially_consistent, serializable)
 
 
 HALF = mutant("raft-takes-half", servers=2, terms=1, requests=2, values=2)
@@ -43,6 +48,9 @@ BROKEN: list[tuple[str, Protocol, int]] = [
     ("decision_stable", UnstableDecision(), 2),
     ("validity", UnproposedChoice(), 2),
     ("linearizable", Anything(operations=1), 1),
+    ("strictly_linearizable", Unordered(operations=1), 1),
+    ("sequentially_consistent", Unordered(operations=1), 1),
+    ("serializable", Unordered(operations=1), 1),
     ("monotonic_reads", Anything(operations=1), 1),
     ("read_your_writes", Anything(callers=1, operations=2), 3),
 ]

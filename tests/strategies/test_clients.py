@@ -10,7 +10,7 @@ import pytest
 from quorate.checker import check, check_for
 from quorate.checker.pipeline import automatic
 from quorate.checker.strategies.bounds.hints import list_hints
-from quorate.checker.strategies.vacuity import overlap
+from quorate.checker.strategies.vacuity import histories
 from quorate.invariants import ClientHistory, RecordedClient, linearizable, read_your_writes
 from quorate.models.language import Cluster, action, cluster, durable, fits, invariant, require
 
@@ -89,7 +89,7 @@ def test_a_hint_is_about_the_size_after_shrinking(monkeypatch):
     ],
 )
 def test_a_pass_warns_if_no_operations_overlap(clients, name, walks, is_warned, monkeypatch):
-    monkeypatch.setattr(overlap, "MORE_WALKS", walks)
+    monkeypatch.setattr(histories, "MORE_WALKS", walks)
     result = check(Store(clients=clients), properties=[name], exactly=True, engine="reference")
     warnings = [warning for warning in result.warnings if "overlap in any run" in warning and "clients=2" in warning]
     assert (result.verdict, len(warnings)) == ("holds", is_warned)
