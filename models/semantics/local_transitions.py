@@ -26,6 +26,14 @@ from .steps import Cut, Kind, Step, StepFailed
 from .timers.runtime import settle
 from .views import View
 
+_RECORDED = {
+    "_recorded_request": "request",
+    "_recorded_result": "answer",
+    "_recorded_key": "key",
+    "_recorded_value": "written value",
+}
+"""The words for the hidden fields in which a client notes the arguments of `invoke` and `respond`."""
+
 
 class Effect(NamedTuple):
     """The result of a local transition: the new fields, the messages sent and the peers disconnected (`cut`)."""
@@ -360,6 +368,8 @@ def check_changed_fields(
                 if 0 < error.excess <= slack:
                     continue
                 error.where = f"{step.process}.{named.name}" if step.process else named.name
+                if named.name in _RECORDED:
+                    error.where = f"the {_RECORDED[named.name]} of {step.process or 'a client'}"
                 error.field = named.name
                 raise StepFailed(step, error) from error
             if bound is not None:

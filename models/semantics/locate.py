@@ -14,6 +14,9 @@ from .state import State
 from .steps import Kind, Step
 from .system import System
 
+_CLIENTS = f"{__name__.partition('.')[0]}.invariants.clients"
+"""The module of `invoke` and `respond`, whose callers are to blame for the values that they store."""
+
 
 def locate_assignment(system: System, before: State, step: Step, field: str) -> Place | None:
     """Rerun a step with tracing and return the location of its last assignment to `field`, or change of it in place.
@@ -59,8 +62,7 @@ def _trace_changes(read: Callable[[], object], noted: list[Place]) -> Iterator[N
         return trace
 
     def trace_model(frame: FrameType, event: str, argument: object) -> Any:
-        is_library = frame.f_globals.get("__name__", "").startswith((Place.__module__.rpartition(".")[0], __name__))
-        return None if is_library else trace(frame, event, argument)
+        return None if _is_library(frame) else trace(frame, event, argument)
 
     outer = sys.gettrace()
     sys.settrace(trace_model)
@@ -70,12 +72,19 @@ def _trace_changes(read: Callable[[], object], noted: list[Place]) -> Iterator[N
         sys.settrace(outer)
 
 
+def _is_library(frame: FrameType) -> bool:
+    module: str = frame.f_globals.get("__name__", "")
+    return module.startswith((Place.__module__.rpartition(".")[0], __name__, _CLIENTS))
+
+
 def trace_assignments(cls: type, field: str, note: Callable[[Place], None]) -> type:
     """Return a subclass that calls `note` with the location of each assignment to `field`."""
 
     def set_and_note(self: object, name: str, value: object) -> None:
         if name == field:
             frame = sys._getframe(1)
+            while frame.f_back and frame.f_globals.get("__name__") == _CLIENTS:
+                frame = frame.f_back
             note(Place(frame.f_code.co_filename, frame.f_lineno, *_columns(frame.f_code, frame.f_lasti)))
         object.__setattr__(self, name, value)
 

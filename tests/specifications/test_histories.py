@@ -326,6 +326,18 @@ def test_an_answer_can_be_a_list(tmp_path):
     assert "Cell answers []" in check_store(edits, tmp_path).violation.trace.why[0].sentence
 
 
+def test_an_answer_outside_its_type_is_an_error_at_the_call(tmp_path):
+    edits = (
+        *("m: Put) -> Reply", "m: Put) -> None", "\n        return Reply(None)", ""),
+        *("m: Get) -> Reply", "m: Get) -> Annotated[int, Range(0, 1)]"),
+        *("return Reply(self.value)", "return 0"),
+        *("self.respond(m)", "self.respond(-1 if self.is_gone or not self.is_waiting else 0)"),
+    )
+    with pytest.raises(ModelError, match=r"the answer of clients\[\d\] becomes -1") as raised:
+        check_store(edits, tmp_path)
+    assert "self.respond(-1" in raised.value.place.source()
+
+
 def test_operations_survive_pickling(tmp_path):
     trace = check_store(REFUSES_LATE, tmp_path).violation.trace
     past = trace.system.new_view().load(trace.moments[-1].state).past
