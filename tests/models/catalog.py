@@ -6,9 +6,11 @@ SMALLER = {
     "paxos": {"ballots": 1},
     "raft": {"messages": 1},
     "raft.etcd": {"servers": 2, "terms": 1, "messages": 2},
+    "refinements.paxos": {"ballots": 1},
+    "refinements.raft": {"messages": 1},
 }
 
-MODELS = {bundled.name: bundled for bundled in everything()}
+MODELS = {bundled.name: bundled for bundled in everything(refinements=True)}
 BUGS = {bundled.name: bundled for bundled in mutants()}
 
 

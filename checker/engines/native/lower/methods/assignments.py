@@ -32,7 +32,8 @@ def assign_target(f: InlineFrame, target: ir.Target, value: Value) -> None:
     elif target.name in f.reassigned:
         _assign_variable(f, target, value)
     else:
-        if isinstance(value, LazyEntries) and f.context.reps.of_type(value.type) is None:
+        reps = f.context.reps
+        if isinstance(value, LazyEntries) and reps.of_type(value.type) is None and reps.of_type(target.type):
             value = make_entries(f, target.type, value.put)  # an annotation may bound the sequences in the map
         f.locals[target.name] = snapshot(f, value)
 
