@@ -6,7 +6,7 @@ Each subscript makes a subclass whose fields have the user's types. That needs a
 so this module does not import `annotations` from `__future__`.
 """
 
-import sys
+import inspect
 from functools import cache
 from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Generic, Literal
 
@@ -162,8 +162,8 @@ class ClientOf(Recorded, Generic[Object]):
 
 def declaration_error(what: str, instead: str) -> ModelError:
     """Return an error at the user's class statement, which has called the function that raises it."""
-    statement = sys._getframe(2)
-    place = Place(statement.f_code.co_filename, statement.f_lineno)
+    statement = inspect.stack(0)[2]  # a model that can reach `sys` has no fingerprint, and is translated in every run
+    place = Place(statement.filename, statement.lineno)
     return ModelError("client-history", what, place=place, instead=instead)
 
 

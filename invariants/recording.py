@@ -5,7 +5,6 @@ common order. Like `clients`, this module needs annotations which are evaluated 
 """
 
 import ast
-from contextlib import suppress
 from dataclasses import replace
 from functools import cache, partial
 from types import FunctionType
@@ -76,9 +75,10 @@ class ClientHistory(Protocol, Generic[Client]):
         if not hasattr(cls, "past"):
             what = f"{cls.__name__} does not say who its clients are"
             raise declaration_error(what, f"write class {cls.__name__}(ClientHistory[Client])")
-        processes: list[type] = []
-        with suppress(ModelError):  # the front end reports it, unless the class is only defined later
-            processes += cluster_classes(cls).values()
+        try:
+            processes: list[type] = list(cluster_classes(cls).values())
+        except ModelError:  # the front end reports it, unless the class is only defined later
+            processes = []
         _require_one_object(cls, processes)
         _record_initial_calls(cls, processes)
         super().__init_subclass__()

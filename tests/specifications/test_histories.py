@@ -8,6 +8,7 @@ import pytest
 
 from quorate.checker import check
 from quorate.checker.core import Verdict
+from quorate.checker.frontend.caching.fingerprint import fingerprint_of
 from quorate.invariants.monitoring import with_monitor
 from quorate.models.language import ModelError
 from quorate.traces.export.history import export_history_json
@@ -336,6 +337,11 @@ def test_an_answer_outside_its_type_is_an_error_at_the_call(tmp_path):
     with pytest.raises(ModelError, match=r"the answer of clients\[\d\] becomes -1") as raised:
         check_store(edits, tmp_path)
     assert "self.respond(-1" in raised.value.place.source()
+
+
+@KINDS
+def test_the_translation_of_a_history_can_be_cached(kind, tmp_path):
+    assert fingerprint_of(load(tmp_path, edited(STORE, *kind)).Store)
 
 
 def test_operations_survive_pickling(tmp_path):
