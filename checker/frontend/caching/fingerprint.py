@@ -192,9 +192,9 @@ class _Description:
             described.update(new)
             self._parts.append(("names", list(self._scopes).index(id(scope)), *new))
             for value in map(scope.__getitem__, new):
-                is_standard = type(value) is ModuleType and _is_standard_module(value.__name__)
-                if is_standard and _origin(scope) in ("bundled", "language"):
-                    self._parts.append(("import", value.__name__))  # the library's code reads no input through it
+                module = value.__name__ if type(value) is ModuleType else None
+                if module and _is_standard_module(module) and _origin(scope) in ("bundled", "language"):
+                    self._parts.append(("import", module))  # the library's code reads no input through it
                 else:
                     self._add(value)
 
