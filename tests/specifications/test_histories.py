@@ -132,6 +132,7 @@ GIVES_UP = (
 
 class Store(""",
 )
+READS_CONSTANT = "return Reply(self.value if IS_KEPT else None)"
 STRICT = "(linearizable,)", "(strictly_linearizable,)"
 FILLED = (
     "    @fits",
@@ -342,6 +343,16 @@ def test_an_answer_outside_its_type_is_an_error_at_the_call(tmp_path):
 @KINDS
 def test_the_translation_of_a_history_can_be_cached(kind, tmp_path):
     assert fingerprint_of(load(tmp_path, edited(STORE, *kind)).Store)
+
+
+def test_a_cached_translation_follows_a_constant_of_the_object(tmp_path):
+    edits = "class Cell:", "IS_KEPT = True\nclass Cell:", "return Reply(self.value)", READS_CONSTANT
+    module = load(tmp_path, edited(STORE, *edits))
+    assert check(module.Store()).verdict is Verdict.HOLDS
+    before = fingerprint_of(module.Store).digest
+    module.IS_KEPT = False
+    assert fingerprint_of(module.Store).digest != before
+    assert check(module.Store()).verdict is Verdict.VIOLATED
 
 
 def test_operations_survive_pickling(tmp_path):

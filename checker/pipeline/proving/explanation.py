@@ -9,7 +9,7 @@ from operator import and_
 from random import Random
 
 from ....models.semantics import Envelope, State, Step, System
-from ....models.semantics.timers.timing import declared_only
+from ....models.semantics.timers.timing import HIDDEN
 from ....traces import Trace
 from ....traces.formatting import format_encoded, format_envelope
 from ....traces.states import encode_envelope
@@ -71,7 +71,7 @@ def _relevant_facts(system: System, state: State, step: Step, violated: str) -> 
             matters = reads_messages or (owner, value) == ("in flight", step.envelope)
         else:
             matters = name in everywhere or (name in own and (step.process is None or owner == repr(step.process)))
-        if matters and declared_only({name: value}):
+        if matters and not name.startswith(HIDDEN):
             yield owner, name, value
 
 
