@@ -44,6 +44,7 @@ def assert_holds(
     keep: Path | str | None = None,
     waive_rules: bool = False,
     strict: bool = False,
+    allow_inconclusive: bool = False,
 ) -> Result:
     """Fail with a counterexample if a protocol violates a property: `assert_holds(Raft())`.
 
@@ -52,7 +53,7 @@ def assert_holds(
     unless a parameter bounds messages, it also checks the unbounded network, as `-p` does. `exactly` keeps every bound
     as it is. Recovery goals are checked with increasing bounds, or as `recovery` says. The other arguments are those of
     `check`. Counterexamples are saved in the folder `keep`, and saved ones are replayed first. With `strict`, a warning
-    fails too.
+    fails too. With `allow_inconclusive`, a check passes that ends its budget without a violation.
 
     Raises: `AssertionError`, also for an inconclusive check; `ModelError` as `check`.
     """
@@ -82,7 +83,7 @@ def assert_holds(
     if result.interrupted:
         raise KeyboardInterrupt
     case = ReportCase(type(protocol).__name__, coverage_text.command(result), result, result.elapsed_seconds)
-    _require_passed(replace(case, is_strict=strict), folder)
+    _require_passed(replace(case, is_strict=strict, allows_inconclusive=allow_inconclusive), folder)
     caller = sys._getframe(1)
     report_warnings(case, caller.f_code.co_filename, caller.f_lineno)
     return result

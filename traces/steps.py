@@ -142,6 +142,8 @@ def list_step_methods(system: System, kind: Kind, process: Ref[Any] | None) -> t
         return system.shape.initials
     if kind is Kind.ASSUMED:
         return ()
+    if process is None and system.nodes:
+        return (system.nodes.wait_method,)
     return system.shape.actions if process is None else system.shape.shapes[process.cluster].actions
 
 

@@ -15,14 +15,14 @@ import click
 from ...models.language import Protocol
 from ...traces import Trace
 from ...traces.show import pluralise
-from ..core import Limits, ModelFailed, Result, StopReason
+from ..core import Limits, ModelFailed, Result
 from ..loading.model import ModelSpec
 from ..reporting import brief, text, trace_files
 from ..reporting.console import keep_verdict, print_stderr, print_stdout
 from ..reporting.output import require_folder, require_writable, write
 from ..reporting.result_json import as_json
 from ..reporting.trace_files import traces
-from ..reporting.verdicts import status
+from ..reporting.verdicts import has_begun, is_unfinished, status
 from ..reporting.wrapping import fit_terminal
 from .failures import ExitStatus, classify_failure
 from .progress import ProgressMeter, Style, show_progress
@@ -195,16 +195,6 @@ def _warnings(result: Result) -> Sequence[str]:
     return result.warnings
 
 
-def _unfinished(result: Result) -> bool:
-    return not result.exhaustive and result.stop_reason is not StopReason.WORKER_LOST
-
-
-def _has_begun(result: Result) -> bool:
-    """Return whether a search took a step, or checked the initial states where the user asked for no more."""
-    is_counted = result.stop_reason in (StopReason.STATES, StopReason.DEPTH, StopReason.WALKS)
-    return any(result.actions.values()) or result.depth > (0 if is_counted else 1)
-
-
 CHECK_RENDERER = ResultRenderer(
     _with_model_name,
     text.report,
@@ -214,8 +204,8 @@ CHECK_RENDERER = ResultRenderer(
     status,
     "inconclusive",
     _warnings,
-    _unfinished,
+    is_unfinished,
     report_result,
-    has_begun=_has_begun,
+    has_begun=has_begun,
     brief=partial(brief.report, command=reproduction_command),
 )

@@ -22,10 +22,13 @@ T = TypeVar("T")
 REFINEMENTS = "refinements"
 """The family of the protocols with a refinement mapping. Its members leave their short names to the originals."""
 
-FAMILIES = (REFINEMENTS, "byzantine", "paxos", "raft", "registers", "viewstamped", "zab", "classic")
+BLACK_BOX = "black_box"
+"""The family of the checks of any real nodes. Its members have no short names, which users' own modules may have."""
+
+FAMILIES = (BLACK_BOX, REFINEMENTS, "byzantine", "paxos", "raft", "registers", "viewstamped", "zab", "classic")
 """The packages of related models."""
 
-EXTENSION_PREFIXES = ("raft.", "zab.", f"{REFINEMENTS}.")
+EXTENSION_PREFIXES = ("raft.", "zab.", f"{REFINEMENTS}.", f"{BLACK_BOX}.")
 """Families whose members extend one protocol and are listed with its name as a prefix."""
 
 LATER_NAMES = ("committed_log", "lease_lock", "timed_lease")
@@ -54,6 +57,7 @@ def names() -> dict[str, str]:
     own = _modules()
     families = {family: _modules(family) for family in FAMILIES}
     long = {f"{family}.{name}": module for family, members in families.items() for name, module in members.items()}
+    del families[BLACK_BOX]
     short = {name: module for members in families.values() for name, module in members.items()}
     return long | short | own
 

@@ -1,12 +1,13 @@
 """The parent of a node program. It runs as a script in a supervised worker, so it imports nothing from quorate.
 
 It kills the program and its descendants when the program ends, when it is asked to, or when quorate dies. Outside
-Linux, that reaches only those which have stayed in its process group.
+Linux, that reaches only those which have stayed in its process group. It then removes the program's scratch folder.
 """
 
 from __future__ import annotations
 
 import os
+import shutil
 import signal
 import subprocess
 import sys
@@ -17,6 +18,9 @@ from contextlib import suppress
 PR_SET_CHILD_SUBREAPER = 36
 
 POLL_SECONDS = 0.1
+
+SCRATCH = "QUORATE_SCRATCH"
+"""The variable that names a folder for the program's files."""
 
 
 def main(parent: int, report: int, folder: str, command: list[str]) -> None:
@@ -32,6 +36,8 @@ def main(parent: int, report: int, folder: str, command: list[str]) -> None:
 
 
 def _run(folder: str, command: list[str]) -> str:
+    with suppress(OSError):  # few programs need it
+        os.mkdir(os.environ[SCRATCH], 0o700)
     try:
         program = subprocess.Popen(command, cwd=folder or None)
     except OSError as error:
@@ -64,6 +70,7 @@ def _kill_all(*_: object) -> None:
             for pid in killed:
                 os.waitpid(pid, 0)
     finally:
+        shutil.rmtree(os.environ[SCRATCH], ignore_errors=True)
         os.killpg(0, signal.SIGKILL)
 
 
@@ -95,4 +102,5 @@ def _list_children() -> list[int]:
 
 
 if __name__ == "__main__":
-    main(int(sys.argv[1]), int(sys.argv[2]), sys.argv[3], sys.argv[4:])
+    os.environ[SCRATCH] = sys.argv[3]
+    main(int(sys.argv[1]), int(sys.argv[2]), sys.argv[4], sys.argv[5:])

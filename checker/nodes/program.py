@@ -8,7 +8,9 @@ import os
 import re
 import select
 import shlex
+import shutil
 import subprocess
+import tempfile
 import time
 import weakref
 from collections.abc import Sequence
@@ -77,8 +79,9 @@ class _Program:
         self._name = shlex.join(command)
         self._report, report = os.pipe()
         pipe = subprocess.PIPE
+        scratch = os.path.join(tempfile.gettempdir(), f"quorate-node-{os.urandom(8).hex()}")
         try:
-            arguments = (str(self.owner), str(report), folder, *command)
+            arguments = (str(self.owner), str(report), scratch, folder, *command)
             worker = SpawnedWorker(
                 _LAUNCHER,
                 *arguments,
@@ -91,7 +94,7 @@ class _Program:
             )
         finally:
             os.close(report)
-        self.stop = weakref.finalize(self, _stop, worker, self._report, self.owner)
+        self.stop = weakref.finalize(self, _stop, worker, self._report, self.owner, scratch)
         self._input, self._output, self._errors = (stream.fileno() for stream in _streams(worker) if stream)
         self._poll = select.poll()
         for descriptor in (self._input, self._output, self._errors):
@@ -214,10 +217,11 @@ def _streams(worker: SpawnedWorker) -> tuple[IO[bytes] | None, ...]:
     return worker.process.stdin, worker.process.stdout, worker.process.stderr
 
 
-def _stop(worker: SpawnedWorker, report: int, owner: int) -> None:
+def _stop(worker: SpawnedWorker, report: int, owner: int, scratch: str) -> None:
     if owner == os.getpid():
         worker.interrupt()
         worker.stop(CLEANUP_SECONDS)
+        shutil.rmtree(scratch, ignore_errors=True)  # a launcher that had to be killed has left it
         os.close(report)
         for stream in filter(None, _streams(worker)):
             stream.close()

@@ -93,7 +93,8 @@ def _summarise_result(result: Result) -> str:
         lengths = [
             f" after {pluralise(violation.length, 'step')}" for violation in result.violations if violation.found
         ]
-        return f"{result.reason}{''.join(lengths[:1])}"
+        ran = f"; ran {result.workload}" if result.workload and not result.violations else ""
+        return f"{result.reason}{''.join(lengths[:1])}{ran}"
     bounds = format_bounds(result.parameters)
     temporal = f"; temporal properties in {result.temporal}" if result.temporal else ""
     recovery = ""

@@ -148,6 +148,7 @@ def _statistics(result: Result) -> dict[str, Any]:
         "depth": result.depth,
         "cut": dict(result.cut),
         "coverage": result.coverage and _coverage(result.coverage),
+        "workload": result.workload and asdict(result.workload),
         "elapsed_seconds": round(result.elapsed_seconds, 3),
         "threads": result.usage.threads,
         "memory_bytes": dict(result.usage.memory),

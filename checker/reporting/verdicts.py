@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import click
 
-from ..core import Result, Verdict
+from ..core import Result, StopReason, Verdict
 from ..runtime.exit_status import ExitStatus
 
 STATUSES = {
@@ -40,6 +40,22 @@ def headline_label(result: Result, width: int = 0) -> str:
 
 VERDICT_WIDTH = max(len(verdict.value) for verdict in Verdict)
 """The width of the longest verdict."""
+
+
+def is_unfinished(result: Result) -> bool:
+    """Return whether a limit or a budget has stopped a check, so that a job may choose to pass."""
+    return not result.exhaustive and result.stop_reason is not StopReason.WORKER_LOST
+
+
+def has_begun(result: Result) -> bool:
+    """Return whether a search took a step, or checked the initial states where the user asked for no more.
+
+    Real nodes that did none of their work have not begun either.
+    """
+    if result.engine == "external" and any(doubt.is_vacuity or doubt.lacks_progress for doubt in result.doubts):
+        return False
+    is_counted = result.stop_reason in (StopReason.STATES, StopReason.DEPTH, StopReason.WALKS)
+    return any(result.actions.values()) or result.depth > (0 if is_counted else 1)
 
 
 def status(result: Result) -> ExitStatus:

@@ -17,6 +17,12 @@ from .protocol import Extension, Protocol, cluster_classes
 from .records import message
 from .values import Ref
 
+WAIT = "wait"
+"""The step in which time passes on all nodes, and the input by which a node opts in to it."""
+
+MAX_WAIT = 10**9
+"""The most milliseconds that pass in one step."""
+
 canonical_json = json.JSONEncoder(sort_keys=True, separators=(",", ":"), allow_nan=False).encode
 
 
@@ -130,6 +136,10 @@ class External(Process):
     required_effects: ClassVar[Mapping[str, str]] = MappingProxyType({})
     _bookkeeping: ClassVar[tuple[str, ...]] = ()
     """The ghost fields that only name the arguments of inputs. They make no state worth another visit."""
+    _timer_inputs: ClassVar[tuple[str, ...]] = ()
+    """The actions that stand for timers. A node with a clock runs its own, and does not get them."""
+    _optional_fields: ClassVar[tuple[str, ...]] = ()
+    """The fields that have their defaults if a node does not report them."""
 
     input_history: InputHistory = durable(InputHistory())
 

@@ -136,6 +136,7 @@ class Node(External):
         "crash": "discard the node and create it again from its disk",
     }
     _bookkeeping: ClassVar[tuple[str, ...]] = ("highest_request", "repeated_requests")
+    _timer_inputs: ClassVar[tuple[str, ...]] = ("timeout", "heartbeat")
 
     term: Term = durable(0)
     voted_for: Ref[Node] | None = durable(None)

@@ -8,6 +8,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from enum import Enum
 from functools import cached_property
 from itertools import combinations
+from types import FunctionType
 from typing import Any, NamedTuple, cast
 
 from ..language import (
@@ -16,6 +17,7 @@ from ..language import (
     Crash,
     External,
     Fifo,
+    LostDisk,
     Map,
     ModelError,
     Partition,
@@ -24,10 +26,13 @@ from ..language import (
     RestoredDisk,
     Symbol,
 )
+from ..language.aliases import nested_code
 from ..language.errors import place_of
 from ..language.external import (
+    MAX_WAIT,
     PENDING_CALL,
     RESET,
+    WAIT,
     Connection,
     Distinct,
     Implementation,
@@ -39,7 +44,7 @@ from ..language.external import (
 from ..language.fields import StorageClass
 from ..language.records import is_record_like, record_fields
 from ..language.recovery import recovery_goals
-from .domains import NamedDomain, OutOfDomainError
+from .domains import IntDomain, NamedDomain, OutOfDomainError
 from .envelopes import EnvelopeIndex
 from .inbox import Inbox
 from .interruptions import Interruptions, SyncPoint
@@ -57,12 +62,27 @@ from .node_protocol import (
     parse_offer,
     parse_reply,
 )
-from .shape import Shape
+from .shape import MethodShape, Shape
 from .state import Envelope, Locals, freeze_value
 from .steps import Cut, Kind, Step, StepFailed
 from .views import View
 
 HISTORY = "input_history"
+
+_LIBRARY = __name__.partition(".")[0] + "."
+
+LISTED_WAITS = (10, 100, 1000, 10_000)
+"""The waits among the successors of a state. A step may have any other length."""
+
+
+def wait_step(milliseconds: int) -> Step:
+    """Return the step in which time passes on all nodes."""
+    return Step(Kind.ACTION, WAIT, None, (milliseconds,))
+
+
+def wait_line(step: Step) -> str:
+    """Return the input that each node gets in that step."""
+    return canonical_json({"input": WAIT, "milliseconds": step.arguments[0]})
 
 
 class Intent(NamedTuple):
@@ -88,6 +108,8 @@ class ExternalTransitions(LocalTransitions):
 
     Raises: `ModelError` if the protocol uses something that external processes do not support.
     """
+
+    wait_method = MethodShape(WAIT, (NamedDomain("milliseconds", IntDomain(1, MAX_WAIT, None)),))
 
     def __init__(self, shape: Shape, view: View, envelopes: EnvelopeIndex) -> None:
         _validate(shape)
@@ -134,28 +156,55 @@ class ExternalTransitions(LocalTransitions):
         """Return what a node opts in to. Raises: `ModelError`."""
         if number not in self._offers:
             try:
-                optional = dict.fromkeys([*self._classes[number].optional_inputs, DISCONNECT])
+                optional = dict.fromkeys([*self._classes[number].optional_inputs, DISCONNECT, WAIT])
                 self._offers[number] = parse_offer(self.start_reply(number), [*optional])
             except BadReply as bad:
                 raise bad.error([self.start_line(number)]) from None
         return self._offers[number]
 
     def declined(self, number: int) -> list[str]:
-        """Return the optional inputs that a node does not accept."""
-        return [name for name in self._classes[number].optional_inputs if name not in self.offer(number).inputs]
+        """Return the optional inputs that a node does not accept, and the timers that it runs by itself."""
+        cls = self._classes[number]
+        declined = [name for name in cls.optional_inputs if name not in self.offer(number).inputs]
+        return [*declined, *cls._timer_inputs] if self.has_clocks else declined
+
+    def _do_all_accept(self, name: str) -> bool:
+        """Return whether the nodes opt in to a built-in input. Raises: `ModelError` if only some of them do."""
+        if any(name in cls.optional_inputs for cls in self._classes):  # the description's own input
+            return False
+        accepts = {name in self.offer(number).inputs for number in range(len(self._classes))}
+        if len(accepts) > 1:
+            what = f"only some nodes opt in to {name}"
+            raise ModelError("bad-reply", what, instead="list it in the `inputs` of all nodes or of none")
+        return all(accepts)
+
+    @cached_property
+    def has_clocks(self) -> bool:
+        """Whether the nodes run their own timers, on clocks that move together. Raises: `ModelError`."""
+        model = type(self._shape.protocol)
+        if not self._do_all_accept(WAIT):
+            return False
+        if any(isinstance(fault, LostDisk) for fault in model.faults):  # it would start the clock again
+            what = f"the nodes have clocks, so {model.__name__} cannot have a LostDisk fault"
+            raise ModelError("external-unsupported", what, place=place_of(model), instead="remove it")
+        return True
+
+    def list_waits(self) -> list[Step]:
+        """Return some steps in which time passes, if the nodes have clocks."""
+        return [wait_step(milliseconds) for milliseconds in LISTED_WAITS] if self.has_clocks else []
+
+    def wait(self, step: Step, number: int, fields: Locals) -> Effect | Cut:
+        """Return the effect of a wait on one node. Raises: `StepFailed`."""
+        return self._give(step, number, fields, Intent(wait_line(step), fields, WAIT))
+
+    def share_replies(self, other: ExternalTransitions) -> None:
+        """Use the connection and the replies of the same nodes at other bounds."""
+        self.connection, self._replies = other.connection, other._replies
 
     @cached_property
     def has_connections(self) -> bool:
         """Whether the nodes learn of every loss on a `Fifo`. Raises: `ModelError` if only some of them would."""
-        if not self.is_fifo:
-            return False
-        if any(DISCONNECT in cls.optional_inputs for cls in self._classes):  # the description's own input
-            return False
-        accepts = {DISCONNECT in self.offer(number).inputs for number in range(len(self._classes))}
-        if len(accepts) > 1:
-            what = f"only some nodes opt in to {DISCONNECT}"
-            raise ModelError("bad-reply", what, instead="list it in the `inputs` of all nodes or of none")
-        return all(accepts)
+        return self.is_fifo and self._do_all_accept(DISCONNECT)
 
     @cached_property
     def breaks(self) -> list[tuple[Step, tuple[Envelope, ...]]]:
@@ -180,6 +229,10 @@ class ExternalTransitions(LocalTransitions):
             return intent
         if intent.line is None:
             return Effect(intent.fields)
+        return self._give(step, number, fields, intent)
+
+    def _give(self, step: Step, number: int, fields: Locals, intent: Intent) -> Effect | Cut:
+        assert intent.line is not None
         earlier = self.history_of(number, fields)
         if earlier is None:
             raise ModelError("cannot-begin", "a node cannot continue from a recorded state, only from its inputs")
@@ -262,7 +315,7 @@ class ExternalTransitions(LocalTransitions):
         finally:
             object.__setattr__(process, "__class__", cls)
             name, given = attributes.pop(PENDING_CALL, (None, {}))
-        if not is_enabled or (name in cls.optional_inputs and name not in self.offer(number).inputs):
+        if not is_enabled or name in self.declined(number):
             return None
         after, named = freeze_value(self._view.locals(number)), self._shapes[number].fields
         written = (field.name for field, old, new in zip(named, fields, after, strict=True) if old != new)
@@ -318,6 +371,9 @@ class ExternalTransitions(LocalTransitions):
         after, cut, cluster = list(fields), None, self._shape.refs[number].cluster
         for at, field in self.reported(number):
             if field.name not in reply.fields:
+                if field.name in self._classes[number]._optional_fields:
+                    after[at] = self._shapes[number].initial[at]
+                    continue
                 names = ", ".join(reported.name for _, reported in self.reported(number))
                 raise BadReply(f"the node's reply has no field {field.name}", f"report {names} in `fields`")
             key = cluster, at, marshal.dumps(reply.fields[field.name], 2)  # the last format without references
@@ -385,6 +441,27 @@ def implementation_of(protocol: Protocol, classes: Sequence[type[External]]) -> 
     return first
 
 
+def _reject_unanswered_client(cls: type) -> None:
+    """Raise `ModelError` for an external client none of whose methods records an answer."""
+    if not (issubclass(cls, External) and hasattr(cls, "_recorded_types")) or hasattr(cls, "_reports_answers"):
+        return
+    own_classes = [base for base in cls.__mro__ if not base.__module__.startswith(_LIBRARY)]
+    functions = [member for base in own_classes for member in vars(base).values() if isinstance(member, FunctionType)]
+    functions += [value for function in functions for value in function.__globals__.values() if _is_helper(value)]
+    if not any("respond" in code.co_names for function in functions for code in nested_code(function.__code__)):
+        raise ModelError(
+            "external-unsupported",
+            f"{cls.__name__} records operations, but none of its steps calls respond",
+            place=place_of(cls),
+            because="a step ends with self.call(...), and the node's answer comes after that",
+            instead="check black_box.register, or derive the protocol from quorate.models.black_box.Service[YourObject]",
+        )
+
+
+def _is_helper(value: object) -> bool:
+    return isinstance(value, FunctionType) and not value.__module__.startswith(_LIBRARY)
+
+
 def _validate(shape: Shape) -> None:
     model = type(shape.protocol)
     titles = [fault.title for fault in model.faults]
@@ -410,6 +487,8 @@ def _validate(shape: Shape) -> None:
             for kind, handler in process.handlers.items()
         ),
     }
+    for cls in shape.classes.values():
+        _reject_unanswered_client(cls)
     for feature, is_used in unsupported.items():
         if is_used:
             what = f"{model.__name__} has external processes, so it cannot have {feature}"

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
-from functools import cached_property
+from functools import cached_property, partial
 from operator import is_
 from typing import TYPE_CHECKING, Any
 
@@ -104,20 +104,29 @@ class System(Instance):
                 if tried is not None:
                     yield step, tried
 
+    def _waited(self, nodes: ExternalTransitions, state: State, step: Step) -> Tried | None:
+        """Return the state after time has passed. It does so on all nodes at once, so that no state mixes two times."""
+        if not nodes.has_clocks:
+            return None
+        return self._on_every_node(state, partial(nodes.wait, step))
+
     def _started(self, nodes: ExternalTransitions, blank: State) -> Tried:
         """Return the state in which every node has answered `start`."""
+        return self._on_every_node(blank, nodes.start)
+
+    def _on_every_node(self, state: State, give: Callable[[int, Locals], Effect | Cut]) -> Tried:
         processes, sent = [], list[Envelope]()
-        for number, fields in enumerate(blank.processes):
-            done = nodes.start(number, fields)
+        for number, fields in enumerate(state.processes):
+            done = Effect(fields) if self.is_down(state, self.refs[number]) else give(number, fields)
             if isinstance(done, Cut):
                 return done
             processes.append(done.fields)
             sent += done.sent
         try:
-            network = self.network_semantics.send(blank.network, sent)
+            network = self.network_semantics.send(state.network, sent)
         except NetworkFull as full:
             return Cut(full.bound)
-        return Outcome(blank._replace(processes=tuple(processes), network=network), tuple(sent))
+        return Outcome(state._replace(processes=tuple(processes), network=network), tuple(sent))
 
     def successors(self, state: State) -> Iterator[tuple[Step, Tried]]:
         """Yield the enabled steps and their results in order. Raise `StepFailed` if one fails."""
@@ -142,7 +151,7 @@ class System(Instance):
         return title not in self.without and title.removesuffix(DUPLICATE) not in self.without
 
     def _taken(self, state: State) -> Iterator[tuple[Step, Tried | StepFailed]]:
-        for step in self.protocol_steps:
+        for step in self.nodes.list_waits() if self.nodes else self.protocol_steps:
             yield from self._acted(state, step)
         for number, ref in enumerate(self.refs):
             if self.takes_steps(state, ref):
@@ -214,6 +223,8 @@ class System(Instance):
             return failed
 
     def _run(self, state: State, step: Step) -> Tried | None:
+        if self.nodes:
+            return self._waited(self.nodes, state, step)
         view = self._running
         if not in_every_order(self._call, state, step):
             return None

@@ -157,8 +157,10 @@ def _format_path(change: FieldChange, step: dict[str, Any]) -> str:
 def _format_sends(step: dict[str, Any]) -> Iterator[str]:
     sent: dict[str, list[str]] = {}
     for message in step["sent"]:
-        sent.setdefault(format_encoded_message(message), []).append(message["dst"])
-    yield from (f"sends {message} to {', '.join(receivers)}" for message, receivers in sent.items())
+        is_of_many = step["process"] is None and step["kind"] == "action"  # time passes on all real nodes
+        verb = f"{message['src']} sends" if is_of_many else "sends"
+        sent.setdefault(f"{verb} {format_encoded_message(message)}", []).append(message["dst"])
+    yield from (f"{sending} to {', '.join(receivers)}" for sending, receivers in sent.items())
 
 
 def format_violation_lines(trace: TraceData, *, in_full: bool = False) -> Iterator[str]:

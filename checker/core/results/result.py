@@ -20,6 +20,7 @@ from .coverage import OVERTIME, BranchSamples, Coverage, NetworkLevel
 from .diagnosis import Diagnosis, DisabledOptimisation
 from .recovery import RecoveryResult
 from .temporal import TemporalCoverage
+from .workload import Workload
 
 if TYPE_CHECKING:
     from ...plots.states import StateGraph
@@ -226,6 +227,8 @@ class Result:
     """Internal: the properties whose witness no visited state satisfied."""
     literals: tuple[str, ...] = field(default=(), compare=False)
     """The bounds of the search that are literals in the model, such as `Crash(times=1)`."""
+    workload: Workload | None = field(default=None, compare=False, kw_only=True)
+    """The operations, elections and faults of the straight walks, in a check of real code."""
 
     def __bool__(self) -> bool:
         """Return whether the verdict is *holds*, so that `assert check(model)` fails otherwise."""
@@ -274,10 +277,12 @@ class Result:
 
     @property
     def limit_rows(self) -> list[tuple[str, str]]:
-        """The labelled lines of a summary on the literal bounds and on the work that was left out."""
+        """The labelled lines of a summary on the workload, the literal bounds and the work that was left out."""
         if self.violations:
             return []
         rows = []
+        if self.workload:
+            rows.append(("ran", str(self.workload)))
         if self.literals:
             rows.append(("literal", f"{', '.join(self.literals)}: higher values are not checked"))
         if self.coverage:

@@ -12,8 +12,11 @@ from typing import Any, NamedTuple
 from ....models.language import External, Opaque
 from ....models.language.external import Milestone
 from ....models.semantics import domains as d
+from ....models.semantics.node_protocol import excerpt
 from ....models.semantics.shape import Shape
 from ....models.semantics.state import Locals
+
+MAX_REMARKS = 10
 
 OUTLIER_FACTOR = 100
 """The factor by which a field exceeds its bound if it has wrapped around or holds a sentinel."""
@@ -24,6 +27,23 @@ class Input(NamedTuple):
 
     owner: str
     name: str
+
+
+@dataclass
+class Tally:
+    """The counts of straight walks. Operations are by the class of their request, and a bound has ended `pruned`."""
+
+    walks: int = 0
+    pruned: int = 0
+    invoked: Counter[str] = field(default_factory=Counter)
+    answered: Counter[str] = field(default_factory=Counter)
+    elections: int = 0
+    crashes: int = 0
+    partitions: int = 0
+    milliseconds: int = 0
+
+    def __or__(self, other: Tally) -> Tally:
+        return Tally(**{name: value + vars(other)[name] for name, value in vars(self).items()})
 
 
 @dataclass
@@ -42,6 +62,9 @@ class Activity:
         stored: The values that they added.
         unrepeated: For each request that once got another reply than usual, a description of both.
         has_unsynced: Whether a reply had an unsynced message.
+        warnings: The warnings in the nodes' replies, by their first line.
+        notes: The same for their notes.
+        tally: The work of the straight walks.
     """
 
     given: set[Input] = field(default_factory=set)
@@ -55,6 +78,9 @@ class Activity:
     stored: set[str] = field(default_factory=set)
     unrepeated: dict[str, str] = field(default_factory=dict)
     has_unsynced: bool = False
+    warnings: dict[str, str] = field(default_factory=dict)
+    notes: dict[str, str] = field(default_factory=dict)
+    tally: Tally = field(default_factory=Tally)
 
     def update(self, other: Activity) -> None:
         """Add the record of another run."""
@@ -72,6 +98,13 @@ class Activity:
                 self.pruned.setdefault(given, (bound, text))
                 if used > OUTLIER_FACTOR * (_highest(reported.domain) + 1):
                     self.outliers.setdefault(reported.name, text)
+
+    def note_remarks(self, warnings: Sequence[str], notes: Sequence[str]) -> None:
+        """Keep the first text with each first line."""
+        for kept, texts in ((self.warnings, warnings), (self.notes, notes)):
+            for text in texts[: max(0, MAX_REMARKS - len(kept))]:
+                headline, _, details = text.partition("\n")
+                kept.setdefault(excerpt(headline), excerpt(headline) + (f" ({excerpt(details)})" if details else ""))
 
     def note_change(self, named: Sequence[d.NamedDomain], before: Locals, after: Locals) -> None:
         """Note the fields that differ."""

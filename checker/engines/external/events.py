@@ -8,21 +8,26 @@ from collections.abc import Sequence
 from typing import Any, NamedTuple
 
 from ....models.language import Crash, External, MessageSet
-from ....models.language.external import RESET, Opaque, Packet
+from ....models.language.external import RESET, WAIT, Opaque, Packet
 from ....models.semantics import Envelope, Interruption, Kind, Step, System
+from ....models.semantics.external import wait_line, wait_step
 from ....models.semantics.faults import FaultEffect
 from ....models.semantics.network import NetworkFull, build_network_semantics
 from ....models.semantics.steps import INTERRUPTED
 from .numbering import Numbering
 from .observations import severity
 
+UNTRACKED = object()
+"""The network of a walk that keeps the messages of a `MessageSet` itself, and delivers only those."""
+
 
 class Event(NamedTuple):
-    """A step that a state may offer. `target` is the node that acts, or -1 for a loss.
+    """A step that a state may offer. `target` is the node that acts, or -1 for a loss or a wait.
 
     `envelope` stands for a message in the network: its sender, its receiver and the event that delivers it. `line` is
     the input, if it does not depend on the state. `effect` is set for a fault. `label` is shared by similar events.
     `fault` is the event whose budget it spends, and `whole` the one that it interrupts; either may be -1.
+    A wait has `parts`, which are its events on each node.
     """
 
     step: Step
@@ -34,6 +39,7 @@ class Event(NamedTuple):
     severity: int = 0
     fault: int = -1
     whole: int = -1
+    parts: tuple[int, ...] = ()
 
 
 class Faults(NamedTuple):
@@ -68,6 +74,7 @@ class Events:
         self._deliveries: dict[tuple[int, int, str], int] = {}
         self._variants: dict[tuple[int, Kind], int] = {}
         self._interruptions: dict[tuple[int, tuple[int, ...]], int] = {}
+        self._waits: dict[int, int] = {}
         self._fault_states: Numbering[tuple[Any, ...]] = Numbering()
         self._faults: dict[int, Faults] = {}
         self.actions = [
@@ -147,10 +154,20 @@ class Events:
             self._variants[delivery, kind] = self._add(other)
         return self._variants[delivery, kind]
 
+    def wait(self, milliseconds: int) -> int:
+        """Return the event in which time passes."""
+        if milliseconds not in self._waits:
+            step = wait_step(milliseconds)
+            parts = [self._add(Event(step, number, WAIT, line=wait_line(step))) for number in range(len(self._shapes))]
+            self._waits[milliseconds] = self._add(Event(step, -1, WAIT, parts=tuple(parts)))
+        return self._waits[milliseconds]
+
     def event_of(self, step: Step) -> int:
         """Return the event of a step that the system offers."""
         if step.crash:
             return self._interrupted(self.event_of(step._replace(crash=None)), step.crash.unsent)
+        if step.kind is Kind.ACTION and step.process is None:
+            return self.wait(*step.arguments)
         if step.envelope is None or (step.kind is Kind.LOSE and self.breaks):
             return next(number for number, event in enumerate(self.events) if event.step == step)
         delivery = self._delivery_of(step.envelope)
@@ -173,7 +190,7 @@ class Events:
     def send(self, network: Any, sent: Sequence[int]) -> Any:
         """Return the network with more messages, or None if they exceed its capacity."""
         try:
-            if not sent:
+            if not sent or network is UNTRACKED:
                 return network
             return self.network.send(network, [self.events[message].envelope for message in sent])
         except NetworkFull as full:
@@ -183,7 +200,7 @@ class Events:
     def receive(self, network: Any, event: int) -> Any:
         """Return the network after an event has taken its message, if any, or None if that is not possible."""
         given = self.events[event]
-        if given.envelope is None:
+        if given.envelope is None or network is UNTRACKED:
             return self.send(network, self.breaks.get(event, ()))
         if given.step.kind is Kind.LOSE:
             return next((left for lost, left in self.network.losses(network) if lost == given.envelope), None)

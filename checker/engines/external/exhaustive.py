@@ -16,7 +16,7 @@ from .paths import Found, Path, take_alarms
 from .tables import Configuration, Control, Move, Tables
 
 PAUSE_STATES = 200
-"""The number of states between two pauses, in which the caller checks its limits."""
+"""The most states between two pauses, in which the caller checks its limits. A batch of requests ends in one too."""
 
 MAX_IDLE_MESSAGES = 5000
 """The number of messages that nodes may add to a set without changing their states."""
@@ -60,15 +60,15 @@ class _PlainSearch:
         self._level: list[int] = []
 
     def run(self, first: Configuration) -> Iterator[Found | None]:
-        statistics = self._statistics
+        statistics, nodes, next_pause = self._statistics, self._tables.nodes, BATCH
         self._level.append(self._networks[first.network] * _CONTROLS + self._controls[first[:3]])
         self._paths[self._level[0]] = None
         while self._level:
             statistics.start_level(len(self._level), len(self._paths))
             current, self._level = self._level, []
             for count, state in enumerate(current):
-                if not count % PAUSE_STATES:
-                    statistics.distinct = len(self._paths)
+                if not count % PAUSE_STATES or nodes.transitions >= next_pause:
+                    statistics.distinct, next_pause = len(self._paths), nodes.transitions + BATCH
                     yield None
                 yield from self._expand(state)
         statistics.distinct = len(self._paths)
@@ -180,7 +180,7 @@ class _SetSearch:
         self._antichains[control] = [messages, *[stored for stored in known if messages | stored != messages]]
         self._level.append((control, messages, path))
 
-    def _expand(self, control: Control, messages: int, path: Path) -> Iterator[Found]:
+    def _expand(self, control: Control, messages: int, path: Path) -> Iterator[Found | None]:
         tables, (states, observation, faults) = self._tables, control
         allowed = tables.faults(faults)
         up = [(number, local) for number, local in enumerate(states) if number not in allowed.down]
@@ -223,7 +223,7 @@ class _SetSearch:
                 end = (*states[:number], move.local, *states[number + 1 :]), after, left
                 self._visit(end, messages | self._mask(move.sent), (path, event))
 
-    def _classify(self, local: int, mask: int, path: Path) -> Iterator[Found]:
+    def _classify(self, local: int, mask: int, path: Path) -> Iterator[Found | None]:
         tables, known, waiting = self._tables, self._locals[local], list_bits(mask)
         known.tried |= mask
         while waiting:
@@ -246,4 +246,5 @@ class _SetSearch:
                     known.sending |= bool(move.sent) << event
             if questions:
                 tables.nodes.fetch(questions.values())
+                yield None
             waiting = [*questions, *waiting[BATCH:]]

@@ -17,6 +17,8 @@ History = tuple[Any, str]
 
 Summary = dict[str, str]
 
+SENT_FROM = "the messages of "
+
 REPETITIONS = 20
 """The number of reruns of a history that tell a nondeterministic node from an incomplete state key."""
 
@@ -30,10 +32,12 @@ def list_inputs(history: History | None) -> list[str]:
     return lines[::-1]
 
 
-def find_lasting_fault(connection: Connection, nodes: int, histories: Sequence[History]) -> ModelError | None:
+def find_lasting_fault(
+    connection: Connection, nodes: int, histories: Sequence[History], warnings: Sequence[str]
+) -> ModelError | None:
     """Return the error for histories that end with one input in states of one key, but gave different replies.
 
-    Return None if the difference does not repeat.
+    Return None if the difference does not repeat. The node's `warnings` may name the cause.
     """
     by_request = {format_request(list_inputs(history)): history for history in histories}
     replies = {}
@@ -42,7 +46,8 @@ def find_lasting_fault(connection: Connection, nodes: int, histories: Sequence[H
         seen = [_ask(connection, nodes, request) for _ in range(1 + REPETITIONS)]
         replies[request] = usual = max(seen, key=seen.count)
         if len(others := [reply for reply in seen if reply != usual]) > 1:
-            return not_deterministic(request, f"two replies to one request: {_compare(usual, others[0])}")
+            observed = f"two replies to one request: {_compare(usual, others[0])}"
+            return not_deterministic(request, "\n    ".join([observed, *warnings]))
     for one, other in combinations(by_request, 2):
         if replies[one] != replies[other] and _have_one_key(connection, nodes, by_request[one], by_request[other]):
             difference = _compare(replies[one], replies[other])
@@ -58,7 +63,10 @@ def find_lasting_fault(connection: Connection, nodes: int, histories: Sequence[H
 def _have_one_key(connection: Connection, nodes: int, *histories: History) -> bool:
     """Return whether the histories have one key before their last inputs. A rare reply may have merged them."""
     earlier = (_ask(connection, nodes, format_request(list_inputs(history))) for history, _ in histories)
-    first, second = ({**reply, "sent": "", "unsynced": ""} for reply in earlier)
+    first, second = (
+        {name: text for name, text in reply.items() if name not in ("sent", "unsynced") and SENT_FROM not in name}
+        for reply in earlier
+    )
     return first == second
 
 
@@ -86,9 +94,20 @@ def not_deterministic(request: str, observed: str) -> ModelError:
 def _ask(connection: Connection, nodes: int, request: str) -> Summary:
     (line,) = connection.ask([request])
     try:
-        return summarise(None if isinstance(line, NodePanicked) else parse_reply(line, nodes))
+        if isinstance(line, NodePanicked):
+            return summarise(None)
+        return summarise(parse_reply(line, nodes)) | _name_sending_lines(line)
     except BadReply as bad:
         raise bad.error([request[1:-1]]) from None
+
+
+def _name_sending_lines(line: bytes) -> Summary:
+    """Return the messages of a valid reply by the line that sends them, if it has those."""
+    sent: dict[str, list[Any]] = {}
+    for message in sorted(json.loads(line)["sent"] or (), key=lambda message: message["to"]):
+        if message.get("line"):
+            sent.setdefault(f"{SENT_FROM}{message['line']}", []).append([message["to"], message["body"]])
+    return {name: canonical_json(messages) for name, messages in sent.items()}
 
 
 def summarise(reply: Reply | None) -> Summary:
@@ -109,5 +128,6 @@ def _format(summary: Summary) -> str:
 
 
 def _compare(one: Summary, other: Summary) -> str:
-    name = next(name for name in one | other if one.get(name) != other.get(name))
+    names = [name for name in one | other if one.get(name) != other.get(name)]
+    name = next((name for name in names if name.startswith(SENT_FROM)), names[0])
     return f"{excerpt(name)} {excerpt(one.get(name, 'nothing'))}, then {excerpt(other.get(name, 'nothing'))}"

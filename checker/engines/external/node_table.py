@@ -12,10 +12,8 @@ from typing import NamedTuple
 from ....models.language.external import NodePanicked, canonical_json
 from ....models.semantics.external import ExternalTransitions
 from ....models.semantics.node_protocol import BadReply, Reply, format_request, parse_reply
+from .activity import Activity
 from .histories import History, describe_unrepeated, find_lasting_fault, list_inputs, not_deterministic, summarise
-
-SLOTS = 2048
-"""The number of live nodes that a program with `resume` keeps."""
 
 BATCH = 32
 """The number of requests that are written together. A switch of process costs as much as a short request."""
@@ -60,18 +58,20 @@ class _State(NamedTuple):
     hidden: bytes | None
     parent: int
     history: History
+    timer: int | None
 
 
 class NodeTable:
     """Numbered states of the real nodes, and the `answers` to each so far. `starts` has the answers to `start`.
 
     `reports` lists the first reply with each distinct value of `fields`. `has_keys` is whether all had `hidden`.
-    `unrepeated` gains a description of each rare reply that an audit finds.
+    `activity` gains the nodes' remarks, and a description of each rare reply that an audit finds.
     """
 
-    def __init__(self, nodes: ExternalTransitions, count: int, unrepeated: dict[str, str]) -> None:
-        self._unrepeated = unrepeated
-        self._earlier_unrepeated = len(unrepeated)
+    def __init__(self, nodes: ExternalTransitions, count: int, activity: Activity) -> None:
+        self._activity = activity
+        self._unrepeated = activity.unrepeated
+        self._earlier_unrepeated = len(activity.unrepeated)
         self._is_fifo = nodes.is_fifo
         self._connection = nodes.connection
         self._count = count
@@ -85,6 +85,7 @@ class NodeTable:
         self._by_reply: list[dict[bytes, Answer]] = [{} for _ in range(count)]
         self._merges: list[Answer] = []
         self._resumes = all(nodes.offer(number).resumes for number in range(count))
+        self._slots = min(nodes.offer(number).slots for number in range(count))
         self._forget_slots()
         self.starts = [
             self._enter(number, -1, (None, nodes.start_line(number)), nodes.start_reply(number))
@@ -93,7 +94,11 @@ class NodeTable:
 
     def _forget_slots(self) -> None:
         self._live: OrderedDict[int, tuple[int, History]] = OrderedDict()
-        self._free = list(range(SLOTS, 0, -1))
+        self._free = list(range(self._slots, 0, -1))
+
+    def release(self, states: Iterable[int]) -> None:
+        """Use the slots of these states next, since no walk goes on from them."""
+        self._free += [self._live.pop(state)[0] for state in states if state in self._live]
 
     def fetch(self, questions: Iterable[Question]) -> None:
         """Run at most `BATCH` inputs that have no answer yet. Raises: `ModelError` for a bad node."""
@@ -154,6 +159,8 @@ class NodeTable:
             self._merges.append(answer)
             return answer
         reply, report, hidden = self._parse(history, line)
+        if reply.warnings or reply.notes:
+            self._activity.note_remarks(reply.warnings, reply.notes)
         state = len(self.states)
         if hidden is None:
             self.has_keys = False
@@ -165,7 +172,7 @@ class NodeTable:
         else:
             # A slot's history has every input that changed nothing, so the parent's is shorter.
             shortest = (self.states[parent].history, history[1]) if parent >= 0 else history
-            self.states.append(_State(number, report, hidden, parent, shortest))
+            self.states.append(_State(number, report, hidden, parent, shortest, reply.timer))
             self.answers.append({})
         if hidden is not None:
             self._by_reply[number][digest] = answer
@@ -205,7 +212,7 @@ class NodeTable:
         history, state, line, log = refuted
         answer = self.answers[state][history[1]]
         histories = (self.states[state].history, history[1]), history, answer.history
-        error = find_lasting_fault(self._connection, self._count, histories)
+        error = find_lasting_fault(self._connection, self._count, histories, list(self._activity.warnings.values()))
         self._forget_slots()  # the program has started again
         if error is not None:
             raise error

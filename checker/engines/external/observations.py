@@ -22,8 +22,11 @@ from .projections import Memoised, Observation, Projection, Projections
 PRUNED = -1
 """The result of a change that a bound, a constraint or an assumption excludes."""
 
-Change = tuple[int, int, int]
-"""An observation, the new view of the node that acts or -1 if none changes, and the `severity` of the step."""
+Change = tuple[int, int | tuple[int, ...], int]
+"""An observation, the new view of the node that acts, and the `severity` of the step.
+
+The view is -1 if none changes, and a tuple if a wait changes several.
+"""
 
 _BY_SEVERITY = Step(Kind.ACTION, ""), Step(Kind.CRASH, Crash.title), Step(Kind.CRASH, LostDisk.title)
 
@@ -118,14 +121,16 @@ class Observations:
 
     def apply(self, change: Change, step: Step) -> int:
         """Run the history methods and the properties for a new change. Return the next observation, or `PRUNED`."""
-        observation, view, kind = change
+        observation, views, kind = change
         after = before = self.listed[observation]
         new = old = self._packed[observation]
         self._step, observation, is_pruned = step, PRUNED, False
         broken: tuple[str, ...] = ()
-        if view >= 0:
-            (number, _, _, is_pruned), bits = self.views.listed[view], self.projections.view_bits
-            after, new = (*before[:number], view, *before[number + 1 :]), old ^ bits[before[number]] | bits[view]
+        for view in views if isinstance(views, tuple) else (views,):
+            if view >= 0:
+                (number, _, _, exceeds), bits = self.views.listed[view], self.projections.view_bits
+                after, new = (*after[:number], view, *after[number + 1 :]), new ^ bits[after[number]] | bits[view]
+                is_pruned |= exceeds
         both = old << 1 | new
         try:
             if history := self._history:

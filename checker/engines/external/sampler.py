@@ -18,8 +18,10 @@ PAUSE_WALKS = 50
 class Sampler(ABC):
     """Walks that end at most `length` steps from the initial state. The same seed gives the same walks.
 
-    `statistics.generated` counts their steps, and `walks` those that have begun.
+    `statistics.generated` counts their steps, and `walks` those that have begun. At most `width` run together.
     """
+
+    width = BATCH
 
     def __init__(self, tables: Tables, statistics: Statistics, seed: int, length: int) -> None:
         self._tables = tables
@@ -28,6 +30,7 @@ class Sampler(ABC):
         self._length = length
         self._taken: list[int] = []
         self._titles = Lazy[int, str](lambda event: tables.events[event].step.title)
+        self._next_pause = 0
         self.walks = 0
 
     @abstractmethod
@@ -41,7 +44,7 @@ class Sampler(ABC):
         running: list[Iterator[Question | Found]] = []
         while True:
             waiting, questions = list[Iterator[Question | Found]](), list[Question]()
-            while running or (len(waiting) < BATCH and self.walks < walks):
+            while running or (len(waiting) < self.width and self.walks < walks):
                 if not running:
                     if (walk := self._begin()) is None:
                         break
@@ -61,6 +64,10 @@ class Sampler(ABC):
                 break
             self._tables.nodes.fetch(questions)
             running = waiting
+            if self._tables.nodes.transitions >= self._next_pause:  # a slow node must not keep other jobs waiting
+                self._next_pause = self._tables.nodes.transitions + BATCH
+                self._count()
+                yield None
         self._count()
         yield None
 

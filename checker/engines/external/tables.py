@@ -8,6 +8,7 @@ from functools import partial
 from typing import Any, NamedTuple, cast
 
 from ....models.language import Crash, ModelError, Process
+from ....models.language.external import WAIT
 from ....models.semantics import Cut, Step, StepFailed
 from ....models.semantics.external import Intent
 from ....models.semantics.interruptions import unsent_choices
@@ -55,6 +56,12 @@ class Configuration(NamedTuple):
     network: Any
 
 
+def _name_fixed_input(event: Event) -> str:
+    if event.effect:
+        return Crash.title
+    return "receive" if event.envelope else WAIT
+
+
 Control = tuple[tuple[int, ...], int, int]
 """A configuration without its network."""
 
@@ -73,7 +80,7 @@ class Tables(Events):
         self.problem = problem
         self.activity = activity or Activity()
         self.idle: defaultdict[str, list[tuple[int, str]]] = defaultdict(list)
-        self.nodes = NodeTable(self._external, len(self._shapes), self.activity.unrepeated)
+        self.nodes = NodeTable(self._external, len(self._shapes), self.activity)
         self.effects = Effects(self.nodes, self.activity)
         self.locals: Numbering[tuple[int, int]] = Numbering()
         self.moves: list[dict[int, Move | None]] = []
@@ -91,6 +98,9 @@ class Tables(Events):
             for own in self.actions
             for event in own
         }
+        self.first_messages = [
+            self._delivery(number, *message) for number, start in enumerate(self.nodes.starts) for message in start.sent
+        ]
         self.first = self._begin(self._first_faults)
 
     @property
@@ -141,7 +151,7 @@ class Tables(Events):
     def _run(self, state: int, view: int, event: int) -> Move | Question | str | None:
         """Return a move, the question that it needs, the name of its failure, or None if it is disabled."""
         given = self.events[event]
-        line, name, after, distinct = given.line, Crash.title if given.effect else "receive", view, ""
+        line, name, after, distinct = given.line, _name_fixed_input(given), view, ""
         if line is None:
             if not isinstance(intent := self._intent(view, event), _Input):
                 return intent
@@ -280,7 +290,7 @@ class Tables(Events):
         ignored = getattr(shape.cls, "_bookkeeping", ())
         return tuple([value for field, value in zip(shape.fields, fields, strict=True) if field.name not in ignored])
 
-    def change(self, observation: int, view: int, event: int) -> int:
+    def change(self, observation: int, view: int | tuple[int, ...], event: int) -> int:
         """Return the observation after an event that leads to this view, or `PRUNED`."""
         given = self.events[event]
         after = self.observations.changes.get(change := (observation, view, given.severity))
@@ -308,9 +318,48 @@ class Tables(Events):
             self.effects.note(move.effect)
         return tuple(states), observation, self.faults(control[2]).steps.get(given.fault, control[2])
 
+    def parts_of(self, before: Configuration, event: int) -> Sequence[int]:
+        """Return the entries of `moves` that an event needs. A wait has one for each node that is up."""
+        given, faults = self.events[event], self.faults(before.faults)
+        if given.parts:
+            return [part for part in given.parts if faults.allows(self.events[part])]
+        return (event,) if given.target >= 0 and faults.allows(given) else ()
+
+    def sent_by(self, before: Configuration, event: int) -> list[int]:
+        """Return the deliveries that an event has enabled, once it has been taken."""
+        sent = list(self.breaks.get(event, ()))
+        for part in self.parts_of(before, event):
+            if move := self.moves[before.locals[self.events[part].target]][part]:
+                sent += move.sent
+        return sent
+
+    def has_failed(self, local: int, event: int) -> bool:
+        """Return whether an entry of `moves` is None because of a panic or a model error."""
+        return (local, event) in self._failures
+
+    def _take_wait(self, before: Configuration, event: int) -> tuple[Configuration | None, tuple[str, ...]]:
+        states, views, network = list(before.locals), [], before.network
+        for part in self.parts_of(before, event):
+            number = self.events[part].target
+            if (move := self.move(states[number], part)) is None:
+                return None, (self._failures[states[number], part],)
+            if (network := self.send(network, move.sent)) is None:
+                return None, ()
+            if move.effect:
+                self.effects.note(move.effect)
+            states[number] = move.local
+            views.append(move.view)
+        observation = self.change(before.observation, tuple(views), event)
+        broken = self.observations.violations.get((before.observation, tuple(views), 0), ())
+        if observation == PRUNED:
+            return None, broken
+        return Configuration(tuple(states), observation, before.faults, network), broken
+
     def take(self, before: Configuration, event: int) -> tuple[Configuration | None, tuple[str, ...]]:
         """Return the configuration after any event, or None if there is none, and the properties that it breaks."""
         given, network = self.events[event], self.receive(before.network, event)
+        if given.parts:
+            return self._take_wait(before, event)
         if network is None or not self.faults(before.faults).allows(given):
             return None, ()
         if (move := self.move_in(before[:3], event)) is None:
@@ -326,9 +375,11 @@ class Tables(Events):
         """Yield, for each input along a path, the node's whole history and the state in which the table took it."""
         assert self.first is not None
         states, histories = list(self.first.locals), [start.history for start in self.nodes.starts]
-        for event in path:
+        for event in (part for whole in path for part in self.events[whole].parts or (whole,)):
             given = self.events[event]
             if (number := given.target) < 0:
+                continue
+            if event not in self.moves[states[number]]:  # a wait omits the nodes that are down, or after a panic
                 continue
             state, view = self.locals.listed[states[number]]
             if given.effect and given.effect.loses_disk:

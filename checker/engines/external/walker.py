@@ -103,7 +103,7 @@ class Walker(Sampler):
 
     def _stretches(self, start: _Start, stretches: int, top_level: int) -> Generator[Question | Found, None, Path]:
         """Take the steps of one walk. This is the inner loop, so it repeats the fast paths of `Tables.take`."""
-        tables, random, length, taken = self._tables, self._random.random, self._length, list[int]()
+        tables, random, length, taken = self._tables, self._random.random, self._length, self._taken
         events, moves, changes = tables.events, tables.moves, tables.observations.changes
         corpus, units, features = self._corpus, self._units, self._features
         _, observation, faults, network, path, depth, labels, counts, level, awake = start
@@ -112,7 +112,7 @@ class Walker(Sampler):
         for _ in range(stretches):
             style, begun = self._styles[int(STYLES * random())], depth
             pool.restyle(style)
-            spontaneous, delivers, goal, misses = style.spontaneous, style.delivers, len(taken) + STRETCH_STEPS, 0
+            spontaneous, delivers, steps, misses = style.spontaneous, style.delivers, 0, 0
             for _ in range(STRETCH_ATTEMPTS):
                 if level >= top_level or not spontaneous:
                     if (event := pick()) == NOTHING:
@@ -154,6 +154,7 @@ class Walker(Sampler):
                 if after == PRUNED:
                     continue
                 taken.append(event)
+                steps += 1
                 if move.effect:
                     tables.effects.note(move.effect)
                 if move.sent or move.local != local or after != observation or left != faults or not is_set:
@@ -169,10 +170,9 @@ class Walker(Sampler):
                     if depth < fewest or (depth <= fewest + REPLACE_STEPS and random() < REPLACE_RATE):
                         progress = path, depth, labels, counts, level, awake
                         corpus.save(key, level, depth, _Start(tuple(states), after, faults, pool.snapshot(), *progress))
-                if len(taken) >= goal:
+                if steps >= STRETCH_STEPS:
                     break
             if depth == begun and not start.depth:  # the next node in order may have nothing to do
                 awake += 1
-        self._taken += taken
         self._statistics.depth = max(self._statistics.depth, depth + 1)
         return path

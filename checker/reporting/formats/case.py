@@ -12,7 +12,7 @@ from ...core import Result, Verdict
 from ...core.results.proof import Proof, ProofOutcome
 from ...runtime.exit_status import ExitStatus
 from ..proof_text import PROOF_STATUSES, describe_scope
-from ..verdicts import STATUSES
+from ..verdicts import STATUSES, has_begun, is_unfinished
 from .review import ChangeReview
 
 CaseResult = Result | Proof | Replayed | ChangeReview | ModelError
@@ -70,6 +70,16 @@ class ReportCase:
     """
     is_strict: bool = False
     """Whether a warning turns a pass into an error."""
+    allows_inconclusive: bool = False
+    """Whether a check passes that a limit or its budget has ended without a violation."""
+
+    @property
+    def passes_unfinished(self) -> bool:
+        """Whether it passes only because it `allows_inconclusive`."""
+        found = self.found
+        if not (self.allows_inconclusive and isinstance(found, Result)) or self.known or found.interrupted:
+            return False
+        return found.verdict is Verdict.INCONCLUSIVE and is_unfinished(found) and has_begun(found)
 
     @property
     def bounds(self) -> str:
@@ -110,6 +120,8 @@ class ReportCase:
     @property
     def lenient_outcome(self) -> CaseOutcome:
         """The outcome if warnings do not count."""
+        if self.passes_unfinished:
+            return CaseOutcome.PASSED
         outcome = _outcome(self.found)
         if not self.known or outcome in (CaseOutcome.INCONCLUSIVE, CaseOutcome.ERROR):
             return outcome

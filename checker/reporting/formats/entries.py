@@ -68,6 +68,8 @@ def report_entries(case: ReportCase) -> tuple[ReportEntry, ...]:
             entries = tuple(_result_entries(result))
             if result.interrupted:
                 entries = tuple(map(_withdraw_pass, entries))
+            if case.passes_unfinished:
+                entries = tuple(replace(entry, outcome=CaseOutcome.PASSED) for entry in entries)
             return _apply_expectation(case, entries) if case.known else entries
         case Proof() as proof:
             return tuple(_proof_entries(proof))

@@ -2,32 +2,49 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import astuple
 
-from ....models.language import Crash, Protocol
+from ....models.language import Crash, ModelError, Protocol
 from ....models.language.arithmetic import names_in
 from ....models.language.parameters import without_derived
 from ....models.language.protocol import try_parameters
 from ....models.semantics import System
 from ....models.semantics import domains as d
+from ....models.semantics.cardinality import cardinality
 from ....models.semantics.node_protocol import BadReply, from_json, parse_reply
 from ....models.semantics.shape import Shape
 from ...engines.external.activity import usage
+
+STRAIGHT_WIDENINGS = (14, 6, 3, 1)
+"""The amounts by which straight walks try to raise each bound."""
+
+NUMBER_WIDENING = 1000
+
+MAX_ARGUMENTS = 5000
+"""The most choices of arguments that such an amount may give an action."""
 
 
 def bound_names(protocol: Protocol) -> list[str]:
     """Return the parameters that limit a field, an argument, a fault or the network, in order of declaration."""
     model, shape = type(protocol), Shape(protocol)
     named = [*shape.fields, *(field for process in shape.shapes.values() for field in process.fields)]
-    named += [
-        argument for process in shape.shapes.values() for action in process.actions for argument in action.parameters
-    ]
-    limits = {name for field in named for name in _limits(field.domain)}
-    counts = (*astuple(model.network), *(fault.times for fault in model.faults if isinstance(fault, Crash)))
-    limits.update(name for count in counts if isinstance(count, str) for name in names_in(count))
+    limits = {*_limits_of_steps(shape), *(name for field in named for name in _limits(field.domain))}
     free = without_derived(model, protocol.parameters)
     return [name for name in model._defaults if name in limits and type(free.get(name)) is int]
+
+
+def _limits_of_steps(shape: Shape) -> Iterator[str]:
+    """Yield the bounds of the arguments of actions, of the faults and of the network."""
+    model = type(shape.protocol)
+    for process in shape.shapes.values():
+        for action in process.actions:
+            for argument in action.parameters:
+                yield from _limits(argument.domain)
+    for count in (*astuple(model.network), *(fault.times for fault in model.faults if isinstance(fault, Crash))):
+        if isinstance(count, str):
+            yield from names_in(count)
 
 
 def _limits(domain: d.Domain) -> Iterator[str]:
@@ -47,6 +64,39 @@ def raise_bounds(protocol: Protocol, amounts: Mapping[str, int]) -> Protocol:
     return protocol
 
 
+def widen_for_straight_walks(protocol: Protocol, free: Sequence[str], *, has_clocks: bool) -> Protocol:
+    """Return the protocol with room for long walks, as far as the arguments of its actions can still be listed.
+
+    The timers of nodes with clocks cannot be held back, so a bound that limits only their numbers goes much higher.
+    """
+    costly = _list_costly_bounds(protocol)
+    for amount in STRAIGHT_WIDENINGS:
+        amounts = {name: NUMBER_WIDENING if has_clocks and name not in costly else amount for name in free}
+        wider = raise_bounds(protocol, amounts)
+        with suppress(ModelError):
+            actions = [action for process in System(wider).shape.shapes.values() for action in process.actions]
+            sizes = [cardinality(d.TupleDomain(tuple(part.domain for part in action.parameters))) for action in actions]
+            if max(sizes, default=0) <= MAX_ARGUMENTS:
+                return wider
+    return protocol
+
+
+def _list_costly_bounds(protocol: Protocol) -> set[str]:
+    """Return the bounds other than those that limit only integers in fields."""
+    shape = Shape(protocol)
+    fields = [*shape.fields, *(field for process in shape.shapes.values() for field in process.fields)]
+    return {*_limits_of_steps(shape), *(name for field in fields for name in _limits_of_sizes(field.domain))}
+
+
+def _limits_of_sizes(domain: d.Domain) -> Iterator[str]:
+    if isinstance(domain, d.MapDomain | d.SymbolDomain):
+        yield from _limits(domain)
+    elif isinstance(domain, d.SequenceDomain) and domain.bound:
+        yield domain.bound
+    for part in domain.parts:
+        yield from _limits_of_sizes(part)
+
+
 def used_at_start(system: System) -> dict[str, int]:
     """Return what the nodes use of each bound at the start, such as a term and an entry for bootstrapping.
 
@@ -63,6 +113,8 @@ def used_at_start(system: System) -> dict[str, int]:
             raise bad.error([system.nodes.start_line(number)]) from None
         for at, field in system.nodes.reported(number):
             usual = _largest(usage(field.domain, defaults[at]))
+            if field.name not in reply.fields:  # it is optional
+                continue
             value = from_json(field.domain, reply.fields[field.name], system.refs)
             for name, used in _largest(usage(field.domain, value)).items():
                 amounts[name] = max(amounts.get(name, 0), used - usual.get(name, 0))

@@ -1,4 +1,7 @@
-"""A check of external nodes: an exhaustive search at small bounds, and walks and rounds at larger ones."""
+"""A check of external nodes: an exhaustive search at small bounds, and walks and rounds at larger ones.
+
+The states of nodes with clocks never repeat, so those get only straight walks.
+"""
 
 from __future__ import annotations
 
@@ -14,13 +17,14 @@ from ....models.language import MessageSet, Protocol
 from ...core import LimitExceeded, Limits, Options, Result, Statistics, StopReason, WalkOptions, run_until_stopped
 from ...core.runs import Outcome, Run
 from ...engines.external.rounds import Rounds
+from ...engines.external.straight import StraightWalker
 from ...nodes.lifetime import asking_until, closing_nodes
 from ...runtime.deadline import Deadline
 from ...runtime.resources import available_memory
 from .. import scheduler
 from ..scheduler import Schedule, Scheduler, Work, alone
 from ..traces.shrinking import shrink_result
-from .bounds import bound_names, raise_bounds
+from .bounds import bound_names, raise_bounds, widen_for_straight_walks
 from .counterexamples import build_finding
 from .jobs import Counterexample, Report, Search, Selection, Status, Walks
 from .verdict import Evidence
@@ -43,7 +47,13 @@ RULE_STEPS = 30_000
 AUDIT_STEPS = 20_000
 """The steps of each series at exact bounds, once the search there has finished. They only test the node's key."""
 
-WALK_LENGTH = 120
+WALK_LENGTH, STRAIGHT_LENGTH = 120, 300
+
+STRAIGHT_STEPS = 15_000
+"""The steps of the straight walks that a pass needs."""
+
+BLACK_BOX_STEPS, CLOCK_SERIES = 160_000, 4
+"""Their steps if the other series can do little, and the number of series that share them if the nodes have clocks."""
 
 OPTIONAL_STATES = 20_000
 """The state limit of each search that raises one bound."""
@@ -144,12 +154,19 @@ class _Check:
 
         def schedule() -> Schedule:
             runs = [run for run, _ in jobs]
-            if query.options.workers == 2 and query.is_automatic and not (query.seconds or query.walks):
-                # Rounds reach the deepest bugs, so the second series of walks waits for them.
-                walks, rounds, more_walks, search = runs
-                yield [alone(walks), (job_run for job_run in (rounds, more_walks)), alone(search)]
-            else:
+            if not query.is_automatic or query.seconds or query.walks or evidence.has_clocks:
                 yield [alone(run) for run in runs]
+                return
+            walks, rounds, more_walks, straight, search = runs
+            queues = [[walks], [rounds], [more_walks], [search]]
+            if query.options.workers == 2:
+                # Rounds reach the deepest bugs, so the second series of walks waits for them.
+                queues = [[walks], [rounds, more_walks], [search]]
+            if self._is_black_box or not self._free:
+                queues.append([straight])
+            else:  # steered walks find the bugs of such nodes sooner
+                queues[0].append(straight)
+            yield [(run for run in queue) for queue in queues]
 
         # Walks can be endless, so every series has a worker. The heartbeat applies the time limit.
         work = Work(schedule(), perform, self._is_decisive, Deadline.after(math.inf), has_children=True)
@@ -158,6 +175,11 @@ class _Check:
         lost = (outcome.stop for outcome in log.outcomes if outcome.stop.reason in _FATAL)
         if stop := log.stop or next(lost, log.stop):
             raise LimitExceeded(stop)
+
+    @property
+    def _is_black_box(self) -> bool:
+        """Whether the nodes show too little of their state for the steered walks and the rounds."""
+        return getattr(self._query.protocol, "_is_black_box", False) or not self._evidence.starts_with_keys
 
     def _is_decisive(self, report: Report | Outcome) -> bool:
         """Note a report, and return whether it ends the check."""
@@ -181,7 +203,7 @@ class _Check:
             return True
         walks = self._evidence.walks
         is_covered = search.is_done and not self._free and len(walks) == self._evidence.series
-        if is_covered and all(walk.is_done or walk.statistics.generated >= AUDIT_STEPS for walk in walks):
+        if is_covered and all(walk.is_done or walk.work >= AUDIT_STEPS for walk in walks):
             for walk in walks:
                 walk.is_done = True
             return True
@@ -194,13 +216,13 @@ class _Check:
 
     def _jobs(self) -> Iterator[tuple[Run, Callable[[], Iterator[Report]]]]:
         query, protocol = self._query, self._evidence.protocol
-        series = list(self._series())
+        series = [*self._steered_series(), *self._straight_series()]
         self._evidence.series = len(series)
         memory = (self._limits.memory or available_memory()) // (1 if query.options.workers == 1 else len(series) + 1)
         for number, walks in enumerate(series):
             job = partial(replace(walks, limits=replace(walks.limits, memory=memory)).run, -1 - number)
             yield Run(walks.protocol.parameters, "wider bounds"), job
-        if not query.walks:
+        if not (query.walks or self._evidence.has_clocks):
             larger = {name: raise_bounds(protocol, {name: 1}) for name in self._free if query.is_automatic}
             larger = {name: variant for name, variant in larger.items() if variant is not protocol}
             usual = FIRST_STATES * (1 if isinstance(type(protocol).network, MessageSet) else PLAIN_FACTOR)
@@ -209,14 +231,40 @@ class _Check:
             search = Search(protocol, larger, OPTIONAL_STATES, query.selection, limits)
             yield Run(protocol.parameters, "initial bounds"), partial(search.run, 0)
 
-    def _series(self) -> Iterator[Walks]:
-        query, simulation = self._query, self._query.walks
-        free = self._free if query.is_automatic or not simulation else []
+    @property
+    def _raised_by_walks(self) -> list[str]:
+        return self._free if self._query.is_automatic or not self._query.walks else []
+
+    def _walk_length(self, usual: int) -> int:
+        simulation = self._query.walks
+        return int(min(simulation.steps if simulation else usual, (self._limits.depth or math.inf) - 1))
+
+    def _straight_series(self) -> Iterator[Walks]:
+        query, simulation, has_clocks = self._query, self._query.walks, self._evidence.has_clocks
+        if simulation and not has_clocks:
+            return
+        protocol = widen_for_straight_walks(self._evidence.protocol, self._raised_by_walks, has_clocks=has_clocks)
+        count = max(CLOCK_SERIES, query.options.workers if query.seconds else 0) if has_clocks else 1
+        is_needed = has_clocks or self._is_black_box
+        for number in range(count):
+            seed, length = hash((query.seed, -2 - number)), self._walk_length(STRAIGHT_LENGTH)
+            walks = Walks(protocol, query.selection, Limits(), seed, length, sampler=StraightWalker)
+            if simulation is None:
+                steps = BLACK_BOX_STEPS / count if is_needed else STRAIGHT_STEPS
+                yield replace(walks, steps=steps, is_endless=bool(query.seconds) and is_needed)
+            elif share := len(range(number, simulation.walks, count)):
+                yield replace(walks, walks=share, limits=Limits(states=self._limits.states))
+
+    def _steered_series(self) -> Iterator[Walks]:
+        query, simulation, free = self._query, self._query.walks, self._raised_by_walks
+        if self._evidence.has_clocks:
+            return
         extra = query.options.workers if query.seconds else 0
         for number in range(max(len(WIDENINGS), extra)):
             protocol = raise_bounds(self._evidence.protocol, dict.fromkeys(free, WIDENINGS[number % len(WIDENINGS)]))
-            length = min(simulation.steps if simulation else WALK_LENGTH, (self._limits.depth or math.inf) - 1)
-            walks = Walks(protocol, query.selection, Limits(), hash((query.seed, number)), int(length))
+            walks = Walks(
+                protocol, query.selection, Limits(), hash((query.seed, number)), self._walk_length(WALK_LENGTH)
+            )
             if simulation is None:
                 factor, walks = SHARES[number % len(SHARES)], replace(walks, is_endless=bool(query.seconds))
                 yield replace(walks, steps=factor * WALK_STEPS, transitions=factor * WALK_TRANSITIONS)

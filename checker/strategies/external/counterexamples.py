@@ -11,7 +11,7 @@ from ....models.semantics.node_protocol import format_request
 from ....traces import Moment, Trace
 from ...core import Finding, LimitExceeded, Problem, SelfCheckFailed, check_transition, failed_step, verify_and_explain
 from ...engines.external.histories import not_deterministic
-from ...engines.external.paths import shorten
+from ...engines.external.shortening import shorten
 from ...nodes.lifetime import asking_until
 from ...runtime.deadline import Deadline
 from .jobs import Counterexample, Selection

@@ -99,6 +99,12 @@ class Status:
     activity: Activity = field(default_factory=Activity)
     has_keys: bool = True
     transitions: int = 0
+    walks: int = 0
+
+    @property
+    def work(self) -> int:
+        """The steps of a series. A walk counts as one too, since the nodes may take none."""
+        return self.statistics.generated + self.walks
 
 
 Report = Status | Counterexample
@@ -186,15 +192,17 @@ class Walks:
 
     def run(self, job: int) -> Iterator[Report]:
         """Take the walks."""
-        status, walks = Status(job, False, self.protocol.parameters), 0
+        status = Status(job, False, self.protocol.parameters)
         statistics, reporter = status.statistics, _Reporter(status)
         for turn in count():
             with self.selection.tables(self.protocol, status.activity) as tables:
                 yield from _begin(tables)
                 statistics.cut = tables.cut
                 walker = self.sampler(tables, statistics, hash((self.seed, turn)), self.length)
+                earlier_walks = status.walks
                 try:
-                    for found in walker.run(self.walks - walks):
+                    for found in walker.run(self.walks - earlier_walks):
+                        status.walks = earlier_walks + walker.walks
                         if found:
                             yield from _confirm(tables, found)
                         else:
@@ -202,7 +210,7 @@ class Walks:
                         self.limits.check(statistics)
                         if statistics.generated >= self.rule_steps:
                             tables.observations.drop_rules()
-                        is_enough = self._is_enough(status, walks + walker.walks)
+                        is_enough = self._is_enough(status)
                         if (is_enough and not status.is_done) or tables.nodes.transitions > TABLE_TRANSITIONS:
                             break
                     else:
@@ -212,9 +220,9 @@ class Walks:
                     yield reporter.now(tables)
                     return
                 except _Unconfirmed:
-                    is_enough = self._is_enough(status, walks + walker.walks)
+                    is_enough = self._is_enough(status)
                 _audit(tables, Random(self.seed), min(MERGE_AUDITS, tables.nodes.transitions // 4))
-                walks, status.is_done = walks + walker.walks, is_enough
+                status.is_done = is_enough
                 yield reporter.now(tables)
                 reporter.carry(tables)
             if status.is_done and not (self.is_endless and walker.walks):
@@ -222,9 +230,8 @@ class Walks:
             del tables, walker
             gc.collect()
 
-    def _is_enough(self, status: Status, walks: int) -> bool:
-        # A walk counts as a step, since the nodes may take none.
-        return status.statistics.generated + walks >= self.steps or status.transitions >= self.transitions
+    def _is_enough(self, status: Status) -> bool:
+        return status.work >= self.steps or status.transitions >= self.transitions
 
 
 class _Reporter:

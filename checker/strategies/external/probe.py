@@ -5,7 +5,8 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator
 
-from ....models.language import Protocol
+from ....models.language import Crash, Protocol
+from ....models.language.arithmetic import names_in
 from ....models.semantics import System
 from ....models.semantics.properties import properties
 from ....traces import Recording
@@ -13,14 +14,16 @@ from ...core import LimitExceeded, Statistics
 from ...engines.external.activity import Activity, milestones_of
 from ...engines.external.observations import PRUNED
 from ...engines.external.rounds import Rounds
+from ...engines.external.sampler import Sampler
+from ...engines.external.straight import StraightWalker
 from ...engines.external.walker import Walker
 from ...nodes.lifetime import asking_until
 from ...runtime.deadline import Deadline
 from .. import scheduler
-from .bounds import raise_bounds, used_at_start
-from .check import WALK_LENGTH
+from .bounds import bound_names, raise_bounds, used_at_start, widen_for_straight_walks
+from .check import STRAIGHT_LENGTH, WALK_LENGTH
 from .jobs import Selection
-from .progress import list_idle_inputs, list_missed_milestones
+from .progress import list_idle_inputs, list_missed_milestones, list_unanswered
 
 ROUND_STEPS, WALK_STEPS = 20_000, 4000
 
@@ -56,6 +59,8 @@ class _Probe:
         self._violated = recording.header.violated
         self._changing = _list_changed_fields(system, recording)
         self._used = used_at_start(system)
+        assert system.nodes is not None
+        self._has_clocks = system.nodes.has_clocks
         self._protocol = self._with_room()
         self._required = [declared.name for declared in properties(system.shape) if declared.required]
         self._activity = Activity()
@@ -63,11 +68,22 @@ class _Probe:
     def _with_room(self) -> Protocol:
         """Return the protocol with room for progress. Its faults stay as they are: it need not tolerate more."""
         protocol = self._system.protocol
+        if self._has_clocks:
+            faults = [str(fault.times) for fault in self._system.faults if isinstance(fault, Crash)]
+            free = [name for name in bound_names(protocol) if not any(name in names_in(times) for times in faults)]
+            protocol = widen_for_straight_walks(protocol, free, has_clocks=True)
         for milestone in milestones_of(self._system.shape):
             # One more, for an entry that a new leader adds by itself.
             least = {name: self._used.get(name, 0) + room + 1 for name, room in milestone.room.items()}
             protocol = raise_bounds(protocol, {name: least[name] - protocol.parameters[name] for name in least})
         return protocol
+
+    def _list_series(self) -> list[tuple[type[Sampler], int, int]]:
+        straight = StraightWalker, WALK_STEPS, STRAIGHT_LENGTH
+        if self._has_clocks:
+            return [straight]
+        steered = [(Rounds, ROUND_STEPS, WALK_LENGTH), (Walker, WALK_STEPS, WALK_LENGTH)]
+        return [straight, *steered] if getattr(self._protocol, "_is_black_box", False) else [*steered]
 
     def run(self) -> str:
         names = (
@@ -78,9 +94,9 @@ class _Probe:
         with Selection(tuple(names), ()).tables(self._protocol, self._activity) as tables:
             if tables.first is None or tables.first.observation == PRUNED:
                 return tables.no_initial_state().what
-            for sampler, steps in ((Rounds, ROUND_STEPS), (Walker, WALK_STEPS)):
+            for sampler, steps, length in self._list_series():
                 statistics = Statistics()
-                walker = sampler(tables, statistics, 0, WALK_LENGTH)
+                walker = sampler(tables, statistics, 0, length)
                 for found in walker.run(math.inf):
                     if found and found.name == self._violated and not found.is_pruned:
                         if not tables.nodes.audit(list(tables.claims(found.events))):
@@ -103,7 +119,8 @@ class _Probe:
     def _gaps(self) -> Iterator[str]:
         system, activity = self._system, self._activity
         missed = list_missed_milestones(system, activity, [self._protocol.parameters], self._used)
-        yield from (gap.text for gap in (*list_idle_inputs(system, activity, ()), *missed) if gap.is_fatal)
+        idle = [] if self._has_clocks else list_idle_inputs(system, activity, ())
+        yield from (gap.text for gap in (*list_unanswered(activity.tally), *idle, *missed) if gap.is_fatal)
         yield from (f"no state exercises {name}" for name in self._required if name not in activity.reached)
         if activity.changed.isdisjoint(self._changing):  # some may record only the bug, but not all
             yield from self.list_constant_fields()

@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 from ....models.language import External
 from ....models.semantics import System
 from ....models.semantics.node_protocol import DISCONNECT, excerpt
-from ...engines.external.activity import Activity, Input, descriptions_of, milestones_of
+from ...engines.external.activity import Activity, Input, Tally, descriptions_of, milestones_of
 
 RECEIVE = "receive"
 
@@ -82,6 +82,14 @@ def list_missed_milestones(
         is_due = any(all(parameters[name] >= least for name, least in needs.items()) for parameters in bounds)
         if is_due and milestone.missing not in activity.reached:
             yield Gap(milestone.missing, not blocks_progress(system) and len(system.refs) > 1)
+
+
+def list_unanswered(tally: Tally) -> Iterator[Gap]:
+    """Yield the kinds of operation that the straight walks have begun, and that never got an answer."""
+    if unanswered := sorted(kind for kind in tally.invoked if not tally.answered[kind]):
+        count = sum(tally.invoked[kind] for kind in unanswered)
+        subject = " or ".join(unanswered) if tally.answered.total() else "operation"
+        yield Gap(f"the check is vacuous: no {subject} completed, of {count:,} that began", True)
 
 
 def list_equal_values(activity: Activity) -> Iterator[Gap]:

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field, replace
 
 from ....models.language import Protocol
 from ....models.semantics import System
+from ....models.semantics.node_protocol import parse_reply
 from ....traces.show import format_bounds, pluralise
 from ...core import (
     COMPLETED,
@@ -26,11 +27,12 @@ from ...core import (
 from ...core.results.claims import highest
 from ...core.results.vacuity import ALL_VACUOUS, describe_idle, describe_vacuous
 from ...core.results.verdict import as_finished
+from ...core.results.workload import Workload
 from ...core.runs import Frontier, Log, Outcome, Run, Scope, Search, Walks
-from ...engines.external.activity import Activity, descriptions_of
+from ...engines.external.activity import Activity, Tally, descriptions_of
 from .bounds import bound_names, raise_bounds, used_at_start
 from .jobs import Counterexample, Selection, Status
-from .progress import Gap, blocks_progress, list_equal_values, list_idle_inputs, list_missed_milestones
+from .progress import Gap, blocks_progress, list_equal_values, list_idle_inputs, list_missed_milestones, list_unanswered
 
 ENGINE = "external"
 
@@ -41,6 +43,16 @@ ASSUMPTIONS = (
     "the adapter's configuration, storage and transport",
 )
 
+CLOCK_ASSUMPTIONS = (
+    "a deterministic node",
+    "clocks that run at one rate",
+    "jobs and callbacks that run whole",
+    "no loss of written files",
+    "the adapter's configuration",
+)
+
+HAS_CLOCKS = Stop("no violation in the walks; no search of nodes with clocks is exhaustive", StopReason.WALKS)
+
 NO_KEY = Stop(
     "no violation in the walks; an exhaustive search needs the state key `hidden` in every reply", StopReason.WALKS
 )
@@ -50,6 +62,15 @@ MAX_SHOWN_REPLIES = 3
 
 _FINISHED = Stop("finished")
 """The stop of a run that is complete, since only the workers know which properties are vacuous."""
+
+
+def _describe_workload(tally: Tally) -> Workload | None:
+    if not tally.walks:
+        return None
+    operations = tally.invoked.total(), tally.answered.total()
+    return Workload(
+        tally.walks, *operations, tally.elections, tally.crashes, tally.partitions, tally.milliseconds / 1000
+    )
 
 
 @dataclass
@@ -67,6 +88,8 @@ class Evidence:
     untraced: list[Counterexample] = field(default_factory=list)
     declined: Sequence[str] = ()
     reported: Sequence[str] = ()
+    has_clocks: bool = False
+    starts_with_keys: bool = True
     statuses: dict[int, Status] = field(default_factory=dict)
 
     def start_nodes(self) -> None:
@@ -75,7 +98,14 @@ class Evidence:
         assert system.nodes is not None
         self.used = used_at_start(system)
         self.protocol = raise_bounds(self.protocol, {name: self.used.get(name, 0) for name in self.free})
-        self.reported = sorted({field.name for n in range(len(system.refs)) for _, field in system.nodes.reported(n)})
+        self.has_clocks = system.nodes.has_clocks
+        first = parse_reply(system.nodes.start_reply(0), len(system.refs))
+        self.starts_with_keys = first.hidden is not None
+        optional = {
+            name for cls in descriptions_of(system.shape) for name in cls._optional_fields
+        } - first.fields.keys()
+        reported = {field.name for number in range(len(system.refs)) for _, field in system.nodes.reported(number)}
+        self.reported = sorted(reported - optional)
         self.declined = list(dict.fromkeys(name for n in range(len(system.refs)) for name in system.nodes.declined(n)))
 
     @property
@@ -106,6 +136,8 @@ class Evidence:
         own = next((status.stop for status in (search, *walks) if status and status.stop), stop)
         if self.simulation:
             return own or self.simulation.found_nothing
+        if self.has_clocks:
+            return HAS_CLOCKS if walks and all(walk.is_done for walk in walks) else own or HAS_CLOCKS
         if not all(status.has_keys for status in self.statuses.values()):
             return NO_KEY
         if search is None or not search.is_done:
@@ -139,11 +171,14 @@ class Evidence:
         for _, status in sorted(self.statuses.items()):
             activity.update(status.activity)
         exception = ", except after an unsynced message" if activity.has_unsynced else ""
-        assumed = [assumption.format(exception) for assumption in ASSUMPTIONS]
-        if self.declined:
-            assumed.append(f"no input {' or '.join(self.declined)}")
-        result = replace(result, assumptions=(*assumed, *result.assumptions))
-        result = replace(result, warnings=(*result.warnings, *list(activity.unrepeated.values())[:MAX_SHOWN_REPLIES]))
+        assumptions = CLOCK_ASSUMPTIONS if self.has_clocks else ASSUMPTIONS
+        assumed = [assumption.format(exception) for assumption in assumptions]
+        timers = {name for cls in descriptions_of(problem.system.shape) for name in cls._timer_inputs}
+        if declined := [name for name in self.declined if name not in timers]:
+            assumed.append(f"no input {' or '.join(declined)}")
+        remarks = (*sorted(activity.warnings.values()), *list(activity.unrepeated.values())[:MAX_SHOWN_REPLIES])
+        result = replace(result, assumptions=(*assumed, *result.assumptions), warnings=(*result.warnings, *remarks))
+        result = replace(result, workload=_describe_workload(activity.tally))
         if findings:
             widest = [finding.trace.system.protocol.parameters for finding in findings if finding.trace]
             result = replace(result, parameters=highest(widest))
@@ -152,6 +187,8 @@ class Evidence:
         if is_wider:
             log, scope = self._log(problem, shortfall), self._scope()
         if shortfall:
+            if not findings and shortfall.reason not in (StopReason.INTERRUPTED, StopReason.WORKER_LOST):
+                result = self._review_sample(result, problem, activity)
             return decide(result, (), log, scope)
         finished = [search for search in self.statuses.values() if search.is_search and search.is_done]
         searched = {name for search in finished for name in search.activity.reached}
@@ -177,6 +214,43 @@ class Evidence:
             warnings.append("no walks went beyond these bounds, so this result covers less than a default check")
         return replace(result, reason=f"explored {result.covered}", warnings=tuple(warnings))
 
+    def _review_sample(self, result: Result, problem: Problem, activity: Activity) -> Result:
+        """Add the reason that an unfinished check has tested nothing, since a job may pass on such a result."""
+        if self.simulation and not self.has_clocks:
+            return result
+        gaps = list(self._list_sample_gaps(problem, activity))
+        result = replace(result, warnings=(*result.warnings, *(gap.text for gap in gaps if not gap.is_fatal)))
+        if objection := next((gap.text for gap in gaps if gap.is_fatal), ""):
+            reason = "\n    ".join([objection, *sorted(activity.notes.values())])
+            doubt = Doubt(reason, is_vacuity=True)
+            if result.stop_reason is StopReason.WALKS:
+                return replace(result, doubts=(doubt, *result.doubts))
+            return replace(result, doubts=(*result.doubts, doubt))  # the limit may be the cause
+        return result
+
+    def _list_sample_gaps(self, problem: Problem, activity: Activity) -> Iterator[Gap]:
+        system, tally = problem.system, activity.tally
+        yield from self._list_unreliable(activity)
+        yield from list_unanswered(tally)
+        if tally.pruned > tally.walks / 2 and self.has_clocks:
+            causes = "; ".join(text for _, text in activity.pruned.values()) or "a step exceeds a bound"
+            yield Gap(f"most walks ended early: {causes}; raise that bound with -p", False)
+        if not self.needs_progress or blocks_progress(system):
+            return
+        bounds = [status.parameters for status in self.statuses.values() if status.is_done]
+        yield from list_missed_milestones(system, activity, bounds, self.used)
+        for declared in problem.evaluator.properties:
+            if declared.required and declared.name not in activity.reached:
+                yield Gap(f"the nodes make no progress: no step exercises {declared.name}", True)
+
+    def _list_unreliable(self, activity: Activity) -> Iterator[Gap]:
+        if activity.unrepeated:
+            count = pluralise(len(activity.unrepeated), "request")
+            yield Gap(f"the node did not repeat its reply to {count}, so other runs may differ; see the warnings", True)
+        for found in self.untraced:
+            step = f"step {len(found.steps)} of a run, {found.steps[-1].title}"
+            yield Gap(f"{found.name} fails in {step}, which exceeds {found.obstacle}; raise that limit", True)
+
     def _objection(self, problem: Problem, result: Result, vacuous: Sequence[str]) -> str:
         """Return the reason that finished searches checked too little, if they did."""
         advice = "check the adapter's inputs and fields, or raise the bounds"
@@ -192,12 +266,8 @@ class Evidence:
         return ""
 
     def _gaps(self, system: System, activity: Activity, result: Result) -> Iterator[Gap]:
-        if activity.unrepeated:
-            count = pluralise(len(activity.unrepeated), "request")
-            yield Gap(f"the node did not repeat its reply to {count}, so other runs may differ; see the warnings", True)
-        for found in self.untraced:
-            step = f"step {len(found.steps)} of a run, {found.steps[-1].title}"
-            yield Gap(f"{found.name} fails in {step}, which exceeds {found.obstacle}; raise that limit", True)
+        yield from self._list_unreliable(activity)
+        yield from list_unanswered(activity.tally)
         yield from list_idle_inputs(system, activity, self.free)
         if self.needs_progress:
             bounds = [status.parameters for status in self.statuses.values() if status.is_done]

@@ -255,9 +255,12 @@ class _Shrinker:
     def _system_with(self, name: str, value: int) -> System | None:
         """Return the system with one parameter changed, or None if the value is invalid."""
         try:
-            return System(self._best.system.protocol.with_parameters(**{name: value}), self._without)
+            system = System(self._best.system.protocol.with_parameters(**{name: value}), self._without)
         except ModelError:
             return None
+        if system.nodes and self._best.system.nodes:
+            system.nodes.share_replies(self._best.system.nodes)
+        return system
 
     def _search(self) -> bool:
         """Search for a shorter counterexample, and return whether one was found."""

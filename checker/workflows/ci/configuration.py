@@ -184,6 +184,7 @@ def _parse_entry(
         places=places,
         proof=proof,
         is_strict=values.get("strict", False),
+        allows_inconclusive=values.get("allow-inconclusive", False),
         settings=settings,
     )
 

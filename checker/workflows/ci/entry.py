@@ -56,6 +56,8 @@ class ConfiguredCheck:
     """The proof to attempt in place of the search that `request` describes."""
     is_strict: bool = False
     """Whether a warning fails the check, or the replay of one of its traces."""
+    allows_inconclusive: bool = False
+    """Whether it passes if a limit or its budget ends it without a violation."""
     settings: Mapping[str, Any] = field(default_factory=dict, compare=False)
     """The parsed value of each key that its table has."""
     configured: tuple[str, ...] = ()
@@ -86,6 +88,8 @@ class ConfiguredCheck:
             shared = to_arguments(CheckRequest(no_cache=self.request.no_cache), asked.parameters)
             return shlex.join([*arguments, *shared, *self.proof.arguments()])
         arguments += to_arguments(self.request, asked.parameters)
+        if self.allows_inconclusive:
+            arguments.append("--allow-inconclusive")
         if self.is_strict:
             arguments.append("--strict")
         return shlex.join(arguments)

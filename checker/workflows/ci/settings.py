@@ -20,7 +20,7 @@ from .values import KEYS
 _WITHOUT_EFFECT = ("name", "symmetry", "all", "threads", "no-cache", "hash-seed", "checkpoint", "resume", "disk")
 _COMPARED_BY_MEANING = ("model", "with", "size", "parameters", "traces")
 _BETTER_IF_TRUE = ("strict", "deadlock", "recovery")
-_BETTER_IF_FALSE = ("exactly", "no-recovery", "waive-rules")
+_BETTER_IF_FALSE = ("exactly", "no-recovery", "waive-rules", "allow-inconclusive")
 _BETTER_IF_HIGHER = ("max-depth", "max-states", "state-limit", "time-limit", "memory-limit")
 _BETTER_IF_MORE = ("unbounded", "any")
 _BETTER_IF_FEWER = ("waive", "without")

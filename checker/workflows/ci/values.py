@@ -155,6 +155,7 @@ KEYS: Mapping[str, Callable[[object], Any]] = {
     "any": _strings,
     "expect": _expected,
     "strict": _flag,
+    "allow-inconclusive": _flag,
     "traces": _path,
 }
 """The parser for each key. Each raises `InvalidConfigValue`."""

@@ -1,0 +1,150 @@
+"""One run of the program, which takes one input at a time until it crashes."""
+
+from __future__ import annotations
+
+import asyncio
+import inspect
+import math
+import re
+from dataclasses import dataclass, field
+from typing import Any
+
+from . import reports
+from .isolation import refuse_native_threads
+from .loop import MISTAKES, START_TIME, Loop
+from .network import Network
+from .node import Node, Refused
+from .wire import Json, Wire
+
+MAX_SENT = 200
+"""The most messages in a reply. A long wait may send more, which are then delayed until later ones."""
+
+OVERRUN = 1e-6
+"""The seconds that each wait lasts longer, so that no message arrives at the very instant at which a lease ends."""
+
+
+@dataclass
+class Remains:
+    """All that outlives a crash, apart from files.
+
+    Attributes:
+        elapsed: The seconds since the cluster started, on which all nodes agree.
+        answers: The operations that have ended.
+    """
+
+    wire: Wire
+    restarts: int = 0
+    elapsed: float = 0.0
+    answers: list[Json] = field(default_factory=list)
+    disk: dict[str, Any] = field(default_factory=dict)
+
+
+class Machine:
+    """A node with its loop and its clients."""
+
+    def __init__(self, cls: type[Node], loop: Loop, remains: Remains) -> None:
+        self._loop = loop
+        self._remains = remains
+        self._wire = wire = remains.wire
+        self._present = START_TIME
+        self._pending: list[int] = []
+        self._fields: Json = {}
+        self._node = node = cls.__new__(cls)
+        node.number, node.host, node.hosts, node.disk = wire.number, wire.host, list(wire.hosts), remains.disk
+        node.peers = [host for host in wire.hosts if host != wire.host]
+        self._network = loop.network = node._quorate_network = Network(wire, cls.datagram_copies, node.answer)
+
+    def start(self) -> Json:
+        """Run `main` until it waits, and return the reply. Its jobs are not delayed, so that it can load its state."""
+        self._node.__init__()  # type: ignore[misc]  # a subclass may use the attributes in it
+        self._loop.create_task(self._node.main()).add_done_callback(_end_main)
+        self._loop.settle()
+        self._loop.delays_jobs = True
+        refuse_native_threads()
+        self._fields = self._read_fields()
+        return self._reply()
+
+    def take(self, event: Json) -> Json:
+        """Run an input other than a crash, and return the reply."""
+        name = event.pop("input")
+        if name == "receive":
+            self._network.deliver(event["from"], event["body"])
+        elif name == "wait":
+            seconds = event["milliseconds"] / 1000 + OVERRUN
+            self._remains.elapsed += seconds
+            self._present += seconds
+            self._loop.run_until(self._present)
+        elif name == "invoke":
+            self._pending.append(event["operation"])
+            self._loop.create_task(self._operate(event["operation"], event["request"]))
+        else:
+            self._loop.create_task(self._call(name, event))
+        self._loop.settle()
+        return self._reply()
+
+    def crash(self) -> Remains:
+        """Return what outlives the process. No more of the program runs, not even a `finally` block."""
+        self._network.crash()
+        for operation in list(self._pending):
+            self._end(operation, "unknown")
+        self._remains.restarts += 1
+        return self._remains
+
+    def _reply(self) -> Json:
+        self._loop.report_failed_tasks()
+        reply: Json = {"sent": []}
+        due = self._loop.next_timer()
+        # A node in `time.sleep` has run ahead of the others, who must not see its effects before their time.
+        if self._loop.blocked_until > self._present:
+            due = self._loop.blocked_until
+        else:
+            reply["sent"], self._wire.outbox = self._wire.outbox[:MAX_SENT], self._wire.outbox[MAX_SENT:]
+            self._fields = self._read_fields()
+            if self._wire.outbox:
+                due = self._present
+        reply["fields"] = self._fields
+        if due is not None:
+            reply["timer"] = max(1, math.ceil(1000 * (due - self._present - OVERRUN)))
+        for kind, texts in reports.remarks.items():
+            if texts:
+                reply[kind] = texts.copy()
+                texts.clear()
+        return reply
+
+    def _read_fields(self) -> Json:
+        try:
+            fields = {**self._node.fields(), "answers": self._remains.answers.copy()}
+        except Exception as error:
+            what = reports.describe_exception(error, "in fields").replace("\n", ": ", 1)
+            reports.end_with_error(what, "return a dict at any time, also while main is still starting the program")
+        return fields
+
+    async def _call(self, name: str, arguments: Json) -> Any:
+        method = getattr(self._node, name, None)
+        if not callable(method):
+            signature = f"{name}({', '.join(['self', *arguments])})"
+            reports.end_with_error(f"{type(self._node).__name__} has no method {name}", f"add async def {signature}")
+        result = method(**arguments)
+        return await result if inspect.isawaitable(result) else result
+
+    async def _operate(self, operation: int, request: Json) -> None:
+        name = re.sub(r"(?<=[a-z0-9])(?=[A-Z])", "_", request.pop("type")).lower()
+        try:
+            answer = await self._call(name, request)
+        except AssertionError as error:
+            reports.panic(error)
+        except (Exception, asyncio.CancelledError) as error:
+            kind = "warnings" if isinstance(error, MISTAKES) else "notes"
+            reports.remark(kind, reports.describe_exception(error, f"ends the operation {name}"))
+            self._end(operation, "failed" if isinstance(error, Refused) else "unknown")
+        else:
+            self._end(operation, "answered", reports.as_json(answer, f"the result of {name}"))
+
+    def _end(self, operation: int, outcome: str, value: Any = None) -> None:
+        self._pending.remove(operation)
+        self._remains.answers.append({"operation": operation, "outcome": outcome, "value": value})
+
+
+def _end_main(task: asyncio.Task[None]) -> None:
+    if not task.cancelled() and (error := task.exception()):
+        reports.panic(error)

@@ -1,0 +1,105 @@
+"""The main loop of an adapter, which speaks quorate's line protocol."""
+
+from __future__ import annotations
+
+import gc
+import inspect
+import json
+import os
+import re
+import runpy
+import sys
+import tempfile
+from collections.abc import Iterable
+
+from . import reports
+from .isolation import Isolation
+from .node import Node
+from .processes import LiveNode, NodeEnded
+
+_RESUME = re.compile(rb'\[\{"input":"resume","slot":(\d+)\}')
+"""The start of the usual request, which is passed on without parsing the rest."""
+
+_RESTART = f"""
+import json, sys
+sys.path[:], sys.argv[:], module = json.loads(sys.argv[1])
+from {__name__} import run_isolated
+run_isolated(module)
+"""
+
+_isolation: Isolation | None = None
+_requests = 0
+
+
+def serve(cls: type[Node]) -> None:
+    """Answer quorate's requests with nodes of this class. Call it last in the adapter's script.
+
+    The first call runs that script again, with a fixed hash seed and with clocks that its imports cannot tell from the
+    real ones.
+    """
+    if not (isinstance(cls, type) and issubclass(cls, Node)):
+        reports.refuse(f"serve needs a subclass of Node, not {cls!r}", "pass the class itself, as in serve(StoreNode)")
+    if cls.main is Node.main or not inspect.iscoroutinefunction(cls.main):
+        reports.refuse(f"{cls.__name__} has no coroutine main", "add async def main(self), which starts the program")
+    if _isolation is None:
+        _restart()
+        return
+    _isolation.end_imports()
+    # Collections would run finalisers at moments that depend on earlier requests. A node does not live long.
+    gc.disable()
+    with (
+        tempfile.TemporaryDirectory(dir=os.environ.get("QUORATE_SCRATCH"), ignore_cleanup_errors=True) as scratch,
+        open(_requests, "rb") as requests,
+    ):
+        _answer(cls, _isolation, os.path.realpath(scratch), requests)
+
+
+def _restart() -> None:
+    spec = sys.modules["__main__"].__spec__
+    if spec is None and not os.path.isfile(sys.argv[0]):
+        reports.refuse("serve is not called from a file", 'save the adapter, and pass --node "python node.py"')
+    settings = json.dumps([sys.path, sys.argv, spec and spec.name])
+    os.execve(sys.executable, [sys.executable, "-c", _RESTART, settings], {**os.environ, "PYTHONHASHSEED": "0"})
+
+
+def run_isolated(module: str | None) -> None:
+    """Run the adapter's script or module again. The program can neither read the requests nor write among replies."""
+    global _isolation, _requests
+    _requests, reports.reply_descriptor = os.dup(0), os.dup(1)
+    os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
+    os.dup2(2, 1)
+    sys.stdout = sys.stderr
+    tempfile.gettempdir()  # it draws random names
+    _isolation = Isolation()
+    _isolation.install()
+    if module is None:
+        runpy.run_path(os.path.abspath(sys.argv[0]), run_name="__main__")
+    else:
+        runpy.run_module(module, run_name="__main__", alter_sys=True)
+
+
+def _answer(cls: type[Node], isolation: Isolation, scratch: str, requests: Iterable[bytes]) -> None:
+    nodes: dict[int, LiveNode] = {}
+    try:
+        for request in requests:
+            if usual := _RESUME.match(request):
+                slot, events = int(usual[1]), []
+            else:
+                events = json.loads(request)
+                slot = events[0].get("slot", 0)
+            if events and events[0]["input"] == "start":
+                if slot in nodes:
+                    nodes[slot].remove()
+                nodes[slot] = LiveNode(cls, isolation, os.path.join(scratch, str(slot)))
+                reply = nodes[slot].start(events)
+            else:
+                reply = nodes[slot].resume(request.rstrip())
+            reports.write_line(reports.reply_descriptor, reply)
+            if reply.startswith(b'{"error"'):
+                return
+    except NodeEnded as ended:
+        (status,) = ended.args
+        sys.exit(status if status > 0 else f"the program ended with status {status}")
+    finally:
+        for node in nodes.values():
+            node.remove()

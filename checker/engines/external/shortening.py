@@ -1,0 +1,164 @@
+"""The shrinking of a path that ends in a violation.
+
+A deletion may change a later message, such as its term or its number. So a delivery stands for the message that the
+same step now sends in its place, or else for the newest similar one that no other delivery stands for.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from typing import Any, NamedTuple
+
+from ....models.language.external import MAX_WAIT
+from ....models.semantics import Kind, Step
+from ...core import Problem
+from .tables import Tables
+
+SIMPLER_ARGUMENTS = 3
+"""The number of first choices that are tried in place of an action's arguments."""
+
+Origin = tuple[int, int, int, str, int]
+"""The item that sends a message, its sender, receiver and label, and the number of earlier ones that are alike."""
+
+
+class _Item(NamedTuple):
+    """A step of the original path, by its `position` there. `origin` is that of the message that it receives."""
+
+    position: int
+    event: int
+    origin: Origin | None = None
+
+
+def shorten(problem: Problem, name: str, steps: Sequence[Step]) -> Sequence[Step]:
+    """Delete and simplify steps while the violation of `name` remains, with tables of its own.
+
+    Raises: `ModelError` if those merge states that differ, or the node is not deterministic.
+    """
+    tables = Tables(problem)
+    shortener = _Shortener(tables, name)
+    if not shortener.adopt([_Item(position, tables.event_of(step)) for position, step in enumerate(steps)]):
+        return steps
+    shortener.run()
+    events = [item.event for item in shortener.best]
+    if not tables.nodes.audit(list(tables.claims(events))):  # the shorter run may rely on a rare reply
+        return steps
+    return [tables.events[event].step for event in events]
+
+
+def _widths(length: int) -> Iterator[int]:
+    while (length := length // 2) > 2:
+        yield length
+    yield from (2, 1)
+
+
+class _Shortener:
+    def __init__(self, tables: Tables, name: str) -> None:
+        self._tables = tables
+        self._name = name
+        self.best: list[_Item] = []
+
+    def run(self) -> None:
+        self._delete_causes()
+        for width in _widths(len(self.best)):
+            self._delete_blocks(width)
+        length = None
+        while len(self.best) != length:
+            length = len(self.best)
+            self._join_waits()
+            self._simplify_arguments()
+            self._delete_blocks(2)
+            self._delete_blocks(1)
+
+    def _delete_causes(self) -> None:
+        """Delete faults and actions, and with them their messages. Later ones go first, which leaves most known."""
+        events = self._tables.events
+        causes = [item.position for item in self.best if events[item.event].step.process and not item.origin]
+        for position in reversed(causes):
+            self.adopt([item for item in self.best if item.position != position])
+
+    def _delete_blocks(self, width: int) -> None:
+        at = 0
+        while at < len(self.best):
+            if not self.adopt(self.best[:at] + self.best[at + width :]):
+                at += max(1, width // 2)
+
+    def _join_waits(self) -> None:
+        """Move the time of each wait to the next one, or else to the previous one."""
+        events = self._tables.events
+        for position in [item.position for item in self.best if events[item.event].parts]:
+            waits = [item for item in self.best if events[item.event].parts]
+            earlier = [item for item in waits if item.position < position]
+            moved, *later = waits[len(earlier) :] or [None]
+            if moved is None or moved.position != position:
+                continue
+            for other in (*later[:1], *earlier[-1:]):
+                milliseconds = sum(events[item.event].step.arguments[0] for item in (moved, other))
+                joined = other._replace(event=self._tables.wait(min(milliseconds, MAX_WAIT)))
+                if self.adopt([joined if item is other else item for item in self.best if item is not moved]):
+                    break
+
+    def _simplify_arguments(self) -> None:
+        """Give the actions low values, so that the trace needs low bounds."""
+        tables = self._tables
+        for item in list(self.best):
+            given = tables.events[item.event]
+            if given.step.kind is not Kind.ACTION or given.target < 0 or given.effect or not given.step.arguments:
+                continue
+            kinds = given.label, *map(type, given.step.arguments)
+            for event in self._list_alike(given.target, kinds)[:SIMPLER_ARGUMENTS]:
+                simpler = [old._replace(event=event) if old.position == item.position else old for old in self.best]
+                if event >= item.event or self.adopt(simpler):
+                    break
+
+    def _list_alike(self, number: int, kinds: tuple[Any, ...]) -> list[int]:
+        events = self._tables.events
+        actions = self._tables.actions[number]
+        return [event for event in actions if (events[event].label, *map(type, events[event].step.arguments)) == kinds]
+
+    def adopt(self, items: Sequence[_Item]) -> bool:
+        """Take the items that are possible. If they lead to the violation, keep them up to it and return True."""
+        tables = self._tables
+        state, taken, sent = tables.first, list[_Item](), _Sent(tables)
+        assert state is not None
+        sent.note(-1, tables.first_messages)
+        claimed = {item.origin for item in items}
+        for item in items:
+            given, event = tables.events[item.event], item.event
+            is_delivery = given.step.kind is Kind.RECEIVE and not given.effect
+            if is_delivery and item.origin in sent.by_origin:
+                event = sent.by_origin[item.origin]
+            elif is_delivery:
+                if event not in sent.origins:
+                    event = sent.newest.get((*given.envelope[:2], given.label), event)
+                if item.origin and sent.origins.get(event) in claimed:
+                    continue
+            after, broken = tables.take(state, event)
+            if self._name in broken or (after is not None and after != state):
+                taken.append(_Item(item.position, event, sent.origins.get(event) if is_delivery else None))
+                if self._name in broken or after is None:
+                    self.best = taken
+                    return True
+                sent.note(item.position, tables.sent_by(state, event))
+                state = after
+        return False
+
+
+class _Sent:
+    """The messages of one run, as the events that deliver them."""
+
+    def __init__(self, tables: Tables) -> None:
+        self._events = tables.events
+        self.by_origin: dict[Origin | None, int] = {}
+        self.origins: dict[int, Origin] = {}
+        self.newest: dict[tuple[Any, ...], int] = {}
+
+    def note(self, position: int, deliveries: Sequence[int]) -> None:
+        """Add the messages of an item."""
+        counts: Counter[tuple[int, int, str]] = Counter()
+        for event in deliveries:
+            given = self._events[event]
+            kind = given.envelope.source, given.envelope.target, given.label
+            origin = position, *kind, counts[kind]
+            counts[kind] += 1
+            self.by_origin[origin], self.origins[event], self.newest[kind] = event, origin, event
