@@ -454,7 +454,7 @@ def _reject_unanswered_client(cls: type) -> None:
             f"{cls.__name__} records operations, but none of its steps calls respond",
             place=place_of(cls),
             because="a step ends with self.call(...), and the node's answer comes after that",
-            instead="check black_box.register, or derive the protocol from quorate.models.black_box.Service[YourObject]",
+            instead="check black_box.register, or derive the protocol from quorate.models.black_box.Service[Object]",
         )
 
 

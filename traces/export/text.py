@@ -137,6 +137,8 @@ def _format_changes(
     changes = list_changed_parts(before["state"], step["state"])
     if trace.intervals:  # they have lines of their own
         changes = [change for change in changes if change.path.partition("[")[0] != "past"]
+    if trace.intervals and trace.system.nodes:
+        changes = [change for change in changes if not change.path.startswith(f"{change.owner}.answers")]
     width = max((len(_format_path(change, step)) for change in changes), default=0)
     for change in changes:
         yield f"{_format_path(change, step):<{width}}  {change.describe()}"

@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+import math
+from collections import deque
 from random import Random
 from typing import NamedTuple
+
+from ....models.language.external import MAX_WAIT
 
 LONGEST_JUMP = 20_000
 """The most milliseconds by which a wait exceeds the next timer."""
@@ -17,10 +21,12 @@ class Climate(NamedTuple):
 
     Attributes:
         spread: The deviation of the logarithm of a delay.
-        slow: The channels on which messages take ten times as long.
+        slowness: The factor on the delays of each channel. That from a node to itself stands for its disk.
         timer_gap: The mean time between two timers. A short one lets them fire early, while messages are in flight.
         jumps: The chance that a wait passes several timers at once.
         clients: The number of operations that run at the same time.
+        in_bursts: Whether they begin together, and are followed by lone ones that mostly read. Among overlapping
+            operations many answers are right, so a fault in the state often shows only afterwards.
         pause: The mean time between a client's operations.
         patience: The number of timers after which a client goes on without its answer.
         to_leader: The chance that a client asks a leader.
@@ -31,10 +37,11 @@ class Climate(NamedTuple):
     """
 
     spread: float
-    slow: frozenset[int]
+    slowness: list[float]
     timer_gap: float
     jumps: float
     clients: int
+    in_bursts: bool
     pause: float
     patience: int
     to_leader: float
@@ -44,22 +51,26 @@ class Climate(NamedTuple):
     repeats: float
 
 
-def draw_climate(random: Random, nodes: int) -> Climate:
-    """Return the conditions of one walk."""
-    choose, slow_node = random.choice, random.randrange(nodes)
-    jobs = [number * nodes + number for number in range(nodes)]
-    timer_gap = choose((3, 10, 30, 30, 100, 1000))
+def draw_climate(random: Random, nodes: int, *, has_clients: bool) -> Climate:
+    """Return the conditions of one walk. Without clients, little happens in one without faults."""
+    choose = random.choice
+    unevenness, disks = choose((0, 1, 2, 2)), choose((1, 5, 30))
+    slowness = [random.lognormvariate(0, unevenness) for _ in range(nodes * nodes)]
+    for number in range(nodes):
+        slowness[number * nodes + number] *= disks
+    timer_gap = choose((3, 10, 30, 100, 1000, 10_000))
     return Climate(
         spread=choose((1, 2, 2, 2, 3)),
-        slow=frozenset(choose([[], [], jobs, [sender * nodes + slow_node for sender in range(nodes)]])),
+        slowness=slowness,
         timer_gap=timer_gap,
-        jumps=choose((0, 0.05, 0.2)),
-        clients=choose((1, 1, 2, 2, 3)),
-        pause=choose((0.1, 0.1, 1, timer_gap, 3 * timer_gap)),
-        patience=choose((3, 10, 30)),
+        jumps=choose((0, 0.1, 0.4)),
+        clients=choose((1, 2, 2, 3, 4)),
+        in_bursts=choose((True, True, False)),
+        pause=choose((0.1, 1, 5, timer_gap, 3 * timer_gap)),
+        patience=choose((5, 30, 30)),
         to_leader=choose((0.5, 0.9, 1)),
-        crashes=choose((0, 0, 0.005, 0.02)),
-        partitions=choose((0, 0, 0.02, 0.1)),
+        crashes=choose((0, 0, 0.003, 0.01) if has_clients else (0, 0.003, 0.01, 0.01)),
+        partitions=choose((0, 0, 0.02, 0.1) if has_clients else (0.02, 0.1)),
         losses=choose((0, 0, 0, 0, 0.02, 0.15)),
         repeats=choose((0, 0, 0, 0, 0.05, 0.25)),
     )
@@ -71,7 +82,7 @@ def draw_partition(random: Random, nodes: int, victim: int) -> frozenset[int]:
     random.shuffle(others)
     size = random.randrange(max(1, (nodes - 1) // 2))
     inside, outside = [victim, *others[:size]], others[size:]
-    if random.random() < 0.15:
+    if random.random() < 0.3:
         outside = outside[:1]
     outgoing = [sender * nodes + receiver for sender in inside for receiver in outside]
     incoming = [sender * nodes + receiver for sender in outside for receiver in inside]
@@ -79,31 +90,44 @@ def draw_partition(random: Random, nodes: int, victim: int) -> frozenset[int]:
 
 
 class Pace:
-    """The length of each wait of one walk. It is usually the time to the next timer, and grows while nodes only poll."""
+    """The length of each wait of one walk.
 
-    def __init__(self, random: Random, jumps: float) -> None:
+    Nodes may count in milliseconds or in minutes. `periods` has the times between visible effects of timers in the
+    walks so far, from which this one draws the stride of its early waits.
+    """
+
+    def __init__(self, random: Random, jumps: float, periods: deque[int]) -> None:
         self._random = random
         self._jumps = jumps
+        self._periods = periods
+        self._stride = random.choice(periods) * random.choice((0.3, 1, 1, 3)) if periods else None
         self._silent_waits = 0
+        self._silent_time = 0
         self._least = 0
 
-    def draw(self, next_timer: int | None) -> int:
-        """Return a number of milliseconds. Nodes without a timer may still read their clocks, on any scale."""
+    def draw(self, next_timer: int | None, *, is_early: bool) -> int:
+        """Return a number of milliseconds. A wait `is_early` if messages are in flight."""
         random = self._random
-        if next_timer is None:
+        if self._stride and (is_early or next_timer is None) and random.random() < 0.9:
+            return min(math.ceil(self._stride * random.uniform(0.5, 1.5)), (next_timer or MAX_WAIT) + LONGEST_JUMP)
+        if next_timer is None:  # the nodes may still read their clocks
             return round(10 ** random.uniform(0, 5))
         if random.random() < self._jumps:
-            return min(round(next_timer * 30 ** random.random()), next_timer + LONGEST_JUMP)
+            return min(round(max(next_timer, self._stride or 0) * 8 ** random.random()), next_timer + LONGEST_JUMP)
         if random.random() < 0.1:  # a lease may end between two timers
             return random.randint(1, next_timer)
         return max(next_timer, self._least)
 
-    def note(self, milliseconds: int, *, is_silent: bool) -> None:
-        """Record whether a wait has sent nothing and changed no field."""
-        if not is_silent:
-            self._least //= 4
-            self._silent_waits = POLLING_WAITS if self._least else 0
+    def note(self, milliseconds: int, next_timer: int | None, *, is_silent: bool) -> None:
+        """Record a wait, which `is_silent` if it has sent nothing and changed no field."""
+        if is_silent:
+            self._silent_waits += 1
+            self._silent_time += milliseconds
+            if self._silent_waits >= POLLING_WAITS:
+                self._least = min(2 * max(self._least, next_timer or 0), LONGEST_JUMP)
             return
-        self._silent_waits += 1
-        if self._silent_waits >= POLLING_WAITS:
-            self._least = min(2 * milliseconds, LONGEST_JUMP)
+        if next_timer is not None:
+            self._periods.append(self._silent_time + min(milliseconds, max(next_timer, self._least)))
+        self._least //= 4
+        self._silent_waits = POLLING_WAITS if self._least else 0
+        self._silent_time = 0

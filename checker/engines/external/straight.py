@@ -7,7 +7,7 @@ A partition is no step, since it only holds messages back.
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
+from collections import Counter, defaultdict, deque
 from collections.abc import Generator, Iterator
 from heapq import heappop, heappush
 from itertools import count
@@ -31,10 +31,13 @@ TIMER, CLIENT = -1, -2
 INVOKE = "invoke"
 """The action that begins an operation."""
 
+BURST_GAP = 5
+"""The longest mean time between the operations of a burst."""
+
 IDLE_TURNS = 100
 """The entries in a row without a step, after which a walk ends."""
 
-AFTER_PROGRESS = 15
+AFTER_PROGRESS = 40
 """The factor on the chance of a fault just after an answer or an election, when the nodes have most to lose."""
 
 INTERRUPTION_RATE = 0.1
@@ -49,14 +52,15 @@ Taking = Generator[Question | Found, None, bool]
 class StraightWalker(Sampler):
     """The sampler of straight walks. `actions` has the events of the actions, by kind and node."""
 
-    width = 4  # a live node may be a process
-
     def __init__(self, tables: Tables, statistics: Statistics, seed: int, length: int) -> None:
         super().__init__(tables, statistics, seed, length)
         self.workload = Workload(tables)
+        self.periods: deque[int] = deque(maxlen=200)
         self.actions: defaultdict[str, defaultdict[int, list[int]]] = defaultdict(lambda: defaultdict(list))
         self.requests: defaultdict[str, defaultdict[int, list[int]]] = defaultdict(lambda: defaultdict(list))
         assert tables.system.nodes is not None
+        if tables.system.nodes.has_clocks:  # each live node may be a process, and few stay in the processor's cache
+            self.width = 1
         for number, events in enumerate(tables.actions):
             declined = tables.system.nodes.declined(number)
             for event in events:
@@ -65,6 +69,10 @@ class StraightWalker(Sampler):
                     self.requests[type(step.arguments[0]).__name__][number].append(event)
                 elif step.name not in declined:
                     self.actions[step.title][number].append(event)
+
+        self.reads = [
+            kind for kind, events in self.requests.items() if self.workload.only_reads(min(events.values())[0])
+        ]
 
     def _begin(self) -> Iterator[Question | Found]:
         return self._walk(is_first=not self.walks)
@@ -99,8 +107,8 @@ class _Walk:
         self._nodes = len(tables.actions)
         self._has_clocks = tables.system.nodes.has_clocks
         self._is_fifo = isinstance(type(tables.system.protocol).network, Fifo)
-        self._climate = draw_climate(random, self._nodes)
-        self._pace = Pace(random, self._climate.jumps)
+        self._climate = draw_climate(random, self._nodes, has_clients=bool(walker.requests))
+        self._pace = Pace(random, self._climate.jumps, walker.periods)
         self._weights = {kind: random.choice((0.1, 1, 1, 3)) for kind in walker.actions}
         self._weights |= {kind: random.choice((1, 1, 2)) for kind in walker.requests}
         # With few different requests, a compare-and-set may succeed. With many, a stale value is seen for what it is.
@@ -115,12 +123,16 @@ class _Walk:
         self._queue: list[tuple[float, int, int]] = []
         self._timers = 0
         self._operations = 0
+        self._active_clients = 0
+        self._is_probing = False
         self._awaited: dict[int, int] = {}
         """For each operation that a client waits for, the count of timers at which it goes on."""
         self._counted = Counter[str](), Counter[str]()
         self._leaders: list[tuple[int, object]] = []
         self._actor = random.randrange(self._nodes)
         self._has_progressed = False
+        self._has_promised = False
+        """Whether the last step has changed the fields of a node that replied, as when it votes."""
         self._blocked: frozenset[int] = frozenset()
         self._held: list[int] = []
         self._turns_to_heal = 0
@@ -131,8 +143,8 @@ class _Walk:
         self._tally.walks += 1
         self._post(self._tables.first_messages)
         self._schedule(TIMER, random.expovariate(1 / climate.timer_gap))
-        for _ in range(climate.clients if self._walker.requests else 0):
-            self._schedule_client()
+        if self._walker.requests:
+            self._schedule_clients(climate.clients)
         idle_turns = 0
         while self.steps < length and idle_turns < IDLE_TURNS and not self._is_over:
             self._now, _, entry = heappop(self._queue)
@@ -153,13 +165,24 @@ class _Walk:
     def _schedule(self, entry: int, delay: float) -> None:
         heappush(self._queue, (self._now + delay, next(self._order), entry))
 
-    def _schedule_client(self) -> None:
-        self._schedule(CLIENT, self._random.expovariate(1 / self._climate.pause))
+    def _schedule_clients(self, count: int) -> None:
+        self._active_clients += count
+        pause = self._climate.pause
+        if self._has_clocks and self._next_timer() is None and self._random.random() < 0.7:
+            pause = min(pause, 1)  # there is little to wait for
+        start = self._random.expovariate(1 / pause)
+        for _ in range(count):
+            self._schedule(CLIENT, start)
+            start += self._random.expovariate(1 / min(pause, BURST_GAP))
+
+    def _next_timer(self) -> int | None:
+        states = (self._tables.nodes.states[self._tables.locals.listed[local][0]] for local in self.state.locals)
+        return min((state.timer for state in states if state.timer is not None), default=None)
 
     def _post(self, deliveries: list[int]) -> None:
         for event in deliveries:
             delay = self._random.lognormvariate(0, self._climate.spread)
-            self._schedule(event, 10 * delay if self._tables.channels[event] in self._climate.slow else delay)
+            self._schedule(event, delay * self._climate.slowness[self._tables.channels[event]])
 
     def _deliver(self, event: int) -> Taking:
         tables, climate, chance = self._tables, self._climate, self._random.random()
@@ -196,14 +219,15 @@ class _Walk:
             return (yield from self._act())
         if self._walker.actions and random.random() < 0.3 and (yield from self._act()):
             return True
-        states = (tables.nodes.states[tables.locals.listed[local][0]] for local in self.state.locals)
-        next_timer = min((state.timer for state in states if state.timer is not None), default=None)
-        if next_timer is None and random.random() < 0.7:
+        next_timer = self._next_timer()
+        is_early = any(entry >= 0 for _, _, entry in self._queue)
+        if next_timer is None and not is_early and random.random() < 0.7:
             return False
-        milliseconds, before = min(self._pace.draw(next_timer), MAX_WAIT), (self.state.observation, len(self._queue))
+        milliseconds = min(self._pace.draw(next_timer, is_early=is_early), MAX_WAIT)
+        before = self.state.observation, len(self._queue)
         if not (yield from self._take(tables.wait(milliseconds))):
             return False
-        self._pace.note(milliseconds, is_silent=before == (self.state.observation, len(self._queue)))
+        self._pace.note(milliseconds, next_timer, is_silent=before == (self.state.observation, len(self._queue)))
         self._tally.milliseconds += milliseconds
         return True
 
@@ -226,10 +250,12 @@ class _Walk:
             self._schedule(CLIENT, random.expovariate(1 / self._climate.timer_gap))
             return False
         (kind,) = random.choices([*requests], [self._weights[kind] for kind in requests])
+        if self._is_probing and self._walker.reads and random.random() < 0.85:
+            kind = random.choice(self._walker.reads)
         number = random.choice([*requests[kind]])
         if self._leaders and random.random() < self._climate.to_leader:
             number, _ = random.choice(self._leaders)
-        events = requests[kind][number] if number in requests[kind] else []
+        events = requests[kind].get(number, [])
         events = events[: max(2, round(self._variety * len(events)))]
         if events:
             event = min(random.choices(events, k=3), key=lambda drawn: self._used[self._arguments(drawn)])
@@ -248,23 +274,37 @@ class _Walk:
     def _free_clients(self, positions: list[int]) -> None:
         for position in positions:
             del self._awaited[position]
-            self._schedule_client()
+            self._active_clients -= 1
+            if not self._climate.in_bursts:
+                self._schedule_clients(1)
+            elif not self._active_clients:
+                self._is_probing = not self._is_probing or self._random.random() < 0.4
+                self._schedule_clients(1 if self._is_probing else self._climate.clients)
 
     def _inject_faults(self, length: int) -> Iterator[Question | Found]:
-        random, tables = self._random, self._tables
-        factor, self._has_progressed = AFTER_PROGRESS if self._has_progressed else 1, False
+        random = self._random
+        factor = AFTER_PROGRESS if self._has_progressed else 1
+        has_promised, self._has_progressed, self._has_promised = self._has_promised, False, False
+        if has_promised and random.random() < self._climate.crashes * AFTER_PROGRESS:
+            yield from self._crash({self._actor}, length)
         if random.random() < self._climate.partitions * min(factor, 3) and not self._blocked and self._nodes > 1:
             self._blocked = draw_partition(random, self._nodes, self._draw_victim())
             self._turns_to_heal = random.choice((10, 30, 60, 120))
             self._tally.partitions += 1
         if random.random() < self._climate.crashes * factor:
-            victims = range(self._nodes) if random.random() < 0.1 else [self._draw_victim()]
-            for victim in victims:
-                faults = [
-                    event for event in tables.faults(self.state.faults).steps if tables.events[event].target == victim
-                ]
-                if faults and self.steps < length:
-                    yield from self._take(random.choice(faults))
+            victims = {self._draw_victim()}
+            if random.random() < 0.5:  # a power failure, which may spare some nodes
+                victims.update(random.sample(range(self._nodes), random.randint(self._nodes // 2 + 1, self._nodes)))
+            yield from self._crash(victims, length)
+
+    def _crash(self, victims: set[int], length: int) -> Iterator[Question | Found]:
+        tables = self._tables
+        for victim in sorted(victims):
+            faults = [
+                event for event in tables.faults(self.state.faults).steps if tables.events[event].target == victim
+            ]
+            if faults and self.steps < length:
+                yield from self._take(self._random.choice(faults))
 
     def _draw_victim(self) -> int:
         """Return any node, but prefer a leader and the one that has just acted."""
@@ -303,7 +343,9 @@ class _Walk:
             self._is_over = tables.faults(before.faults).allows(tables.events[event])
             self._tally.pruned += self._is_over
             return False
-        self._post(tables.sent_by(before, event))
+        sent = tables.sent_by(before, event)
+        self._post(sent)
+        self._has_promised = bool(sent and tables.events[event].envelope) and after.observation != before.observation
         self._advance(event, after)
         return True
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
+from types import SimpleNamespace
 from typing import Any
 
 from .numbering import Lazy
@@ -29,6 +30,12 @@ class Workload:
         fields = observations.projections.ghosts.listed[observations.listed[state.observation][-1]]
         thawed = self._tables.system.shape.converters[""].thaw(fields)
         return dict(zip(self._ghost_names, thawed, strict=True))
+
+    def only_reads(self, event: int) -> bool:
+        """Return whether the request of an event leaves the sequential object as it is."""
+        protocol: Any = self._tables.system.protocol
+        request = self._tables.events[event].step.arguments[0]
+        return bool(protocol._recorded_only_reads(SimpleNamespace(request=request, writes=True)))
 
     def list_pending(self, state: Configuration) -> list[int]:
         """Return the positions of the operations that have not ended in any way."""

@@ -153,20 +153,7 @@ class _Check:
                 yield Outcome(run)
 
         def schedule() -> Schedule:
-            runs = [run for run, _ in jobs]
-            if not query.is_automatic or query.seconds or query.walks or evidence.has_clocks:
-                yield [alone(run) for run in runs]
-                return
-            walks, rounds, more_walks, straight, search = runs
-            queues = [[walks], [rounds], [more_walks], [search]]
-            if query.options.workers == 2:
-                # Rounds reach the deepest bugs, so the second series of walks waits for them.
-                queues = [[walks], [rounds, more_walks], [search]]
-            if self._is_black_box or not self._free:
-                queues.append([straight])
-            else:  # steered walks find the bugs of such nodes sooner
-                queues[0].append(straight)
-            yield [(run for run in queue) for queue in queues]
+            yield [(run for run in queue) for queue in self._queue([run for run, _ in jobs])]
 
         # Walks can be endless, so every series has a worker. The heartbeat applies the time limit.
         work = Work(schedule(), perform, self._is_decisive, Deadline.after(math.inf), has_children=True)
@@ -175,6 +162,23 @@ class _Check:
         lost = (outcome.stop for outcome in log.outcomes if outcome.stop.reason in _FATAL)
         if stop := log.stop or next(lost, log.stop):
             raise LimitExceeded(stop)
+
+    def _queue(self, runs: list[Run]) -> list[list[Run]]:
+        """Return the runs in queues, which go on at the same time. Only a run that ends by itself can have a next."""
+        query, workers = self._query, self._query.options.workers
+        if self._evidence.has_clocks and not query.seconds:
+            return [runs[number::workers] for number in range(min(workers, len(runs)))]
+        if not query.is_automatic or query.seconds or query.walks:
+            return [[run] for run in runs]
+        walks, rounds, more_walks, straight, search = runs
+        queues = [[walks], [rounds], [more_walks], [search]]
+        if workers == 2:  # rounds reach the deepest bugs, so the second series of walks waits for them
+            queues = [[walks], [rounds, more_walks], [search]]
+        if self._is_black_box or not self._free:
+            queues.append([straight])
+        else:  # steered walks find the bugs of such nodes sooner
+            queues[0].append(straight)
+        return queues
 
     @property
     def _is_black_box(self) -> bool:

@@ -137,7 +137,8 @@ class Evidence:
         if self.simulation:
             return own or self.simulation.found_nothing
         if self.has_clocks:
-            return HAS_CLOCKS if walks and all(walk.is_done for walk in walks) else own or HAS_CLOCKS
+            is_done = len(walks) == self.series and all(walk.is_done for walk in walks)
+            return Stop(f"{own}, with no violation in the walks", own.reason) if own and not is_done else HAS_CLOCKS
         if not all(status.has_keys for status in self.statuses.values()):
             return NO_KEY
         if search is None or not search.is_done:
@@ -223,9 +224,10 @@ class Evidence:
         if objection := next((gap.text for gap in gaps if gap.is_fatal), ""):
             reason = "\n    ".join([objection, *sorted(activity.notes.values())])
             doubt = Doubt(reason, is_vacuity=True)
-            if result.stop_reason is StopReason.WALKS:
+            if result.stop_reason is StopReason.WALKS or (self.has_clocks and self._walked):
                 return replace(result, doubts=(doubt, *result.doubts))
-            return replace(result, doubts=(*result.doubts, doubt))  # the limit may be the cause
+            # The limit may be the cause, so it stays the reason.
+            return replace(result, doubts=(*result.doubts, doubt), warnings=(*result.warnings, reason))
         return result
 
     def _list_sample_gaps(self, problem: Problem, activity: Activity) -> Iterator[Gap]:
