@@ -69,8 +69,8 @@ def draw_climate(random: Random, nodes: int, *, has_clients: bool) -> Climate:
         pause=choose((0.1, 1, 5, timer_gap, 3 * timer_gap)),
         patience=choose((5, 30, 30)),
         to_leader=choose((0.5, 0.9, 1)),
-        crashes=choose((0, 0, 0.003, 0.01) if has_clients else (0, 0.003, 0.01, 0.01)),
-        partitions=choose((0, 0, 0.02, 0.1) if has_clients else (0.02, 0.1)),
+        crashes=choose((0, 0, 0.006, 0.01) if has_clients else (0, 0.003, 0.01, 0.01)),
+        partitions=choose((0, 0.02, 0.1, 0.1) if has_clients else (0.02, 0.1)),
         losses=choose((0, 0, 0, 0, 0.02, 0.15)),
         repeats=choose((0, 0, 0, 0, 0.05, 0.25)),
     )
@@ -82,7 +82,7 @@ def draw_partition(random: Random, nodes: int, victim: int) -> frozenset[int]:
     random.shuffle(others)
     size = random.randrange(max(1, (nodes - 1) // 2))
     inside, outside = [victim, *others[:size]], others[size:]
-    if random.random() < 0.3:
+    if random.random() < 0.4:
         outside = outside[:1]
     outgoing = [sender * nodes + receiver for sender in inside for receiver in outside]
     incoming = [sender * nodes + receiver for sender in outside for receiver in inside]
@@ -107,6 +107,9 @@ class Pace:
 
     def draw(self, next_timer: int | None, *, is_early: bool) -> int:
         """Return a number of milliseconds. A wait `is_early` if messages are in flight."""
+        return min(self._draw(next_timer, is_early), MAX_WAIT)
+
+    def _draw(self, next_timer: int | None, is_early: bool) -> int:
         random = self._random
         if self._stride and (is_early or next_timer is None) and random.random() < 0.9:
             return min(math.ceil(self._stride * random.uniform(0.5, 1.5)), (next_timer or MAX_WAIT) + LONGEST_JUMP)

@@ -66,6 +66,7 @@ class Events:
         self.channels: list[int] = []
         """For each event with a message, `sender * nodes + receiver`."""
         self.is_set = isinstance(type(system.protocol).network, MessageSet)
+        self.has_clocks = system.nodes.has_clocks
         self._resets: set[int] = set()
         resets = self._resets if system.nodes.has_connections else None
         self.network = build_network_semantics(

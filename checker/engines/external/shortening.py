@@ -49,7 +49,6 @@ def shorten(problem: Problem, name: str, steps: Sequence[Step]) -> Sequence[Step
 def _widths(length: int) -> Iterator[int]:
     while (length := length // 2) > 2:
         yield length
-    yield from (2, 1)
 
 
 class _Shortener:
@@ -60,22 +59,34 @@ class _Shortener:
 
     def run(self) -> None:
         self._delete_causes()
+        self._delete_kinds()
         for width in _widths(len(self.best)):
             self._delete_blocks(width)
         length = None
         while len(self.best) != length:
             length = len(self.best)
             self._join_waits()
-            self._simplify_arguments()
             self._delete_blocks(2)
             self._delete_blocks(1)
+        self._simplify_arguments()
+
+    def _delete_kinds(self) -> None:
+        """Delete all steps with one label, such as the messages that close connections."""
+        events = self._tables.events
+        for label in dict.fromkeys(events[item.event].label for item in self.best):
+            self.adopt([item for item in self.best if events[item.event].label != label])
 
     def _delete_causes(self) -> None:
-        """Delete faults and actions, and with them their messages. Later ones go first, which leaves most known."""
-        events = self._tables.events
-        causes = [item.position for item in self.best if events[item.event].step.process and not item.origin]
-        for position in reversed(causes):
-            self.adopt([item for item in self.best if item.position != position])
+        """Delete blocks of faults, actions and waits, and with them their messages."""
+        width = len(self._list_causes())
+        while width > 1:
+            width, at = (width + 1) // 2, 0
+            while deleted := self._list_causes()[at : at + width]:
+                if not self.adopt([item for item in self.best if item not in deleted]):
+                    at += width
+
+    def _list_causes(self) -> list[_Item]:
+        return [item for item in self.best if not item.origin]
 
     def _delete_blocks(self, width: int) -> None:
         at = 0
@@ -86,17 +97,16 @@ class _Shortener:
     def _join_waits(self) -> None:
         """Move the time of each wait to the next one, or else to the previous one."""
         events = self._tables.events
-        for position in [item.position for item in self.best if events[item.event].parts]:
-            waits = [item for item in self.best if events[item.event].parts]
-            earlier = [item for item in waits if item.position < position]
-            moved, *later = waits[len(earlier) :] or [None]
-            if moved is None or moved.position != position:
-                continue
-            for other in (*later[:1], *earlier[-1:]):
-                milliseconds = sum(events[item.event].step.arguments[0] for item in (moved, other))
-                joined = other._replace(event=self._tables.wait(min(milliseconds, MAX_WAIT)))
-                if self.adopt([joined if item is other else item for item in self.best if item is not moved]):
-                    break
+        at = 0
+        while at < len(waits := [item for item in self.best if events[item.event].parts]):
+            neighbours = [*waits[at + 1 : at + 2], *waits[:at][-1:]]
+            if not any(self._join(waits[at], neighbour) for neighbour in neighbours):
+                at += 1
+
+    def _join(self, moved: _Item, kept: _Item) -> bool:
+        milliseconds = sum(self._tables.events[item.event].step.arguments[0] for item in (moved, kept))
+        joined = kept._replace(event=self._tables.wait(min(milliseconds, MAX_WAIT)))
+        return self.adopt([joined if item is kept else item for item in self.best if item is not moved])
 
     def _simplify_arguments(self) -> None:
         """Give the actions low values, so that the trace needs low bounds."""

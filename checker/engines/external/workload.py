@@ -1,4 +1,4 @@
-"""The operations and leaders in the observations, by which straight walks steer and say what they ran."""
+"""The actions, operations and leaders of a description, by which straight walks steer and say what they ran."""
 
 from __future__ import annotations
 
@@ -9,38 +9,59 @@ from typing import Any
 from .numbering import Lazy
 from .tables import Configuration, Tables
 
+INVOKE = "invoke"
+"""The action that begins an operation, with its request as the argument."""
+
+Choices = dict[str, dict[int, list[int]]]
+"""Events by kind and node."""
+
 
 class Workload:
     """A reader of a client history, and of the field `leader`. A description may have neither.
 
-    `limit` is the number of operations that fit in the history, and `has_leaders` whether any walk has seen a leader.
+    Attributes:
+        requests: The events that begin an operation, by the class of its request.
+        reads: Those classes whose operations leave the sequential object as it is.
+        actions: The events of all other actions, by title.
+        limit: The number of operations that fit in the history.
+        has_leaders: Whether any walk has seen a leader.
     """
 
     def __init__(self, tables: Tables) -> None:
         self._tables = tables
-        shape = tables.system.shape
-        self._ghost_names = [field.name for field in shape.fields]
-        self.has_history = hasattr(type(shape.protocol), "_recorded_clients")
-        self.limit: int = shape.protocol.parameters["operations"] if self.has_history else 0
+        protocol: Any = tables.system.protocol
+        self.has_history = hasattr(type(protocol), "_recorded_clients")
+        self.limit: int = protocol.operations if self.has_history else 0
         self.has_leaders = False
+        self.requests: Choices = {}
+        self.actions: Choices = {}
+        self.reads: list[str] = []
         self._terms = Lazy(self._term_as_leader)
+        assert tables.system.nodes is not None
+        for number, events in enumerate(tables.actions):
+            declined = tables.system.nodes.declined(number)
+            has_clients = hasattr(tables.system.shape.classes[tables.system.refs[number].cluster], "_reports_answers")
+            for event in events:
+                step = tables.events[event].step
+                if step.name == INVOKE and has_clients:
+                    self._add_request(step.arguments[0], number, event)
+                elif step.name not in declined:
+                    self.actions.setdefault(step.title, {}).setdefault(number, []).append(event)
+
+    def _add_request(self, request: object, number: int, event: int) -> None:
+        protocol: Any = self._tables.system.protocol
+        kind = type(request).__name__
+        if kind not in self.requests and protocol._recorded_only_reads(SimpleNamespace(request=request)):
+            self.reads.append(kind)
+        self.requests.setdefault(kind, {}).setdefault(number, []).append(event)
 
     def _ghosts(self, state: Configuration) -> dict[str, Any]:
-        observations = self._tables.observations
+        observations, shape = self._tables.observations, self._tables.system.shape
         fields = observations.projections.ghosts.listed[observations.listed[state.observation][-1]]
-        thawed = self._tables.system.shape.converters[""].thaw(fields)
-        return dict(zip(self._ghost_names, thawed, strict=True))
-
-    def only_reads(self, event: int) -> bool:
-        """Return whether the request of an event leaves the sequential object as it is."""
-        protocol: Any = self._tables.system.protocol
-        request = self._tables.events[event].step.arguments[0]
-        return bool(protocol._recorded_only_reads(SimpleNamespace(request=request, writes=True)))
+        return dict(zip(observations.projections.names[-1], shape.converters[""].thaw(fields), strict=True))
 
     def list_pending(self, state: Configuration) -> list[int]:
         """Return the positions of the operations that have not ended in any way."""
-        if not self.has_history:
-            return []
         ghosts = self._ghosts(state)
         over = {*ghosts["_recorded_failures"], *ghosts["_recorded_timeouts"]}
         return [at for at, operation in enumerate(ghosts["past"]) if operation.ended is None and at not in over]
@@ -48,16 +69,16 @@ class Workload:
     def count_operations(self, state: Configuration) -> tuple[Counter[str], Counter[str]]:
         """Return the numbers of operations that have been invoked and answered, by the class of their request."""
         invoked, answered = Counter[str](), Counter[str]()
-        for operation in self._ghosts(state)["past"] if self.has_history else ():
+        for operation in self._ghosts(state)["past"]:
             kind = type(operation.request).__name__ if hasattr(operation, "request") else "operation"
             invoked[kind] += 1
             answered[kind] += operation.ended is not None
         return invoked, answered
 
-    def list_leaders(self, state: Configuration) -> list[tuple[int, object]]:
-        """Return each node that says that it leads, with its term if it has one."""
+    def list_leaders(self, state: Configuration) -> dict[int, object]:
+        """Return the nodes that say that they lead, each with its term if it has one."""
         views = self._tables.observations.listed[state.observation][:-1]
-        leaders = [(number, term) for number, view in enumerate(views) if (term := self._terms[view]) is not None]
+        leaders = {number: term for number, view in enumerate(views) if (term := self._terms[view]) is not None}
         self.has_leaders |= bool(leaders)
         return leaders
 

@@ -28,15 +28,16 @@ def build_finding(
     Raises: `ModelError` if the node does not repeat it.
     """
     protocol = protocol.with_parameters(**found.parameters)
-    steps = found.steps
+    problem, steps = selection.problem(protocol), found.steps
     if steps:
         with suppress(LimitExceeded), asking_until(deadline):
-            steps = shorten(selection.problem(protocol), found.name, steps)
+            steps = shorten(problem, found.name, steps)
     for _ in range(ATTEMPTS - 1):
         with suppress(_NotRepeated):
-            return _run_again(selection.problem(protocol), found.name, steps)
+            return _run_again(problem, found.name, steps)
+        problem = selection.problem(protocol)
     try:
-        return _run_again(selection.problem(protocol), found.name, steps)
+        return _run_again(problem, found.name, steps)
     except _NotRepeated as last:
         observed = f"replies that violate {found.name}, but not when they were requested again"
         raise not_deterministic(str(last), observed) from None

@@ -275,6 +275,8 @@ def _audit(tables: Tables, random: Random, count: int) -> None:
 
 def _confirm(tables: Tables, found: Found) -> Iterator[Counterexample]:
     claims = list(tables.claims(found.events))
+    if tables.has_clocks:  # no states were merged, and the short trace is run again in full
+        claims = list({tables.nodes.states[state].number: (history, state) for history, state in claims}.values())
     if not tables.nodes.audit(claims) and not tables.nodes.audit(claims):  # the audit may have had the rare reply
         raise _Unconfirmed
     steps = [tables.events[event].step for event in found.events]
