@@ -9,7 +9,7 @@ import pytest
 ROOT = Path(__file__).parent.parent
 
 LAYERS = [
-    ["models/language"],
+    ["models/language", "asyncio_node"],
     ["models/semantics", "invariants", "checker/runtime"],
     ["models", "traces", "checker/ir", "checker/nodes"],
     ["checker/plots"],
@@ -70,6 +70,12 @@ def test_imports_point_to_lower_layers(imports):
     crossing = [(a, b) for a, b in imports.edges if package_of(a) != package_of(b)]
     assert crossing
     assert [(a, b) for a, b in crossing if LAYER[package_of(a)] <= LAYER[package_of(b)]] == []
+
+
+def test_the_asyncio_adapter_stands_alone(imports):
+    edges = [(a, b) for a, b in imports.edges if "asyncio_node" in (package_of(a), package_of(b))]
+    assert edges
+    assert [(a, b) for a, b in edges if package_of(a) != package_of(b)] == []
 
 
 def test_no_files_form_a_cycle(imports):

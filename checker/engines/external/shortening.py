@@ -6,6 +6,7 @@ same step now sends in its place, or else for the newest similar one that no oth
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
@@ -17,6 +18,8 @@ from .tables import Tables
 
 SIMPLER_ARGUMENTS = 3
 """The number of first choices that are tried in place of an action's arguments."""
+
+ROUND_WAITS = [digit * 10**power for power in range(1, 6) for digit in (1, 2, 3, 5)]
 
 Origin = tuple[int, int, int, str, int]
 """The item that sends a message, its sender, receiver and label, and the number of earlier ones that are alike."""
@@ -69,6 +72,7 @@ class _Shortener:
             self._delete_blocks(2)
             self._delete_blocks(1)
         self._simplify_arguments()
+        self._round_waits()
 
     def _delete_kinds(self) -> None:
         """Delete all steps with one label, such as the messages that close connections."""
@@ -108,6 +112,21 @@ class _Shortener:
         joined = kept._replace(event=self._tables.wait(min(milliseconds, MAX_WAIT)))
         return self.adopt([joined if item is kept else item for item in self.best if item is not moved])
 
+    def _round_waits(self) -> None:
+        """Replace each wait by a short and round one, which shows the duration that matters."""
+        events = self._tables.events
+        for item in [item for item in self.best if events[item.event].parts]:
+            low, high = 0, bisect_left(ROUND_WAITS, events[item.event].step.arguments[0])
+            while low < high:
+                middle = (low + high) // 2
+                if self._replace(item, self._tables.wait(ROUND_WAITS[middle])):
+                    high = middle
+                else:
+                    low = middle + 1
+
+    def _replace(self, item: _Item, event: int) -> bool:
+        return self.adopt([old._replace(event=event) if old.position == item.position else old for old in self.best])
+
     def _simplify_arguments(self) -> None:
         """Give the actions low values, so that the trace needs low bounds."""
         tables = self._tables
@@ -117,8 +136,7 @@ class _Shortener:
                 continue
             kinds = given.label, *map(type, given.step.arguments)
             for event in self._list_alike(given.target, kinds)[:SIMPLER_ARGUMENTS]:
-                simpler = [old._replace(event=event) if old.position == item.position else old for old in self.best]
-                if event >= item.event or self.adopt(simpler):
+                if event >= item.event or self._replace(item, event):
                     break
 
     def _list_alike(self, number: int, kinds: tuple[Any, ...]) -> list[int]:

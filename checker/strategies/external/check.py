@@ -116,7 +116,13 @@ class _Check:
         if not query.is_exact:
             self._free = [name for name in bound_names(query.protocol) if name not in query.pinned]
         self._evidence = Evidence(
-            query.selection, query.protocol, self._free, query.walks, query.is_automatic, query.needs_progress
+            query.selection,
+            query.protocol,
+            self._free,
+            query.walks,
+            query.is_automatic,
+            query.needs_progress,
+            bool(query.seconds),
         )
         self._found: dict[str, Counterexample] = {}
 

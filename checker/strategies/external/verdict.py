@@ -83,6 +83,7 @@ class Evidence:
     simulation: WalkOptions | None
     is_automatic: bool
     needs_progress: bool
+    is_timed: bool = False
     series: int = 0
     used: dict[str, int] = field(default_factory=dict)
     untraced: list[Counterexample] = field(default_factory=list)
@@ -138,7 +139,9 @@ class Evidence:
             return own or self.simulation.found_nothing
         if self.has_clocks:
             is_done = len(walks) == self.series and all(walk.is_done for walk in walks)
-            return Stop(f"{own}, with no violation in the walks", own.reason) if own and not is_done else HAS_CLOCKS
+            if is_done or not own or (self.is_timed and own.reason is StopReason.TIME):
+                return HAS_CLOCKS
+            return Stop(f"{own}, with no violation in the walks", own.reason)
         if not all(status.has_keys for status in self.statuses.values()):
             return NO_KEY
         if search is None or not search.is_done:
