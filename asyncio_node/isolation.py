@@ -42,7 +42,7 @@ class Isolation:
         self._started = EPOCH
         self._directory = ""
         self._entropy = random.Random(0)
-        self._unseeded: list[random.Random] = [random._inst]  # type: ignore[attr-defined]  # behind `random.random`
+        self._unseeded: list[random.Random] = [random._inst]  # behind `random.random`
         self._first_state: object = None
 
     def install(self) -> None:

@@ -10,7 +10,7 @@ from collections import deque
 from collections.abc import Callable
 from functools import partial
 from itertools import count
-from typing import Any, NoReturn
+from typing import Any, NoReturn, TypeVarTuple
 
 from . import reports
 from .network import Network
@@ -34,6 +34,8 @@ PATIENT_INPUTS = 10
 
 MISTAKES = (AssertionError, AttributeError, ImportError, NameError, NotImplementedError, TypeError)
 """The exceptions that hardly any program raises on purpose."""
+
+Arguments = TypeVarTuple("Arguments")
 
 _serials = count()
 
@@ -156,22 +158,28 @@ class Loop(asyncio.AbstractEventLoop):
         if task._log_traceback:
             self._failed.append((0, weakref.ref(task)))
 
-    # The rest is the interface of an event loop. Its types are those of asyncio, which are too many to repeat.
+    # The rest is the interface of an event loop.
 
     def time(self) -> float:
         return self.now
 
-    def call_soon(self, callback: Any, *arguments: Any, context: Any = None) -> asyncio.Handle:
+    def call_soon(
+        self, callback: Callable[[*Arguments], object], *arguments: *Arguments, context: Any = None
+    ) -> asyncio.Handle:
         handle = asyncio.Handle(callback, arguments, self, context)
         self._ready.append(handle)
         return handle
 
     call_soon_threadsafe = call_soon
 
-    def call_later(self, delay: float, callback: Any, *arguments: Any, context: Any = None) -> asyncio.TimerHandle:
+    def call_later(
+        self, delay: float, callback: Callable[[*Arguments], object], *arguments: *Arguments, context: Any = None
+    ) -> asyncio.TimerHandle:
         return self.call_at(self.now + delay, callback, *arguments, context=context)
 
-    def call_at(self, when: float, callback: Any, *arguments: Any, context: Any = None) -> asyncio.TimerHandle:
+    def call_at(
+        self, when: float, callback: Callable[[*Arguments], object], *arguments: *Arguments, context: Any = None
+    ) -> asyncio.TimerHandle:
         timer = asyncio.TimerHandle(when, callback, arguments, self, context)
         if when != float("inf"):
             heapq.heappush(self._timers, (when, next(_serials), timer))
@@ -190,7 +198,9 @@ class Loop(asyncio.AbstractEventLoop):
         task.add_done_callback(self._forget)
         return task
 
-    def run_in_executor(self, executor: Any, func: Any, *arguments: Any) -> asyncio.Future[Any]:
+    def run_in_executor(
+        self, executor: Any, func: Callable[[*Arguments], Any], *arguments: *Arguments
+    ) -> asyncio.Future[Any]:
         """Run a job without a thread, when a message to the node itself arrives. A single worker keeps their order."""
         result, executor = self.create_future(), executor or self._executor
         job = partial(self._run_job, result, func, arguments)
@@ -262,7 +272,7 @@ class Loop(asyncio.AbstractEventLoop):
     def get_task_factory(self) -> None:
         return None
 
-    def add_signal_handler(self, sig: int, callback: Any, *arguments: Any) -> None:
+    def add_signal_handler(self, sig: int, callback: Callable[[*Arguments], object], *arguments: *Arguments) -> None:
         pass
 
     def remove_signal_handler(self, sig: int) -> bool:
@@ -290,6 +300,9 @@ class Loop(asyncio.AbstractEventLoop):
     sock_accept = sock_connect = sock_recv = sock_recv_into = sock_recvfrom = sock_sendall = sock_sendto = _refusal(
         "uses a real socket", USE_ENDPOINTS
     )
+    sock_recvfrom_into = sock_sendfile = connect_accepted_socket = remove_reader = remove_writer = sock_recv
+    getnameinfo = _refusal("looks up a real host", USE_ENDPOINTS)
+    shutdown_asyncgens = shutdown_default_executor = stop
     start_tls = sendfile = _refusal("uses start_tls or sendfile", "turn that off in the adapter")
 
 

@@ -21,7 +21,7 @@ class Udp:
         """Pass a datagram to its endpoint, if there is one."""
         endpoint = self.endpoints.get(body["port"])
         if endpoint is not None and self.wire.admit(sender, body["udp"], self._copies):
-            endpoint.receive(read_data(body), (self.wire.hosts[sender], body.get("from_port", body["port"])))
+            endpoint.receive(read_data(body), (self.wire.hosts[sender], int(body.get("from_port") or body["port"])))
 
 
 class Datagrams(asyncio.DatagramTransport):
@@ -50,7 +50,8 @@ class Datagrams(asyncio.DatagramTransport):
     def sendto(self, data: Any, addr: Any = None) -> None:
         if self.is_closing():
             return
-        host, port = (addr or self._remote)[:2]
+        address: Any = addr or self._remote
+        host, port = address[:2]
         wire = self._udp.wire
         body = {**describe_data(bytes(data)), "udp": wire.next_serial(), "port": int(port)}
         if body["port"] != self._port:

@@ -1,4 +1,4 @@
-"""Measure checks of real Raft code: the speed of walks, and the time to each verdict.
+"""Measure checks of real code: the speed of walks, and the time to each verdict.
 
     python -m benchmarks.external --speed ./raft-node --check ./etcd-node ./etcd-votes-twice --seeds 3
 
@@ -6,19 +6,32 @@
 each seed, and `--guarantees` does so with every design rule waived. `--baseline` is a whole command, such as the
 check of another version, that is timed after each `--check`. Times are wall-clock, so use an idle machine.
 `benchmarks/etcd/build` builds the etcd nodes with bugs.
+
+    python -m benchmarks.external --asyncio "tcp_register.py SavesLater" --walks "tcp_register.py Register" --seeds 5
+
+These two take programs of `benchmarks/asyncio_programs`, and count CPU time with that of the nodes. `--asyncio` runs
+the plain `quorate check`. `--walks` takes straight and steered walks in turn, at the same bounds.
 """
 
 from __future__ import annotations
 
 import argparse
+import json
 import resource
 import shlex
 import subprocess
 import sys
 import time
 from collections.abc import Sequence
+from pathlib import Path
 
 from quorate.checker import Limits, check_for, simulate, with_node
+from quorate.checker.engines.external.straight import StraightWalker
+from quorate.checker.engines.external.walker import Walker
+from quorate.checker.strategies.external.bounds import bound_names, widen_for_straight_walks
+from quorate.checker.strategies.external.check import STRAIGHT_LENGTH, WALK_LENGTH
+from quorate.checker.strategies.external.jobs import Selection, Status, Walks
+from quorate.models.black_box.register import Register
 from quorate.models.raft.external import ExternalRaft
 
 BOUNDS = {"terms": 5, "entries": 4, "crashes": 2}
@@ -51,12 +64,44 @@ def measure_baseline(command: str, seed: int) -> str:
     return f"| `{command}` | {seed} | exit {done.returncode} | | {time.monotonic() - started:.1f} |"
 
 
+def program_command(program: str) -> str:
+    """Return the command of a program in `asyncio_programs`, given its file and arguments."""
+    file, *arguments = shlex.split(program)
+    return shlex.join([sys.executable, str(Path(__file__).with_name("asyncio_programs") / file), *arguments])
+
+
+def measure_program(program: str, seed: int) -> str:
+    """Return a table row with the outcome and the CPU time of a whole command."""
+    model = "black_box.election" if "election" in program else "black_box.register"
+    command = ["check", model, "--node", program_command(program), "--seed", str(seed), "--format=json"]
+    before = cpu_seconds()
+    done = subprocess.run([sys.executable, "-m", "quorate.checker", *command], capture_output=True, check=False)
+    result = json.loads(done.stdout)
+    found = ", ".join(f"{violation['property']} in {violation['length']} steps" for violation in result["violations"])
+    return f"| `{program}` | {seed} | {result['verdict']} | {found} | {cpu_seconds() - before:.1f} |"
+
+
+def measure_walks(program: str, steps: int, seed: int) -> str:
+    """Return a table row with the steps per CPU second of both kinds of walk. Only straight ones let time pass."""
+    protocol = with_node(Register, program_command(program))()
+    wider, rates = widen_for_straight_walks(protocol, bound_names(protocol), has_clocks=True), []
+    for sampler, length in ((StraightWalker, STRAIGHT_LENGTH), (Walker, WALK_LENGTH)):
+        before = cpu_seconds()
+        *_, status = Walks(wider, Selection(None, ()), Limits(), seed, length, steps=steps, sampler=sampler).run(0)
+        assert isinstance(status, Status)
+        rates.append(status.statistics.generated / (cpu_seconds() - before))
+    return f"| `{program}` | {seed} | {rates[0]:,.0f} | {rates[1]:,.0f} | {rates[0] / rates[1]:.2f} |"
+
+
 def main(arguments: Sequence[str] | None = None) -> None:
     """Print the tables in Markdown."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--speed", nargs="+", default=[], metavar="COMMAND")
     parser.add_argument("--check", nargs="+", default=[], metavar="COMMAND")
     parser.add_argument("--guarantees", nargs="+", default=[], metavar="COMMAND")
+    parser.add_argument("--asyncio", nargs="+", default=[], metavar="PROGRAM")
+    parser.add_argument("--walks", nargs="+", default=[], metavar="PROGRAM")
+    parser.add_argument("--steps", type=int, default=20_000, help="the steps of each kind for --walks")
     parser.add_argument("--baseline", metavar="COMMAND")
     parser.add_argument("--seconds", type=float, default=30)
     parser.add_argument("--seeds", type=int, default=1)
@@ -75,6 +120,16 @@ def main(arguments: Sequence[str] | None = None) -> None:
     for command in given.guarantees:
         for seed in range(given.seeds):
             print(measure_check(command, seed, waive_rules=True), flush=True)
+    if given.asyncio:
+        print("\n| program | seed | verdict | violations | CPU s |\n|---|---|---|---|---|")
+    for program in given.asyncio:
+        for seed in range(given.seeds):
+            print(measure_program(program, seed), flush=True)
+    if given.walks:
+        print("\n| program | seed | straight steps per CPU second | steered | ratio |\n|---|---|---|---|---|")
+    for program in given.walks:
+        for seed in range(given.seeds):
+            print(measure_walks(program, given.steps, seed), flush=True)
 
 
 if __name__ == "__main__":

@@ -82,9 +82,12 @@ def build_causality_graph(trace: TraceData) -> Graph:
     for step in trace.steps[1:]:
         number, event = step["number"], _describe_event(step) | _time(trace, step)
         graph.add_node(number, **_attributes(event, True), violates=_sanitise(_get_violation(trace, number)))
-        if event["actor"] in last:
-            graph.add_edge(last[event["actor"]], number, kind="program")
-        last[event["actor"]] = number
+        actors = [event["actor"]]
+        if trace.system.nodes and step["kind"] == "action" and step["process"] is None:  # time passes on every node
+            actors = [repr(ref) for ref in trace.system.refs]
+        for earlier in sorted({last[actor] for actor in actors if actor in last}):
+            graph.add_edge(earlier, number, kind="program")
+        last |= dict.fromkeys(actors, number)
     _add_messages(graph, trace)
     return graph
 

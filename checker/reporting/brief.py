@@ -71,6 +71,8 @@ def _violation_rows(result: Result, violation: Violation) -> Rows:
 
 def _coverage_rows(result: Result) -> Rows:
     is_simulation = result.stop_reason is StopReason.WALKS and not result.exhaustive
+    if result.workload and not (result.coverage and any(run.kind == "search" for run in result.coverage.runs)):
+        is_simulation |= bool(result.workload.seconds)  # nodes with clocks get no search
     yield ("simulated", _describe_simulation(result)) if is_simulation else _search_row(result)
     if result.coverage and result.exhaustive:
         yield from (("also", search) for search in coverage_text.list_others(result.coverage))

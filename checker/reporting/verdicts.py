@@ -52,7 +52,7 @@ def has_begun(result: Result) -> bool:
 
     Real nodes that did none of their work have not begun either.
     """
-    if result.engine == "external" and any(doubt.is_vacuity or doubt.lacks_progress for doubt in result.doubts):
+    if result.engine == "external" and any(doubt.lacks_progress for doubt in result.doubts):
         return False
     is_counted = result.stop_reason in (StopReason.STATES, StopReason.DEPTH, StopReason.WALKS)
     return any(result.actions.values()) or result.depth > (0 if is_counted else 1)

@@ -14,6 +14,8 @@ from ..cli.conftest import folder, quorate  # noqa: F401
 def few_walks(monkeypatch):
     monkeypatch.setattr(check, "WALK_STEPS", 300)
     monkeypatch.setattr(check, "ROUND_STEPS", 2000)
+    monkeypatch.setattr(check, "STRAIGHT_STEPS", 200)
+    monkeypatch.setattr(check, "BLACK_BOX_STEPS", 1200)
     monkeypatch.setattr(check, "AUDIT_STEPS", 100)
     monkeypatch.setattr(check, "OPTIONAL_STATES", 300)
     monkeypatch.setattr(jobs, "MERGE_AUDITS", 200)

@@ -7,6 +7,7 @@ import networkx
 import pytest
 
 from quorate.checker import Function, Limits, ModelFailed, StopReason, Verdict, check, check_for, simulate, with_node
+from quorate.checker.engines.external.activity import Activity
 from quorate.checker.engines.external.node_table import NodeTable
 from quorate.checker.strategies.external import check as amounts
 from quorate.models.language import (
@@ -48,7 +49,7 @@ def test_a_pass_has_a_finished_search_walks_at_larger_bounds_and_assumptions():
     assert (result.verdict, result.exhaustive, result.engine) == (Verdict.HOLDS, True, "external")
     assert result.parameters == result.coverage.seen == {"voters": 2, "tries": 1, "crashes": 0}
     assert [each.changed for each in result.coverage.also_explored] == [{"crashes": 1}, {"tries": 2}]
-    assert result.coverage.widest == {"voters": 2, "tries": 5, "crashes": 4}
+    assert result.coverage.widest == {"voters": 2, "tries": 15, "crashes": 14}
     assert result.coverage.walked >= amounts.WALK_STEPS
     assert len(result.assumptions) == 5
     assert "resign" in result.assumptions[-1]
@@ -214,7 +215,7 @@ def resuming_election(slots):
 def test_jobs_that_take_turns_at_one_function_do_not_resume_each_others_nodes():
     slots = {}
     protocol = resuming_election(slots)
-    first, second = (NodeTable(System(protocol).nodes, 2, {}) for _ in range(2))
+    first, second = (NodeTable(System(protocol).nodes, 2, Activity()) for _ in range(2))
     timeout = '{"input":"timeout"}'
     for node, table in enumerate((first, second)):  # both store a node in the same slot
         table.fetch([(table.starts[node].state, timeout)])

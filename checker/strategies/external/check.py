@@ -22,7 +22,7 @@ from ...nodes.lifetime import asking_until, closing_nodes
 from ...runtime.deadline import Deadline
 from ...runtime.resources import available_memory
 from .. import scheduler
-from ..scheduler import Schedule, Scheduler, Work, alone
+from ..scheduler import Schedule, Scheduler, Work
 from ..traces.shrinking import shrink_result
 from .bounds import bound_names, raise_bounds, widen_for_straight_walks
 from .counterexamples import build_finding

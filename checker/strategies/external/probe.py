@@ -79,11 +79,13 @@ class _Probe:
         return protocol
 
     def _list_series(self) -> list[tuple[type[Sampler], int, int]]:
-        straight = StraightWalker, WALK_STEPS, STRAIGHT_LENGTH
-        if self._has_clocks:
-            return [straight]
-        steered = [(Rounds, ROUND_STEPS, WALK_LENGTH), (Walker, WALK_STEPS, WALK_LENGTH)]
-        return [straight, *steered] if getattr(self._protocol, "_is_black_box", False) else [*steered]
+        series: list[tuple[type[Sampler], int, int]] = []
+        if self._has_clocks or getattr(self._protocol, "_is_black_box", False):
+            series.append((StraightWalker, WALK_STEPS, STRAIGHT_LENGTH))
+        if not self._has_clocks:
+            series.append((Rounds, ROUND_STEPS, WALK_LENGTH))
+            series.append((Walker, WALK_STEPS, WALK_LENGTH))
+        return series
 
     def run(self) -> str:
         names = (

@@ -226,7 +226,7 @@ class Evidence:
         result = replace(result, warnings=(*result.warnings, *(gap.text for gap in gaps if not gap.is_fatal)))
         if objection := next((gap.text for gap in gaps if gap.is_fatal), ""):
             reason = "\n    ".join([objection, *sorted(activity.notes.values())])
-            doubt = Doubt(reason, is_vacuity=True)
+            doubt = Doubt(reason, lacks_progress=True)
             if result.stop_reason is StopReason.WALKS or (self.has_clocks and self._walked):
                 return replace(result, doubts=(doubt, *result.doubts))
             # The limit may be the cause, so it stays the reason.

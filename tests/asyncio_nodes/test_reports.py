@@ -1,0 +1,140 @@
+"""What a program must not do, and what it does by mistake, is named with its line."""
+
+import pytest
+
+RUNS = """
+    import socket, subprocess, threading
+    class Program(Node):
+        async def main(self): pass
+        async def run(self):
+            try:
+                STATEMENT
+            except BaseException:
+                pass
+"""
+
+
+@pytest.mark.parametrize(
+    ("statement", "what"),
+    [
+        ("socket.socket()", "uses a real socket"),
+        ("socket.getaddrinfo('localhost', 1)", "looks up a real host"),
+        ("threading.Thread(target=print).start()", "starts a thread"),
+        ("subprocess.run(['true'])", "starts a subprocess"),
+        ("os.system('true')", "starts a subprocess"),
+        ("await asyncio.create_subprocess_exec('true')", "starts a subprocess"),
+        ("await asyncio.open_unix_connection('x')", "uses a Unix socket"),
+        ("await asyncio.open_connection('elsewhere.invalid', 1)", "sends to 'elsewhere.invalid', which is no node"),
+        ("asyncio.get_running_loop().stop()", "runs or stops an event loop"),
+    ],
+)
+def test_what_cannot_be_simulated_is_an_error_even_if_the_program_catches_it(start, statement, what):
+    reply = start(RUNS.replace("STATEMENT", statement)).give(0, "run")
+    assert reply["error"].startswith(f"program.py:8: the program {what}")
+    assert reply["instead"]
+
+
+def test_a_blocked_loop_is_an_error_with_its_line(start):
+    source = "import asyncio_node.processes as processes; processes.BLOCKED_SECONDS = 0\n"
+    source += "import queue\nclass Program(Node):\n    async def main(self):\n        queue.Queue().get()"
+    assert start(source).last[0]["error"].startswith("program.py:7: the program has blocked the event loop")
+
+
+@pytest.mark.parametrize(
+    ("members", "what"),
+    [
+        ("pass", "Program has no coroutine main"),
+        (
+            "async def main(self): pass\n    def fields(self): return self.missing",
+            "program.py:5: AttributeError in fields",
+        ),
+        ("async def main(self): pass\n    def fields(self): return {'a': {1}}", "the result of fields is not JSON"),
+        ("async def main(self): await self.call(self.host, 'm', a=b'')", "an argument of the call of m is not JSON"),
+    ],
+)
+def test_a_mistake_in_the_adapter_is_an_error(start, members, what):
+    assert what in start(f"class Program(Node):\n    {members}").last[0]["error"]
+
+
+FAILS = """
+    async def fail():
+        raise KeyError("lost")
+    class Program(Node):
+        async def main(self): pass
+        async def run(self):
+            STATEMENT
+"""
+
+
+@pytest.mark.parametrize(
+    ("statement", "line"),
+    [
+        ("asyncio.create_task(fail())", 4),
+        ("self.task = asyncio.create_task(fail())", 4),
+        ("asyncio.get_running_loop().call_soon(lambda: {}['lost'])", 8),
+        ("asyncio.get_running_loop().set_exception_handler(lambda *_: None); asyncio.create_task(fail())", 4),
+    ],
+)
+def test_an_exception_that_asyncio_would_only_log_is_one_warning(start, statement, line):
+    nodes = start(FAILS.replace("STATEMENT", statement))
+    for _ in range(12):
+        nodes.give(0, "run")
+    assert nodes.warnings == [f"program.py:{line}: KeyError is not handled; asyncio would only log it\n'lost'"]
+
+
+def test_an_exception_that_is_awaited_later_is_no_warning(start):
+    statement = (
+        "task = asyncio.create_task(fail()); await asyncio.sleep(1); await asyncio.gather(task, return_exceptions=True)"
+    )
+    nodes = start(FAILS.replace("STATEMENT", statement))
+    nodes.give(0, "run")
+    for _ in range(12):
+        nodes.wait(500)
+    assert nodes.warnings == []
+
+
+@pytest.mark.parametrize("statement", ["assert False", "raise SystemExit(3)", "os._exit(0)"])
+def test_a_failed_assertion_or_an_exit_ends_the_adapter(start, statement):
+    assert start(FAILS.replace("STATEMENT", statement)).give(0, "run") == {"error": "exit"}
+
+
+@pytest.mark.parametrize(
+    ("statement", "what"),
+    [
+        ("import uuid; NAME = uuid.uuid4()", "program.py:3: the program draws random bytes while it is imported"),
+        ("STARTED = time.time()", "program.py:3: the program reads the time while it is imported"),
+        ("TIMEOUT = random.random()", "the program calls `random` while it is imported"),
+    ],
+)
+def test_a_value_that_all_nodes_would_share_is_a_warning(start, statement, what):
+    nodes = start(f"{statement}\nclass Program(Node):\n    async def main(self): pass")
+    assert nodes.warnings[0].startswith(what)
+
+
+def test_a_file_outside_the_directory_is_a_warning(start):
+    nodes = start("class Program(Node):\n    async def main(self): open(__file__ + '.state', 'w').close()")
+    assert nodes.warnings[0].startswith("program.py:4: the program writes outside its directory")
+
+
+def test_each_way_in_which_an_operation_ends_is_reported(start):
+    nodes = start("""
+        class Program(Node):
+            async def main(self):
+                print("a log line")
+            async def compare_and_set(self, old):
+                if old == "wait":
+                    await asyncio.Event().wait()
+                if old == "refuse":
+                    raise Refused
+                return 1 / old
+    """)
+    for operation, old in enumerate([2, "refuse", 0, "wait", None], 1):
+        nodes.give(0, "invoke", operation=operation, request={"type": "CompareAndSet", "old": old})
+    answers = [tuple(answer.values()) for answer in nodes.give(0, "crash")["fields"]["answers"]]
+    unknown = [(operation, "unknown", None) for operation in (3, 5, 4)]
+    assert answers == [(1, "answered", 0.5), (2, "failed", None), *unknown]
+    assert [text.partition("\n")[0] for text in nodes.warnings] == [
+        "program.py:11: TypeError ends the operation compare_and_set"
+    ]
+    missing = nodes.give(0, "invoke", operation=6, request={"type": "Write", "value": 1})
+    assert missing == {"error": "Program has no method write", "instead": "add async def write(self, value)"}
