@@ -49,9 +49,10 @@ class Calls:
     async def _run(self, sender: int, serial: int, method: str, arguments: Json) -> None:
         try:
             result = await self._answer(method, **arguments)
-        except BaseException as error:
+        except (Exception, asyncio.CancelledError) as error:
             self._reply(sender, serial, {"error": f"the handler raised {type(error).__name__}"})
-            raise
+            asyncio.get_running_loop().call_exception_handler({"message": f"{method} failed", "exception": error})
+            return
         self._reply(sender, serial, {"result": reports.as_json(result, f"the answer to the call of {method}")})
 
     def _reply(self, sender: int, serial: int, outcome: Json) -> None:

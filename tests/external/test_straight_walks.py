@@ -34,6 +34,7 @@ from quorate.models.raft.external import ExternalRaft
 from quorate.models.raft.external_fifo import ExternalFifoRaft
 from quorate.models.semantics import Outcome, System
 from quorate.traces import Replay, read, write
+from quorate.traces.graph import build_causality_graph
 
 from ..examples import examples
 from ..fuzz.verdicts.models.generator import generate
@@ -187,7 +188,7 @@ def test_a_trace_with_waits_shrinks_saves_and_replays():
     assert [moment.step for moment in read(text, violation.trace.system).moments] == [
         moment.step for moment in violation.trace.moments
     ]
-    graph = violation.trace.causality_graph()
+    graph = build_causality_graph(violation.trace)
     assert networkx.ancestors(graph, 6) >= {number for number in graph if graph.nodes[number]["action"] == "wait"}
 
 

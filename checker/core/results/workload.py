@@ -23,7 +23,7 @@ class Workload:
         parts = []
         if self.operations:
             parts.append(f"{pluralise(self.operations, 'operation')} ({self.answered:,} answered)")
-        if self.elections or not self.operations:
+        if self.elections:
             parts.append(pluralise(self.elections, "election"))
         parts.append(f"{self.crashes:,} {'crash' if self.crashes == 1 else 'crashes'}")
         parts.append(pluralise(self.partitions, "partition"))

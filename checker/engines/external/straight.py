@@ -31,8 +31,8 @@ TIMER, CLIENT = -1, -2
 BURST_GAP = 5
 """The longest mean time between the operations of a burst."""
 
-IDLE_TURNS = 100
-"""The entries in a row without a step, after which a walk ends."""
+IDLE_TURNS = 30
+"""The entries in a row without a step, after which a walk ends if no message is left."""
 
 CRASH_FACTOR, PARTITION_FACTOR = 50, 3
 """The factors on the chance of a fault just after a write, an election or a promise, when there is most to lose."""
@@ -116,7 +116,9 @@ class _Walk:
         self._schedule_after_gap(TIMER)
         self._start_clients(self._climate.clients)
         idle_turns = 0
-        while self.steps < self._length and idle_turns < IDLE_TURNS and not (self._is_over or self._clients.are_done):
+        while self.steps < self._length and not (self._is_over or self._clients.are_done):
+            if idle_turns >= IDLE_TURNS and not self._skip_idle_time():
+                return
             self._now, _, entry = heappop(self._queue)
             if entry == TIMER:
                 has_stepped = yield from self._fire_timer()
@@ -126,10 +128,23 @@ class _Walk:
                 has_stepped = yield from self._deliver(entry)
             idle_turns = 0 if has_stepped else idle_turns + 1
             if self._blocked:
-                idle_turns = 0
                 self._heal_if_due()
             if has_stepped:
                 yield from self._inject_faults()
+
+    def _skip_idle_time(self) -> bool:
+        """Put the next message first, since no timer or client can do anything. Return whether there is one."""
+        if self._held:
+            self._turns_to_heal = 0
+            self._heal_if_due()
+        due = min((time for time, _, entry in self._queue if entry >= 0), default=None)
+        if due is None:
+            return False
+        others = [entry for _, _, entry in self._queue if entry < 0]
+        self._now, self._queue = due, sorted(item for item in self._queue if item[2] >= 0)
+        for entry in others:
+            self._schedule_after_gap(entry)
+        return True
 
     def _schedule(self, entry: int, delay: float) -> None:
         heappush(self._queue, (self._now + delay, next(self._order), entry))

@@ -213,7 +213,8 @@ class _Check:
             return True
         walks = self._evidence.walks
         is_covered = search.is_done and not self._free and len(walks) == self._evidence.series
-        if is_covered and all(walk.is_done or walk.work >= AUDIT_STEPS for walk in walks):
+        audits = [walk for walk in walks if not walk.activity.tally.walks]  # straight walks would add nothing
+        if is_covered and all(walk.is_done or walk.work >= AUDIT_STEPS for walk in audits):
             for walk in walks:
                 walk.is_done = True
             return True
