@@ -18,6 +18,7 @@ from typing import Any, NoReturn
 
 from . import reports
 from .loop import REPLACE_SUBPROCESS, START_TIME, USE_ENDPOINTS, Loop
+from .script import Script
 
 EPOCH = 1_700_000_000.0
 """The wall clock of every node when the cluster starts."""
@@ -31,19 +32,18 @@ _REFUSALS = {
     **dict.fromkeys(_PROCESS_EVENTS, ("starts a subprocess", REPLACE_SUBPROCESS)),
     **dict.fromkeys(("_thread.start_new_thread", "_thread.start_joinable_thread"), ("starts a thread", _USE_JOBS)),
 }
-_IMPORT_IN_MAIN = "so all nodes and restarts share that value; import the module inside main"
 
 
 class Isolation:
     """The surroundings of the program: at first while it is imported, and after `enter` those of one node."""
 
-    def __init__(self) -> None:
+    def __init__(self, script: Script) -> None:
+        self.script = script
         self.loop = Loop()
         self._started = EPOCH
         self._directory = ""
         self._entropy = random.Random(0)
         self._unseeded: list[random.Random] = [random._inst]  # behind `random.random`
-        self._first_state: object = None
 
     def install(self) -> None:
         """Replace the event loop, the clocks and the sources of randomness in this process."""
@@ -62,7 +62,15 @@ class Isolation:
                 setattr(owner, name, member)
         self._seed_generators_from_entropy()
         random.seed(0)
-        self._first_state = random.getstate()
+        real_getcwd = os.getcwd
+
+        def getcwd() -> str:
+            if not self._directory:
+                self.script.note_effect("reads the current directory", is_usual=True)
+            return real_getcwd()
+
+        os.getcwd = getcwd
+        sys.addaudithook(self._audit)
 
     def _list_clocks(self) -> dict[str, Any]:
         loop = self.loop
@@ -71,10 +79,8 @@ class Isolation:
             return loop.now
 
         def wall() -> float:
-            if not self._directory and (line := reports.current_line()) and "-packages" not in line:
-                reports.remark(
-                    "warnings", f"{line}: the program reads the time while it is imported, {_IMPORT_IN_MAIN}"
-                )
+            if not self._directory:
+                self.script.note_effect("reads the time", is_usual=True)
             return self._started + (loop.now - START_TIME)
 
         # Built-in functions do not bind to an instance if a class has them as attributes, and neither do these.
@@ -102,16 +108,8 @@ class Isolation:
 
     def _draw_bytes(self, size: int) -> bytes:
         if not self._directory:
-            place = reports.current_line()
-            reports.remark(
-                "warnings", f"{place}: the program draws random bytes while it is imported, {_IMPORT_IN_MAIN}"
-            )
+            self.script.note_effect("draws random bytes")
         return self._entropy.randbytes(size)
-
-    def end_imports(self) -> None:
-        """Note that the program has been imported."""
-        if random.getstate() != self._first_state:
-            reports.remark("warnings", f"the program calls `random` while it is imported, {_IMPORT_IN_MAIN}")
 
     def enter(self, number: int, restarts: int, elapsed: float, directory: str) -> None:
         """Make this process a node that starts `elapsed` seconds after the cluster."""
@@ -125,12 +123,12 @@ class Isolation:
         self._entropy.seed(number * 1_000_003 + restarts + 1)
         for generator in self._unseeded:
             generator.seed()
-        sys.addaudithook(self._audit)
         asyncio._set_running_loop(self.loop)
 
     def _audit(self, event: str, arguments: tuple[Any, ...]) -> None:
         if event in _REFUSALS:
-            _refuse(event)
+            if self._directory:  # a library may probe the machine while it is imported
+                _refuse(event)
         elif event == "sqlite3.connect" or (event == "open" and arguments[2] & (os.O_WRONLY | os.O_RDWR)):
             self._check_written(arguments[0])
 
@@ -138,9 +136,12 @@ class Isolation:
         if isinstance(file, int):
             return
         path = os.fsdecode(file)
-        if not os.path.isabs(path) and not path.startswith(os.pardir):
+        if path.startswith("/dev/") or "__pycache__" in path or path == ":memory:":
             return
-        if not path.startswith((self._directory, "/dev/")) and "__pycache__" not in path:
+        if not self._directory:
+            if not path.endswith(".log"):  # nodes can share a log
+                self.script.note_effect("opens a file for writing")
+        elif path.startswith((os.sep, os.pardir)) and not path.startswith(self._directory):
             problem = "the program writes outside its directory, where all nodes and runs share the file"
             reports.remark("warnings", f"{reports.current_line()}: {problem}; give it a relative path\n{path}")
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import inspect
 import math
+import pickle
 import re
 from dataclasses import dataclass, field
 from typing import Any
@@ -30,13 +31,14 @@ class Remains:
     Attributes:
         elapsed: The seconds since the cluster started, on which all nodes agree.
         answers: The operations that have ended.
+        disk: `Node.disk` as a pickle, which only the node itself can load.
     """
 
     wire: Wire
     restarts: int = 0
     elapsed: float = 0.0
     answers: list[Json] = field(default_factory=list)
-    disk: dict[str, Any] = field(default_factory=dict)
+    disk: bytes = pickle.dumps({})
 
 
 class Machine:
@@ -50,14 +52,19 @@ class Machine:
         self._pending: list[int] = []
         self._fields: Json = {}
         self._node = node = cls.__new__(cls)
-        node.number, node.host, node.hosts, node.disk = wire.number, wire.host, list(wire.hosts), remains.disk
+        node.number, node.host, node.hosts, node.disk = (
+            wire.number,
+            wire.host,
+            list(wire.hosts),
+            pickle.loads(remains.disk),
+        )
         node.peers = [host for host in wire.hosts if host != wire.host]
         self._network = loop.network = node._quorate_network = Network(wire, cls.datagram_copies, node.answer)
 
     def start(self) -> Json:
         """Run `main` until it waits, and return the reply. Its jobs are not delayed, so that it can load its state."""
         self._node.__init__()  # type: ignore[misc]  # a subclass may use the attributes in it
-        self._loop.create_task(self._node.main()).add_done_callback(_end_main)
+        self._loop.create_task(self._node.main()).add_done_callback(self._end_main)
         self._loop.settle()
         self._loop.delays_jobs = True
         refuse_native_threads()
@@ -76,7 +83,7 @@ class Machine:
             self._loop.run_until(self._present)
         elif name == "invoke":
             self._pending.append(event["operation"])
-            self._loop.create_task(self._operate(event["operation"], event["request"]))
+            self._loop.create_task(self._operate(event["operation"], event["request"], event.get("returns", True)))
         else:
             self._loop.create_task(self._call(name, event))
         self._loop.settle()
@@ -88,6 +95,7 @@ class Machine:
         for operation in list(self._pending):
             self._end(operation, "unknown")
         self._remains.restarts += 1
+        self._remains.disk = pickle.dumps(self._node.disk)
         return self._remains
 
     def _reply(self) -> Json:
@@ -125,26 +133,32 @@ class Machine:
             signature = f"{name}({', '.join(['self', *arguments])})"
             reports.end_with_error(f"{type(self._node).__name__} has no method {name}", f"add async def {signature}")
         result = method(**arguments)
-        return await result if inspect.isawaitable(result) else result
+        while inspect.isawaitable(result):
+            result = await result
+        return result
 
-    async def _operate(self, operation: int, request: Json) -> None:
+    async def _operate(self, operation: int, request: Json, returns: bool) -> None:
         name = re.sub(r"(?<=[a-z0-9])(?=[A-Z])", "_", request.pop("type")).lower()
         try:
             answer = await self._call(name, request)
         except AssertionError as error:
             reports.panic(error)
         except (Exception, asyncio.CancelledError) as error:
-            kind = "warnings" if isinstance(error, MISTAKES) else "notes"
+            kind = "warnings" if isinstance(error, (*MISTAKES, LookupError)) else "notes"
             reports.remark(kind, reports.describe_exception(error, f"ends the operation {name}"))
             self._end(operation, "failed" if isinstance(error, Refused) else "unknown")
         else:
-            self._end(operation, "answered", reports.as_json(answer, f"the result of {name}"))
+            self._end(operation, "answered", reports.as_json(answer, f"the result of {name}") if returns else None)
 
     def _end(self, operation: int, outcome: str, value: Any = None) -> None:
         self._pending.remove(operation)
         self._remains.answers.append({"operation": operation, "outcome": outcome, "value": value})
 
-
-def _end_main(task: asyncio.Task[None]) -> None:
-    if not task.cancelled() and (error := task.exception()):
-        reports.panic(error)
+    def _end_main(self, task: asyncio.Task[None]) -> None:
+        error = None if task.cancelled() else task.exception()
+        if error is None:
+            return
+        if self._remains.restarts or self._loop.delays_jobs:
+            reports.panic(error)
+        what = f"main fails at the first start:\n{reports.format_traceback(error)}"
+        reports.end_with_error(what, "correct the adapter; a node starts in an empty directory, on a running loop")

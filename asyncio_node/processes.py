@@ -10,6 +10,7 @@ import os
 import pickle
 import shutil
 import signal
+from functools import partial
 from typing import Any, NoReturn
 
 from . import reports
@@ -64,7 +65,7 @@ class LiveNode:
             self._reap()
         shutil.rmtree(self._directory, ignore_errors=True)
 
-    def _fork(self, remains: Remains | bytes, events: list[Json]) -> None:
+    def _fork(self, remains: Remains, events: list[Json]) -> None:
         (child_input, self._requests), (replies, child_output) = os.pipe(), os.pipe()
         self._pid = os.fork()
         if not self._pid:
@@ -83,7 +84,7 @@ class LiveNode:
         while (line := self._replies.readline()).startswith(_CRASHED):
             self._reap()
             remains, events = json.loads(line.removeprefix(_CRASHED))
-            self._fork(bytes.fromhex(remains), events)
+            self._fork(pickle.loads(bytes.fromhex(remains)), events)
         if not line:
             raise NodeEnded(self._reap())
         return line.rstrip()
@@ -114,15 +115,17 @@ class _Watchdog:
 
 
 def _run_node(
-    cls: type[Node], isolation: Isolation, directory: str, remains: Remains | bytes, events: list[Json], requests: int
+    cls: type[Node], isolation: Isolation, directory: str, remains: Remains, events: list[Json], requests: int
 ) -> NoReturn:
     """Start the program in a new process, and answer requests until it crashes."""
-    watchdog, lines = _Watchdog(), open(requests, "rb")  # noqa: SIM115 - it lives as long as the process
-    if isinstance(remains, bytes):  # only now, since `disk` may import the program's modules
-        remains = pickle.loads(remains)
-        assert isinstance(remains, Remains)
-        reports.remarks["warnings"].clear()  # those of the imports
     isolation.enter(remains.wire.number, remains.restarts, remains.elapsed, directory)
+    isolation.script.load(cls, partial(_answer_requests, isolation, remains, events, requests))
+
+
+def _answer_requests(
+    isolation: Isolation, remains: Remains, events: list[Json], requests: int, cls: type[Node]
+) -> NoReturn:
+    watchdog, lines = _Watchdog(), open(requests, "rb")  # noqa: SIM115 - it lives as long as the process
     machine = Machine(cls, isolation.loop, remains)
     reply = machine.start()
     if not remains.restarts:

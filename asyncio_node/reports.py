@@ -24,7 +24,7 @@ reply_descriptor = 1
 """The file to which this process writes its replies."""
 
 remarks: dict[str, list[str]] = {"warnings": [], "notes": []}
-"""The texts for the next reply. quorate shows a note only if the nodes make no progress."""
+"""The texts for the next reply. A note is no doubt about the program."""
 
 _reported: set[str] = set()
 
@@ -37,7 +37,8 @@ def write_line(descriptor: int, line: bytes) -> None:
 
 
 @cache
-def _is_program(file: str) -> bool:
+def is_program(file: str) -> bool:
+    """Return whether a file belongs neither to this package nor to the standard library."""
     if file.startswith((_OWN_FOLDER, "<")):
         return False
     return not file.startswith(_STANDARD_FOLDER) or "-packages" in file
@@ -48,13 +49,13 @@ def _format_place(frame: FrameType, line: int) -> str:
 
 
 def _list_places(frames: Frames) -> list[str]:
-    return [_format_place(frame, line) for frame, line in frames if _is_program(frame.f_code.co_filename)]
+    return [_format_place(frame, line) for frame, line in frames if is_program(frame.f_code.co_filename)]
 
 
 def current_line() -> str:
     """Return the innermost line of the program that is running, such as `store.py:31`, or "" if there is none."""
     frame: FrameType | None = sys._getframe(1)
-    while frame is not None and not _is_program(frame.f_code.co_filename):
+    while frame is not None and not is_program(frame.f_code.co_filename):
         frame = frame.f_back
     return _format_place(frame, frame.f_lineno) if frame else ""
 
@@ -80,7 +81,8 @@ def refuse(what: str, instead: str) -> NoReturn:
     """End the check with a usage error at the running line. It raises nothing that the program could catch."""
     # The last line is the adapter's call of `serve`, or its import of the program.
     places = _list_places(traceback.walk_stack(sys._getframe()))
-    innermost, callers = places[:1], places[1:-1][:SHOWN_CALLERS]
+    innermost, callers = places[:1], places[1:-1]
+    callers = sorted(callers, key=lambda place: "-packages" in place)[:SHOWN_CALLERS]  # the user's own say most
     if callers:
         what += f" (called from {', '.join(callers)})"
     end_with_error(": ".join([*innermost, what]), instead)
@@ -92,15 +94,19 @@ def end_with_error(what: str, instead: str) -> NoReturn:
     os._exit(0)
 
 
+def format_traceback(error: BaseException) -> str:
+    """Return a traceback that begins in the program."""
+    frames = error.__traceback__
+    while frames and frames.tb_next and not is_program(frames.tb_frame.f_code.co_filename):
+        frames = frames.tb_next
+    return "".join(traceback.format_exception(type(error), error, frames)).replace(_FOLDER, "")
+
+
 def panic(error: BaseException) -> NoReturn:
     """Exit as the real process would, which is a violation."""
-    frames = error.__traceback__
-    while frames and frames.tb_next and not _is_program(frames.tb_frame.f_code.co_filename):
-        frames = frames.tb_next
     with suppress(OSError, ValueError):
-        sys.stdout.flush()
-    text = "".join(traceback.format_exception(type(error), error, frames))
-    write_line(2, text.replace(_FOLDER, "").encode(errors="replace"))
+        sys.stderr.flush()
+    write_line(2, format_traceback(error).encode(errors="replace"))
     os._exit(1)
 
 

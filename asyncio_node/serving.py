@@ -7,15 +7,16 @@ import inspect
 import json
 import os
 import re
-import runpy
 import sys
 import tempfile
 from collections.abc import Iterable
+from functools import partial
 
 from . import reports
 from .isolation import Isolation
 from .node import Node
 from .processes import LiveNode, NodeEnded
+from .script import Script
 
 _RESUME = re.compile(rb'\[\{"input":"resume","slot":(\d+)\}')
 """The start of the usual request, which is passed on without parsing the rest."""
@@ -28,7 +29,6 @@ run_isolated(module)
 """
 
 _isolation: Isolation | None = None
-_requests = 0
 
 
 def serve(cls: type[Node]) -> None:
@@ -43,15 +43,20 @@ def serve(cls: type[Node]) -> None:
         reports.refuse(f"{cls.__name__} has no coroutine main", "add async def main(self), which starts the program")
     if _isolation is None:
         _restart()
-        return
-    _isolation.end_imports()
+    else:
+        _isolation.script.on_serve(cls)
+
+
+def _serve_forks(requests: int, cls: type[Node]) -> None:
+    assert _isolation is not None
+    _isolation.script.end_first_run()
     # Collections would run finalisers at moments that depend on earlier requests. A node does not live long.
     gc.disable()
     with (
         tempfile.TemporaryDirectory(dir=os.environ.get("QUORATE_SCRATCH"), ignore_cleanup_errors=True) as scratch,
-        open(_requests, "rb") as requests,
+        open(requests, "rb") as lines,
     ):
-        _answer(cls, _isolation, os.path.realpath(scratch), requests)
+        _answer(cls, _isolation, os.path.realpath(scratch), lines)
 
 
 def _restart() -> None:
@@ -64,18 +69,15 @@ def _restart() -> None:
 
 def run_isolated(module: str | None) -> None:
     """Run the adapter's script or module again. The program can neither read the requests nor write among replies."""
-    global _isolation, _requests
-    _requests, reports.reply_descriptor = os.dup(0), os.dup(1)
+    global _isolation
+    requests, reports.reply_descriptor = os.dup(0), os.dup(1)
     os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
     os.dup2(2, 1)
     sys.stdout = sys.stderr
     tempfile.gettempdir()  # it draws random names
-    _isolation = Isolation()
+    _isolation = Isolation(Script(module, partial(_serve_forks, requests)))
     _isolation.install()
-    if module is None:
-        runpy.run_path(os.path.abspath(sys.argv[0]), run_name="__main__")
-    else:
-        runpy.run_module(module, run_name="__main__", alter_sys=True)
+    _isolation.script.run()
 
 
 def _answer(cls: type[Node], isolation: Isolation, scratch: str, requests: Iterable[bytes]) -> None:

@@ -15,7 +15,7 @@ Address = tuple[str, int]
 FIRST_FREE_PORT = 50_000
 
 _LOOPBACK = ("localhost", "127.0.0.1", "::1", "0.0.0.0")
-_LABEL = re.compile(r"(?:type|kind|op|method|cmd|rpc)\W{1,4}([A-Za-z]\w*)|^([A-Za-z]\w+)", re.ASCII)
+_LABEL = re.compile(r"(?:type|kind|op|method|cmd|command|rpc)\W{1,4}([A-Za-z]\w*)|^([A-Za-z]\w+)", re.ASCII)
 
 
 @dataclass
@@ -80,6 +80,8 @@ class Socket:
     """The stand-in for the socket of a transport or server, which programs ask for its address or give options."""
 
     family = socket.AF_INET
+    type = socket.SOCK_STREAM
+    proto = 0
 
     def __init__(self, own: Address, peer: Address | None = None) -> None:
         self._own = own
@@ -94,6 +96,12 @@ class Socket:
 
     def getpeername(self) -> Address | None:
         return self._peer
+
+    def fileno(self) -> int:
+        return -1
+
+    def getsockopt(self, *option: object) -> int:
+        return 0
 
     def setsockopt(self, *option: object) -> None:
         pass

@@ -7,6 +7,7 @@ evaluated at once, so this module does not import `annotations` from `__future__
 from collections.abc import Mapping
 from dataclasses import replace
 from functools import cache
+from types import NoneType
 from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Generic, Literal, TypeVar
 
 from ...invariants import ClientHistory, ClientOf, linearizable
@@ -28,6 +29,7 @@ from ..language import (
     history,
     record,
 )
+from ..language.external import Milestone
 from ..language.specifications.objects import read_object
 from .election import Peer
 
@@ -60,6 +62,23 @@ class Service(Protocol, Generic[Object]):
         if not hasattr(cls, "Node"):
             raise declaration_error(f"{cls.__name__} does not say what its object is", EXAMPLE)
         super().__init_subclass__()
+
+
+def _sees_a_change(service: Any) -> bool:
+    start = service._recorded_start()
+    for operation in service.past:
+        if operation.ended is not None:
+            outcome = service._recorded_perform(start, operation)
+            if outcome is None or outcome[1] != operation.answer:
+                return True
+    return False
+
+
+_SEES_A_CHANGE = Milestone(
+    _sees_a_change,
+    "the check is vacuous: no answer showed the effect of another operation, as a read after a write does",
+    {"operations": 2},
+)
 
 
 def _record_answers(service: Any, node: Any) -> None:
@@ -108,6 +127,8 @@ def _unpickle_answer(cls: type, fields: tuple[Any, ...]) -> Any:
 @cache
 def _service_class(cls: type) -> type:
     request_type, answer_class = read_object(cls).request_type, _answer_class(cls)
+    methods = read_object(cls).methods
+    without_answer = tuple(kind for method in methods if method.answer in (None, NoneType) for kind in method.requests)
 
     class Replica(Peer, ClientOf[cls]):  # type: ignore[valid-type]
         """A real node with its clients. It need not report `term` and `leader`."""
@@ -126,7 +147,8 @@ def _service_class(cls: type) -> type:
         def invoke(self, request: request_type) -> None:  # type: ignore[valid-type]
             """Begin an operation. Each node numbers its own from 1."""
             super().invoke(request)
-            self.call("invoke", operation=self._recorded_invocations, request=request)
+            returns = not isinstance(request, without_answer)
+            self.call("invoke", operation=self._recorded_invocations, request=request, returns=returns)
 
     class TypedService(Service, ClientHistory[Replica]):  # type: ignore[type-arg]
         Node = Replica
@@ -137,6 +159,8 @@ def _service_class(cls: type) -> type:
         network: Network = MessageSet()
         faults: Faults = (Crash(times="crashes"),)
         invariants: Invariants = (linearizable,)
+
+        _milestones: ClassVar[tuple[Milestone, ...]] = (_SEES_A_CHANGE,) if read_object(cls).answer_type else ()
 
         @history
         def _record_operations(self, before: Protocol) -> None:

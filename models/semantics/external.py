@@ -148,7 +148,8 @@ class ExternalTransitions(LocalTransitions):
                 "node-start",
                 f"the node did not start: {line}",
                 because=describe_request(format_request(history)),
-                instead="run the command yourself and give it that line; it must reply, and wait for the next",
+                instead="run the command yourself and give it that line; it must reply, and wait for the next "
+                "(an asyncio adapter ends with a call of serve)",
             )
         return line
 

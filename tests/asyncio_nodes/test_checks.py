@@ -86,6 +86,10 @@ def test_the_configuration_of_the_guide_passes_only_nodes_that_work(run_quorate)
     [
         (('"get", value=None', '"get"'), "no Read completed"),
         (("return self.disk.get", "await asyncio.Event().wait(); return self.disk.get"), "no operation completed"),
+        (
+            ('return self.disk.get("value")', 'return 1 // (method == "put" or not self.disk) and None'),
+            "no answer showed",
+        ),
     ],
 )
 def test_a_check_without_answers_is_vacuous(run_quorate, edit, reason):
@@ -94,6 +98,30 @@ def test_a_check_without_answers_is_vacuous(run_quorate, edit, reason):
     )
     assert done.exit_code == 3
     assert f"the check is vacuous: {reason}" in done.stdout
+
+
+@pytest.mark.parametrize(
+    ("statement", "circumstance"),
+    [
+        ("self.is_up = self.number or not self.disk; self.disk['used'] = True", "after a crash of nodes[0]"),
+        ("self.is_up = True; self.call = self.call if self.number < 2 else None", "at nodes[2]"),
+    ],
+)
+def test_a_part_of_the_system_that_never_answers_is_a_warning(monkeypatch, statement, circumstance):
+    monkeypatch.setattr(check, "BLACK_BOX_STEPS", 1500)
+    source = SERVER.replace("main(self): pass", f"main(self): {statement}")
+    source = source.replace("if method", "if not self.is_up: raise OSError\n            if method")
+    result = check_for(with_node(Register, write_adapter(source))(), threads=1)
+    assert [text for text in result.warnings if f"operations {circumstance} completed" in text]
+
+
+def test_a_write_may_return_something_and_a_wrong_number_is_a_violation():
+    source = SERVER.replace('await self.call(self.hosts[0], "put"', 'return await self.call(self.hosts[0], "put"')
+    assert not check_for(with_node(Register, write_adapter(source))(), threads=1).violations
+    result = check_for(
+        with_node(Register, write_adapter(source.replace('.get("value")', '.get("value", -1)')))(), threads=1
+    )
+    assert "got -1 for Read()" in str(result)
 
 
 def test_a_vacuous_check_shows_why_operations_end():

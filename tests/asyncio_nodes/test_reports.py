@@ -44,6 +44,7 @@ def test_a_blocked_loop_is_an_error_with_its_line(start):
     ("members", "what"),
     [
         ("pass", "Program has no coroutine main"),
+        ("async def main(self): open('settings.toml')", "main fails at the first start"),
         (
             "async def main(self): pass\n    def fields(self): return self.missing",
             "program.py:5: AttributeError in fields",
@@ -99,16 +100,41 @@ def test_a_failed_assertion_or_an_exit_ends_the_adapter(start, statement):
 
 
 @pytest.mark.parametrize(
-    ("statement", "what"),
+    "value",
     [
-        ("import uuid; NAME = uuid.uuid4()", "program.py:3: the program draws random bytes while it is imported"),
-        ("STARTED = time.time()", "program.py:3: the program reads the time while it is imported"),
-        ("TIMEOUT = random.random()", "the program calls `random` while it is imported"),
+        "str(uuid.uuid4())",
+        "random.random()",
+        "os.path.abspath('data')",
+        "sqlite3.connect('data.db').execute('pragma database_list').fetchall()",
     ],
 )
-def test_a_value_that_all_nodes_would_share_is_a_warning(start, statement, what):
-    nodes = start(f"{statement}\nclass Program(Node):\n    async def main(self): pass")
-    assert nodes.warnings[0].startswith(what)
+def test_a_value_from_the_time_of_an_import_is_each_nodes_own(start, tmp_path, value):
+    (tmp_path / "store.py").write_text(f"import os, random, sqlite3, uuid\nVALUE = {value}")
+    nodes = start("import store\nclass Program(Node):\n    async def main(self): self.seen = store.VALUE")
+    assert (nodes.seen(0) != nodes.seen(1), nodes.warnings) == (True, [])
+
+
+def test_a_restart_reads_the_time_at_import_again_and_keeps_objects_on_its_disk(start):
+    nodes = start("""
+        STARTED = time.time()
+        class Entry: pass
+        class Program(Node):
+            async def main(self):
+                self.seen = [round(time.time() - STARTED), isinstance(self.disk.get("entry"), Entry)]
+                self.disk["entry"] = Entry()
+    """)
+    nodes.wait(60_000)
+    assert nodes.give(0, "crash")["fields"]["seen"] == [0, True]
+
+
+@pytest.mark.parametrize(
+    ("value", "what"), [("os.urandom(4)", "library.py:1: a library draws"), ("random.random()", "a library calls")]
+)
+def test_a_random_value_of_an_installed_library_is_a_warning(start, tmp_path, monkeypatch, value, what):
+    (tmp_path / "site-packages").mkdir()
+    (tmp_path / "site-packages/library.py").write_text(f"import os, random; VALUE = {value}")
+    monkeypatch.setenv("PYTHONPATH", str(tmp_path / "site-packages"))
+    assert what in start("import library\nclass Program(Node):\n    async def main(self): pass").warnings[0]
 
 
 def test_a_file_outside_the_directory_is_a_warning(start):

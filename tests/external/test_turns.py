@@ -57,7 +57,6 @@ def test_walks_pause_and_count_after_each_batch_of_requests():
 
 
 class Once(External):
-    idle_inputs = ("receive",)
     is_done: bool = durable(False)
 
     @action
@@ -81,4 +80,5 @@ def test_walks_that_can_take_no_step_end_with_the_search(monkeypatch):
     node = with_node(Pair, lambda history: {"sent": [], "fields": {"is_done": len(history) > 1}, "hidden": 0})
     result = check(node(), exactly=True, threads=1)
     assert (result.verdict, result.distinct_states) == (Verdict.HOLDS, 4)
+    assert any("no message was delivered" in warning for warning in result.warnings)
     assert result.workload.walks < 20_000

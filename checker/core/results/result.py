@@ -283,6 +283,7 @@ class Result:
         rows = []
         if self.workload:
             rows.append(("ran", str(self.workload)))
+            rows += [("note", note) for note in self.workload.notes if note not in self.reason]
         if self.literals:
             rows.append(("literal", f"{', '.join(self.literals)}: higher values are not checked"))
         if self.coverage:

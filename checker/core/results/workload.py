@@ -9,7 +9,10 @@ from ....traces.show import pluralise
 
 @dataclass(frozen=True)
 class Workload:
-    """The totals of all straight walks. `seconds` have passed on the nodes' clocks, if they have any."""
+    """The totals of all straight walks. `seconds` have passed on the nodes' clocks, if they have any.
+
+    `notes` are those of the nodes, such as the exceptions that have ended operations.
+    """
 
     walks: int
     operations: int
@@ -18,6 +21,7 @@ class Workload:
     crashes: int
     partitions: int
     seconds: float
+    notes: tuple[str, ...] = ()
 
     def __str__(self) -> str:
         parts = []

@@ -31,12 +31,17 @@ class Input(NamedTuple):
 
 @dataclass
 class Tally:
-    """The counts of straight walks. Operations are by the class of their request, and a bound has ended `pruned`."""
+    """The counts of straight walks. Operations are by the class of their request, and a bound has ended `pruned`.
+
+    `begun_in` and `answered_in` count them again by circumstance, such as `at nodes[1]`.
+    """
 
     walks: int = 0
     pruned: int = 0
     invoked: Counter[str] = field(default_factory=Counter)
     answered: Counter[str] = field(default_factory=Counter)
+    begun_in: Counter[str] = field(default_factory=Counter)
+    answered_in: Counter[str] = field(default_factory=Counter)
     elections: int = 0
     crashes: int = 0
     partitions: int = 0

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from random import Random
 
 from .climate import Climate
@@ -38,6 +38,8 @@ class Clients:
         self._is_probing = False
         self._invoked: Counter[str] = Counter()
         self._answered: Counter[str] = Counter()
+        self._circumstances: dict[int, list[str]] = {}
+        """Those of each operation that may still be answered."""
 
     @property
     def has_room(self) -> bool:
@@ -67,12 +69,23 @@ class Clients:
         self._used[self._tables.events[event].step.arguments] += 1
         return event
 
-    def follow(self, state: Configuration) -> tuple[int, Counter[str]]:
+    def follow(self, state: Configuration, crashed: Collection[int]) -> tuple[int, Counter[str]]:
         """Count what the history has gained. Return the clients to start, and the new answers by kind."""
         invoked, answered = self._workload.count_operations(state)
+        past, failures = self._workload.read_history(state)
+        newly_answered, tally = answered - self._answered, self._tables.activity.tally
         for position in range(self._invoked.total(), invoked.total()):
             self._patience[position] = self._climate.patience
-        newly_answered, tally = answered - self._answered, self._tables.activity.tally
+            crashes = [f"after a crash of {self._tables.system.refs[number]}" for number in crashed]
+            self._circumstances[position] = [f"at {past[position].client}", *crashes]
+            tally.begun_in.update(self._circumstances[position])
+        for position, (place, *crashes) in list(self._circumstances.items()):
+            if past[position].ended is not None:
+                tally.answered_in.update([place, *crashes])
+                del self._circumstances[position]
+            elif position in failures:  # the node works, but is not the one to ask
+                tally.answered_in[place] += 1
+                del self._circumstances[position]
         tally.invoked.update(invoked - self._invoked)
         tally.answered.update(newly_answered)
         self._invoked, self._answered = invoked, answered

@@ -103,6 +103,7 @@ class _Walk:
         self._queue: list[tuple[float, int, int]] = []
         self._leaders = workload.list_leaders(self.state)
         self._actor = random.randrange(self._nodes)
+        self._crashed: set[int] = set()
         self._has_progressed = False
         self._promiser: int | None = None
         """The node that may just have promised something: it has changed its fields and replied, or served a read."""
@@ -302,7 +303,9 @@ class _Walk:
         self._post(sent)
         self.steps += 1
         self._taken.append(event)
-        self._tally.crashes += given.step.is_crash
+        if given.step.is_crash:
+            self._tally.crashes += 1
+            self._crashed.add(given.target)
         if given.target >= 0:
             self._actor = given.target
         self._has_progressed, self._promiser = False, None
@@ -314,7 +317,7 @@ class _Walk:
         self._has_progressed = elections > 0
         observations = self._tables.observations.listed
         if self._workload.has_history and observations[after.observation][-1] != observations[before.observation][-1]:
-            starting, answered = self._clients.follow(after)
+            starting, answered = self._clients.follow(after, sorted(self._crashed))
             self._start_clients(starting)
             self._has_progressed |= any(kind not in self._workload.reads for kind in answered)
             if answered and given.envelope and not self._has_progressed:  # the sender may have granted a lease

@@ -60,6 +60,11 @@ class Workload:
         fields = observations.projections.ghosts.listed[observations.listed[state.observation][-1]]
         return dict(zip(observations.projections.names[-1], shape.converters[""].thaw(fields), strict=True))
 
+    def read_history(self, state: Configuration) -> tuple[Any, Any]:
+        """Return the operations, and the positions of those that have failed."""
+        ghosts = self._ghosts(state)
+        return ghosts["past"], ghosts["_recorded_failures"]
+
     def list_pending(self, state: Configuration) -> list[int]:
         """Return the positions of the operations that have not ended in any way."""
         ghosts = self._ghosts(state)

@@ -122,7 +122,8 @@ class _Check:
             query.walks,
             query.is_automatic,
             query.needs_progress,
-            bool(query.seconds),
+            is_timed=bool(query.seconds),
+            is_exact=query.is_exact,
         )
         self._found: dict[str, Counterexample] = {}
 

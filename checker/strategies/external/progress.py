@@ -12,6 +12,9 @@ from ...engines.external.activity import Activity, Input, Tally, descriptions_of
 
 RECEIVE = "receive"
 
+MANY_OPERATIONS = 50
+"""The number of operations of which some complete in any system that works."""
+
 
 class Gap(NamedTuple):
     """Something that never happened. Unless it `is_fatal`, the user's own bounds may be the reason."""
@@ -26,8 +29,13 @@ def blocks_progress(system: System) -> bool:
     return any(title in system.step_names() and title.partition(".")[2] not in needless for title in system.without)
 
 
-def list_idle_inputs(system: System, activity: Activity, free: Container[str]) -> Iterator[Gap]:
-    """Yield the inputs without effect, for each class. `free` has the bounds that the walks have raised."""
+def list_idle_inputs(
+    system: System, activity: Activity, free: Container[str], *, may_be_mute: bool = False
+) -> Iterator[Gap]:
+    """Yield the inputs without effect, for each class. `free` has the bounds that the walks have raised.
+
+    If the nodes `may_be_mute`, it is only a warning that they send nothing.
+    """
     for text in activity.outliers.values():
         yield Gap(f"{text}, so nothing after that step is checked; look for an overflow or a sentinel value", True)
     classes = list(dict.fromkeys(descriptions_of(system.shape)))
@@ -61,7 +69,7 @@ def list_idle_inputs(system: System, activity: Activity, free: Container[str]) -
     if needs_messages and all(node_input.name != RECEIVE for node_input in activity.given):
         advice = 'report them in `sent`, or list "receive" in idle_inputs if the nodes have none'
         delivers = all(system.takes(f"{cluster}.deliver") for cluster in system.shape.classes)
-        yield Gap(f"no message was delivered; {advice}", delivers)
+        yield Gap(f"no message was delivered; {advice}", delivers and not may_be_mute)
     for name in dict.fromkeys([RECEIVE, *sorted(node_input.name for node_input in activity.given)]):
         for cls in classes:
             if (cls, name) not in leading:
@@ -90,6 +98,13 @@ def list_unanswered(tally: Tally) -> Iterator[Gap]:
         count = sum(tally.invoked[kind] for kind in unanswered)
         subject = " or ".join(unanswered) if tally.answered.total() else "operation"
         yield Gap(f"the check is vacuous: no {subject} completed, of {count:,} that began", True)
+        return
+    for circumstance, count in sorted(tally.begun_in.items()):
+        if count >= MANY_OPERATIONS and not tally.answered_in[circumstance]:
+            advice = "check how it restarts"
+            if circumstance.startswith("at "):
+                advice = "if that node serves no clients, let it refuse them, so that they count as failed"
+            yield Gap(f"none of the {count:,} operations {circumstance} completed; {advice}", False)
 
 
 def list_equal_values(activity: Activity) -> Iterator[Gap]:

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field, replace
 from ....models.language import Protocol
 from ....models.semantics import System
 from ....models.semantics.node_protocol import parse_reply
+from ....models.semantics.properties import properties
 from ....traces.show import format_bounds, pluralise
 from ...core import (
     COMPLETED,
@@ -29,7 +30,7 @@ from ...core.results.vacuity import ALL_VACUOUS, describe_idle, describe_vacuous
 from ...core.results.verdict import as_finished
 from ...core.results.workload import Workload
 from ...core.runs import Frontier, Log, Outcome, Run, Scope, Search, Walks
-from ...engines.external.activity import Activity, Tally, descriptions_of
+from ...engines.external.activity import Activity, descriptions_of
 from .bounds import bound_names, raise_bounds, used_at_start
 from .jobs import Counterexample, Selection, Status
 from .progress import Gap, blocks_progress, list_equal_values, list_idle_inputs, list_missed_milestones, list_unanswered
@@ -64,12 +65,19 @@ _FINISHED = Stop("finished")
 """The stop of a run that is complete, since only the workers know which properties are vacuous."""
 
 
-def _describe_workload(tally: Tally) -> Workload | None:
+def _describe_workload(activity: Activity) -> Workload | None:
+    tally = activity.tally
     if not tally.walks:
         return None
-    operations = tally.invoked.total(), tally.answered.total()
     return Workload(
-        tally.walks, *operations, tally.elections, tally.crashes, tally.partitions, tally.milliseconds / 1000
+        walks=tally.walks,
+        operations=tally.invoked.total(),
+        answered=tally.answered.total(),
+        elections=tally.elections,
+        crashes=tally.crashes,
+        partitions=tally.partitions,
+        seconds=tally.milliseconds / 1000,
+        notes=tuple(sorted(activity.notes.values())),
     )
 
 
@@ -84,6 +92,7 @@ class Evidence:
     is_automatic: bool
     needs_progress: bool
     is_timed: bool = False
+    is_exact: bool = False
     series: int = 0
     used: dict[str, int] = field(default_factory=dict)
     untraced: list[Counterexample] = field(default_factory=list)
@@ -182,7 +191,7 @@ class Evidence:
             assumed.append(f"no input {' or '.join(declined)}")
         remarks = (*sorted(activity.warnings.values()), *list(activity.unrepeated.values())[:MAX_SHOWN_REPLIES])
         result = replace(result, assumptions=(*assumed, *result.assumptions), warnings=(*result.warnings, *remarks))
-        result = replace(result, workload=_describe_workload(activity.tally))
+        result = replace(result, workload=_describe_workload(activity))
         if findings:
             widest = [finding.trace.system.protocol.parameters for finding in findings if finding.trace]
             result = replace(result, parameters=highest(widest))
@@ -273,7 +282,11 @@ class Evidence:
     def _gaps(self, system: System, activity: Activity, result: Result) -> Iterator[Gap]:
         yield from self._list_unreliable(activity)
         yield from list_unanswered(activity.tally)
-        yield from list_idle_inputs(system, activity, self.free)
+        # With exact bounds and a description that expects nothing, the user may have meant the nodes to stay silent.
+        expects_progress = any(cls.required_effects for cls in descriptions_of(system.shape)) or any(
+            declared.required for declared in properties(system.shape)
+        )
+        yield from list_idle_inputs(system, activity, self.free, may_be_mute=self.is_exact and not expects_progress)
         if self.needs_progress:
             bounds = [status.parameters for status in self.statuses.values() if status.is_done]
             yield from list_missed_milestones(system, activity, bounds, self.used)

@@ -1,0 +1,75 @@
+"""The adapter's script, which is run once for all nodes, or else again in each.
+
+A module may keep the time, a random name, a path or a database from the moment of its import. In reality each process
+has its own, so a node that inherited it would share it with the others, and with its own earlier runs.
+"""
+
+from __future__ import annotations
+
+import os
+import random
+import runpy
+import sys
+from collections.abc import Callable
+from typing import NoReturn
+
+from . import reports
+from .node import Node
+
+_SHARED = "while it is imported, so all nodes and restarts share that; import the module inside main"
+
+
+class Script:
+    """A file or a `module` that ends with `serve`, which calls `on_serve`."""
+
+    def __init__(self, module: str | None, on_serve: Callable[[type[Node]], None]) -> None:
+        self.on_serve = on_serve
+        self._module = module
+        self._path = os.path.abspath(sys.argv[0])
+        self._is_impure = False
+        self._draws_random = False
+        self._random_state: object = None
+
+    def run(self) -> None:
+        """Run it as the main module."""
+        self._random_state = random.getstate()
+        if self._module is None:
+            runpy.run_path(self._path, run_name="__main__")
+        else:
+            runpy.run_module(self._module, run_name="__main__", alter_sys=True)
+
+    def note_effect(self, what: str, *, is_usual: bool = False) -> None:
+        """Note something that the first run does, and each node should. `is_usual` ones are harmless in a library."""
+        line = reports.current_line()
+        if not line:
+            return
+        if not _is_installed(line):
+            self._is_impure = True
+        elif not is_usual:  # a library with C code may not survive a second import
+            reports.remark("warnings", f"{line}: a library {what} {_SHARED}")
+
+    def end_first_run(self) -> None:
+        """Note that the first run has reached `serve`."""
+        self._draws_random = random.getstate() != self._random_state
+
+    def load(self, cls: type[Node], run_node: Callable[[type[Node]], NoReturn]) -> NoReturn:
+        """In the process of a node, go on with the class from the first run, or with that of a run of its own."""
+        if not (self._is_impure or self._draws_random):
+            run_node(cls)
+
+        def go_on(own_class: type[Node]) -> None:
+            if self._draws_random and random.getstate() == self._random_state:
+                reports.remark("warnings", f"a library calls `random` {_SHARED}")
+            run_node(own_class)
+
+        for name, module in list(sys.modules.items()):
+            file = str(getattr(module, "__dict__", {}).get("__file__"))
+            if name != "__main__" and file.endswith(".py") and reports.is_program(file) and not _is_installed(file):
+                del sys.modules[name]
+        self.on_serve = go_on
+        self.run()
+        reports.end_with_error("the adapter did not call serve when it ran again", "call it whenever the script runs")
+
+
+def _is_installed(file: str) -> bool:
+    return "-packages" in file
