@@ -101,7 +101,7 @@ def main(arguments: Sequence[str] | None = None) -> None:
     parser.add_argument("--guarantees", nargs="+", default=[], metavar="COMMAND")
     parser.add_argument("--asyncio", nargs="+", default=[], metavar="PROGRAM")
     parser.add_argument("--walks", nargs="+", default=[], metavar="PROGRAM")
-    parser.add_argument("--steps", type=int, default=20_000, help="the steps of each kind for --walks")
+    parser.add_argument("--steps", type=int, default=2000, help="the steps of each kind for --walks")
     parser.add_argument("--baseline", metavar="COMMAND")
     parser.add_argument("--seconds", type=float, default=30)
     parser.add_argument("--seeds", type=int, default=1)

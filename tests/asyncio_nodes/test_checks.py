@@ -12,7 +12,8 @@ import pytest
 
 from quorate.benchmarks import external as benchmark
 from quorate.checker import Verdict, check_for, with_node
-from quorate.checker.strategies.external import check, probe
+from quorate.checker.core import LimitExceeded, Stop
+from quorate.checker.strategies.external import check, jobs, probe
 from quorate.models.black_box.election import Election
 from quorate.models.black_box.register import Register
 from quorate.testing import assert_holds
@@ -130,6 +131,18 @@ def test_a_vacuous_check_shows_why_operations_end():
     )
     with pytest.raises(AssertionError, match=r"program.py:10: OSError ends the operation write \(no leader\)"):
         assert_holds(with_node(Register, node)(), allow_inconclusive=True)
+
+
+def test_a_check_that_a_limit_ends_is_vacuous_too(run_quorate, monkeypatch):
+    monkeypatch.setattr(check, "BLACK_BOX_STEPS", 10**9)
+    monkeypatch.setattr(jobs.Walks, "_is_enough", lambda walks, status: status.work > 300 and stop())
+    node = write_adapter(SERVER.replace('self.disk.get("value")', '1 // (method == "put" or not self.disk) and None'))
+    done = run_quorate("check", "black_box.register", "--node", node, "--allow-inconclusive", "--threads", "1")
+    assert (done.exit_code, "no answer showed" in done.stdout) == (3, True)
+
+
+def stop():
+    raise LimitExceeded(Stop.at_time(1))
 
 
 def test_nodes_that_elect_nobody_do_not_pass(run_quorate):

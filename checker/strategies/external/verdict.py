@@ -251,7 +251,8 @@ class Evidence:
             yield Gap(f"most walks ended early: {causes}; raise that bound with -p", False)
         if not self.needs_progress or blocks_progress(system):
             return
-        bounds = [status.parameters for status in self.statuses.values() if status.is_done]
+        is_sampled = self.has_clocks or tally.invoked  # a budget of time is then all that a job asks for
+        bounds = [status.parameters for status in self.statuses.values() if status.is_done or is_sampled]
         yield from list_missed_milestones(system, activity, bounds, self.used)
         for declared in problem.evaluator.properties:
             if declared.required and declared.name not in activity.reached:
