@@ -22,6 +22,8 @@ class Sampler(ABC):
     """
 
     width = BATCH
+    audit_share = 1.0
+    """The part of the usual tests of the state key that follow these walks."""
 
     def __init__(self, tables: Tables, statistics: Statistics, seed: int, length: int) -> None:
         self._tables = tables

@@ -50,6 +50,8 @@ Taking = Generator[Question | Found, None, bool]
 class StraightWalker(Sampler):
     """The sampler of straight walks."""
 
+    audit_share = 0.1  # they rely little on the key, and their histories are long
+
     def __init__(self, tables: Tables, statistics: Statistics, seed: int, length: int) -> None:
         super().__init__(tables, statistics, seed, length)
         self._workload = Workload(tables)

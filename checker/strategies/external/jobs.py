@@ -165,7 +165,7 @@ class Search:
             except LimitExceeded as reached:
                 status.stop = reached.stop
             else:
-                _audit(tables, Random(0), MERGE_AUDITS)
+                _audit(tables, Random(0), MERGE_AUDITS, MERGE_AUDITS)
                 status.is_done = statistics.complete and tables.nodes.has_keys
             yield reporter.now(tables)
 
@@ -221,7 +221,8 @@ class Walks:
                     return
                 except _Unconfirmed:
                     is_enough = self._is_enough(status)
-                _audit(tables, Random(self.seed), min(MERGE_AUDITS, tables.nodes.transitions // 4))
+                audits = round(MERGE_AUDITS * self.sampler.audit_share)
+                _audit(tables, Random(self.seed), min(audits, tables.nodes.transitions // 4), audits)
                 status.is_done = is_enough
                 yield reporter.now(tables)
                 reporter.carry(tables)
@@ -264,11 +265,11 @@ def _begin(tables: Tables) -> Iterator[Counterexample]:
     return (confirmed for candidate in found for confirmed in _confirm(tables, candidate))
 
 
-def _audit(tables: Tables, random: Random, count: int) -> None:
-    """Test what the tables assume: the state key, with about `count` merged histories, and the memoised properties."""
-    tables.nodes.audit_merges(random, count)
+def _audit(tables: Tables, random: Random, merges: int, repeats: int) -> None:
+    """Test the memoised properties, and the state key on about so many merged histories and repeated inputs."""
+    tables.nodes.audit_merges(random, merges)
     for idle in list(tables.idle.values())[:IDLE_KINDS]:
-        tables.nodes.audit_idle(random, idle, MERGE_AUDITS // 2 // len(tables.idle))
+        tables.nodes.audit_idle(random, idle, repeats // 2 // len(tables.idle))
     tables.observations.audit(random, PROPERTY_AUDITS)
     tables.effects.settle()
 
