@@ -69,7 +69,7 @@ from .views import View
 
 HISTORY = "input_history"
 
-_LIBRARY = __name__.partition(".")[0] + "."
+_LIBRARY = __name__.partition(".")[0] + ".invariants"
 
 LISTED_WAITS = (10, 100, 1000, 10_000)
 """The waits among the successors of a state. A step may have any other length."""
