@@ -5,6 +5,7 @@ from itertools import count
 import pytest
 
 from quorate.checker import Verdict, check, with_node
+from quorate.checker.engines.external import node_table
 from quorate.models.language import ModelError
 
 from .nodes import ALWAYS_YES, ELECTION, RETURN, Election, command, function
@@ -66,3 +67,15 @@ def test_a_panic_that_does_not_repeat_is_an_error_with_its_log(tmp_path):
     edits = once(tmp_path / "seen", 'sys.exit("concurrent map writes")')
     with pytest.raises(ModelError, match="concurrent map writes"):
         check(with_node(Election, command(tmp_path / "node.py", ELECTION, *edits))(), threads=1)
+
+
+def test_slots_that_share_a_node_are_an_error_at_the_first_difference(monkeypatch):
+    monkeypatch.setattr(node_table, "MAX_UNREPEATED", 10**6)
+    reply, kept = function(ELECTION), []
+
+    def with_one_slot(request):
+        kept[:] = [*kept, *request[1:]] if request[0]["input"] == "resume" else request
+        return {**reply(kept), "resume": True}
+
+    with pytest.raises(ModelError, match="another reply after a second slot was used"):
+        check(with_node(Election, with_one_slot)(), exactly=True, threads=1)

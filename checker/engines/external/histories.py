@@ -60,6 +60,22 @@ def find_lasting_fault(
     return None
 
 
+def find_shared_slots(connection: Connection, nodes: int, history: History, other_start: str) -> ModelError | None:
+    """Return the error for a node whose last input always gets another reply if a second slot is used before it."""
+    start, *inputs = list_inputs(history)
+    usual = _ask(connection, nodes, format_request([start, *inputs]))
+    first = format_request([f'{start[:-1]},"slot":1}}', *inputs[:-1]])
+    second = format_request([f'{other_start[:-1]},"slot":2}}'])
+    resumed = format_request(['{"input":"resume","slot":1}', *inputs[-1:]])
+    for _ in range(REPETITIONS):
+        if isinstance(connection.ask([first, second])[-1], NodePanicked):
+            return None
+        if (reply := _ask(connection, nodes, resumed)) == usual:
+            return None
+    observed = f"another reply after a second slot was used: {_compare(usual, reply)}"
+    return not_deterministic("\n".join([first, second, resumed]), observed)
+
+
 def _have_one_key(connection: Connection, nodes: int, *histories: History) -> bool:
     """Return whether the histories have one key before their last inputs. A rare reply may have merged them."""
     earlier = (_ask(connection, nodes, format_request(list_inputs(history))) for history, _ in histories)

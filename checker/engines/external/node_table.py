@@ -13,7 +13,15 @@ from ....models.language.external import NodePanicked, canonical_json
 from ....models.semantics.external import ExternalTransitions
 from ....models.semantics.node_protocol import BadReply, Reply, format_request, parse_reply
 from .activity import Activity
-from .histories import History, describe_unrepeated, find_lasting_fault, list_inputs, not_deterministic, summarise
+from .histories import (
+    History,
+    describe_unrepeated,
+    find_lasting_fault,
+    find_shared_slots,
+    list_inputs,
+    not_deterministic,
+    summarise,
+)
 
 BATCH = 32
 """The number of requests that are written together. A switch of process costs as much as a short request."""
@@ -213,6 +221,9 @@ class NodeTable:
         answer = self.answers[state][history[1]]
         histories = (self.states[state].history, history[1]), history, answer.history
         error = find_lasting_fault(self._connection, self._count, histories, list(self._activity.warnings.values()))
+        if error is None and self._resumes:
+            other = self.starts[(self.states[state].number + 1) % self._count]
+            error = find_shared_slots(self._connection, self._count, answer.history, other.history[1])
         self._forget_slots()  # the program has started again
         if error is not None:
             raise error
