@@ -30,6 +30,7 @@ class Remains:
 
     Attributes:
         elapsed: The seconds since the cluster started, on which all nodes agree.
+        blocked: The seconds that were left of a `time.sleep`. Its effects have happened, so the crash counts as later.
         answers: The operations that have ended.
         disk: `Node.disk` as a pickle, which only the node itself can load.
     """
@@ -37,6 +38,7 @@ class Remains:
     wire: Wire
     restarts: int = 0
     elapsed: float = 0.0
+    blocked: float = 0.0
     answers: list[Json] = field(default_factory=list)
     disk: bytes = pickle.dumps({})
 
@@ -63,6 +65,7 @@ class Machine:
 
     def start(self) -> Json:
         """Run `main` until it waits, and return the reply. Its jobs are not delayed, so that it can load its state."""
+        self._loop.sleep(self._remains.blocked)
         self._node.__init__()  # type: ignore[misc]  # a subclass may use the attributes in it
         self._loop.create_task(self._node.main()).add_done_callback(self._end_main)
         self._loop.settle()
@@ -95,6 +98,7 @@ class Machine:
         for operation in list(self._pending):
             self._end(operation, "unknown")
         self._remains.restarts += 1
+        self._remains.blocked = max(0, self._loop.blocked_until - self._present)
         self._remains.disk = pickle.dumps(self._node.disk)
         return self._remains
 
@@ -121,11 +125,12 @@ class Machine:
 
     def _read_fields(self) -> Json:
         try:
-            fields = {**self._node.fields(), "answers": self._remains.answers.copy()}
+            fields = {**self._node.fields(), "answers": self._remains.answers}
         except Exception as error:
             what = reports.describe_exception(error, "in fields").replace("\n", ": ", 1)
             reports.end_with_error(what, "return a dict at any time, also while main is still starting the program")
-        return fields
+        copy: Json = reports.as_json(fields, "the result of fields")
+        return copy
 
     async def _call(self, name: str, arguments: Json) -> Any:
         method = getattr(self._node, name, None)

@@ -137,12 +137,7 @@ def _answer_requests(
                 _crash(machine, events[position + 1 :])
             reply = machine.take(event)
         watchdog.seconds = None
-        try:
-            line = _encode(reply).encode()
-        except (TypeError, ValueError):
-            reports.as_json(reply["fields"], "the result of fields")
-            raise
-        reports.write_line(reports.reply_descriptor, line)
+        reports.write_line(reports.reply_descriptor, _encode(reply).encode())
         if not (request := lines.readline()):
             os._exit(0)
         events = json.loads(request)[1:]

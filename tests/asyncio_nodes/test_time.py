@@ -75,8 +75,6 @@ def test_a_blocking_sleep_holds_back_its_effects(start):
         class Program(Node):
             async def main(self):
                 self.udp, _ = await asyncio.get_running_loop().create_datagram_endpoint(asyncio.DatagramProtocol)
-            def fields(self):
-                return {"seen": list(self.seen)}
             async def block(self):
                 time.sleep(5)
                 self.seen.append("awake")
@@ -87,6 +85,10 @@ def test_a_blocking_sleep_holds_back_its_effects(start):
     assert (nodes.seen(0), nodes.flight) == ([], [])
     nodes.wait(1)
     assert (nodes.seen(0), len(nodes.flight)) == (["awake"], 1)
+    nodes.give(0, "block")
+    assert nodes.give(0, "crash")["sent"] == []
+    nodes.wait(5000)
+    assert len(nodes.flight) == 2
 
 
 def test_wall_clocks_agree_after_a_crash(start):
