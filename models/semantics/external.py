@@ -372,10 +372,13 @@ class ExternalTransitions(LocalTransitions):
         after, cut, cluster = list(fields), None, self._shape.refs[number].cluster
         for at, field in self.reported(number):
             if field.name not in reply.fields:
-                if field.name in self._classes[number]._optional_fields:
+                optional = self._classes[number]._optional_fields
+                if field.name in optional:
                     after[at] = self._shapes[number].initial[at]
                     continue
-                names = ", ".join(reported.name for _, reported in self.reported(number))
+                names = ", ".join(
+                    reported.name for _, reported in self.reported(number) if reported.name not in optional
+                )
                 raise BadReply(f"the node's reply has no field {field.name}", f"report {names} in `fields`")
             key = cluster, at, marshal.dumps(reply.fields[field.name], 2)  # the last format without references
             if key not in self._values:

@@ -70,6 +70,11 @@ def test_one_node_with_a_key_holds_unless_it_forgets_or_has_a_peer():
     assert check_for(with_node(model, store())(nodes=2), threads=1).violation.length == 2
 
 
+def test_a_node_without_answers_is_told_only_of_those():
+    with pytest.raises(ModelError, match="report answers in"):
+        check(with_node(Register, function(RAFT))(), threads=1)
+
+
 def test_an_answer_to_no_operation_is_an_error():
     with pytest.raises(ModelError, match="answers operation 2, but has got only 1"):
         check(with_node(Register, store(first=2))(nodes=1), threads=1)
