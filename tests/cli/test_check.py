@@ -76,6 +76,7 @@ FIELDS: dict[str, Any] = {
     "depth": {"type": "integer", "minimum": 0},
     "cut": COUNTS,
     "coverage": {"type": ["object", "null"]},
+    "workload": {"type": ["object", "null"]},
     "elapsed_seconds": {"type": "number", "minimum": 0},
     "threads": {"type": "integer", "minimum": 1},
     "memory_bytes": COUNTS,
@@ -177,6 +178,7 @@ def test_json_of_a_model_that_holds(quorate: Quorate) -> None:
     assert [(level["frontier"], level["found"]) for level in found.pop("levels")] == [(1, 1), (1, 1), (1, 1), (1, 0)]
     for figure in ("elapsed_seconds", "threads", "memory_bytes", "collision_probability"):
         del found[figure]
+    assert found.pop("workload") is None
     assert [found.pop(key) for key in ("shards", "shards_lost", "resumed_depth", "checkpoint_depth")] == [
         [],
         0,

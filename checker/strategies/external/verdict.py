@@ -27,7 +27,7 @@ from ...core import (
 )
 from ...core.results.claims import highest
 from ...core.results.vacuity import ALL_VACUOUS, describe_idle, describe_vacuous
-from ...core.results.verdict import as_finished
+from ...core.results.verdict import as_finished, restate
 from ...core.results.workload import Workload
 from ...core.runs import Frontier, Log, Outcome, Run, Scope, Search, Walks
 from ...engines.external.activity import Activity, descriptions_of
@@ -237,9 +237,9 @@ class Evidence:
             reason = "\n    ".join([objection, *sorted(activity.notes.values())])
             doubt = Doubt(reason, lacks_progress=True)
             if result.stop_reason is StopReason.WALKS or (self.has_clocks and self._walked):
-                return replace(result, doubts=(doubt, *result.doubts))
+                return restate(result, (doubt, *result.doubts))
             # The limit may be the cause, so it stays the reason.
-            return replace(result, doubts=(*result.doubts, doubt), warnings=(*result.warnings, reason))
+            return decide(replace(result, warnings=(*result.warnings, reason)), [doubt])
         return result
 
     def _list_sample_gaps(self, problem: Problem, activity: Activity) -> Iterator[Gap]:
