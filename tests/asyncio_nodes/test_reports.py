@@ -1,4 +1,4 @@
-"""What a program must not do, and what it does by mistake, is named with its line."""
+"""Errors and warnings for asyncio programs, each with its source line."""
 
 import pytest
 
