@@ -11,11 +11,12 @@ import click
 
 from ...models.language.external import Implementation
 from ...traces import Replay, Replayed, write
-from ...traces.show import format_bounds, pluralise
+from ...traces.show import pluralise
 from .. import Limits, Violation, shrink
 from ..loading.parameters import parameter_to_json
 from ..reporting import trace_files
 from ..reporting.console import print_stdout
+from ..reporting.coverage_text import list_changed_bounds
 from ..reporting.output import require_writable
 from ..reporting.text import format_counterexample
 from ..reporting.wrapping import fit_terminal
@@ -108,12 +109,13 @@ def _as_text(result: ShrinkOutcome) -> str:
 def _summarise(replayed: Replayed, shrunk: Violation) -> str:
     length, recorded = shrunk.length, replayed.recorded_length
     instead = f" instead of {recorded:,}" if length < recorded else ""
-    parameters = format_bounds(shrunk.takes)
+    protocol = shrunk.trace.system.protocol
+    changed = list(list_changed_bounds(shrunk, protocol.parameters, type(protocol)().parameters))
     first = f"{shrunk.name} is violated after {pluralise(length, 'step')}{instead}"
     return "\n".join(
         [
             click.style(first, fg="red"),
-            f"  requires {parameters or 'only the default parameters'}",
+            *(f"  {label} {bounds}" for label, bounds in changed or [("requires", "only the default parameters")]),
             f"  {'no shorter counterexample exists' if shrunk.shortest else 'a shorter one may exist'}",
         ]
     )
@@ -134,5 +136,6 @@ def _data(result: ShrinkOutcome) -> dict[str, Any]:
         "length": shrunk.length,
         "shortest": shrunk.shortest,
         "takes": {name: parameter_to_json(value) for name, value in shrunk.takes.items()},
+        "requires": list(shrunk.requires),
         "trace": json.loads(write(shrunk.trace)),
     }

@@ -126,10 +126,10 @@ class GoalCheck:
         )
         result = confirm_precondition(result, self._compiled, self._goal, options)
         if result.violations and result.recovery:
-            unlimited, begin = replace(options, limits=Limits()), TracePrefix.of(planned.request.begin)
-            result = shrink_result(result, self._protocol.parameters, unlimited, begin)
+            begin = TracePrefix.of(planned.request.begin)
+            result = shrink_result(result, self._protocol.parameters, options, begin)
             if shorter := self._search.find_shorter(result):
-                result = shrink_result(shorter, self._protocol.parameters, unlimited, begin)
+                result = shrink_result(shorter, self._protocol.parameters, options, begin)
             result = describe_stuck(result)
         literals = list_literals(self._compiled.program, result)
         result = replace(result, warnings=(*result.warnings, *model_caveats(self._compiled.program)), literals=literals)

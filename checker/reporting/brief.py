@@ -65,8 +65,8 @@ def _violation_rows(result: Result, violation: Violation) -> Rows:
     yield "model", f"{text.model_label(result)}  {format_bounds(bounds)}".rstrip()
     if trace and (result.coverage or result.any_messages) and (needed := needs(trace)):
         yield "needs", needed
-    if result.coverage and (raised := text.format_raised(replace(result, parameters=bounds), result.coverage)):
-        yield coverage_text.label_raised(result.coverage), raised
+    if result.coverage:
+        yield from coverage_text.list_changed_bounds(violation, bounds, result.coverage.given)
 
 
 def _coverage_rows(result: Result) -> Rows:

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 
 from ...models.language.parameters import format_parameter_value
 from ...traces.show import format_bounds, pluralise
-from ..core import ANY, Coverage, Parameters, Result
+from ..core import ANY, Coverage, Parameters, Result, Violation
 from ..core.results.coverage import NetworkLevel, includes
 from ..core.runs import is_within
 from ..loading.model import WITH
@@ -96,9 +96,14 @@ def format_runs(coverage: Coverage) -> str:
     return "\n".join(lines)
 
 
-def label_raised(coverage: Coverage) -> str:
-    """Return the label of a violation's raised bounds, which it requires only if the initial ones were ruled out."""
-    return "found with" if coverage.seen is None else "requires"
+def list_changed_bounds(violation: Violation, bounds: Parameters, initial: Parameters) -> Iterator[tuple[str, str]]:
+    """Yield the labelled `bounds` of a violation that differ from the `initial` ones, first those that it requires."""
+    changed = {name: value for name, value in bounds.items() if value not in (initial[name], ANY)}
+    required = {name: value for name, value in changed.items() if name in violation.requires}
+    if required:
+        yield "requires", format_bounds(required)
+    if others := {name: value for name, value in changed.items() if name not in required}:
+        yield "found with", format_bounds(others)
 
 
 def align_columns(rows: Sequence[Sequence[str]]) -> str:

@@ -93,8 +93,8 @@ def _guarantees(result: Result) -> dict[str, Any]:
 def _violation(violation: Violation) -> dict[str, Any]:
     header = {"property": violation.name, "kind": violation.kind}
     if violation.found is None:
-        return header | {"length": None, "shortest": False, "explanation": None, "trace": None}
-    shown = {"length": violation.length, "shortest": violation.shortest}
+        return header | {"length": None, "shortest": False, "requires": [], "explanation": None, "trace": None}
+    shown = {"length": violation.length, "shortest": violation.shortest, "requires": list(violation.requires)}
     explanation = find_sentence(violation.trace.why) or None
     return header | shown | {"explanation": explanation, "trace": json.loads(as_saved(violation.trace))}
 

@@ -14,7 +14,7 @@ from ...traces.lasso import describe_loop
 from ...traces.network_usage import find_repeats
 from ...traces.show import format_bounds, pluralise
 from ...traces.summaries import property_summaries
-from ..core import ANY, Coverage, Result, StartState, StopReason, Verdict, Violation
+from ..core import Coverage, Result, StartState, StopReason, Verdict, Violation
 from . import coverage_text, shards
 from .fallbacks import fallback_rows
 from .verdicts import VERDICT_WIDTH, headline_label, verdict_label
@@ -136,7 +136,7 @@ def format_length(violation: Violation, start: StartState | None) -> str:
 
 def format_labelled_rows(rows: Iterable[tuple[str, str]]) -> str:
     """Format (label, text) rows in two columns."""
-    return "\n".join(f"{title:10}{text}" for title, text in rows)
+    return "\n".join(f"{title:9} {text}" for title, text in rows)
 
 
 def _summary_table(result: Result) -> str:
@@ -210,8 +210,8 @@ def _temporal_rows(result: Result) -> Iterator[tuple[str, str]]:
 def _automatic_bounds_rows(result: Result, coverage: Coverage) -> Iterator[tuple[str, str]]:
     """Yield the bounds that a violation requires or the coverage of random walks, and the follow-up command."""
     if result.violations:
-        raised = format_raised(result, coverage)
-        yield (coverage_text.label_raised(coverage), raised) if raised else ("requires", "only the initial bounds")
+        changed = list(coverage_text.list_changed_bounds(result.violations[0], result.parameters, coverage.given))
+        yield from changed or [("requires", "only the initial bounds")]
         yield "rerun", coverage_text.command(result)
     elif coverage.complete:
         yield "bounds", "complete: raising them would add no states"
@@ -231,12 +231,6 @@ def _automatic_bounds_rows(result: Result, coverage: Coverage) -> Iterator[tuple
         yield "up to", coverage_text.describe_lower(coverage)
     if coverage.reasons and not result.violations:
         yield "fixed", coverage_text.describe_kept(coverage)
-
-
-def format_raised(result: Result, coverage: Coverage) -> str:
-    """Return the bounds of a violation that differ from the initial ones."""
-    parameters = result.parameters.items()
-    return format_bounds({name: value for name, value in parameters if value not in (coverage.given[name], ANY)})
 
 
 def _engine(result: Result) -> str:

@@ -16,7 +16,10 @@ from ..language.records import record_fields
 from ..language.values import MapDefault
 
 Renaming = Mapping[Any, Any]
-"""A permutation of identities and symbols. Omitted keys map to themselves."""
+"""A permutation of identities and symbols. Omitted keys map to themselves.
+
+Shrinking also renames numbers. The key of a number is a pair of the parameter that bounds it and its value.
+"""
 
 
 class OutOfDomainError(Exception):
@@ -158,6 +161,9 @@ class IntDomain(Domain):
 
     def key(self, value: Any) -> Any:
         return value
+
+    def rename(self, value: Any, renaming: Renaming) -> Any:
+        return renaming.get((self.bound, value), value)
 
     def __str__(self) -> str:
         return f"an int from {self.lo} to {self.hi}"

@@ -82,6 +82,7 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
         reasons={**scope.reasons, **dict.fromkeys(rejected, "the model does not support the next value")},
         network_level=level,
         on_messages=tuple(scope.on_messages),
+        passed=tuple((search.parameters, search.network_level) for search in explored),
         is_found_by_walks=any(isinstance(run, Walks) and result.violations for run, result in ran),
     )
 

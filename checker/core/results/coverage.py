@@ -126,6 +126,8 @@ class Coverage:
     """The search that covers `linearizable` for any number of operations, with all its other parameters."""
     on_messages: tuple[str, ...] = field(default=(), compare=False, repr=False)
     """Internal: the parameters that only bound messages."""
+    passed: tuple[tuple[Parameters, NetworkLevel], ...] = field(default=(), compare=False, repr=False, kw_only=True)
+    """Internal: the bounds and the network of each exhaustive search that found no violation."""
     is_found_by_walks: bool = field(default=False, compare=False, repr=False)
     """Internal: whether random walks found a violation."""
 

@@ -91,6 +91,8 @@ class Violation:
     """Whether no shorter counterexample exists at the same parameters."""
     follow_up: tuple[str, ...] = field(default=(), compare=False)
     """Arguments of `quorate check MODEL` that reproduce it, if they differ from those of the result."""
+    requires: tuple[str, ...] = field(default=(), compare=False, kw_only=True)
+    """The raised parameters whose next lower value, with the others unchanged, was searched in full without it."""
 
     @property
     def trace(self) -> Trace:

@@ -164,7 +164,7 @@ def _mentioned(domain: d.Domain, value: Any, name: Name) -> Any:
 def orbits_of(system: System, fixed: Iterable[str]) -> tuple[tuple[Orbit, ...], tuple[str, ...], tuple[str, ...]]:
     """Return the orbits in canonicalisation order, their names, and the names of those dropped as too large."""
     excluded = set(fixed)
-    included = {name: o for name, o in _members(system).items() if _title(name) not in excluded and len(o) > 1}
+    included = {name: o for name, o in list_members(system).items() if _title(name) not in excluded and len(o) > 1}
     names = tuple(map(_title, included))
     orbits = _orbits(system, included)
     while too_many := _unaffordable(orbits):
@@ -195,7 +195,7 @@ def _unaffordable(orbits: Sequence[Orbit]) -> Orbit | None:
     return None
 
 
-def _members(system: System) -> dict[Name, tuple[Any, ...]]:
+def list_members(system: System) -> dict[Name, tuple[Any, ...]]:
     """Return the members of each cluster, and of each symbol class that occurs in a state or step."""
     members: dict[Name, tuple[Any, ...]] = {}
     for name in system.shape.classes:

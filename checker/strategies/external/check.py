@@ -142,7 +142,7 @@ class _Check:
         ]
         result = evidence.result(findings, stop)
         if not (deadline and deadline.is_over):
-            result = shrink_result(result, evidence.protocol.parameters, replace(query.options, limits=Limits()))
+            result = shrink_result(result, evidence.protocol.parameters, query.options)
         return replace(result, draw=None, elapsed_seconds=time.monotonic() - (self._limits.since or 0))
 
     def _gather(self) -> None:

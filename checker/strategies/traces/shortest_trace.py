@@ -1,24 +1,28 @@
-"""Depth-limited search for a shortest counterexample to one property."""
+"""Limited searches for a counterexample to one property: a shortest one, or any at lower bounds."""
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 from typing import NamedTuple
 
 from ....models.language import ModelError
 from ....models.semantics import PropertyEvaluator, System
 from ....models.semantics.properties import properties
 from ....traces import Header, Recording, Trace
-from ...core import FinishedRun, Limits, Options, Problem, Result, TracePrefix, symmetry_of
+from ...core import FinishedRun, Limits, NotReducible, NotSymmetric, Options, Problem, Result, TracePrefix, symmetry_of
 from ...engines.reference import ReferenceExplorer
+from ...runtime.meter import measuring
 from ..exhaustive import explore
 from ..problem import compile_problem
+from ..unbounded_network import check_unbounded, has_messages
 
-MAX_REFERENCE_STATES = 2_000
+MAX_REFERENCE_STATES = 500
 """State limit of the reference search, which avoids the cost of compilation."""
 
 MAX_NATIVE_STATES = 300_000
-"""State limit of the native search: a second or two. A count keeps the result independent of machine speed."""
+"""State limit of the native search for a shortest trace."""
 
 LENGTH_FACTOR, MAX_EXTRA_STEPS = 2, 4
 """The length to which a trace may grow when a change adds a round of messages: a multiple, and a few steps more."""
@@ -41,44 +45,68 @@ def search_similar_length(recording: Recording, system: System) -> Trace | None:
     if not known or header.assumes is not None:
         return None
     steps, options = LENGTH_FACTOR * header.length + MAX_EXTRA_STEPS, Options(Limits().begun())
-    outcome = find_shortest_reference(system, header, steps, options)
-    return outcome.found if outcome.certain else find_shortest_native(system, header, steps, options).found
+    return find_shortest(system, header, steps, options).found
 
 
-def find_shortest_reference(
+def find_shortest(
     system: System, target: TargetViolation, steps: int, options: Options, begin: TracePrefix | None = None
 ) -> ShortestTraceResult:
-    """Search for the target violation within `steps` steps, using the reference engine on few states.
+    """Search for the target violation within `steps` steps. `begin` is a prefix that the trace must have.
 
-    `begin` is a prefix that the trace must have. Raises: `KeyboardInterrupt`.
+    Raises: `KeyboardInterrupt`.
     """
+    if begin:
+        steps -= begin.length
+    outcome = _search_reference(system, target, steps, options, begin)
+    return outcome if outcome.certain else _search_native(system, target, steps, options, begin)
+
+
+def find_any(
+    system: System, target: TargetViolation, options: Options, begin: TracePrefix | None, *, may_compile: bool
+) -> ShortestTraceResult:
+    """Search for the target violation at any depth. Its trace may need higher bounds on messages.
+
+    Raises: `KeyboardInterrupt`.
+    """
+    outcome = _search_reference(system, target, None, options, begin)
+    return outcome if outcome.certain or not may_compile else _search_native(system, target, None, options, begin)
+
+
+def _search_reference(
+    system: System, target: TargetViolation, steps: int | None, options: Options, begin: TracePrefix | None
+) -> ShortestTraceResult:
     try:
         problem = _build_problem(system, target, begin)
-        if begin:
-            steps -= begin.length
         explorer = ReferenceExplorer(problem, Options(_limits(options, steps, MAX_REFERENCE_STATES)))
-        stop = explorer.run()
+        with measuring():
+            stop = explorer.run()
         finished = FinishedRun("reference", problem, explorer.statistics, tuple(explorer.findings), stop)
         return _extract_trace(finished.result(), target, steps)
     except ModelError:  # a step fails before the violation is reached
         return ShortestTraceResult(None, False)
 
 
-def find_shortest_native(
-    system: System, target: TargetViolation, steps: int, options: Options, begin: TracePrefix | None = None
+def _search_native(
+    system: System, target: TargetViolation, steps: int | None, options: Options, begin: TracePrefix | None
 ) -> ShortestTraceResult:
-    """Search as `find_shortest_reference` does, but with the native engine and a higher state limit."""
-    if begin:
-        steps -= begin.length
+    """Search breadth-first or, without a limit on `steps`, on the unbounded network if that can decide it."""
+    limits = _limits(options, steps, None if steps is None else MAX_NATIVE_STATES).begun()
+    options = replace(options, limits=limits, is_metered=options.limits.work is not None, brief=True)
+    if options.is_metered:
+        options = replace(options, threads=1)
+    # Only a violation matters, so no step or witness needs evidence on the protocol's own network.
+    options = replace(options, confirmed=frozenset((*system.titles(), target.violated)))
     try:
-        problem = compile_problem(
+        compiled = compile_problem(
             system.protocol, _properties(target), symmetry=True, without=system.without, begin=begin
         )
-        limits = _limits(options, steps, MAX_NATIVE_STATES).begun()
-        result = explore("auto", problem, replace(options, limits=limits, deadlock=False, go_on=False))
-    except ModelError:
+        if steps is None and has_messages(compiled.program):
+            with suppress(NotReducible), measuring():
+                return _extract_trace(check_unbounded(compiled, partial(explore, "auto"), options), target, steps)
+        with measuring():
+            return _extract_trace(explore("auto", compiled, options), target, steps)
+    except (ModelError, NotSymmetric):
         return ShortestTraceResult(None, False)
-    return _extract_trace(result, target, steps)
 
 
 def _build_problem(system: System, target: TargetViolation, begin: TracePrefix | None) -> Problem:
@@ -94,13 +122,13 @@ def _properties(target: TargetViolation) -> list[str]:
     return [] if target.kind == "assertion" else [target.violated]
 
 
-def _limits(options: Options, steps: int, states: int) -> Limits:
-    return replace(options.limits, depth=steps + 1, states=states)
+def _limits(options: Options, steps: int | None, states: int | None) -> Limits:
+    return replace(options.limits, depth=None if steps is None else steps + 1, states=states)
 
 
-def _extract_trace(result: Result, target: TargetViolation, steps: int) -> ShortestTraceResult:
+def _extract_trace(result: Result, target: TargetViolation, steps: int | None) -> ShortestTraceResult:
     if result.interrupted:
         raise KeyboardInterrupt
     trace = next((v.found for v in result.violations if v.name == target.violated), None)
-    is_complete = not result.violations and (result.exhaustive or result.depth > steps)
+    is_complete = not result.violations and (result.exhaustive or (steps is not None and result.depth > steps))
     return ShortestTraceResult(trace, trace is not None or is_complete)

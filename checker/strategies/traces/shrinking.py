@@ -3,17 +3,18 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property, partial
 
-from ....models.language import Crash, ModelError
+from ....models.language import ModelError
 from ....models.language.external import is_external
-from ....models.semantics import Kind, Step, System
+from ....models.language.protocol import source_class
+from ....models.semantics import System
 from ....traces import Source, Trace
-from ....traces.partial_replay import PartialReplayer
 from ...core import (
+    Ceiling,
     LimitExceeded,
     Limits,
     Options,
@@ -27,18 +28,23 @@ from ...core import (
     state_graph,
     verify_and_explain,
 )
+from ...core.runs import covers
 from ...frontend import compile_model
 from ...ir.roles import ParameterRole
 from ...nodes.lifetime import asking_until, closing_nodes
 from ...runtime.cache import caching_on_disk
 from ..bounds.choices import Bounds
-from .shortest_trace import find_shortest_native, find_shortest_reference
+from .local_search import LocalSearch
+from .shortest_trace import ShortestTraceResult, find_any, find_shortest
 
 SHRINKABLE_KINDS = ("invariant", "step invariant", "assertion", "stuck")
 """Deadlocks and model errors are not shrunk."""
 
+SEARCH_SECONDS = 1.5
+"""The nominal seconds of work for each search. A count keeps the result independent of machine speed."""
+
 SHRINK_SECONDS = 8.0
-"""Time limit for shrinking each counterexample of a check."""
+"""Time limit for shrinking each counterexample of real code, or of a check that has a time limit itself."""
 
 
 def shrink(
@@ -61,9 +67,21 @@ def shrink(
     Raises: `ValueError` if the trace violates nothing.
     """
     violation = found if isinstance(found, Violation) else _to_violation(found)
-    options = Options((limits or Limits()).begun(), progress=progress, threads=threads, cached=cached)
-    with caching_on_disk(cached), closing_nodes():
-        shrinker = _Shrinker(violation, lowest, tuple(without), options, TracePrefix.of(begin))
+    options = Options(limits or Limits(), progress=progress, threads=threads, cached=cached)
+    return _shrink(violation, lowest, tuple(without), options, TracePrefix.of(begin), ())
+
+
+def _shrink(
+    found: Violation,
+    lowest: Parameters | None,
+    without: tuple[str, ...],
+    options: Options,
+    begin: TracePrefix | None,
+    passed: Sequence[Parameters],
+) -> Violation:
+    options = replace(options, limits=options.limits.begun())
+    with caching_on_disk(options.cached), closing_nodes():
+        shrinker = _Shrinker(found, lowest, without, options, begin, passed)
         with asking_until(options.limits.deadline):
             run_until_stopped(shrinker.run)
         with suppress(LimitExceeded, KeyboardInterrupt):
@@ -80,20 +98,14 @@ def shrink_result(result: Result, lowest: Parameters, options: Options, begin: T
         return result
     if options.known_assertion:  # a shorter trace might fail another assertion
         return result
-    started, is_single = time.monotonic(), len(result.violations) == 1
-    violations = tuple(
-        shrink(
-            violation,
-            lowest=lowest if is_single else result.parameters,
-            without=result.without,
-            begin=begin.recording if begin else None,
-            limits=Limits(seconds=SHRINK_SECONDS),
-            threads=options.threads,
-            cached=options.cached,
-            progress=options.progress,
-        )
-        for violation in result.violations
-    )
+    started, first_trace = time.monotonic(), result.violations[0].trace
+    if len(result.violations) > 1:
+        lowest = result.parameters
+    is_timed = options.limits.seconds is not None or first_trace.system.nodes is not None
+    limits = Limits(seconds=SHRINK_SECONDS if is_timed else None)
+    options = Options(limits, progress=options.progress, threads=options.threads, cached=options.cached)
+    passed = _list_passed(result, first_trace)
+    violations = tuple(_shrink(found, lowest, result.without, options, begin, passed) for found in result.violations)
     protocol = violations[0].trace.system.protocol
     first = begin.on(protocol).state if begin else None
     return replace(
@@ -105,28 +117,25 @@ def shrink_result(result: Result, lowest: Parameters, options: Options, begin: T
     )
 
 
+def _list_passed(result: Result, trace: Trace) -> list[Parameters]:
+    """Return the bounds at which the check has ruled out a violation, on a network with all runs of the trace's."""
+    model = type(trace.system.protocol)
+    has_more_room = model.network != source_class(model).network  # the trace exceeds a literal capacity
+    searches = result.coverage.passed if result.coverage else ()
+    return [parameters for parameters, level in searches if level != "declared" or not has_more_room]
+
+
 def _to_violation(trace: Trace) -> Violation:
     if trace.kind == "run":
         raise ValueError("the trace violates nothing")
     return Violation(trace.violated, trace.kind, trace, shortest=False)
 
 
-def _list_weaker_faults(steps: Sequence[Step]) -> Iterator[list[Step]]:
-    """Yield the steps with a faulty process or unsent message less, or with one half of an interrupted step."""
-    for number, step in enumerate(steps):
-        weaker = [step._replace(faulty=step.faulty - {ref}) for ref in sorted(step.faulty, key=repr, reverse=True)]
-        if step.crash:
-            weaker += [step._replace(crash=None), Step(Kind.CRASH, Crash.title, step.process, step.crash.arguments)]
-            for kept in step.crash.unsent:
-                unsent = tuple(number_unsent for number_unsent in step.crash.unsent if number_unsent != kept)
-                weaker.append(step._replace(crash=step.crash._replace(unsent=unsent)))
-        yield from ([*steps[:number], variant, *steps[number + 1 :]] for variant in weaker)
-
-
 class _Shrinker:
-    """The shrinking passes and the best counterexample so far.
+    """The order of the edits and searches, and the best counterexample so far.
 
-    `_shortest` is None until shorter traces have been searched for, and False if that search hit its state limit.
+    `passed` has bounds at which the violation is known to be absent, and `_shortest` a trace that is known to be
+    shortest at its bounds.
     """
 
     def __init__(
@@ -136,94 +145,61 @@ class _Shrinker:
         without: tuple[str, ...],
         options: Options,
         begin: TracePrefix | None,
+        passed: Sequence[Parameters],
     ) -> None:
-        self._original = self._best = found.trace
+        self._original = found.trace
         self._lowest = type(self._original.system.protocol)().parameters if lowest is None else lowest
         self._without = without
         self._options = options
         self._begin = begin
-        self._prefix_length = begin.length if begin else 0
-        self._shortest: bool | None = found.shortest or None
+        self._passed = list(passed)
+        self._undecided: list[Parameters] = []
+        self._shortest = found.trace if found.shortest else None
+        self._edits = LocalSearch(found.trace, {}, (), without, None, options.limits)
+
+    @property
+    def _best(self) -> Trace:
+        return self._edits.best
 
     def result(self) -> Violation:
         """Verify and return the best counterexample. Raises: `SelfCheckFailed`."""
         trace = self._original if self._best is self._original else verify_and_explain(self._best)
         violation = _to_violation(replace(trace, model=self._original.model))
-        return replace(violation, shortest=bool(self._shortest))
+        requires = tuple(name for name in self._raised if self._is_required(name)) if self._passed else ()
+        return replace(violation, shortest=self._is_shortest(), requires=requires)
 
     def run(self) -> None:
-        """Shrink until no pass makes progress. Raises: `LimitExceeded`, `KeyboardInterrupt`."""
-        is_done = self._shortest and not self._raised
+        """Shrink until nothing makes progress. Raises: `LimitExceeded`, `KeyboardInterrupt`."""
         if self._best.kind not in SHRINKABLE_KINDS or self._best.from_anywhere:
             return
-        if not is_done:
-            self._reduce()
-            if self._best.system.nodes:  # a search of real code by histories merges no states
-                return
-            while self._search():
-                self._reduce()
-            self._search_lower()
-            self._reduce()
-            self._search()
-        self._weaken_faults()
+        self._edits = self._edit(self._best)
+        if self._is_shortest():
+            self._edits.lower(self._raised)
+        if not self._is_shortest():
+            self._edits.run()
+        # A search of real code by histories merges no states, and the check of a goal has a search of its own.
+        if not self._best.system.nodes and self._best.kind != "stuck":
+            while self._search_lower() or self._search_shorter():
+                pass
+        self._edits.weaken_faults()
 
-    def _consider(self, found: Trace | None) -> bool:
-        """Adopt `found` if it is a valid counterexample, and return whether it was."""
-        is_better = found is not None and self._keeps_prefix(found)
-        # A walk may have several detours that no real times fit, and they go one at a time.
-        if found is not None and found.is_impossible and not self._best.is_impossible:
-            is_better = False
-        if found is not None and is_better:
-            # another cluster size changes the majority, which may allow a shorter trace
-            if found.length < self._best.length or found.system.refs != self._best.system.refs:
-                self._shortest = None
-            self._best = found
-        self._options.limits.check(Statistics())
-        return is_better
+    def _edit(self, trace: Trace) -> LocalSearch:
+        lowest = {name: self._lowest[name] for name in self._raised}
+        capacities = self._bounds.names_with_role(ParameterRole.CAPACITY) if lowest and not trace.system.nodes else ()
+        fixed = self._begin.length if self._begin else None
+        return LocalSearch(trace, lowest, capacities, self._without, fixed, self._options.limits)
 
-    def _keeps_prefix(self, found: Trace) -> bool:
-        """Return whether the trace keeps the prefix and, if the original did, extends it.
-
-        A new violation in the start state only shows that the lowered parameters are invalid.
-        """
-        if found.length <= self._prefix_length and found.length != self._original.length:
+    def _is_shortest(self) -> bool:
+        """Return whether the best trace is as short as one that was shortest at bounds which cover its own."""
+        if self._shortest is None or self._best.length != self._shortest.length:
             return False
-        if not self._begin:
-            return True
-        prefix = range(self._prefix_length + 1)
-        return all(found.moments[number].step == self._original.moments[number].step for number in prefix)
+        searched, own = self._shortest.system.protocol.parameters, self._best.system.protocol.parameters
+        return searched == own or (not self._best.system.nodes and covers(searched, own, self._bounds.only_pruning))
 
-    def _reduce(self) -> None:
-        """Lower parameters, delete steps and weaken faults until a fixed point is reached."""
-        before = None
-        while before is not self._best:
-            before = self._best
-            for name in self._raised:
-                self._lower(name, self._replay_on)
-            self._delete_steps()
-            self._weaken_faults()
-
-    def _weaken_faults(self) -> None:
-        """Make processes correct and interrupted steps whole, wherever the violation remains."""
-        while True:
-            best, steps = self._best, [moment.step for moment in self._best.moments]
-            variants = (PartialReplayer(best.system, best).take(best, weaker) for weaker in _list_weaker_faults(steps))
-            if not any(map(self._consider, variants)):
-                return
-
-    def _replay_on(self, system: System) -> Trace | None:
-        return PartialReplayer(system, self._best).follow(self._best)
-
-    def _delete_steps(self) -> None:
-        """Delete blocks of steps of decreasing size, along with the steps that depend on them."""
-        width, follower = (self._best.length - self._prefix_length) // 2, PartialReplayer(self._best.system, self._best)
-        while width:
-            number = self._prefix_length + 1
-            while number <= self._best.length:
-                shorter = follower.follow(self._best, range(number, number + width))
-                if not self._consider(shorter):  # otherwise the next block has moved to this position
-                    number += width
-            width //= 2
+    @cached_property
+    def _bounds(self) -> Bounds:
+        protocol = self._original.system.protocol
+        return Bounds.of(compile_model(protocol), protocol)
 
     @cached_property
     def _raised(self) -> tuple[str, ...]:
@@ -236,50 +212,76 @@ class _Shrinker:
             from ..external.bounds import bound_names
 
             return tuple(name for name in bound_names(given) if name in raised)
-        bounds = Bounds.of(compile_model(given), given)
+        bounds = self._bounds
         # a smaller Byzantine cluster would have thresholds that are not meant for it
         own = (name for name in raised if name not in (*bounds.followers, *bounds.byzantine))
         return tuple(name for name in own if bounds.roles.get(name, ParameterRole.RULE) is not ParameterRole.RULE)
 
-    def _lower(self, name: str, find_trace: Callable[[System], Trace | None]) -> None:
-        """Binary-search for the lowest value of a parameter that still shows the violation."""
-        low, high = self._lowest[name], self._best.system.protocol.parameters[name]
-        while low < high:
-            middle = (low + high) // 2
-            system = self._system_with(name, middle)
-            if system and self._consider(find_trace(system)):
-                high = middle
-            else:
-                low = middle + 1
+    def _find_next_lower(self, name: str) -> System | None:
+        """Return the system with the next lower value of a parameter that the model supports, if there is one."""
+        protocol = self._best.system.protocol
+        for value in range(protocol.parameters[name] - 1, self._lowest[name] - 1, -1):
+            with suppress(ModelError):
+                return System(protocol.with_parameters(**{name: value}), self._without)
+        return None
 
-    def _system_with(self, name: str, value: int) -> System | None:
-        """Return the system with one parameter changed, or None if the value is invalid."""
-        try:
-            system = System(self._best.system.protocol.with_parameters(**{name: value}), self._without)
-        except ModelError:
-            return None
-        if system.nodes and self._best.system.nodes:
-            system.nodes.share_replies(self._best.system.nodes)
-        return system
+    def _has_passed(self, system: System) -> bool:
+        return any(covers(passed, system.protocol.parameters, self._bounds.only_pruning) for passed in self._passed)
 
-    def _search(self) -> bool:
-        """Search for a shorter counterexample, and return whether one was found."""
-        if self._shortest is not None or self._best.kind == "stuck":
+    def _is_required(self, name: str) -> bool:
+        lower = self._find_next_lower(name)
+        return lower is not None and self._has_passed(lower)
+
+    def _search_lower(self) -> bool:
+        """Search the next lower value of each parameter in full. Return whether that gave a better counterexample."""
+        for name in self._raised:
+            system = self._find_next_lower(name)
+            if system is None or self._has_passed(system) or system.protocol.parameters in self._undecided:
+                continue
+            # With less room in the network, there is nearly always a longer trace, which is not worth a compilation.
+            may_compile = self._bounds.roles[name] is not ParameterRole.CAPACITY
+            outcome = find_any(system, self._best, self._search_options, self._begin, may_compile=may_compile)
+            if outcome.certain and outcome.found is None:
+                self._passed.append(system.protocol.parameters)
+                continue
+            self._undecided.append(system.protocol.parameters)
+            if self._consider(outcome):
+                return True
+        return False
+
+    @cached_property
+    def _search_options(self) -> Options:
+        """The limits of each search, and the bounds for which all of them share their machine code."""
+        highest = self._best.system.protocol.parameters
+        planned = [highest, {**highest, **{name: self._lowest[name] for name in self._raised}}]
+        ceiling = Ceiling(self._bounds.program, planned, borrows=True)
+        limits = replace(self._options.limits, work=SEARCH_SECONDS, tracing=2 * SEARCH_SECONDS, patience=SEARCH_SECONDS / 3)
+        return replace(self._options, limits=limits, ceiling=ceiling)
+
+    def _search_shorter(self) -> bool:
+        """Search for a shorter counterexample at the same parameters, and return whether one was found."""
+        if self._is_shortest():
             return False
         best, system = self._best, System(self._best.system.protocol, self._without)
-        outcome = find_shortest_reference(system, best, best.length - 1, self._options, self._begin)
-        if not outcome.certain:
-            outcome = find_shortest_native(system, best, best.length - 1, self._options, self._begin)
-        better = self._consider(outcome.found)
-        self._shortest = outcome.certain and not (outcome.found and outcome.found.is_impossible)
-        return better
+        outcome = find_shortest(system, best, best.length - 1, self._search_options, self._begin)
+        if outcome.certain and not (outcome.found and outcome.found.is_impossible):
+            self._shortest = outcome.found or best
+        return self._consider(outcome)
 
-    def _search_lower(self) -> None:
-        """Lower parameters by searching for a different counterexample that is no longer than this one."""
-        if self._best.kind == "stuck" or not self._raised or self._search_on(self._best.system) is None:
-            return
-        for name in self._raised:
-            self._lower(name, self._search_on)
-
-    def _search_on(self, system: System) -> Trace | None:
-        return find_shortest_reference(system, self._best, self._best.length, self._options, self._begin).found
+    def _consider(self, outcome: ShortestTraceResult) -> bool:
+        """Shrink the trace of a search, and adopt it unless it stays longer. Return whether it was adopted."""
+        self._options.limits.check(Statistics())
+        found = outcome.found
+        if found is None or not self._edits.is_valid(found):
+            return False
+        if type(found.system.protocol) is not type(self._best.system.protocol):  # it exceeds a literal capacity
+            return False
+        edits = self._edit(found)
+        if found is self._shortest:
+            edits.lower(self._raised)
+        else:
+            edits.run()
+        if edits.best.length > self._best.length:
+            return False
+        self._edits = edits
+        return True
