@@ -26,6 +26,7 @@ from .times import NO_TIMES, find_times
 from .watching import WatchList
 
 if TYPE_CHECKING:
+    from .causes import Causes
     from .why.orders import Conflict
 
 
@@ -146,6 +147,13 @@ class TraceData:
 
         checked = [declared.function for declared in properties(self.system.shape) if declared.name == self.violated]
         return find_conflict(self.system.new_view().load(last), checked[0]) if checked else None
+
+    @cached_property
+    def causes(self) -> Causes:
+        """The steps on which the violated values depend, and the tests that mattered."""
+        from .causes import find_causes  # it replays traces, and so imports this module
+
+        return find_causes(self)
 
     @cached_property
     def abstract_steps(self) -> Mapping[int, list[str]]:

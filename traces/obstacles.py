@@ -6,7 +6,7 @@ import ast
 import builtins
 import inspect
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 from ..models.language import heard
 from ..models.language.decorators import Disabled
 from ..models.language.fields import ParameterDescriptor
-from ..models.semantics import Kind, Step, System
+from ..models.semantics import Kind, Outcome, Step, System
 from ..models.semantics.recovery import Stuck
 from ..models.semantics.recovery.stall import Stall
 from ..models.semantics.recovery.system import Move, Node, Point, RecoverySystem
@@ -23,7 +23,8 @@ from ..models.semantics.timers.timing import is_generated_file
 from .moments import Reason
 from .show import format_source_path, show
 from .why import StopSite, explain_guard
-from .why.last_test import explain_last_test
+from .why.decisions import StepAnalysis
+from .why.statements import BoundStep
 
 MAX_GUARDS = 5
 MAX_REFUSALS = 3
@@ -52,7 +53,7 @@ class _Blocked(NamedTuple):
 
 
 class _Delivery(NamedTuple):
-    """A step that receives a message in the state `node`. It has no `move` if the handler is disabled."""
+    """A step in the state `node`, usually one that receives a message. It has no `move` if the handler is disabled."""
 
     step: Step
     node: Node
@@ -69,14 +70,15 @@ class _Delivery(NamedTuple):
         return self.move is not None and self.move.local != self.node[self.move.number]
 
 
-def list_guards(stuck: Stuck, stall: Stall) -> Iterator[Reason]:
+def list_guards(stuck: Stuck, stall: Stall, *, has_refusals: bool) -> Iterator[Reason]:
     """Yield the failing guards in the user's code or, failing that, those of actions that no process can take.
 
     Each action has one: that of the process and the arguments that get furthest. Those that fail alike share it.
+    Guards that restate the symptom are left out if there is another guard, or if the stall `has_refusals`.
     """
     system, node = stuck.search.system, stall.ends[0]
     furthest: dict[tuple[str, bool], _Blocked] = {}
-    enabled, reset = set[str](), []
+    enabled, waiting, reset = set[str](), set[str](), []
     absent = {*stuck.down, *system.system.faulty(system.decode(node))}
     for number, steps in enumerate(system.steps):
         for action in steps:
@@ -92,12 +94,15 @@ def list_guards(stuck: Stuck, stall: Stall) -> Iterator[Reason]:
                     furthest[key] = blocked
             elif action.is_timer and system.is_timer_reset(node, number):
                 reset.append(str(action.step.process))
+                waiting.add(action.step.title)
             else:
                 enabled.add(action.step.title)
-    guards = [guard for guard in furthest.values() if guard.step.title not in enabled]
+    guards = [guard for guard in furthest.values() if guard.step.title not in enabled | waiting]
     own = [guard for guard in furthest.values() if not _is_bundled(guard.site)]
     own.sort(key=lambda guard: guard not in guards)
-    for alike in _group_by_test(own or guards)[:MAX_GUARDS]:
+    groups = _group_by_test(own or guards)
+    causes = [alike for alike in groups if not _restates_symptom(system.system, alike)]
+    for alike in (causes if causes or has_refusals else groups)[:MAX_GUARDS]:
         calls = ", ".join(_format_call(system.system, guard.step) for guard in alike)
         yield replace(alike[0].reason, bindings=(("blocks", calls), *alike[0].reason.bindings))
     if reset:
@@ -113,28 +118,53 @@ def _group_by_test(guards: Iterable[_Blocked]) -> list[list[_Blocked]]:
     return list(groups.values())
 
 
+def _restates_symptom(system: System, alike: Sequence[_Blocked]) -> bool:
+    """Return whether several actions fail on a test that also fails at the start, such as that for a leader."""
+    if len(alike) < 2:
+        return False
+    start = next(tried.state for _, tried in system.initial() if isinstance(tried, Outcome))
+    try:
+        BoundStep(system, start, alike[0].step)()
+    except Disabled as disabled:
+        site = explain_guard(disabled)
+        return site is not None and (site.file, site.line) == (alike[0].site.file, alike[0].site.line)
+    except Exception:  # the safety search reports it
+        return False
+    return False
+
+
 def list_refusals(stuck: Stuck, stall: Stall) -> Iterator[Reason]:
     """Yield the tests by which handlers turn down the messages of the stalled attempt.
 
-    Each handler of a process has that of its last message. One that has changed the process during the attempt is left
-    out: what it ignores is mostly late or repeated.
+    Each handler of a process has that of its last message. One is left out if it has changed the process, which has
+    sent something since: what it ignores is then mostly late or repeated.
     """
     system = stuck.search.system
-    deliveries = list(_list_deliveries(stuck, stall))
-    effective = {delivery.handler for delivery in deliveries if delivery.changes_state}
-    latest = {delivery.handler: delivery for delivery in deliveries if delivery.handler not in effective}
+    latest: dict[tuple[object, str], _Delivery] = {}
+    accepted: dict[tuple[object, str], set[object]] = defaultdict(set)
+    finished = set[tuple[object, str]]()
+    for taken in _list_steps(stuck, stall):
+        if taken.step.envelope and taken.changes_state:
+            accepted[taken.handler].add(taken.step.envelope.source)
+        elif taken.step.envelope and taken.step.envelope.source not in accepted.get(taken.handler, ()):
+            latest[taken.handler] = taken
+        if taken.move and taken.move.sent and (taken.changes_state or not taken.step.envelope):
+            finished.update(handler for handler in accepted if handler[0] == taken.step.process)
     lines: set[tuple[str, int]] = set()
-    for delivery in latest.values():
-        reason = _explain_refusal(system, delivery)
-        if reason is not None and (reason.file, reason.line) not in lines:
-            lines.add((reason.file, reason.line))
-            yield reason
+    for handler, delivery in latest.items():
+        assert delivery.step.envelope is not None
+        if handler in finished or delivery.step.envelope.source in accepted.get(handler, ()):
+            continue
+        reasons = _explain_refusal(system, delivery)
+        if reasons and (reasons[0].file, reasons[0].line) not in lines:
+            lines.add((reasons[0].file, reasons[0].line))
+            yield from reasons
         if len(lines) == MAX_REFUSALS:
             return
 
 
-def _list_deliveries(stuck: Stuck, stall: Stall) -> Iterator[_Delivery]:
-    """Yield the deliveries of the attempt, and then those after each action that is still enabled, such as a resend."""
+def _list_steps(stuck: Stuck, stall: Stall) -> Iterator[_Delivery]:
+    """Yield the steps of the attempt, and then the deliveries after each action that is still enabled, as a resend."""
     system = stuck.search.system
     deliveries, point = _deliver_all(stuck, stuck.start)
     yield from deliveries
@@ -143,6 +173,7 @@ def _list_deliveries(stuck: Stuck, stall: Stall) -> Iterator[_Delivery]:
             taken = next((move for move in system.actions(point[0]) if move.step == step), None)
             if taken is None:  # the attempt has left out an action without effect, after which more was delivered
                 return
+            yield _Delivery(step, point[0], taken)
             deliveries, point = _deliver_all(stuck, system.apply(*point, taken))
             yield from deliveries
     for move in list(system.actions(point[0])):
@@ -167,18 +198,23 @@ def _deliver_all(stuck: Stuck, start: Point) -> tuple[list[_Delivery], Point]:
     return deliveries, end
 
 
-def _explain_refusal(system: RecoverySystem, delivery: _Delivery) -> Reason | None:
+def _explain_refusal(system: RecoverySystem, delivery: _Delivery) -> list[Reason]:
+    """Return the test that turns a message down and, if that calls a helper, the deciding part inside."""
     step, node, move = delivery
+    assert step.envelope is not None
+    analysis = StepAnalysis(partial(_bind_step, system, node, step, []))
+    reasons: Sequence[Reason] = ()
     if move is None:
         blocked = _find_failed_guard(system, node, step)
-        reason = blocked.reason if blocked else None
-        label = "refuses"
-    else:
-        reason = explain_last_test(_bind_step(system, node, step, []))
-        label = "only answers" if move.sent else "ignores"
-    if reason is None:
-        return None
-    return replace(reason, bindings=((label, _format_call(system.system, step)), *reason.bindings))
+        label, reasons = "refuses", [blocked.reason, *blocked.site.because] if blocked else []
+    elif refusal := analysis.explain_refusal(step.envelope.source):
+        label, reasons = "refuses", refusal.reasons
+    elif not analysis.list_answers(step.envelope.source):  # otherwise its answer is yes
+        label, reasons = "only answers" if move.sent else "ignores", analysis.explain_inaction()
+    if not reasons:
+        return []
+    first = replace(reasons[0], bindings=((label, _format_call(system.system, step)), *reasons[0].bindings))
+    return [first] if reasons[-1] == reasons[0] else [first, reasons[-1]]
 
 
 def _format_call(system: System, step: Step) -> str:
@@ -227,23 +263,17 @@ def _find_failed_guard(system: RecoverySystem, node: Node, step: Step) -> _Block
     return None
 
 
-def _bind_step(recovery: RecoverySystem, node: Node, step: Step, counts: list[int]) -> Callable[[], object]:
-    """Return a call of a step on a copy of a state. It adds the number of senders of each `heard` to `counts`."""
+def _bind_step(recovery: RecoverySystem, node: Node, step: Step, counts: list[int]) -> BoundStep:
+    """Return a step on a copy of a state. It adds the number of senders of each `heard` to `counts`."""
     system, state = recovery.system, recovery.decode(node)
-    view = system.new_view()
-    protocol = view.load(state)
-    arguments = system.shape.thaw_arguments(step.process, step.name, step.arguments)
-    if step.process is None:
-        return partial(getattr(protocol, step.name), *arguments)
-    number = system.number(step.process)
-    process = view.lend(number, state.processes[number])
-    if inbox := recovery.hearings(node)[number].inbox:
-        hear = inbox.hear(system.shape)
+    inbox = step.process and recovery.hearings(node)[system.number(step.process)].inbox
+    if not inbox:
+        return BoundStep(system, state, step)
+    hear = inbox.hear(system.shape)
 
-        def count_senders(*question: Any) -> Any:
-            senders = hear(*question)
-            counts.append(len(senders))
-            return senders
+    def count_senders(*question: Any) -> Any:
+        senders = hear(*question)
+        counts.append(len(senders))
+        return senders
 
-        process._seat.hear = count_senders
-    return partial(getattr(process, step.name), *arguments)
+    return BoundStep(system, state, step, count_senders)

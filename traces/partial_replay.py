@@ -14,6 +14,7 @@ from ..models.language import Ref
 from ..models.semantics import Envelope, Kind, Outcome, PropertyFailed, State, Step, StepFailed, System
 from ..models.semantics.domains import Renaming
 from ..models.semantics.recovery import Undecided
+from .data import TraceData
 from .moments import Moment
 from .steps import MESSAGE_KINDS, get_step_parameters, list_step_methods, make_message_step
 from .trace import Trace
@@ -46,7 +47,7 @@ class PlannedStep(NamedTuple):
     sends: frozenset[Route] | None = None
 
 
-def plan_steps(trace: Trace) -> list[PlannedStep]:
+def plan_steps(trace: TraceData) -> list[PlannedStep]:
     """Return the steps of a trace in a form that can be replayed after changes."""
     origins: dict[Envelope | None, tuple[Origin, ...]] = {}
     plan = []
@@ -93,7 +94,7 @@ class PartialReplayer:
     Raises: `ModelError` if the system lacks the property.
     """
 
-    def __init__(self, system: System, trace: Trace) -> None:
+    def __init__(self, system: System, trace: TraceData) -> None:
         self.system = system
         self._refs = frozenset(system.refs)
         self._expected = ExpectedViolation(system, trace.kind, trace.violated, trace.recovery)
@@ -116,35 +117,41 @@ class PartialReplayer:
 
     def run(self, trace: Trace, plan: Sequence[PlannedStep], *, is_loose: bool = False) -> Trace | None:
         """Take the steps of a plan. If it `is_loose`, a message whose step is gone gives way to a similar one."""
-        try:
-            moments = self._run_to_violation(plan, is_loose)
-        except (PropertyFailed, Undecided):
-            return None
-        return replace(trace, system=self.system, moments=tuple(moments), why=()) if moments else None
-
-    def _run_to_violation(self, plan: Sequence[PlannedStep], is_loose: bool) -> list[Moment]:
         moments: list[Moment] = []
-        sent: dict[int, tuple[Envelope, ...]] = {}
-        is_stuck = self._expected.kind == "stuck"
+        if not self.extend(moments, plan, is_loose=is_loose):
+            return None
+        return replace(trace, system=self.system, moments=tuple(moments), why=())
+
+    def extend(self, moments: list[Moment], plan: Sequence[PlannedStep], *, is_loose: bool = False) -> bool:
+        """Add the steps of a plan to the first `moments` of a trace, and return whether they end in the violation."""
         self.work += 1 + len(plan) // KNOWN_STEPS_PER_STEP
+        if moments and moments[-1].state:
+            moments[-1] = replace(moments[-1], state=self._states.setdefault(moments[-1].state, moments[-1].state))
+        try:
+            return self._run_to_violation(moments, plan, is_loose)
+        except (PropertyFailed, Undecided):
+            return False
+
+    def _run_to_violation(self, moments: list[Moment], plan: Sequence[PlannedStep], is_loose: bool) -> bool:
+        sent = {position: moment.sent for position, moment in enumerate(moments)}
+        is_stuck = self._expected.kind == "stuck"
         for planned in plan:
             before = moments[-1].state if moments else None
             moment = self._find_moment(before, planned, sent, is_loose)
-            if moment and not is_stuck and self._is_violation(before, moment):
-                return [*moments, moment]
+            if moment and not is_stuck and self.is_violation(before, moment):
+                moments.append(moment)
+                return True
             if moment and moment.state and self.system.within(moment.state):
                 moments.append(moment)
                 sent[planned.position] = moment.sent
             elif not moments:
-                return []
-        return self._cut_at_stuck_state(moments) if is_stuck else []
-
-    def _cut_at_stuck_state(self, moments: list[Moment]) -> list[Moment]:
-        """Return the steps up to the first stuck state. Each test is a search, so only a stuck end leads to more."""
-        if not self._is_violation(None, moments[-1]):
-            return []
-        first = next(number for number, moment in enumerate(moments) if self._is_violation(None, moment))
-        return moments[: first + 1]
+                return False
+        # Each test for a stuck state is a search, so only a stuck end leads to more of them.
+        if not (is_stuck and self.is_violation(None, moments[-1])):
+            return False
+        first = next(number for number, moment in enumerate(moments) if self.is_violation(None, moment))
+        del moments[first + 1 :]
+        return True
 
     def _find_moment(
         self, before: State | None, planned: PlannedStep, sent: dict[int, tuple[Envelope, ...]], is_loose: bool
@@ -249,7 +256,8 @@ class PartialReplayer:
                 return all(parameter.domain.contains(value) for parameter, value in pairs)
         return False
 
-    def _is_violation(self, before: State | None, moment: Moment) -> bool:
+    def is_violation(self, before: State | None, moment: Moment) -> bool:
+        """Return whether a step shows the violation. Raises: `PropertyFailed`, `Undecided`."""
         if moment.state is None:
             return True
         kind = self._expected.kind

@@ -47,7 +47,8 @@ def explain_stuck(system: System, name: str, scope: RecoveryScope, state: State)
     has_lost_messages = bool(system.under_way(state)) and not stuck.search.system.keeps_messages
     summary = _summarise(stuck, needs_loss=has_lost_messages and not checker.is_stuck_with_messages(state, stuck.down))
     stall = find_stall(stuck.search, stuck.start)
-    obstacles = *list_refusals(stuck, stall), *list_guards(stuck, stall)
+    refusals = list(list_refusals(stuck, stall))
+    obstacles = *refusals, *list_guards(stuck, stall, has_refusals=bool(refusals))
     return summary, *_describe_stall(stuck, stall), *_explain_goal(stuck, stall), *obstacles
 
 

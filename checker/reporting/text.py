@@ -38,7 +38,8 @@ def report(result: Result) -> str:
 
 def _format_with_command(result: Result, violation: Violation) -> str:
     command = coverage_text.command(replace(result, follow_up=violation.follow_up))
-    return format_counterexample(violation) + (f"\n\nrerun     {command}" if violation.follow_up else "")
+    counterexample = format_counterexample(violation, EXPORTERS["tests"])
+    return counterexample + (f"\n\nrerun     {command}" if violation.follow_up else "")
 
 
 def _format_verdicts(result: Result) -> str:

@@ -12,7 +12,7 @@ from .history import export_history_edn, export_history_json
 from .itf import export_itf
 from .mermaid import export_mermaid
 from .script import export_script
-from .text import export_text
+from .text import export_tests, export_text
 
 
 def export_html(trace: TraceData) -> str:
@@ -33,6 +33,7 @@ EXPORTERS: dict[str, Callable[[TraceData], str]] = {
     "json": write,
     "itf": export_itf,
     "text": export_text,
+    "tests": export_tests,
     "html": export_html,
     "svg": export_svg,
     "mermaid": export_mermaid,
@@ -70,5 +71,6 @@ __all__ = [
     "export_mermaid",
     "export_script",
     "export_svg",
+    "export_tests",
     "export_text",
 ]

@@ -20,27 +20,51 @@ from .assumed_state import list_assumed_entries, list_initialised_entries
 
 LOOP_STARTS = "the loop starts here"
 
+MARK, MARK_MEANING = "*", "the violated values come from these steps"
 
-def export_text(trace: TraceData) -> str:
+
+def export_text(trace: TraceData, *, all_tests: bool = False) -> str:
     """Render the numbered steps with their changes and messages, the violation, and a legend of the phases.
 
     A counterexample to induction also shows its whole first state.
     """
     reasons = format_violation_lines(trace, in_full=True)
-    return "\n".join([format_steps(trace), *reasons, *_format_legend(trace)]) + "\n"
+    return "\n".join([format_steps(trace, all_tests=all_tests), *reasons, *_format_legend(trace)]) + "\n"
 
 
-def format_steps(trace: TraceData) -> str:
-    """Render the numbered steps with their changes and messages, then the forged messages that they use."""
-    lines = [*format_first_state(trace)]
+def export_tests(trace: TraceData) -> str:
+    """Render the same as `export_text`, with every test that each step has passed or failed."""
+    return export_text(trace, all_tests=True)
+
+
+def format_steps(trace: TraceData, *, all_tests: bool = False) -> str:
+    """Render the numbered steps with their changes, messages and tests, then the forged messages that they use."""
+    lines, marked = [*format_first_state(trace)], trace.causes.marked
     for step, notes in annotate_steps(trace):
-        if step["number"] - 1 == trace.loop:
+        number = step["number"]
+        if number - 1 == trace.loop:
             lines.append(f"      {LOOP_STARTS}")
-        lines += [
-            f"{step['number']:>4}  {format_headline(trace, step['number'])}",
-            *(f"        {note}" for note in notes),
-        ]
+        label = f"{MARK}{number:>3}" if number in marked else f"{number:>4}"
+        notes += format_decisions(trace, number, all_tests=all_tests)
+        lines += [f"{label}  {format_headline(trace, number)}", *(f"        {note}" for note in notes)]
+    if marked:
+        lines.append(f"{MARK}     {MARK_MEANING}")
     return "\n".join([*lines, *_format_forgeries(trace)])
+
+
+def format_decisions(trace: TraceData, number: int, *, all_tests: bool = False) -> list[str]:
+    """Return the lines for the tests that mattered in a step, each with its innermost part and the values there."""
+    lines = []
+    for outcome, reasons in trace.causes.list_tests(number) if all_tests else trace.causes.decisions.get(number, ()):
+        if not reasons:
+            lines.append(outcome)
+        for position, reason in enumerate(reasons if all_tests else reasons[-1:]):
+            lead = "  where" if position else f"{outcome}, because" if outcome else "tests"
+            lines.append(f"{lead} {reason.summary}{_format_location(reason)}")
+            if reason.bindings:
+                values = ", ".join(f"{name} = {value}" for name, value in reason.bindings)
+                lines.append(f"    {values}" if position else f"  {values}")
+    return lines
 
 
 def _format_forgeries(trace: TraceData) -> Iterator[str]:

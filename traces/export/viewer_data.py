@@ -10,7 +10,7 @@ from ..formatting import format_encoded, format_envelope, list_fault_entries
 from ..graph import build_causality_graph
 from ..show import format_bounds
 from ..summaries import property_summaries
-from .text import annotate_steps, format_headline, format_violation_lines
+from .text import annotate_steps, format_decisions, format_headline, format_violation_lines
 
 Fields = dict[str, dict[str, Any]]
 """Formatted field values, grouped by owner."""
@@ -24,6 +24,8 @@ def build_viewer_data(trace: TraceData) -> dict[str, Any]:
     """
     graph, messages = build_causality_graph(trace), dict[str, int]()
     notes = {step["number"]: notes for step, notes in annotate_steps(trace)}
+    for number, lines in notes.items():
+        lines += format_decisions(trace, number, all_tests=True)
     steps, known = [], Fields()
     for number, step in enumerate(trace.steps):
         fields = (

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import heapq
+from collections import defaultdict
 from typing import NamedTuple
 
 from ..steps import Step
@@ -26,8 +27,8 @@ class Stall(NamedTuple):
 def find_stall(search: RecoverySearch, start: Point) -> Stall:
     """Return the run that gets furthest towards the goal.
 
-    That is the one after which the goal reads most fields before it is false, and then the one with most kinds of
-    step. A needless choice, such as a view with a server that is down, leaves later steps of the protocol out.
+    That is the one after which the goal reads most fields before it is false, then the one with most kinds of
+    step, and then the one with most votes. A needless choice, such as a view with a server that is down, leaves later steps of the protocol out.
     """
     system, last_work = search.system, search.work + MAX_WORK
     moves, first = search.deliver_all(start)
@@ -63,7 +64,7 @@ def _keep_effective(search: RecoverySearch, before: Point, moves: list[Move]) ->
     return tuple(steps)
 
 
-def _rank(search: RecoverySearch, point: Point, steps: tuple[Step, ...]) -> tuple[int, int]:
+def _rank(search: RecoverySearch, point: Point, steps: tuple[Step, ...]) -> tuple[int, int, int]:
     """Return a key that is lower for a run that gets further."""
     system, node = search.system, point[0]
     reads = -1
@@ -71,4 +72,15 @@ def _rank(search: RecoverySearch, point: Point, steps: tuple[Step, ...]) -> tupl
         system.watched_predicates.take_reads()
         system.watched_predicates.is_reached(system.decode(node), system.down(node))
         reads = len(system.watched_predicates.take_reads())
-    return -reads, -len({step.title for step in steps})
+    return -reads, -len({step.title for step in steps}), -_count_votes(search, point, steps)
+
+
+def _count_votes(search: RecoverySearch, point: Point, steps: tuple[Step, ...]) -> int:
+    """Return the most senders from which a process can hear one message, or has taken messages of one class."""
+    senders = defaultdict[object, set[object]](set)
+    for step in steps:
+        if step.envelope is not None:
+            senders[step.process, step.name].add(step.envelope.source)
+    inboxes = (hearing.inbox for hearing in search.system.hearings(point[0]) if hearing.inbox)
+    heard = (voters for inbox in inboxes for messages in inbox.by_class.values() for voters in messages.values())
+    return max(map(len, (*senders.values(), *heard)), default=0)

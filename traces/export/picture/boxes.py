@@ -14,7 +14,7 @@ from ...graph import ENVIRONMENT
 from ...message_flow import track_messages
 from ...states import encode_envelope
 from ...steps import is_fault
-from ..text import annotate_steps, format_circumstances
+from ..text import MARK, annotate_steps, format_circumstances, format_decisions
 from .columns import Columns
 
 MAX_NOTE_LINES = 12
@@ -53,11 +53,13 @@ def build_boxes(trace: TraceData, columns: Columns, briefly: bool) -> Iterator[S
         owner = step["process"] or ENVIRONMENT
         characters = columns.characters(owner)
         heading = trace.format_time(step["number"]) + format_whole_step(step).removeprefix(f"{owner} ")
-        title = tuple(wrap_lines(f"{step['number']}  {heading}", characters, 1 if briefly else _MAX_LINES_PER_ITEM))
+        label = f"{MARK if step['number'] in trace.causes.marked else ''}{step['number']}"
+        title = tuple(wrap_lines(f"{label}  {heading}", characters, 1 if briefly else _MAX_LINES_PER_ITEM))
         if "crash" in step:
             title += _wrap([f"and {format_interruption(step['crash'])}"], characters, _MAX_LINES_PER_ITEM)
         first = len(format_circumstances(step))  # These explain the step, so they are never left out.
         below = _wrap(notes[:first], characters, _MAX_LINES_PER_CIRCUMSTANCE) + _wrap_notes(notes[first:], characters)
+        below += _wrap(format_decisions(trace, step["number"]), characters, _MAX_LINES_PER_CIRCUMSTANCE)
         yield StepBox(Row(step["number"]), owner, title, () if briefly else below, is_fault(step))
 
 

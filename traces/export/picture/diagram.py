@@ -12,7 +12,7 @@ from ...formatting import format_assumed
 from ...graph import ENVIRONMENT
 from ..assumed_state import group_non_default_entries
 from ..fold import describe_gap, select_visible_steps
-from ..text import LOOP_STARTS, format_trace_title, format_violation_lines
+from ..text import LOOP_STARTS, MARK, MARK_MEANING, format_trace_title, format_violation_lines
 from .arrows import ArrowRouter, list_arrows
 from .boxes import Row, StepBox, build_boxes, build_forgery_boxes, place_forgeries
 from .columns import MARGIN, TARGET_WIDTH, Columns
@@ -70,7 +70,8 @@ class _SpaceTimeDiagram:
             middle = self._columns.middle(name)
             add(behind, "line", class_="life", x1=middle, x2=middle, y1=first - 4, y2=self._y)
         self._router.draw(messages, self._columns, self._boxes, self._tops)
-        self._draw_note(front, "wrong", list(format_violation_lines(self._trace)))
+        legend = [f"{MARK} {MARK_MEANING}"] if self._trace.causes.marked else []
+        self._draw_note(front, "wrong", [*format_violation_lines(self._trace), *legend])
         has_faulty, height = bool(self._trace.faulty), self._y + MARGIN - ROW_GAP
         drawing = create_svg(self._width, height, format_trace_title(self._trace), read_diagram_css(has_faulty))
         _define_markers(drawing, has_faulty)
@@ -145,6 +146,8 @@ class _SpaceTimeDiagram:
         classes = "step"
         if box.is_fault:
             classes += " fault"
+        if number in self._trace.causes.marked:
+            classes += " cause"
         if last:
             classes += " wrong"
         return add(parent, "g", class_=classes, data_step=number)
