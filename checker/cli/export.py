@@ -39,9 +39,10 @@ def command(
     """Write TRACE in another format.
 
     json can be replayed. html is an interactive page and svg a space-time diagram; text, mermaid and dot are also for
-    reading, and tests is text with every test in each step. graphml holds the sequence of states, and graphml-events the happens-before graph. itf is the Informal
-    Trace Format. history-edn and history-json are client histories for checkers such as Knossos. script lists the
-    commands and expected results for a test harness that drives a real system.
+    reading, and tests is text with every test in each step. graphml holds the sequence of states, and graphml-events
+    the happens-before graph. itf is the Informal Trace Format. history-edn and history-json are client histories for
+    checkers such as Knossos. script lists the commands and expected results for a test harness that drives a real
+    system.
     """
     if form is None:
         if output is None:

@@ -10,7 +10,7 @@ from functools import cache, cached_property, partial
 from ...models.language import Protocol
 from ...models.language.recovery import RecoveryGoal, recovery_goals
 from ...models.semantics.recovery import RecoveryScope
-from ..core import Ceiling, Limits, Progress, Result, Statistics, TracePrefix
+from ..core import Ceiling, Progress, Result, Statistics, TracePrefix
 from ..frontend import compile_model
 from ..frontend.checks.caveats import model_caveats
 from ..runtime.deadline import Deadline

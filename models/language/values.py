@@ -144,6 +144,9 @@ class MapDefault:
     def __init__(self, value: object) -> None:
         self.value = value
 
+    def __repr__(self) -> str:
+        return f"every({self.value!r})"
+
 
 def every(value: V) -> Map[Any, V]:
     """Return a map that has `value` for every key of a field: `volatile(every(1))`, or `self.next = every(1)`."""

@@ -274,6 +274,9 @@ class OptionalDomain(Domain):
     def code(self, value: Any) -> Any:
         return (0,) if value is None else (1, self.item.code(value))
 
+    def complete(self, default: Any) -> Any:
+        return self.item.complete(default)
+
     def rename(self, value: Any, renaming: Renaming) -> Any:
         return None if value is None else self.item.rename(value, renaming)
 
@@ -304,6 +307,11 @@ class TupleDomain(Domain):
 
     def code(self, value: Any) -> Any:
         return tuple(d.code(v) for d, v in zip(self.items, value, strict=True))
+
+    def complete(self, default: Any) -> Any:
+        if type(default) is not tuple or len(default) != len(self.items):
+            return default
+        return tuple(item.complete(part) for item, part in zip(self.items, default, strict=True))
 
     def rename(self, value: Any, renaming: Renaming) -> Any:
         return tuple(d.rename(v, renaming) for d, v in zip(self.items, value, strict=True))
@@ -351,6 +359,11 @@ class RecordDomain(Domain):
     def code(self, value: Any) -> Any:
         return tuple(d.code(v) for d, v in zip(self.items, self._parts_of(value), strict=True))
 
+    def complete(self, default: Any) -> Any:
+        if type(default) is not self.cls:
+            return default
+        return self.cls(*(item.complete(part) for item, part in zip(self.items, self._parts_of(default), strict=True)))
+
     def rename(self, value: Any, renaming: Renaming) -> Any:
         return self.cls(*(d.rename(v, renaming) for d, v in zip(self.items, self._parts_of(value), strict=True)))
 
@@ -391,6 +404,9 @@ class UnionDomain(Domain):
     def code(self, value: Any) -> Any:
         return self._order[type(value)], self.of(value).code(value)
 
+    def complete(self, default: Any) -> Any:
+        return self.of(default).complete(default) if type(default) in self._order else default
+
     def rename(self, value: Any, renaming: Renaming) -> Any:
         return self.of(value).rename(value, renaming)
 
@@ -428,6 +444,9 @@ class SequenceDomain(Domain):
 
     def code(self, value: Any) -> Any:
         return (len(value), *(self.item.code(v) for v in value))
+
+    def complete(self, default: Any) -> Any:
+        return type(default)(map(self.item.complete, default)) if type(default) in (tuple, list) else default
 
     def rename(self, value: Any, renaming: Renaming) -> Any:
         return tuple(self.item.rename(v, renaming) for v in value)

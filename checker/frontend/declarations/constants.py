@@ -99,9 +99,7 @@ class DefaultTranslator:
             kind = type(value)
             advice = f"declare it as a {kind.__name__}, or write {_IMMUTABLE_ALTERNATIVES[kind]}"
             raise make_error("mutable-default", self._place, field=self._name, type=kind.__name__, advice=advice)
-        translated = (
-            self._collection(value, inner, form) if isinstance(value, MapDefault) or _is_mutable(value) else None
-        )
+        translated = self._collection(value, inner, form) if _is_built_from_parts(value) else None
         type_ = translated.type if translated else constant_type(value, self._annotations, self._clusters)
         lowered = None if type_ is None else convert(translated or literal(self._place, type_, value), wanted)
         if lowered is None or isinstance(lowered, ir.Unwrap):
@@ -139,15 +137,16 @@ class DefaultTranslator:
         return None
 
 
-def _is_mutable(value: object) -> bool:
+def _is_built_from_parts(value: object) -> bool:
+    """Return whether a default has a mutable part or an `every(...)`, and so is no constant of its own type."""
     if dataclasses.is_dataclass(value) and not isinstance(value, type):
-        return any(_is_mutable(getattr(value, field.name)) for field in dataclasses.fields(value))
+        return any(_is_built_from_parts(getattr(value, field.name)) for field in dataclasses.fields(value))
     parts: Iterable[object] = ()
     if isinstance(value, Map):
         parts = value.values()
     elif isinstance(value, tuple):
         parts = value
-    return isinstance(value, list | set | dict) or any(map(_is_mutable, parts))
+    return isinstance(value, list | set | dict | MapDefault) or any(map(_is_built_from_parts, parts))
 
 
 _IMMUTABLE_ALTERNATIVES: dict[type, str] = {

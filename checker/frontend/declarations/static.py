@@ -236,9 +236,14 @@ UNSUPPORTED: MappingProxyType[str, tuple[str, str]] = MappingProxyType(
             "the number of arguments must be the same in every state",
             "use a tuple of fixed length, or list the arguments; a.union(*sets) and a.intersection(*sets) also work",
         ),
-        "a selection of this size": (
+        "a combination of this size": (
             "the size must be a constant from 1 to 8",
             "for a size that varies, filter self.domain(frozenset[...]) by len",
+        ),
+        "a permutation of this size": (
+            "the size must be a constant from 1 to 8",
+            "test each length, as in len(items) == 2 and any(... for order in permutations(items, 2)); "
+            "to ask whether operations have a legal order, use a Specification with linearizable",
         ),
         "this use of a Counter": (
             "it is compiled as a dict, so it must stay in one local variable",

@@ -79,7 +79,8 @@ def _is_cached_int(left: ir.Expr, right: ir.Expr) -> bool:
 
 def _lower_equal(scope: LocalScope, node: ast.expr, left: ir.Expr, right: ir.Expr) -> ir.Expr:
     sides, joined = _align(scope, node, left, right)
-    check_comparable(scope, node, joined)
+    if ir.NoneT() not in (left.type, right.type):  # a test for None compares no process
+        check_comparable(scope, node, joined)
     return ir.Equal(scope.place(node), ir.Bool(), *sides)
 
 

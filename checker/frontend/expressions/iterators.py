@@ -55,9 +55,9 @@ def lower_pairwise(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> i
 
 
 def selecting(
-    select: Callable[[ir.Place, ir.Expr, int], ir.Expr],
+    select: Callable[[ir.Place, ir.Expr, int], ir.Expr], noun: str
 ) -> Callable[[LocalScope, ast.Call, ir.Type | None], ir.Expr]:
-    """Return the translator of `combinations` or `permutations`."""
+    """Return the translator of `combinations` or `permutations`. Errors call one of its tuples `noun`."""
 
     def lower(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
         keywords = check_arguments(scope, node, 1, 2, ("r",) if len(node.args) < 2 else ())
@@ -65,7 +65,7 @@ def selecting(
         given = next(iter((*node.args[1:], *keywords.values())), None)
         size = given and scope.expr(given)
         if not (isinstance(size, ir.Literal) and type(size.value) is int and 1 <= size.value <= _LARGEST_SELECTION):
-            raise unsupported_error(scope, node, "a selection of this size")
+            raise unsupported_error(scope, node, f"a {noun} of this size")
         return scope.explain(select(scope.place(node), source, size.value), Operation("selection", (source,)))
 
     return lower

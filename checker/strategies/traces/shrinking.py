@@ -255,7 +255,9 @@ class _Shrinker:
         highest = self._best.system.protocol.parameters
         planned = [highest, {**highest, **{name: self._lowest[name] for name in self._raised}}]
         ceiling = Ceiling(self._bounds.program, planned, borrows=True)
-        limits = replace(self._options.limits, work=SEARCH_SECONDS, tracing=2 * SEARCH_SECONDS, patience=SEARCH_SECONDS / 3)
+        limits = replace(
+            self._options.limits, work=SEARCH_SECONDS, tracing=2 * SEARCH_SECONDS, patience=SEARCH_SECONDS / 3
+        )
         return replace(self._options, limits=limits, ceiling=ceiling)
 
     def _search_shorter(self) -> bool:

@@ -27,8 +27,9 @@ class Stall(NamedTuple):
 def find_stall(search: RecoverySearch, start: Point) -> Stall:
     """Return the run that gets furthest towards the goal.
 
-    That is the one after which the goal reads most fields before it is false, then the one with most kinds of
-    step, and then the one with most votes. A needless choice, such as a view with a server that is down, leaves later steps of the protocol out.
+    That is the one after which the goal reads most fields before it is false, then the one with most kinds of step,
+    and then the one with most votes. A needless choice, such as a view with a server that is down, leaves later steps
+    of the protocol out.
     """
     system, last_work = search.system, search.work + MAX_WORK
     moves, first = search.deliver_all(start)

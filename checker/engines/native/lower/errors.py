@@ -8,11 +8,11 @@ from .....models.language import ModelError, Place
 class NotNative(ModelError):
     """The model uses a construct that only the reference engine supports."""
 
-    def __init__(self, what: str, place: Place | None = None) -> None:
+    def __init__(self, what: str, place: Place | None = None, remedy: str = "") -> None:
         super().__init__(
             "not-native",
             what,
             place=place,
             because="the native engine needs the size of every value at compile time",
-            instead="run it with --engine reference",
+            instead=f"{remedy}; or run it with --engine reference" if remedy else "run it with --engine reference",
         )

@@ -5,7 +5,6 @@ from __future__ import annotations
 from ..... import ir
 from .....ir.variables import variable_key
 from ...layout.reps import Rep
-from ..errors import NotNative
 from ..kernel.cells import add, load
 from ..kernel.frame import InlineFrame, MutableLocal
 from ..kernel.values import Flat, LazyEntries, ProcessPointer, StatePointer, Value, widen
@@ -13,7 +12,7 @@ from ..operations.access import at_memory, is_large, make_temporary, store_value
 from ..operations.coerce import get_item, materialise
 from ..operations.entries import MapVariable, make_entries
 from ..operations.snapshot import snapshot, snapshot_cell
-from ..operations.types import local_rep
+from ..operations.types import local_rep, unsized_type_error
 
 
 def lower_assign(f: InlineFrame, s: ir.Assign) -> None:
@@ -81,7 +80,7 @@ def _variable_rep(f: InlineFrame, target: ir.ToLocal, value: Value) -> Rep:
         return value.rep
     result = local_rep(f.context, target.type)
     if result is None:
-        raise NotNative(f"the local {target.name} has no fixed number of bits", target.place)
+        raise unsized_type_error(f.context, target.type, f"the local {target.name}", target.place)
     return result
 
 

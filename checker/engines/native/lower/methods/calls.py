@@ -8,12 +8,11 @@ from functools import partial
 
 from ..... import ir
 from .....ir.walk import walk
-from ..errors import NotNative
 from ..kernel.frame import EarlyReturn, InlineFrame, find_reassigned
 from ..kernel.values import ConstValue, Flat, ProcessPointer, Value
 from ..operations.branches import merge_branches
 from ..operations.snapshot import snapshot
-from ..operations.types import local_rep
+from ..operations.types import local_rep, unsized_type_error
 from .assignments import assign_target
 
 
@@ -115,7 +114,7 @@ def _lower_returning_loop(f: InlineFrame, stmt: ir.For, rest: tuple[ir.Stmt, ...
     """Lower a loop that contains `return`. The statements in `rest` run only if it did not return."""
     rep = local_rep(f.context, f.function.returns)
     if rep is None:
-        raise NotNative("the value returned from inside this loop has no fixed number of bits", stmt.place)
+        raise unsized_type_error(f.context, f.function.returns, "the value returned from inside this loop", stmt.place)
     early_return = EarlyReturn(f.writer.variable(0), rep, tuple(f.writer.variable(0) for _ in range(rep.cells)))
     f.kernel.statements[ir.For](replace(f, early_return=early_return), stmt)
     return merge_branches(

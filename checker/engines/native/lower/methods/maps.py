@@ -7,7 +7,6 @@ from types import MappingProxyType
 
 from ..... import ir
 from ...layout.reps import MapRep
-from ..errors import NotNative
 from ..kernel.cells import bit_or, compare, eq, select
 from ..kernel.frame import InlineFrame, LoweringRule
 from ..kernel.values import NONE_VALUE, Aggregate, Flat, LazyEntries, LazySequence, UniformMap, Value, widen
@@ -16,6 +15,7 @@ from ..operations.coerce import existing_key, materialise, new_key, put_entries,
 from ..operations.entries import PartialMap, make_entries
 from ..operations.loops import items_of, key_count
 from ..operations.snapshot import snapshot
+from ..operations.types import unsized_type_error
 from ..status import FAILED
 from .sequences import unify_reps
 
@@ -64,7 +64,7 @@ def materialise_map(f: InlineFrame, value: Value, type_: ir.Type) -> Flat:
         return value
     rep = f.context.reps.of_type(type_)
     if rep is None:
-        raise NotNative("a map has no fixed number of bits", f.place)
+        raise unsized_type_error(f.context, type_, "this map", f.place)
     return materialise(f, value, rep)
 
 

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import lru_cache
 
+from ......models.language import Place
 from ......models.semantics import domains as d
 from ..... import ir
 from ...layout.bitsets import BitSet
@@ -40,6 +41,8 @@ MAX_ESTIMATE_WIDTH = 256
 
 ESTIMATE_MARGIN = 8
 """Margin added to both ends of that estimate."""
+
+_GIVE_BOUNDS = 'declare its type with bounds, as in Annotated[int, Range(0, "size")] and AtMost("size")'
 
 
 def rep_of(context: Context, type_: ir.Type) -> Rep | None:
@@ -122,7 +125,25 @@ def _integers(context: Context) -> Iterator[d.IntDomain]:
 
 def unsized_error(f: InlineFrame) -> NotNative:
     """Return the error for a value with no fixed-size representation."""
-    return NotNative("this value has no fixed number of bits", f.place)
+    return NotNative("this value has no fixed number of bits", f.place, _GIVE_BOUNDS)
+
+
+def unsized_type_error(context: Context, type_: ir.Type, subject: str, place: Place | None) -> NotNative:
+    """Return the same error for a `subject` whose type is known. It names the innermost part that is too large."""
+    while smaller := [part for part in ir.parts(type_) if rep_of(context, part) is None]:
+        type_ = smaller[0]
+    what = f"{subject} has no fixed number of bits"
+    if _has_plain_int(type_):
+        return NotNative(f"{what}, since an int in {ir.describe(type_)} has no Range", place, _GIVE_BOUNDS)
+    if isinstance(type_, ir.SetT):
+        what += f", since {ir.describe(type_)} has too many possible members"
+        return NotNative(what, place, "use a list with AtMost in place of that set")
+    return NotNative(f"{what}, because of {ir.describe(type_)}", place)
+
+
+def _has_plain_int(type_: ir.Type) -> bool:
+    is_plain = isinstance(type_, ir.Int) and None in (type_.lo, type_.hi)
+    return is_plain or any(map(_has_plain_int, ir.parts(type_)))
 
 
 def infer_rep(f: InlineFrame, value: Value) -> Rep:
@@ -145,12 +166,14 @@ def infer_rep(f: InlineFrame, value: Value) -> Rep:
     raise unsized_error(f)
 
 
-def enumerable_rep(f: InlineFrame, rep: Rep) -> Rep:
+def enumerable_rep(f: InlineFrame, rep: Rep, set_type: ir.Type | None = None) -> Rep:
     """Return an enumerable representation for set members, or raise `NotNative`."""
     result = estimate_ranges(f.context, rep)
-    if not is_enumerable(result):
-        raise unsized_error(f)
-    return result
+    if is_enumerable(result):
+        return result
+    if set_type is not None:
+        raise unsized_type_error(f.context, set_type, "this set", f.place)
+    raise NotNative("the members of this set have too many possible values", f.place, _GIVE_BOUNDS)
 
 
 def constant_rep(f: InlineFrame, value: ConstValue) -> Rep:
@@ -168,7 +191,7 @@ def constant_rep(f: InlineFrame, value: ConstValue) -> Rep:
             return _rep_of_all(f, constant_items(value), value.type)
         case ConstValue(value=frozenset() as members, type=ir.SetT(item=kind)) if members:
             kept = [constant_rep(f, ConstValue(member, kind)) for member in members]
-            return BitSet(enumerable_rep(f, _join_all(f, kept)))
+            return BitSet(enumerable_rep(f, _join_all(f, kept), value.type))
     return _rep_of(f, value.type)
 
 
@@ -181,7 +204,7 @@ def zero_value(f: InlineFrame, type_: ir.Type) -> Flat:
 def _rep_of(f: InlineFrame, type_: ir.Type) -> Rep:
     result = rep_of(f.context, type_)
     if result is None:
-        raise unsized_error(f)
+        raise unsized_type_error(f.context, type_, "this value", f.place)
     return result
 
 
