@@ -58,6 +58,7 @@ def test_json_of_a_violation_without_a_trace(quorate: Quorate) -> None:
         "kind": "invariant",
         "length": None,
         "shortest": False,
+        "requires": [],
         "explanation": None,
         "trace": None,
     }

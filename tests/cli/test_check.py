@@ -31,6 +31,7 @@ VIOLATION: dict[str, Any] = {
         "kind": {"enum": ["invariant", "step invariant", "assertion", "deadlock", "stuck", "temporal"]},
         "length": {"type": ["integer", "null"], "minimum": 0},
         "shortest": {"type": "boolean"},
+        "requires": {"type": "array", "items": {"type": "string"}},
         "explanation": {"type": ["string", "null"]},
         "trace": {
             "type": ["object", "null"],
@@ -38,7 +39,7 @@ VIOLATION: dict[str, Any] = {
             "required": ["schema"],
         },
     },
-    "required": ["property", "kind", "length", "shortest", "explanation", "trace"],
+    "required": ["property", "kind", "length", "shortest", "requires", "explanation", "trace"],
     "additionalProperties": False,
 }
 FIELDS: dict[str, Any] = {

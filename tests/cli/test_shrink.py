@@ -65,4 +65,5 @@ def test_as_json(quorate: Quorate, walk: str) -> None:
         "length": 7,
         "shortest": True,
         "takes": {"limit": 7},
+        "requires": ["limit"],
     }

@@ -9,7 +9,7 @@ import pytest
 
 from quorate.checker import check_for
 from quorate.checker.core.runs import Outcome, Search, Walks
-from quorate.checker.reporting.coverage_text import label_raised, list_others
+from quorate.checker.reporting.coverage_text import list_others
 from quorate.checker.strategies import scheduler
 from quorate.checker.strategies.auto_bounds import driver
 from quorate.checker.strategies.auto_bounds.required import lowest_walks
@@ -167,7 +167,7 @@ def test_a_search_that_loses_the_unbounded_network_is_repeated_on_the_bounded_on
 )
 def test_deep_bug_is_found_without_walks_or_time(model, name, value):
     result = check_for(model())
-    assert (result.verdict, result.parameters[name], label_raised(result.coverage)) == ("violated", value, "requires")
+    assert (result.verdict, result.parameters[name], result.violation.requires) == ("violated", value, (name,))
 
 
 @pytest.mark.usefixtures("searches_only")
@@ -196,7 +196,7 @@ def test_a_spare_worker_walks_while_the_initial_search_stalls(monkeypatch):
         lambda run, do: signal.pause() if isinstance(run, Search) else do() if run.is_spare else Outcome(run),
     )
     result = check_for(Stalls(), threads=2)
-    assert (result.verdict, label_raised(result.coverage)) == ("violated", "found with")
+    assert (result.verdict, result.violation.requires, result.coverage.seen) == ("violated", (), None)
 
 
 def test_spare_walks_do_not_wait_for_every_required_batch(monkeypatch):

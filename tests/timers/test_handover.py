@@ -58,7 +58,8 @@ def test_they_find_the_stale_read_of_a_published_bug(changed, monkeypatch):
     log = Scheduler(0).finish(Work(within(0, handovers(model)), check.perform, is_violation))
     [last] = filter(is_violation, log.outcomes)
     assert (last.run.purpose, last.run.focus.guides, last.result.violation.name) == ("handover", (), "read_current")
-    monkeypatch.setattr(shrinking._Shrinker, "_search", lambda self: False)  # deleting steps must suffice
+    for search in ("_search_lower", "_search_shorter"):  # deleting steps must suffice
+        monkeypatch.setattr(shrinking._Shrinker, search, lambda self: False)
     assert not shrinking.shrink(last.result.violation, lowest=last.run.parameters).trace.is_impossible
 
 

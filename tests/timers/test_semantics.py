@@ -163,7 +163,8 @@ def wait(self) -> None:
 
 
 def test_shrinking_removes_several_detours_without_times(build, monkeypatch):
-    monkeypatch.setattr(shrinking._Shrinker, "_search", lambda self: False)  # as in a model that is too large for it
+    for search in ("_search_lower", "_search_shorter"):  # as in a model that is too large for it
+        monkeypatch.setattr(shrinking._Shrinker, search, lambda self: False)
     restart = "require(self.short is None); self.long = Timer(9)"
     model = build(restart, restart, restart, never="n.stage == 3", process=DETOURS)
     direct = check(model, engine="reference").violation.trace

@@ -14,6 +14,7 @@ from typing import Any
 
 from ...models.language.process import Hear
 from ...models.semantics import State, Step, System
+from ...models.semantics.state import snapshot_value
 from ...models.semantics.timers.timing import is_generated_file
 from .scope import Unexplained, find_function_node, load_source_text
 from .stop import LIBRARY_PACKAGES
@@ -51,7 +52,7 @@ class BoundStep:
 
     def read_fields(self) -> dict[str, Any]:
         """Return the current values of the fields of the step's process, or of the protocol."""
-        return dict(zip(self._names, self._read(), strict=True))
+        return dict(zip(self._names, snapshot_value(self._read()), strict=True))
 
 
 @dataclass(eq=False)

@@ -17,7 +17,7 @@ from .oracle.system import ERROR
 from .variants import TWINS, VARIANTS
 from .work import counted_work
 
-DECIDED = ("holds", "holds, complete", "violated", "proved", "error")
+DECIDED = ("holds", "holds, complete", "violated", "violated, requires", "proved", "error")
 VARIANT_MODES = ("exactly", "exactly", "unbounded", "prove", "symmetry", "automatic")
 """The modes that run on variants, each as often as it is listed."""
 TWIN_MODES = ("native", "native-unbounded", "native-symmetry", "command", "command")

@@ -45,6 +45,7 @@ from .command import command
 from .oracle.search import MAX_STATES
 from .oracle.system import ERROR, marked
 from .recovery.claims import confirm_goals
+from .shrinking import shrink_automatic
 from .work import brief_goal_checks
 
 PROOF_SECONDS = 5
@@ -360,6 +361,10 @@ def _has_invariant_methods(case):
     return bool(marked(case.plain.Model, "invariant")) and _stays_small(case)
 
 
+def _has_bug(case):
+    return bool(case.truth(case.instances[-1]).findings - {ERROR})
+
+
 def _has_violation(case):
     findings = case.truth({}).findings
     return bool(findings) and ERROR not in findings
@@ -379,6 +384,7 @@ MODES = {
     "recovery-automatic": (brief_automatic_recovery, _has_goals),
     "shrink": (shrink, lambda case: "is_faulty(" in case.source or "heard(" in case.source),
     "automatic": (automatic, _stays_small),
+    "shrink-automatic": (shrink_automatic, lambda case: _stays_small(case) and _has_bug(case)),
     "starved": (starved, _stays_small),
     "vacuity": (vacuity, lambda case: not case.truth({}).findings),
     "subclass": (claims.subclass, _always),
@@ -410,6 +416,7 @@ RAISE_BOUNDS = (
     "automatic",
     "recovery-automatic",
     "native-automatic-recovery",
+    "shrink-automatic",
     "starved",
     "prove",
     "prove-any",
