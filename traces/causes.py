@@ -12,7 +12,7 @@ from typing import Any
 from ..models.semantics import Kind
 from ..models.semantics.timers.timing import declared_only
 from .data import TraceData
-from .dependence import Field, Slice, read_fields, with_value
+from .dependence import Field, Slice, list_domains, read_fields, with_value
 from .partial_replay import PartialReplayer, plan_steps
 from .show import show
 from .why.decisions import Decision, StepAnalysis
@@ -140,7 +140,7 @@ def _list_other_values(
     kept = {name for name in declared_only(new) if old[name] == new[name] and Field(step.process, name) in needed}
     if not kept or step.crash or step.envelope is None:
         return
-    domains = {named.name: named.domain for named in system.shape.shapes[step.envelope.target.cluster].fields}
+    domains = list_domains(system, step.process)
 
     def is_other(name: str, value: Any) -> bool:
         return name in kept and value != new[name] and domains[name].contains(value)

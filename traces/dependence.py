@@ -9,10 +9,12 @@ from __future__ import annotations
 import ast
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
+from itertools import islice
 from typing import Any, NamedTuple
 
 from ..models.language import MessageSet, Ref
 from ..models.semantics import Envelope, Outcome, PropertyFailed, State, Step, System
+from ..models.semantics.domains import BoolDomain, Domain, EnumDomain, IntDomain
 from ..models.semantics.state import Locals
 from ..models.semantics.timers.timing import declared_only
 from .data import TraceData
@@ -21,7 +23,7 @@ from .violations import ExpectedViolation
 from .why.decisions import StepAnalysis
 from .why.statements import HEARD, RECEIVED, Executed, StepRecord
 
-MAX_OTHER_VALUES = 4
+MAX_OTHER_VALUES = 6
 """The values that are tried in place of a field's own, to see whether it matters."""
 
 
@@ -32,12 +34,16 @@ class Field(NamedTuple):
     name: str
 
 
+def list_domains(system: System, owner: Ref[Any] | None) -> dict[str, Domain]:
+    """Return the domains of the fields of a process, or of the protocol, by name."""
+    declared = system.shape.fields if owner is None else system.shape.shapes[owner.cluster].fields
+    return {named.name: named.domain for named in declared}
+
+
 def read_fields(system: System, state: State, owner: Ref[Any] | None) -> dict[str, Any]:
-    """Return the fields of a process, or of the protocol, by name."""
-    if owner is None:
-        return {named.name: value for named, value in zip(system.shape.fields, state.shared, strict=True)}
-    declared = system.shape.shapes[owner.cluster].fields
-    return {named.name: value for named, value in zip(declared, state.processes[system.number(owner)], strict=True)}
+    """Return the values of the same fields."""
+    values = state.shared if owner is None else state.processes[system.number(owner)]
+    return dict(zip(list_domains(system, owner), values, strict=True))
 
 
 def with_value(system: System, state: State, field: Field, value: Any) -> State:
@@ -108,15 +114,24 @@ class Slice:
         return state.with_network(network.send(network.empty(), others))
 
     def _vary(self, before: State, after: State, field: Field) -> Iterator[tuple[State, State]]:
-        """Yield the states around a step with other values of a field: its earlier ones, and those of its peers."""
-        system, (owner, name) = self._system, field
-        peers = [ref for ref in system.refs if owner and ref.cluster == owner.cluster]
-        seen = (read_fields(system, state, peer)[name] for peer in (owner, *peers) for state in reversed(self._states))
-        old, new = (read_fields(system, state, owner)[name] for state in (before, after))
-        others = [value for value in dict.fromkeys(seen) if value != new]
+        """Yield the states around a step with other values of a field."""
+        system = self._system
+        old, new = (read_fields(system, state, field.owner)[field.name] for state in (before, after))
+        others = [value for value in dict.fromkeys(self._list_values(field)) if value != new]
         for value in others[:MAX_OTHER_VALUES]:
             earlier = with_value(system, before, field, value) if old == new else before
             yield earlier, with_value(system, after, field, value)
+
+    def _list_values(self, field: Field) -> Iterator[Any]:
+        """Yield a field's last values, the final ones of other fields of its type, and the first of a simple type."""
+        system, domain = self._system, list_domains(self._system, field.owner)[field.name]
+        own = dict.fromkeys(read_fields(system, state, field.owner)[field.name] for state in reversed(self._states))
+        yield from islice(own, MAX_OTHER_VALUES // 2)
+        for owner in (*system.refs, None):
+            final = read_fields(system, self._states[-1], owner)
+            yield from (final[name] for name, other in list_domains(system, owner).items() if other == domain)
+        if isinstance(domain, BoolDomain | EnumDomain | IntDomain):
+            yield from islice(domain.values(), MAX_OTHER_VALUES)
 
     def _list_changed(self, number: int, owner: Ref[Any] | None) -> set[Field]:
         old, new = (read_fields(self._system, state, owner) for state in self._states[number - 1 : number + 1])

@@ -122,8 +122,48 @@ def test_a_stall_shows_the_test_that_turns_a_message_down(host, label):
     assert shown == {"m.door": "back", "self.door": "front"}
 
 
+class Deaf(Host):
+    def on_knock(self, m: Knock, sender: Ref[Guest]) -> None:
+        pass
+
+
 def test_actions_that_fail_alike_share_one_reason():
-    assert [shown["blocks"] for shown in bindings_with("blocks", Visit)] == ["guests[0] sit(), guests[0] eat()"]
+    blocked = [shown["blocks"] for shown in bindings_with("blocks", Visit.with_process(Deaf))]
+    assert blocked == ["guests[0] sit(), guests[0] eat()"]
+
+
+def test_guards_that_fail_from_the_start_give_way_to_a_test_that_drops_a_message():
+    assert bindings_with("blocks", Visit) == []
+
+
+class Party(Visit):
+    guests: Cluster[Guest] = cluster(3)
+
+
+class Tallying(Host):
+    callers: set[Ref[Guest]] = durable(set())
+
+    def on_knock(self, m: Knock, sender: Ref[Guest]) -> None:
+        if len(self.callers) < 2:
+            self.callers.add(sender)
+        self.is_open = len(self.callers) == 3
+
+
+class Waiting(Deaf):
+    @action
+    def open(self) -> None:
+        require(len(heard(self, Knock("back"))) > 3)
+        self.is_open = True
+
+
+def test_a_stall_shows_the_test_that_drops_the_last_vote():
+    (shown,) = bindings_with("ignores", Party.with_process(Tallying))
+    assert shown["len(self.callers)"] == "2"
+
+
+def test_a_stall_has_the_attempt_with_most_votes():
+    (shown,) = bindings_with("blocks", Party.with_process(Waiting))
+    assert shown['len(heard(self, Knock("back")))'] == "3"
 
 
 def test_a_stall_names_the_argument_that_is_nearest_to_a_quorum():

@@ -11,6 +11,8 @@ from quorate.checker import check
 from quorate.checker.core import Coverage, Verdict
 from quorate.checker.core.results.proof import Answer, Obligation, ObligationResult, Proof
 from quorate.checker.core.results.recovery import RecoveryResult
+from quorate.checker.strategies.traces import shrinking
+from quorate.checker.strategies.traces.local_search import LocalSearch
 from quorate.models.semantics import System
 
 from ...budgets import AMPLE
@@ -100,6 +102,23 @@ def test_every_mode_matches_the_oracle(monkeypatch, tmp_path):
     assert counts["prove: proved"] + counts["prove: violated"] >= models / 3, counts
     assert counts["models with a bug only above the declared bounds"] >= models / 5, counts
     assert all(counts[f"{variant}: same verdict"] >= models / 2 for variant in VARIANTS), counts
+
+
+def test_shrunk_traces_match_the_oracle(tmp_path):
+    counts = run_seeds(range(1020, 1050), lambda _: ["shrink-automatic"], tmp_path)
+    assert counts["shrink-automatic: violated, requires"] >= 5, counts
+
+
+def test_untrue_requires_is_noticed(monkeypatch, tmp_path):
+    monkeypatch.setattr(LocalSearch, "lower", lambda *_: None)
+    monkeypatch.setattr(shrinking._Shrinker, "_has_passed", lambda *_: True)
+    monkeypatch.setattr(shrinking._Shrinker, "_is_required", lambda *_: True)
+    monkeypatch.setattr(shrinking, "_list_passed", lambda *_: [{}])
+    wide = COUNTER.replace("top: int = 1", "top: int = 1\n    width: int = 1").replace(
+        "spare: bool = shared(False)",
+        'spare: bool = shared(False)\n    side: Annotated[int, Range(0, "width")] = shared(0)',
+    )
+    assert kinds(wide, "shrink-automatic", tmp_path) == ["untrue requires"]
 
 
 def test_oracle_counts_states_and_finds_the_bug_above_the_bound(tmp_path):

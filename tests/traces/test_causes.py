@@ -1,0 +1,255 @@
+"""A trace shows the tests that mattered, and marks the steps from which the violated values come."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+from typing import Annotated
+
+import pytest
+
+from quorate.checker import check
+from quorate.models.language import (
+    Bag,
+    Cluster,
+    Fifo,
+    Process,
+    Protocol,
+    Range,
+    Ref,
+    action,
+    cluster,
+    durable,
+    invariant,
+    message,
+    receive,
+    require,
+)
+from quorate.models.mutants import MUTANTS
+from quorate.traces import causes
+from quorate.traces.export.text import MARK_MEANING, format_decisions, format_steps
+from quorate.traces.export.viewer_data import build_viewer_data
+
+Small = Annotated[int, Range(0, 3)]
+
+
+@message
+class Write:
+    version: Small
+    epoch: Small
+
+
+@message
+class Done:
+    pass
+
+
+@message
+class Reply:
+    accepted: bool
+
+
+class Writer(Process):
+    ticks: Annotated[int, Range(0, 6)] = durable(0)
+    version: Small = durable(0)
+    is_done: bool = durable(False)
+
+    @action
+    def tick(self) -> None:
+        require(self.ticks < 6)
+        self.ticks += 1
+
+    @action
+    def write(self) -> None:
+        require(self.ticks == 6 and self.version == 0)
+        self.version = 2
+        self.broadcast(Write(self.version, 0), to=Store)
+
+    @receive
+    def on_done(self, m: Done) -> None:
+        self.is_done = True
+
+    @receive
+    def on_reply(self, m: Reply) -> None:
+        self.is_done = True
+
+
+class Store(Process):
+    version: Small = durable(0)
+    epoch: Small = durable(1)
+    has_heard: bool = durable(False)
+
+    def is_current(self, m: Write) -> bool:
+        return m.version > self.version and m.epoch >= self.epoch
+
+    @receive
+    def on_write(self, m: Write, sender: Ref[Writer]) -> None:
+        self.send(sender, Done())
+        if not self.is_current(m):
+            return
+        self.version = m.version
+
+
+class Replication(Protocol):
+    writers: Cluster[Writer] = cluster(1)
+    stores: Cluster[Store] = cluster(1)
+    network = Bag()
+
+    @invariant
+    def is_stored(self) -> bool:
+        return all(not w.is_done or s.version == w.version for w in self.writers for s in self.stores)
+
+
+class SkipsOneField(Store):
+    def on_write(self, m: Write, sender: Ref[Writer]) -> None:
+        self.has_heard = True
+        if self.is_current(m):
+            self.version = m.version
+        self.send(sender, Done())
+
+
+class SkipsInElse(Store):
+    def on_write(self, m: Write, sender: Ref[Writer]) -> None:
+        self.send(sender, Done())
+        if m.epoch < self.epoch:
+            self.has_heard = True
+        else:
+            self.version = m.version
+
+
+class ForgetsField(Store):
+    def on_write(self, m: Write, sender: Ref[Writer]) -> None:
+        self.has_heard = True
+        self.send(sender, Done())
+
+
+class TakesLower(Store):
+    def on_write(self, m: Write, sender: Ref[Writer]) -> None:
+        self.version = min(self.version, m.epoch)
+        self.send(sender, Done())
+
+
+class Refuses(Store):
+    def on_write(self, m: Write, sender: Ref[Writer]) -> None:
+        accepted = m.epoch >= self.epoch
+        self.has_heard = True
+        self.send(sender, Reply(accepted))
+
+
+class RefusesInBranch(Store):
+    def on_write(self, m: Write, sender: Ref[Writer]) -> None:
+        self.has_heard = True
+        if m.epoch < self.epoch:
+            self.send(sender, Reply(False))
+
+
+class ChangesTested(Store):
+    def on_write(self, m: Write, sender: Ref[Writer]) -> None:
+        if m.epoch >= self.epoch:
+            self.version = m.version
+        self.epoch = m.epoch
+        self.send(sender, Done())
+
+
+def counterexample(model):
+    return check(model(), exactly=True, engine="reference").violation.trace
+
+
+def notes_of(trace, number, **options):
+    return [re.sub(r"  \(\S+:\d+\)$", "", line) for line in format_decisions(trace, number, **options)]
+
+
+STALE = "m.epoch >= self.epoch is false"
+VALUES = "  m.epoch = 0, self.epoch = 1"
+
+
+@pytest.mark.parametrize(
+    ("store", "notes"),
+    [
+        (Store, [f"changes nothing, because {STALE}", VALUES]),
+        (SkipsOneField, [f"keeps version, because {STALE}", VALUES]),
+        (SkipsInElse, ["keeps version, because m.epoch < self.epoch is true", VALUES]),
+        (ChangesTested, [f"keeps version, because {STALE}", VALUES]),
+        (ForgetsField, ["keeps version=0, although the message has 2"]),
+        (
+            TakesLower,
+            [
+                "changes nothing by self.version = min(self.version, m.epoch)",
+                "keeps version=0, although the message has 2",
+            ],
+        ),
+        (Refuses, [f"answers accepted=False, because {STALE}", VALUES, "keeps version=0, although the message has 2"]),
+        (
+            RefusesInBranch,
+            [
+                "answers accepted=False, because m.epoch < self.epoch is true",
+                VALUES,
+                "keeps version=0, although the message has 2",
+            ],
+        ),
+    ],
+)
+def test_a_step_shows_the_test_behind_what_it_did_not_do(store, notes):
+    trace = counterexample(Replication if store is Store else Replication.with_process(store))
+    assert notes_of(trace, 8) == notes
+    assert not any(notes_of(trace, number) for number in range(1, 8))
+
+
+def test_the_steps_that_only_enable_others_have_no_mark():
+    lines = format_steps(counterexample(Replication.with_process(SkipsOneField))).splitlines()
+    assert [line[:4] for line in lines if line.startswith("*")] == ["*  7", "*  8", "*  9", "*   "]
+    assert lines[-1].endswith(MARK_MEANING)
+    assert "   6  writers[0] tick()" in lines
+
+
+def test_the_other_tests_come_on_request():
+    trace = counterexample(Replication)
+    guard = "tests (self.ticks == 6 and self.version == 0) is true"
+    assert notes_of(trace, 7, all_tests=True) == [guard, "  self.ticks = 6, self.version = 0"]
+    assert notes_of(trace, 8, all_tests=True)[::2] == [
+        "changes nothing, because self.is_current(m) is false",
+        f"  where {STALE}",
+    ]
+    assert guard in trace.export("tests")
+    assert guard not in trace.export("text")
+    assert any(guard in note for note in build_viewer_data(trace)["steps"][7]["notes"])
+
+
+def test_the_diagram_has_the_marks_and_the_test():
+    picture = counterexample(Replication).export("svg")
+    assert re.findall(r'class="step cause[^"]*" data-step="(\d+)"', picture) == ["7", "8", "9"]
+    assert "changes nothing, because" in picture
+
+
+class Asserting(Writer):
+    def on_done(self, m: Done) -> None:
+        assert self.version < 2
+
+
+def test_a_failed_assertion_depends_on_what_it_reads():
+    assert counterexample(Replication.with_process(Asserting)).causes.marked == {7, 8, 9}
+
+
+class Queued(Replication):
+    network = Fifo()
+
+
+def test_the_network_makes_no_difference():
+    assert counterexample(Queued).causes.marked == counterexample(Replication).causes.marked
+
+
+def test_a_crash_that_loses_a_vote_is_marked():
+    mutant = MUTANTS["raft-forgets-vote"]
+    trace = check(
+        mutant.protocol(servers=3, crashes=1, messages=4), properties=["single_leader_per_epoch"]
+    ).violation.trace
+    [crash] = [number for number, moment in enumerate(trace.moments) if moment.step.is_crash]
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(causes, "MIN_MARKED_STEPS", 0)
+        assert crash in causes.analyse_steps(trace).marked
+
+
+def test_a_failure_of_the_analysis_leaves_the_trace_readable(monkeypatch):
+    trace = replace(counterexample(Replication))
+    monkeypatch.setattr(causes, "Slice", lambda *_, **__: 1 / 0)
+    assert "   9  writers[0] receives Done() from stores[0]" in format_steps(trace).splitlines()
