@@ -68,12 +68,14 @@ def analyse_steps(trace: TraceData) -> Causes:
     if not (is_safety and trace.length):
         return Causes(frozenset(), dict(decisions), analyses)
     wide = Slice(trace, analyses, is_wide=True)
-    for number, decision in (*_list_omissions(trace, analyses, wide), *_explain_violating_write(analyses, wide)):
+    omissions = _list_omissions(trace, analyses, wide)
+    for number, decision in (*omissions, *_explain_violating_write(analyses, wide)):
         if not decision.reasons or all(decision.reasons != other.reasons for other in decisions[number]):
             decisions[number].append(decision)
     # A fault assigns constants, so a later test is all that shows its effect.
     faults = {number for number in wide.steps if trace.moments[number].step.is_crash}
-    marked = Slice(trace, analyses, is_wide=False).steps | faults | decisions.keys()
+    marked = Slice(trace, analyses, is_wide=False).steps | faults
+    marked |= wide.steps.intersection(decisions) | {number for number, _ in omissions}
     if trace.length < MIN_MARKED_STEPS or len(marked) == trace.length:
         marked.clear()
     return Causes(frozenset(marked), dict(decisions), analyses)

@@ -192,9 +192,9 @@ class Slice:
         process = self._trace.moments[number].step.process
         for statement in statements:
             inputs = statement.inputs
-            if follows_tests and self._is_wide:
+            if follows_tests and (self._is_wide or not inputs):  # a constant comes from the tests that select it
                 inputs |= statement.tested_inputs
-            elif follows_tests:  # the votes for a value are where it comes from
+            elif follows_tests:  # and a value from the votes for it
                 inputs |= statement.tested_inputs & {HEARD}
             self._fields.update(Field(process, name) for name in inputs - {RECEIVED, HEARD})
             for flight in self._flights:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import os
 import sys
 import warnings
 from collections.abc import Callable, Iterator
@@ -23,6 +24,8 @@ Inputs = frozenset[str]
 """The inputs of a step: the names of fields, with their values before it, and the two constants below."""
 
 RECEIVED, HEARD = "<received>", "<heard>"
+
+_STANDARD_LIBRARY = os.path.dirname(ast.__file__)
 
 MAX_STATEMENTS = 2_000
 """The statements after which a step is ended, since each of them costs a copy of the fields."""
@@ -116,12 +119,12 @@ class _Finished(BaseException):
 def record_step(bound: BoundStep, visit: Visit | None = None) -> StepRecord:
     """Run a step as far as it gets. `visit` is called before each statement."""
     tracer, outer = _Tracer(bound, visit), sys.gettrace()
-    sys.settrace(tracer.enter)
-    try:
-        with suppress(Exception, _Finished):  # an explanation is optional, and the search reports a failing step
+    with suppress(Exception, _Finished):  # an explanation is optional, and the search reports a failing step
+        sys.settrace(tracer.enter)
+        try:
             bound()
-    finally:
-        sys.settrace(outer)
+        finally:
+            sys.settrace(outer)
     return tracer.record
 
 
@@ -130,7 +133,7 @@ def inspect_before(bound: BoundStep, statement: Executed, look: Callable[[FrameT
     seen = []
 
     def visit(current: Executed, frame: FrameType) -> None:
-        if current.number == statement.number:
+        if (current.number, current.node) == (statement.number, statement.node):
             seen.append(look(frame))
             raise _Finished
 
@@ -146,7 +149,7 @@ def take_other_branch(bound: BoundStep, record: StepRecord, test: Executed) -> S
     is_taken = bool(later) and _encloses(node.body, later[0].node)
 
     def visit(current: Executed, frame: FrameType) -> None:
-        if current.number != test.number:
+        if (current.number, current.node) != (test.number, node):
             return
         branch = node.orelse if is_taken else node.body
         lines = [line for line in _index_statements(frame.f_code) if line > (node.end_lineno or 0)]
@@ -180,10 +183,7 @@ class _Tracer:
 
     def enter(self, frame: FrameType, event: str, _: object) -> Any:
         """Handle the start of a function, and return the tracer for its lines if it is model code."""
-        is_library = str(frame.f_globals.get("__name__", "")).startswith(LIBRARY_PACKAGES)
-        if is_library or is_generated_file(frame.f_code.co_filename):
-            return None
-        if not (statements := _index_statements(frame.f_code)):
+        if not (_is_model_code(frame) and (statements := _index_statements(frame.f_code))):
             return None
         self._note_effects()
         caller = self._calls[-1].current if self._calls else None
@@ -267,6 +267,12 @@ class _Tracer:
         if returned is not None:
             for statement in self.record.executed[call.first :]:
                 statement.decides_value = True
+
+
+def _is_model_code(frame: FrameType) -> bool:
+    module, file = str(frame.f_globals.get("__name__", "")), frame.f_code.co_filename
+    is_standard = file.startswith(_STANDARD_LIBRARY) and module.partition(".")[0] in sys.stdlib_module_names
+    return not (is_standard or module.startswith((*LIBRARY_PACKAGES, __name__)) or is_generated_file(file))
 
 
 @lru_cache(maxsize=256)
