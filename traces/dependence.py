@@ -192,10 +192,10 @@ class Slice:
         process = self._trace.moments[number].step.process
         for statement in statements:
             inputs = statement.inputs
-            if follows_tests and (self._is_wide or not inputs):  # a constant comes from the tests that select it
+            if follows_tests:  # a value also comes from the message or the votes that bring it about
+                inputs |= {RECEIVED, HEARD}
+            if follows_tests and self._is_wide:
                 inputs |= statement.tested_inputs
-            elif follows_tests:  # and a value from the votes for it
-                inputs |= statement.tested_inputs & {HEARD}
             self._fields.update(Field(process, name) for name in inputs - {RECEIVED, HEARD})
             for flight in self._flights:
                 if (RECEIVED in inputs and number in flight.received) or (HEARD in inputs and number in flight.heard):
