@@ -12,6 +12,7 @@ from quorate.checker import check
 from quorate.models.language import (
     Bag,
     Cluster,
+    Crash,
     Fifo,
     Process,
     Protocol,
@@ -24,8 +25,8 @@ from quorate.models.language import (
     message,
     receive,
     require,
+    volatile,
 )
-from quorate.models.mutants import MUTANTS
 from quorate.traces import causes
 from quorate.traces.export.text import MARK_MEANING, format_decisions, format_steps
 from quorate.traces.export.viewer_data import build_viewer_data
@@ -197,7 +198,7 @@ def test_a_step_shows_the_test_behind_what_it_did_not_do(store, notes):
 
 def test_the_steps_that_only_enable_others_have_no_mark():
     lines = format_steps(counterexample(Replication.with_process(SkipsOneField))).splitlines()
-    assert [line[:4] for line in lines if line.startswith("*")] == ["*  7", "*  8", "*  9", "*   "]
+    assert [line[:4] for line in lines if line.startswith("*")] == ["*  7", "*  8", "*  9", "* ma"]
     assert lines[-1].endswith(MARK_MEANING)
     assert "   6  writers[0] tick()" in lines
 
@@ -238,15 +239,32 @@ def test_the_network_makes_no_difference():
     assert counterexample(Queued).causes.marked == counterexample(Replication).causes.marked
 
 
-def test_a_crash_that_loses_a_vote_is_marked():
-    mutant = MUTANTS["raft-forgets-vote"]
-    trace = check(
-        mutant.protocol(servers=3, crashes=1, messages=4), properties=["single_leader_per_epoch"]
-    ).violation.trace
-    [crash] = [number for number, moment in enumerate(trace.moments) if moment.step.is_crash]
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(causes, "MIN_MARKED_STEPS", 0)
-        assert crash in causes.analyse_steps(trace).marked
+class Lockable(Store):
+    is_locked: bool = volatile(False)
+    was_locked: bool = durable(False)
+
+    @action
+    def lock(self) -> None:
+        require(self.version == 0)
+        self.is_locked = self.was_locked = True
+
+    def on_write(self, m: Write, sender: Ref[Writer]) -> None:
+        if not self.is_locked:
+            self.version = m.version
+
+
+class Locking(Replication):
+    stores: Cluster[Lockable] = cluster(1)
+    faults = (Crash(times=1, of=Lockable),)
+
+    @invariant
+    def lock_holds(self) -> bool:
+        return not any(store.was_locked and store.version for store in self.stores)
+
+
+def test_a_crash_that_only_changes_the_outcome_of_a_test_is_marked():
+    trace = counterexample(Locking)
+    assert {trace.moments[number].step.name for number in trace.causes.marked} == {"write", "lock", "crash", "on_write"}
 
 
 def test_a_failure_of_the_analysis_leaves_the_trace_readable(monkeypatch):

@@ -20,7 +20,7 @@ from .assumed_state import list_assumed_entries, list_initialised_entries
 
 LOOP_STARTS = "the loop starts here"
 
-MARK, MARK_MEANING = "*", "the violated values come from these steps"
+MARK, MARK_MEANING = "*", "marks the steps from which the violated values come"
 
 
 def export_text(trace: TraceData, *, all_tests: bool = False) -> str:
@@ -48,7 +48,7 @@ def format_steps(trace: TraceData, *, all_tests: bool = False) -> str:
         notes += format_decisions(trace, number, all_tests=all_tests)
         lines += [f"{label}  {format_headline(trace, number)}", *(f"        {note}" for note in notes)]
     if marked:
-        lines.append(f"{MARK}     {MARK_MEANING}")
+        lines.append(f"{MARK} {MARK_MEANING}")
     return "\n".join([*lines, *_format_forgeries(trace)])
 
 
