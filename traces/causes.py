@@ -92,11 +92,8 @@ def _explain_refusal(trace: TraceData, number: int, analysis: StepAnalysis) -> D
     is_accepted = bool(analysis.list_answers(envelope.source))
     if moment.state.processes != before.processes or is_accepted:
         return None
-    if reasons := analysis.explain_inaction():
-        return Decision("changes nothing", reasons)
-    if statement := analysis.describe_idle_assignment():
-        return Decision(f"changes nothing by {statement}")
-    return None
+    reasons = analysis.explain_inaction() or analysis.quote_idle_assignment()
+    return Decision("changes nothing", reasons) if reasons else None
 
 
 def _explain_violating_write(analyses: Mapping[int, StepAnalysis], wide: Slice) -> Iterator[tuple[int, Decision]]:
@@ -112,28 +109,35 @@ def _explain_violating_write(analyses: Mapping[int, StepAnalysis], wide: Slice) 
 def _list_omissions(trace: TraceData, analyses: Mapping[int, StepAnalysis], wide: Slice) -> list[tuple[int, Decision]]:
     """Return the latest steps that keep a field as it is, although another value would make the same steps harmless."""
     system, plan = trace.system, plan_steps(trace)
-    replayer = PartialReplayer(system, trace)
+    replayer, states = PartialReplayer(system, trace), [moment.state for moment in trace.moments if moment.state]
 
     def is_harmless(number: int, field: Field, value: Any) -> bool:
+        """Return whether all steps after one remain possible, and violate nothing, if it leaves a field at a value."""
         *earlier, moment = trace.moments[: number + 1]
-        assert moment.state is not None
-        moments = [*earlier, replace(moment, state=with_value(system, moment.state, field, value))]
+        moments = [*earlier, replace(moment, state=with_value(system, states[number], field, value))]
         if number == trace.length:
             return not replayer.is_violation(earlier[-1].state, moments[-1])
         return not replayer.extend(moments, plan[number + 1 :]) and len(moments) == len(plan)
 
     omissions: dict[Field, tuple[int, Decision]] = {}
     for number in sorted(analyses.keys() & wide.needed.keys(), reverse=True):
-        for field, value, explain in _list_other_values(trace, number, analyses[number], wide.needed[number]):
-            if field not in omissions and len(omissions) < MAX_OMISSIONS and is_harmless(number, field, value):
-                omissions[field] = number, explain()
+        analysis, needed = analyses[number], wide.needed[number] | wide.needed.get(number - 1, frozenset())
+        for field, value, test in _list_other_values(trace, number, analysis, needed):
+            if field in omissions or len(omissions) == MAX_OMISSIONS:
+                continue
+            # The rest of the step may send the value that a skipped branch would have assigned.
+            if test and (is_harmless(number, field, value) or is_harmless(number - 1, field, value)):
+                omissions[field] = number, Decision(f"keeps {field.name}", analysis.explain(test))
+            elif not test and is_harmless(number, field, value):
+                kept = f"{field.name}={show(read_fields(system, states[number], field.owner)[field.name])}"
+                omissions[field] = number, Decision(f"keeps {kept}, although the message has {show(value)}")
     return list(omissions.values())
 
 
 def _list_other_values(
     trace: TraceData, number: int, analysis: StepAnalysis, needed: frozenset[Field]
-) -> Iterator[tuple[Field, Any, partial[Decision]]]:
-    """Yield the values that a delivery might have given to fields: in another branch, or from its message."""
+) -> Iterator[tuple[Field, Any, Executed | None]]:
+    """Yield the values that a delivery might have given to fields: by another branch of a test, or from its message."""
     step, system = trace.moments[number].step, trace.system
     before, after = trace.moments[number - 1].state, trace.moments[number].state
     assert before is not None
@@ -150,12 +154,7 @@ def _list_other_values(
     for test in reversed(analysis.list_branches()):
         for name, value in analysis.list_skipped_writes(test).items():
             if is_other(name, value):
-                yield Field(step.process, name), value, partial(_explain_omission, analysis, name, test)
+                yield Field(step.process, name), value, test
     for member in fields(step.envelope.message):
         if is_other(member.name, value := getattr(step.envelope.message, member.name)):
-            outcome = f"keeps {member.name}={show(new[member.name])}, although the message has {show(value)}"
-            yield Field(step.process, member.name), value, partial(Decision, outcome)
-
-
-def _explain_omission(analysis: StepAnalysis, name: str, test: Executed) -> Decision:
-    return Decision(f"keeps {name}", analysis.explain(test))
+            yield Field(step.process, member.name), value, None

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
 
 from ..models.language.phases import Phase
 from ..models.language.protocol import source_class, substituted_processes
@@ -26,7 +26,6 @@ from .times import NO_TIMES, find_times
 from .watching import WatchList
 
 if TYPE_CHECKING:
-    from .causes import Causes
     from .why.orders import Conflict
 
 
@@ -149,13 +148,6 @@ class TraceData:
         return find_conflict(self.system.new_view().load(last), checked[0]) if checked else None
 
     @cached_property
-    def causes(self) -> Causes:
-        """The steps on which the violated values depend, and the tests that mattered."""
-        from .causes import find_causes  # it replays traces, and so imports this module
-
-        return find_causes(self)
-
-    @cached_property
     def abstract_steps(self) -> Mapping[int, list[str]]:
         """The actions and changes of the refined specifications, as lines for each step that has any."""
         return describe_abstract_steps(self.system, self.moments)
@@ -165,6 +157,9 @@ class TraceData:
         """The formatted `watched` values after each step. Raises: `ModelError` for an invalid expression."""
         watch = WatchList(self.system, self.watched)
         return [watch.evaluate(moment.state) for moment in self.moments]
+
+
+AnyTrace = TypeVar("AnyTrace", bound=TraceData)
 
 
 def encode_moment(

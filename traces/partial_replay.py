@@ -14,10 +14,9 @@ from ..models.language import Ref
 from ..models.semantics import Envelope, Kind, Outcome, PropertyFailed, State, Step, StepFailed, System
 from ..models.semantics.domains import Renaming
 from ..models.semantics.recovery import Undecided
-from .data import TraceData
+from .data import AnyTrace, TraceData
 from .moments import Moment
 from .steps import MESSAGE_KINDS, get_step_parameters, list_step_methods, make_message_step
-from .trace import Trace
 from .verify import retake
 from .violations import ExpectedViolation
 
@@ -104,18 +103,18 @@ class PartialReplayer:
         self._closest: dict[Step, list[Step]] = {}
         self.work = 0
 
-    def follow(self, trace: Trace, without: Container[int] = ()) -> Trace | None:
+    def follow(self, trace: AnyTrace, without: Container[int] = ()) -> AnyTrace | None:
         """Replay a trace except for the step numbers in `without`. Return None if the violation disappears.
 
         Steps that are disabled or break a state constraint are skipped.
         """
         return self.run(trace, [planned for planned in plan_steps(trace) if planned.position not in without])
 
-    def take(self, trace: Trace, steps: Iterable[Step]) -> Trace | None:
+    def take(self, trace: AnyTrace, steps: Iterable[Step]) -> AnyTrace | None:
         """Take exactly these `steps`, or skip them, in the same way as `follow`."""
         return self.run(trace, [PlannedStep(number, step) for number, step in enumerate(steps)])
 
-    def run(self, trace: Trace, plan: Sequence[PlannedStep], *, is_loose: bool = False) -> Trace | None:
+    def run(self, trace: AnyTrace, plan: Sequence[PlannedStep], *, is_loose: bool = False) -> AnyTrace | None:
         """Take the steps of a plan. If it `is_loose`, a message whose step is gone gives way to a similar one."""
         moments: list[Moment] = []
         if not self.extend(moments, plan, is_loose=is_loose):

@@ -6,11 +6,11 @@ from collections.abc import Callable
 
 from ..models.semantics import Cut, Kind, Outcome, Property, PropertyFailed, State, StepFailed, System, Tried
 from ..models.semantics.steps import Step
+from .data import TraceData
 from .lasso import Lasso
 from .moments import Moment
 from .show import show
 from .states import sort_envelopes
-from .trace import Trace
 from .violations import ExpectedViolation, InductionHypothesis
 from .well_formed import find_state_defect
 
@@ -27,7 +27,7 @@ class DoesNotReplay(Exception):
         self.difference = difference
 
 
-def verify(trace: Trace) -> None:
+def verify(trace: TraceData) -> None:
     """Re-execute a trace, independently of how it was found.
 
     An assumed first state must be well formed, and every state but the last must satisfy the assumed properties.
@@ -52,7 +52,7 @@ def verify(trace: Trace) -> None:
         raise DoesNotReplay(trace.length, f"the end of the trace does not show the {trace.kind} {trace.violated}")
 
 
-def _verify_lasso(trace: Trace) -> None:
+def _verify_lasso(trace: TraceData) -> None:
     try:
         defect = "the lasso has no loop" if trace.loop is None else Lasso(trace).find_defect()
     except PropertyFailed as failed:
@@ -61,7 +61,7 @@ def _verify_lasso(trace: Trace) -> None:
         raise DoesNotReplay(trace.length, defect)
 
 
-def _verify_assumption(trace: Trace) -> None:
+def _verify_assumption(trace: TraceData) -> None:
     """Check the assumed properties in every state but the last, or in the only state."""
     if trace.assumes and not trace.from_anywhere:
         raise DoesNotReplay(0, "a trace from an initial state cannot have assumed properties")
@@ -94,7 +94,7 @@ def _verify_first(system: System, moment: Moment, state: State) -> None:
         raise DoesNotReplay(0, f"{moment.step.name} sends {show(moment.sent)}, not []")
 
 
-def _ends_in_violation(trace: Trace, expected: ExpectedViolation) -> bool:
+def _ends_in_violation(trace: TraceData, expected: ExpectedViolation) -> bool:
     before, last = (trace.moments[-2].state if trace.length else None), trace.moments[-1]
     try:
         return last.state is not None and expected.occurs(before, last.step, last.state)
@@ -117,7 +117,7 @@ def _verify_moment(system: System, number: int, before: State | None, moment: Mo
         raise DoesNotReplay(number, f"{moment.step.name} sends {show(tried.sent)}, not {show(moment.sent)}")
 
 
-def _verify_failure(trace: Trace, number: int, before: State | None, expected: ExpectedViolation) -> None:
+def _verify_failure(trace: TraceData, number: int, before: State | None, expected: ExpectedViolation) -> None:
     if number != trace.length:
         raise DoesNotReplay(number, "the trace continues after a failed step")
     try:

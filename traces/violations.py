@@ -12,10 +12,10 @@ from ..models.semantics.evaluator import violated_properties
 from ..models.semantics.properties import properties
 from ..models.semantics.recovery import UNRESTRICTED, RecoveryScope
 from ..models.semantics.temporal import TemporalSpecification
+from .data import AnyTrace, TraceData
 from .lasso import Lasso
 from .moments import Kind, Reason
 from .recovery import explain_stuck, recovery_checker
-from .trace import Trace
 from .why import explain, explain_failure
 from .why.refinement import explain_refinement, make_reason
 
@@ -108,12 +108,12 @@ def _is_deadlock(system: System, state: State) -> bool:
         return False
 
 
-def explained(trace: Trace) -> Trace:
+def explained(trace: AnyTrace) -> AnyTrace:
     """Return a copy of the trace with the reasons for its violation in `why`."""
     return replace(trace, why=_find_reasons(trace))
 
 
-def _find_reasons(trace: Trace) -> tuple[Reason, ...]:
+def _find_reasons(trace: TraceData) -> tuple[Reason, ...]:
     if trace.kind == "temporal":
         return Lasso(trace).explain()
     system = trace.system
@@ -131,7 +131,7 @@ def _find_reasons(trace: Trace) -> tuple[Reason, ...]:
     return ()
 
 
-def _explain_specified(trace: Trace) -> tuple[Reason, ...] | None:
+def _explain_specified(trace: TraceData) -> tuple[Reason, ...] | None:
     """Explain a violation of a specification in its own terms. Return None for any other property."""
     conflict = trace.conflict
     if conflict and conflict.sentence:

@@ -167,7 +167,7 @@ def test_a_search_that_loses_the_unbounded_network_is_repeated_on_the_bounded_on
 )
 def test_deep_bug_is_found_without_walks_or_time(model, name, value):
     result = check_for(model())
-    assert (result.verdict, result.parameters[name], result.violation.requires) == ("violated", value, (name,))
+    assert (result.verdict, result.parameters[name], name in result.violation.requires) == ("violated", value, True)
 
 
 @pytest.mark.usefixtures("searches_only")

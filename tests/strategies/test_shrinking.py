@@ -9,7 +9,7 @@ import pytest
 from quorate.checker import Limits, Violation, shrink, simulate
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir.roles import ParameterRole, classify_parameters
-from quorate.checker.strategies.traces import shortest_trace
+from quorate.checker.strategies.traces import local_search, shortest_trace
 from quorate.models.language import Protocol, Range, action, constraint, invariant, require, shared
 from quorate.models.mutants import MUTANTS
 from quorate.models.paxos.flexible_paxos import FlexiblePaxos
@@ -113,16 +113,24 @@ def test_parameters_stay_at_or_above_lowest() -> None:
 def test_search_finds_a_shortcut_outside_the_original_trace(
     monkeypatch: pytest.MonkeyPatch, reference_states: int
 ) -> None:
+    monkeypatch.setattr(local_search, "MAX_PATIENCE", -1)  # a random edit would find it too
     monkeypatch.setattr(shortest_trace, "MAX_REFERENCE_STATES", reference_states)
     shrunk = shrink(build_trace(Lift(height=5, width=4), *WALK))
     assert (sorted(steps(shrunk)), shrunk.shortest) == (["climb", "lift"], True)
 
 
 def test_trace_is_not_marked_shortest_at_the_state_limit(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(local_search, "MAX_PATIENCE", -1)  # a random edit would find the shortcut
     monkeypatch.setattr(shortest_trace, "MAX_REFERENCE_STATES", 1)
     monkeypatch.setattr(shortest_trace, "MAX_NATIVE_STATES", 1)
     shrunk = shrink(build_trace(Lift(height=5, width=4), *WALK))
     assert (steps(shrunk), shrunk.shortest) == (["climb"] * 3, False)
+
+
+def test_random_edits_find_the_shortcut_without_a_search(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(shortest_trace, "MAX_REFERENCE_STATES", 1)
+    monkeypatch.setattr(shortest_trace, "MAX_NATIVE_STATES", 1)
+    assert sorted(steps(shrink(build_trace(Lift(height=5, width=4), *WALK)))) == ["climb", "lift"]
 
 
 def test_respects_state_constraints() -> None:

@@ -157,7 +157,9 @@ def counterexample(model):
 
 
 def notes_of(trace, number, **options):
-    return [re.sub(r"  \(\S+:\d+\)$", "", line) for line in format_decisions(trace, number, **options)]
+    return [
+        re.sub(r"  \(\S+:\d+\)$", "", line) for line in format_decisions(causes.analyse_steps(trace), number, **options)
+    ]
 
 
 STALE = "m.epoch >= self.epoch is false"
@@ -228,7 +230,7 @@ class Asserting(Writer):
 
 
 def test_a_failed_assertion_depends_on_what_it_reads():
-    assert counterexample(Replication.with_process(Asserting)).causes.marked == {7, 8, 9}
+    assert causes.analyse_steps(counterexample(Replication.with_process(Asserting))).marked == {7, 8, 9}
 
 
 class Queued(Replication):
@@ -236,7 +238,9 @@ class Queued(Replication):
 
 
 def test_the_network_makes_no_difference():
-    assert counterexample(Queued).causes.marked == counterexample(Replication).causes.marked
+    assert (
+        causes.analyse_steps(counterexample(Queued)).marked == causes.analyse_steps(counterexample(Replication)).marked
+    )
 
 
 class Lockable(Store):
@@ -264,7 +268,12 @@ class Locking(Replication):
 
 def test_a_crash_that_only_changes_the_outcome_of_a_test_is_marked():
     trace = counterexample(Locking)
-    assert {trace.moments[number].step.name for number in trace.causes.marked} == {"write", "lock", "crash", "on_write"}
+    assert {trace.moments[number].step.name for number in causes.analyse_steps(trace).marked} == {
+        "write",
+        "lock",
+        "crash",
+        "on_write",
+    }
 
 
 def test_a_failure_of_the_analysis_leaves_the_trace_readable(monkeypatch):

@@ -6,6 +6,7 @@ import itertools
 from collections.abc import Iterator
 from typing import Any
 
+from ..causes import Causes, find_causes
 from ..changes import FieldChange, list_changed_parts
 from ..data import TraceData
 from ..formatting import format_encoded_message, format_encoded_step, format_envelope, format_sender
@@ -39,28 +40,28 @@ def export_tests(trace: TraceData) -> str:
 
 def format_steps(trace: TraceData, *, all_tests: bool = False) -> str:
     """Render the numbered steps with their changes, messages and tests, then the forged messages that they use."""
-    lines, marked = [*format_first_state(trace)], trace.causes.marked
+    lines, causes = [*format_first_state(trace)], find_causes(trace)
     for step, notes in annotate_steps(trace):
         number = step["number"]
         if number - 1 == trace.loop:
             lines.append(f"      {LOOP_STARTS}")
-        label = f"{MARK}{number:>3}" if number in marked else f"{number:>4}"
-        notes += format_decisions(trace, number, all_tests=all_tests)
+        label = f"{MARK}{number:>3}" if number in causes.marked else f"{number:>4}"
+        notes += format_decisions(causes, number, all_tests=all_tests)
         lines += [f"{label}  {format_headline(trace, number)}", *(f"        {note}" for note in notes)]
-    if marked:
+    if causes.marked:
         lines.append(f"{MARK} {MARK_MEANING}")
     return "\n".join([*lines, *_format_forgeries(trace)])
 
 
-def format_decisions(trace: TraceData, number: int, *, all_tests: bool = False) -> list[str]:
+def format_decisions(causes: Causes, number: int, *, all_tests: bool = False, has_lines: bool = True) -> list[str]:
     """Return the lines for the tests that mattered in a step, each with its innermost part and the values there."""
     lines = []
-    for outcome, reasons in trace.causes.list_tests(number) if all_tests else trace.causes.decisions.get(number, ()):
-        if not reasons:
-            lines.append(outcome)
-        for position, reason in enumerate(reasons if all_tests else reasons[-1:]):
-            lead = "  where" if position else f"{outcome}, because" if outcome else "tests"
-            lines.append(f"{lead} {reason.summary}{_format_location(reason)}")
+    for decision in causes.list_tests(number) if all_tests else causes.decisions.get(number, ()):
+        if not decision.reasons:
+            lines.append(decision.outcome)
+        for position, reason in enumerate(decision.reasons if all_tests else decision.reasons[-1:]):
+            lead = "  where" if position else decision.lead
+            lines.append(f"{lead} {reason.summary}{_format_location(reason) if has_lines else ''}")
             if reason.bindings:
                 values = ", ".join(f"{name} = {value}" for name, value in reason.bindings)
                 lines.append(f"    {values}" if position else f"  {values}")

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from ...models.semantics.timers.timing import declared_only
+from ..causes import find_causes
 from ..data import TraceData
 from ..formatting import format_encoded, format_envelope, list_fault_entries
 from ..graph import build_causality_graph
@@ -24,8 +25,9 @@ def build_viewer_data(trace: TraceData) -> dict[str, Any]:
     """
     graph, messages = build_causality_graph(trace), dict[str, int]()
     notes = {step["number"]: notes for step, notes in annotate_steps(trace)}
+    found = find_causes(trace)
     for number, lines in notes.items():
-        lines += format_decisions(trace, number, all_tests=True)
+        lines += format_decisions(found, number, all_tests=True)
     steps, known = [], Fields()
     for number, step in enumerate(trace.steps):
         fields = (
@@ -40,7 +42,7 @@ def build_viewer_data(trace: TraceData) -> dict[str, Any]:
     violated = list(format_violation_lines(trace))
     if expected := property_summaries(trace.system).get(trace.violated):
         violated.insert(1, f"  expected: {expected}")
-    if trace.causes.marked:
+    if found.marked:
         violated.append(f"  {MARK} {MARK_MEANING}")
     return {
         "model": f"{trace.name}  {format_bounds(trace.system.protocol.parameters)}".rstrip(),

@@ -22,6 +22,13 @@ class Decision(NamedTuple):
     outcome: str
     reasons: tuple[Reason, ...] = ()
 
+    @property
+    def lead(self) -> str:
+        """The words before the first reason. One that is no condition is a statement without effect."""
+        if not self.outcome:
+            return "tests"
+        return f"{self.outcome} by" if self.reasons[0].value is None else f"{self.outcome}, because"
+
 
 class StepAnalysis:
     """The questions about one action or delivery. Each answer runs it again, on the copy that `bind` returns."""
@@ -61,19 +68,18 @@ class StepAnalysis:
                 return ()
         return self.explain(branches[-1])
 
-    def describe_idle_assignment(self) -> str:
+    def quote_idle_assignment(self) -> tuple[Reason, ...]:
         """Quote the last statement that assigns a field, or calls its method, without changing it."""
         idle = [statement for name, statement in self.record.assignments.items() if name not in self.record.writes]
         if not idle:
-            return ""
+            return ()
         statement = max(idle, key=lambda statement: statement.number)
 
-        def quote(frame: FrameType) -> str:
+        def quote(frame: FrameType) -> list[Reason]:
             scope = make_frame_scope(frame)
-            file, line = locate_node(scope, statement.node)
-            return f"{scope.source.segment(statement.node)}  ({file}:{line})"
+            return [Reason(scope.source.segment(statement.node), *locate_node(scope, statement.node))]
 
-        return str(inspect_before(self._bind(), statement, quote) or "")
+        return tuple(inspect_before(self._bind(), statement, quote) or ())
 
     def list_branches(self) -> list[Executed]:
         """Return the tests of the step's `if` statements."""
@@ -96,6 +102,8 @@ class StepAnalysis:
             return None
         message, name, statement = refusals[0]
         reason = inspect_before(self._bind(), statement, lambda frame: explain_field(frame, message, name))
+        if reason is not None and reason.expression.endswith(f".{name}"):  # it only passes on data
+            return None
         if reason is not None and not reason.expression.isidentifier():  # which a constant or a parameter would be
             return Decision(f"answers {name}=False", (reason,))
         reasons = self.explain_arrival(statement)

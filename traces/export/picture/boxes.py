@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from ....models.semantics import Envelope
 from ...canvas import LINE_HEIGHT, wrap_lines
+from ...causes import Causes
 from ...data import TraceData
 from ...formatting import format_encoded_message, format_interruption, format_whole_step
 from ...graph import ENVIRONMENT
@@ -47,19 +48,21 @@ class StepBox:
         return (len(self.title) + len(self.notes)) * LINE_HEIGHT + 9
 
 
-def build_boxes(trace: TraceData, columns: Columns, briefly: bool) -> Iterator[StepBox]:
+def build_boxes(trace: TraceData, causes: Causes, columns: Columns, briefly: bool) -> Iterator[StepBox]:
     """Yield a box for each step after the first state. With `briefly`, each has a single line."""
     for step, notes in annotate_steps(trace):
         owner = step["process"] or ENVIRONMENT
         characters = columns.characters(owner)
         heading = trace.format_time(step["number"]) + format_whole_step(step).removeprefix(f"{owner} ")
-        label = f"{MARK if step['number'] in trace.causes.marked else ''}{step['number']}"
+        label = f"{MARK if step['number'] in causes.marked else ''}{step['number']}"
         title = tuple(wrap_lines(f"{label}  {heading}", characters, 1 if briefly else _MAX_LINES_PER_ITEM))
         if "crash" in step:
             title += _wrap([f"and {format_interruption(step['crash'])}"], characters, _MAX_LINES_PER_ITEM)
         first = len(format_circumstances(step))  # These explain the step, so they are never left out.
         below = _wrap(notes[:first], characters, _MAX_LINES_PER_CIRCUMSTANCE) + _wrap_notes(notes[first:], characters)
-        below += _wrap(format_decisions(trace, step["number"]), characters, _MAX_LINES_PER_CIRCUMSTANCE)
+        below += _wrap(
+            format_decisions(causes, step["number"], has_lines=False), characters, _MAX_LINES_PER_CIRCUMSTANCE
+        )
         yield StepBox(Row(step["number"]), owner, title, () if briefly else below, is_fault(step))
 
 
