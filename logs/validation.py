@@ -14,6 +14,7 @@ from types import FrameType
 from typing import Any
 
 from ..models.language import ModelError, Protocol, Ref
+from ..models.language.diagnostics import Code, Diagnostic
 from ..traces import Trace
 from .coverage import Coverage, measure_coverage
 from .events import Observation
@@ -61,7 +62,7 @@ class Followed:
     reason: str = ""
     instead: str = ""
     coverage: Coverage | None = None
-    warnings: tuple[str, ...] = ()
+    warnings: tuple[Diagnostic, ...] = ()
     model: str = ""
     interrupted: bool = False
 
@@ -110,12 +111,14 @@ def follow(
             return replace(result, interrupted=isinstance(end, KeyboardInterrupt))
 
 
-def _budget_warnings(coverage: Coverage) -> Iterable[str]:
+def _budget_warnings(coverage: Coverage) -> Iterable[Diagnostic]:
     advice = "use --every-state to evaluate them everywhere"
     if sampled := [name for name in coverage.skipped if name not in coverage.abandoned]:
-        yield f"expensive properties were evaluated only in some states: {', '.join(sampled)}; {advice}"
+        text = f"expensive properties were evaluated only in some states: {', '.join(sampled)}; {advice}"
+        yield Diagnostic(text, Code.UNCHECKED_LOG, "sampled")
     if names := ", ".join(coverage.abandoned):
-        yield f"properties were evaluated only until their history variables grew too large: {names}; {advice}"
+        text = f"properties were evaluated only until their history variables grew too large: {names}; {advice}"
+        yield Diagnostic(text, Code.UNCHECKED_LOG, "history")
 
 
 class _Validation:
@@ -158,14 +161,21 @@ class _Validation:
     def result(self, verdict: Verdict, reason: str = "", advice: str = "") -> Followed:
         """Return a result with the current statistics, coverage and warnings."""
         coverage = measure_coverage(self._validator)
-        warnings = [f"{s.name}:{s.position.line} is incomplete and was skipped" for s in self._streams if s.truncated]
+        warnings = [
+            Diagnostic(f"{stream.name}:{stream.position.line} is incomplete and was skipped", Code.INCOMPLETE_LOG)
+            for stream in self._streams
+            if stream.truncated
+        ]
         if self._event_count and not any(coverage.compared.values()):
-            warnings.append("the log has no field values, so nothing was compared")
+            text = "the log has no field values, so nothing was compared"
+            warnings.append(Diagnostic(text, Code.UNCHECKED_LOG, "fields"))
         if self._validator.monitor is None:
-            warnings.append("properties and assumptions were not evaluated")
+            text = "properties and assumptions were not evaluated"
+            warnings.append(Diagnostic(text, Code.UNCHECKED_LOG, "properties"))
         elif names := sorted(self._validator.monitor.saw_part_of_network):
             advice = "use --every-state, or validate the finished log"
-            warnings.append(f"these saw only the latest undelivered messages: {', '.join(names)}; {advice}")
+            text = f"these saw only the latest undelivered messages: {', '.join(names)}; {advice}"
+            warnings.append(Diagnostic(text, Code.UNCHECKED_LOG, "network"))
         warnings += _budget_warnings(coverage)
         lines = sum(stream.position.line for stream in self._streams)
         return Followed(

@@ -24,6 +24,7 @@ from ..checker.reporting.formats import CaseOutcome, ReportCase
 from ..checker.workflows.ci.stops import check_stop
 from ..checker.workflows.saved_traces import find_trace_files, read_saved_trace
 from ..models.language import ModelError, Protocol
+from ..models.language.diagnostics import Code, Diagnostic, parse_acceptances
 from ..models.language.external import node_arguments
 from ..models.language.protocol import explicit_parameters
 from ..traces import Replay
@@ -45,6 +46,7 @@ def assert_holds(
     waive_rules: bool = False,
     strict: bool = False,
     allow_inconclusive: bool = False,
+    accept: Iterable[str] = (),
 ) -> Result:
     """Fail with a counterexample if a protocol violates a property: `assert_holds(Raft())`.
 
@@ -53,12 +55,13 @@ def assert_holds(
     unless a parameter bounds messages, it also checks the unbounded network, as `-p` does. `exactly` keeps every bound
     as it is. Recovery goals are checked with increasing bounds, or as `recovery` says. The other arguments are those of
     `check`. Counterexamples are saved in the folder `keep`, and saved ones are replayed first. With `strict`, a warning
-    fails too. With `allow_inconclusive`, a check passes that ends its budget without a violation.
+    fails too, unless you `accept` it by `CODE` or `CODE:SUBJECT`. With `allow_inconclusive`, a check passes that ends
+    its budget without a violation.
 
     Raises: `AssertionError`, also for an inconclusive check; `ModelError` as `check`.
     """
     __tracebackhide__ = True
-    folder = None if keep is None else Path(keep)
+    folder, accepted = None if keep is None else Path(keep), parse_acceptances(accept)
     request = CheckRequest(
         explicit=explicit_parameters(protocol),
         network=NetworkMode.BOTH,
@@ -74,7 +77,7 @@ def assert_holds(
     )
     if folder and any(folder.glob("*.json")):
         replays = _replay_all(folder, type(protocol), waived_rules(protocol, request), protocol)
-        _require_fixed(replace(case, is_strict=strict) for case in replays)
+        _require_fixed(replace(case, is_strict=strict).accept(accepted) for case in replays)
     try:
         with convert_model_errors():
             result = run_check(protocol, with_budget(request, BUDGET.seconds)).named(name_of(type(protocol)))
@@ -82,6 +85,7 @@ def assert_holds(
         raise relativize_error(error).with_traceback(None) from None
     if result.interrupted:
         raise KeyboardInterrupt
+    result = result.accept(*map(str, accepted))
     case = ReportCase(type(protocol).__name__, coverage_text.command(result), result, result.elapsed_seconds)
     _require_passed(replace(case, is_strict=strict, allows_inconclusive=allow_inconclusive), folder)
     caller = sys._getframe(1)
@@ -117,7 +121,9 @@ def _replay_all(
             )
             replayed = follow(recording, model, checked=checked)
             if replayed.outcome is Replay.FIXED and (warning := check_stop(file.path, replayed)):
-                replayed = replace(replayed, warnings=(*replayed.warnings, warning))
+                replayed = replace(
+                    replayed, warnings=(*replayed.warnings, Diagnostic(warning, Code.EARLY_STOP, file.path.name))
+                )
             yield ReportCase(str(file.path), command, replayed, time.monotonic() - started)
 
 

@@ -15,12 +15,13 @@ from ..checker.reporting.console import escape_commands
 from ..checker.reporting.formats import CaseOutcome, ReportCase
 from ..checker.reporting.trace_files import save_counterexamples
 from ..models.language import ModelError
+from ..models.language.diagnostics import list_unaccepted
 from ..traces import Replayed
 
 
 def report_warnings(case: ReportCase, file: str, line: int) -> None:
     """Issue a check's warnings at the given source location, so that pytest lists them in its summary."""
-    for text in case.warnings:
+    for text in (warning.named for warning in list_unaccepted(case.warnings)):
         try:
             warnings.warn_explicit(escape_commands(f"quorate: {case.name}: {text}"), UserWarning, file, line)
         except UserWarning as warning:  # `-W error` must not change the verdict
@@ -35,7 +36,7 @@ def report_failure(case: ReportCase, folder: Path | None) -> str:
 def _blocks(case: ReportCase, folder: Path | None) -> Iterator[str]:
     yield str(relativize_error(case.found)) if isinstance(case.found, ModelError) else summarise_case(case)
     if case.fails_on_warnings:
-        yield from (f"warning: {text}" for text in case.warnings)
+        yield from (f"{warning.label}: {warning.named}" for warning in case.warnings)
         return
     if isinstance(case.found, Replayed):
         yield from case.found.remarks

@@ -149,7 +149,8 @@ SHARED_OPTIONS = {
     "--progress",
     "--allow-inconclusive",
 }
-SHARED_OPTIONS |= {"--with", "--keep", "--strict", "--color", "--traceback", "--report", "--verbose", "--no-cache"}
+SHARED_OPTIONS |= {"--with", "--keep", "--color", "--traceback", "--report", "--verbose", "--no-cache"}
+SHARED_OPTIONS |= {"--strict", "--accept"}
 
 
 @pytest.mark.parametrize(("heading", "name"), [("Options of prove", "prove"), ("bmc", "bmc")])

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import Enum
 
+from ..models.language.diagnostics import Diagnostic
 from .export.text import format_reason_lines
 from .format import Recording
 from .moments import Reason
@@ -74,7 +75,7 @@ class Replayed:
     raised: Mapping[str, int] = field(default_factory=dict)
     loop_defect: str = ""
     has_detours: bool = False
-    warnings: tuple[str, ...] = ()
+    warnings: tuple[Diagnostic, ...] = ()
     remarks: tuple[str, ...] = ()
     detours_reach: int = 0
     lacks_message: bool = field(default=False, compare=False, repr=False)
@@ -145,7 +146,7 @@ class Replayed:
             )
         if self.has_detours:
             lines.append("  with other steps in place of some recorded ones; save the trace again")
-        lines += (f"  warning: {warning}" for warning in self.warnings)
+        lines += (f"  {warning.label}: {warning.named}" for warning in self.warnings)
         if self.differs_from is not None:
             at = f"from step {self.differs_from} on"
             lines.append(f"  the states differ from the recorded ones {at}: {self.difference}")

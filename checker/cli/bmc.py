@@ -24,6 +24,7 @@ from .progress import ProgressMeter, ProgressStatistics, format_clock
 @options.verbose
 @options.reports
 @options.strict
+@options.accept
 def command(
     spec: ModelSpec,
     properties: tuple[str, ...],

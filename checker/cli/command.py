@@ -39,7 +39,7 @@ _SECTIONS = {
     "Large state spaces": "--checkpoint --resume --disk --cluster --shards",
     "Output": "--trace --keep --save-lemmas --traces --format --output --report --curves"
     " --quiet --verbose --progress --color",
-    "Exit status": "--allow-inconclusive --strict",
+    "Exit status": "--allow-inconclusive --strict --accept",
 }
 
 

@@ -122,7 +122,7 @@ def _make_renderer(display_paths: Callable[[str], str], *, fails_on_weakening: b
         _diverging_traces,
         status,
         "inconclusive",
-        lambda result: [display_paths(warning) for warning in result.warnings],
+        lambda result: [warning.with_text(display_paths(warning)) for warning in result.warnings],
         _unfinished,
         has_begun=_has_begun,
     )

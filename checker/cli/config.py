@@ -47,11 +47,11 @@ def _values(entry: ConfiguredCheck) -> dict[str, str]:
     parameters = format_bounds(spec.parameters, str)
     options = {key: " ".join(option_values(entry.request, field)) for key, field in FIELDS.items()}
     model = {"model": spec.model, "with": " ".join(spec.candidates), "size": spec.size or "", "parameters": parameters}
-    strict = "true" if entry.is_strict else ""
+    strict = {"strict": "true" if entry.is_strict else "", "accept": " ".join(map(str, entry.accepted))}
     if proof := entry.proof:
         proved = " ".join(proof.invariants or ["the default proof"])
         scope = {"prove": proved, "unbounded": " ".join(proof.unbounded), "any": " ".join(proof.any)}
-        return {**model, **scope, **options, "strict": strict, "traces": str(entry.traces)}
+        return {**model, **scope, **options, **strict, "traces": str(entry.traces)}
     return {
         **model,
         "from": entry.start,
@@ -59,7 +59,7 @@ def _values(entry: ConfiguredCheck) -> dict[str, str]:
         "time": "" if entry.is_exact else _time(entry.request.seconds or entry.request.time_limit),
         "properties": options["properties"] or ("" if entry.request.never else "all but the lemmas"),
         "expect": f"violated: {entry.known}" if entry.known else "holds",
-        "strict": strict,
+        **strict,
         "traces": str(entry.traces),
     }
 

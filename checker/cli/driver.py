@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import typing
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
@@ -13,6 +13,7 @@ from typing import Generic, Literal, TypeVar
 import click
 
 from ...models.language import Protocol
+from ...models.language.diagnostics import Acceptance, Diagnostic, accept_warnings, list_unaccepted
 from ...traces import Trace
 from ...traces.show import pluralise
 from ..core import Limits, ModelFailed, Result
@@ -55,6 +56,7 @@ class OutputOptions:
     progress: Style
     allow_inconclusive: bool
     strict: bool = False
+    accept: tuple[Acceptance, ...] = ()
     verbose: bool = False
     keep: Path | None = None
     reports: tuple[ReportTarget, ...] = ()
@@ -79,7 +81,7 @@ class ResultRenderer(Generic[R]):
     status: Callable[[R], ExitStatus]
     undecided: str
     """The word for an undecided result."""
-    warnings: Callable[[R], Sequence[str]] = lambda found: ()
+    warnings: Callable[[R], Sequence[Diagnostic]] = lambda found: ()
     unfinished: Callable[[R], bool] = lambda found: True
     """Return whether more time or memory might have decided the result."""
     deliver: Callable[[R, Sequence[ReportTarget]], None] = lambda found, reports: None
@@ -88,6 +90,8 @@ class ResultRenderer(Generic[R]):
     """Return whether the run checked anything before it was stopped."""
     brief: Callable[[R], str] | None = field(default=None, kw_only=True)
     """The text without `--verbose`, if it is shorter than `report`."""
+    with_warnings: Callable[[R, tuple[Diagnostic, ...]], R] | None = field(default=None, kw_only=True)
+    """Replace the warnings, for a command that has `--accept`."""
 
 
 def run(
@@ -120,6 +124,10 @@ def run_and_report(
     except Exception as failure:
         report_error(str(spec), classify_failure(failure), report.reports)
         raise
+    if report.accept and renderer.with_warnings:
+        is_complete = renderer.status(result) is ExitStatus.HOLDS
+        warnings = accept_warnings(renderer.warnings(result), report.accept, is_complete=is_complete)
+        result = renderer.with_warnings(result, warnings)
     _emit(result, report, renderer)
     renderer.deliver(result, report.reports)
     raise click.exceptions.Exit(_status(result, report, renderer))
@@ -153,7 +161,7 @@ def _emit(result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> None
         print_stdout(fit_terminal((renderer.report if report.verbose else renderer.brief or renderer.report)(result)))
     if report.is_text and report.quiet:
         for warning in renderer.warnings(result):
-            print_stderr(f"warning: {warning}")
+            print_stderr(f"{warning.label}: {warning.named}")
     if report.output:
         with keep_verdict():
             write(report.output, f"{_format(result, report.style, renderer)}\n")
@@ -174,7 +182,7 @@ def _status(result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> Ex
             status = ExitStatus.HOLDS
         else:
             print_stderr(f"{renderer.undecided}: nothing was checked, so --allow-inconclusive does not apply")
-    warnings = len(renderer.warnings(result))
+    warnings = len(list_unaccepted(renderer.warnings(result)))
     if status is ExitStatus.HOLDS and report.strict and warnings:
         print_stderr(f"{pluralise(warnings, 'warning')}: exiting with 2 because of --strict")
         status = ExitStatus.ERROR
@@ -183,7 +191,7 @@ def _status(result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> Ex
 
 def _with_model_name(result: Result, model: str) -> Result:
     """Use the model's command-line name, and paths relative to the current folder."""
-    return replace(result.named(model), warnings=tuple(map(relativise_paths, result.warnings)))
+    return replace(result.named(model), warnings=relativise_warnings(result.warnings))
 
 
 def relativise_paths(text: str) -> str:
@@ -191,8 +199,9 @@ def relativise_paths(text: str) -> str:
     return text.replace(f"{Path.cwd()}{os.sep}", "")
 
 
-def _warnings(result: Result) -> Sequence[str]:
-    return result.warnings
+def relativise_warnings(warnings: Iterable[Diagnostic]) -> tuple[Diagnostic, ...]:
+    """Apply `relativise_paths` to warnings."""
+    return tuple(warning.with_text(relativise_paths(warning)) for warning in warnings)
 
 
 CHECK_RENDERER = ResultRenderer(
@@ -203,9 +212,10 @@ CHECK_RENDERER = ResultRenderer(
     traces,
     status,
     "inconclusive",
-    _warnings,
+    lambda result: result.warnings,
     is_unfinished,
     report_result,
     has_begun=has_begun,
+    with_warnings=lambda result, warnings: replace(result, warnings=warnings),
     brief=partial(brief.report, command=reproduction_command),
 )

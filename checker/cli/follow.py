@@ -44,6 +44,7 @@ from .watchdog import command_limits
 @options.time_and_memory()
 @options.reporting
 @options.strict
+@options.accept
 def command(
     logs: tuple[str, ...],
     model: str,

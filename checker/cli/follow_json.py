@@ -8,6 +8,7 @@ from typing import Any
 
 from ...logs import Coverage, Followed, Refusal
 from ...traces import write
+from ..reporting.warnings import warnings_as_data
 
 SCHEMA = "quorate.follow/1"
 """Name and version of the format."""
@@ -32,7 +33,7 @@ def as_data(result: Followed) -> dict[str, Any]:
         "interrupted": result.interrupted,
         "refusal": result.refusal and _refusal(result.refusal),
         "coverage": result.coverage and _coverage(result.coverage),
-        "warnings": list(result.warnings),
+        **warnings_as_data(result.warnings),
         "trace": result.trace and json.loads(write(result.trace)),
     }
 

@@ -12,6 +12,7 @@ from ...traces import Trace
 from ...traces.show import pluralise
 from ..reporting.text import format_labelled_rows
 from ..reporting.verdicts import format_label
+from ..reporting.warnings import format_warnings
 from ..runtime.exit_status import ExitStatus
 from .driver import ResultRenderer
 from .follow_json import as_json
@@ -33,7 +34,7 @@ def report(result: Followed) -> str:
     if result.coverage and not result.refusal:
         blocks += _coverage(result.coverage)
     if result.warnings:
-        blocks.append("\n".join(_warnings(result)))
+        blocks.append(format_warnings(result.warnings))
     return "\n\n".join(blocks)
 
 
@@ -60,10 +61,6 @@ def _rows(result: Followed) -> Iterator[tuple[str, str]]:
         yield "reason", result.reason
     if result.instead:
         yield "advice", result.instead
-
-
-def _warnings(result: Followed) -> Iterator[str]:
-    yield from (f"{click.style('warning', fg='yellow')}: {text}" for text in result.warnings)
 
 
 def _refusal(refusal: Refusal) -> Iterator[str]:
@@ -112,15 +109,20 @@ def _status(result: Followed) -> ExitStatus:
     return ExitStatus.INTERRUPTED if result.interrupted else _STATUSES[result.verdict]
 
 
-def _warning_texts(result: Followed) -> Sequence[str]:
-    return result.warnings
-
-
 def _has_begun(result: Followed) -> bool:
     return result.observations > 0
 
 
 RENDERER = ResultRenderer(
-    _with_model_name, report, summary, as_json, _traces, _status, "inconclusive", _warning_texts, has_begun=_has_begun
+    _with_model_name,
+    report,
+    summary,
+    as_json,
+    _traces,
+    _status,
+    "inconclusive",
+    lambda result: result.warnings,
+    has_begun=_has_begun,
+    with_warnings=lambda result, warnings: replace(result, warnings=warnings),
 )
 """Output formats and exit status of `quorate follow`."""

@@ -11,6 +11,8 @@ from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 import click
 
+from ...models.language import ModelError
+from ...models.language.diagnostics import Acceptance, parse_acceptances
 from ..runtime.cache import is_caching_on_disk
 from .quantities import as_bytes, as_seconds
 from .reporting import parse_report_targets
@@ -315,3 +317,20 @@ verbose = click.option(
 )
 
 strict = click.option("--strict", is_flag=True, help="Exit with 2 instead of 0 if there is a warning.")
+
+
+def _parse_accepted(context: click.Context, option: click.Parameter, given: tuple[str, ...]) -> tuple[Acceptance, ...]:
+    try:
+        return parse_acceptances(given)
+    except ModelError as error:
+        message = "; ".join(filter(None, (error.what, error.because, error.instead)))
+        raise click.BadParameter(message, context, option) from error
+
+
+accept = click.option(
+    "--accept",
+    metavar="CODE[:SUBJECT]",
+    multiple=True,
+    callback=_parse_accepted,
+    help="Let this warning pass --strict; its name is in the brackets after it. May be repeated.",
+)

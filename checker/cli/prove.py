@@ -24,7 +24,7 @@ from ..reporting.proof_text import ProofReport, counterexamples, report, summary
 from ..runtime.exit_status import ExitStatus
 from . import options
 from .command import Subcommand
-from .driver import OutputOptions, ResultRenderer, relativise_paths, run_and_report
+from .driver import OutputOptions, ResultRenderer, relativise_paths, relativise_warnings, run_and_report
 from .progress import ProgressMeter, format_clock
 
 if TYPE_CHECKING:
@@ -172,7 +172,7 @@ def _with_model_name(account: ProofReport, model: str) -> ProofReport:
             proof.named(model),
             weakened=tuple(map(relativise_paths, proof.weakened)),
             assumes=tuple(map(relativise_paths, proof.assumes)),
-            warnings=tuple(map(relativise_paths, proof.warnings)),
+            warnings=relativise_warnings(proof.warnings),
         ),
     )
 

@@ -17,6 +17,7 @@ from ...traces import Replay, Replayed
 from ..loading.model_errors import relativize_error
 from ..reporting.console import print_stderr, print_stdout
 from ..reporting.verdicts import colour_of
+from ..reporting.warnings import warnings_as_data
 from ..reporting.wrapping import fit_terminal
 from ..runtime.exit_status import ExitStatus
 from ..workflows.saved_traces import ModelResolver, TracePath, UnrelatedTrace, find_trace_files, read_saved_trace
@@ -151,5 +152,5 @@ def _data(result: FileReplay) -> dict[str, Any]:
     if replayed.detours_reach:
         remarks["detours_reach"] = replayed.detours_reach
     if replayed.warnings:
-        remarks["warnings"] = list(replayed.warnings)
+        remarks |= warnings_as_data(replayed.warnings)
     return header | shown | where | states | remarks

@@ -25,7 +25,7 @@ _MAX_SUMMARY_BYTES = 2**20
 _PRESENTATION_OPTIONS = frozenset(
     (
         *("style", "output", "trace", "reports", "curves", "quiet", "verbose", "progress"),
-        *("allow_inconclusive", "strict", "color", "traceback"),
+        *("allow_inconclusive", "strict", "accept", "color", "traceback"),
     )
 )
 """Options that affect only presentation, and are omitted from reproduction commands."""

@@ -54,6 +54,7 @@ from .reporting import ReportTarget, report_result
 @options.verbose
 @options.reports
 @options.strict
+@options.accept
 @options.request
 def command(spec: ModelSpec, request: CheckRequest, count: int, steps: int, traces: Path | None, **report: Any) -> None:
     """Check the properties of MODEL along random walks.

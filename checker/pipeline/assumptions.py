@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ...models.language import ModelError
+from ...models.language.diagnostics import Code, Diagnostic
 from ..core import Doubt, Result, Verdict, decide
 from ..strategies.bounds.choices import Bounds
 from ..strategies.problem import CompiledProblem
@@ -26,11 +27,12 @@ def require_fair_assumptions(plan: Plan, compiled: CompiledProblem, result: Resu
     bounds, is_automatic = Bounds.of(compiled.program, protocol), plan.main.bounds is BoundsMode.AUTOMATIC
     parameters = bounds.widen() if is_automatic else bounds.add_capacity(bounds.given)
     try:
-        found = [str(masking) for masking in find_masking(type(protocol)(**parameters), request.without)]
+        found = [masking.warning for masking in find_masking(type(protocol)(**parameters), request.without)]
     except ModelError:  # an argument may have too many values at these bounds
         return result
     except KeyboardInterrupt:
         return replace(result, interrupted=True)
     if found and is_automatic:
-        return decide(replace(result, warnings=(*result.warnings, *found[1:])), [Doubt(found[0])])
+        others = (Diagnostic(text, Code.DOUBT) for text in found[1:])
+        return decide(replace(result, warnings=(*result.warnings, *others)), [Doubt(str(found[0]))])
     return replace(result, warnings=(*result.warnings, *found))

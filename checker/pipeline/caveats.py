@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from ...models.language import Fifo
+from ...models.language.diagnostics import Code, Diagnostic
 from ..core import Result, Verdict
 from ..ir import Program
 from ..ir.literal_bounds import literal_bounds
@@ -17,20 +18,22 @@ from .request import BoundsMode
 COLLISION_THRESHOLD = 1e-3
 
 
-def list_caveats(plan: Plan, program: Program, result: Result, safety: Result) -> Iterator[str]:
+def list_caveats(plan: Plan, program: Program, result: Result, safety: Result) -> Iterator[Diagnostic]:
     """Yield the warnings for `result`. `safety` is the result of the plan's widest search for safety violations."""
     if exceeds_capacity(plan, result):
-        yield "the counterexample has more messages in flight than the network's capacity, which only limits a search"
+        text = "the counterexample has more messages in flight than the network's capacity, which only limits a search"
+        yield Diagnostic(text, Code.UNUSUAL_BOUNDS, "capacity")
     if plan.request.walks or (result.violations and Verdict.HOLDS not in result.properties.values()):
         return
     yield from _implied_bounds(plan, program, result)
     yield from _network_fallback(plan, program, safety)
     probability = max(result.usage.collisions, safety.usage.collisions)
     if probability > COLLISION_THRESHOLD:
-        yield (
+        text = (
             f"a fingerprint collision may have hidden states (probability {min(1.0, probability):.1e}); run again with "
             f"--hash-seed {plan.request.hash_seed + 1}, which uses independent fingerprints"
         )
+        yield Diagnostic(text, Code.FINGERPRINT_COLLISION)
 
 
 def list_literals(program: Program, result: Result) -> tuple[str, ...]:
@@ -45,7 +48,7 @@ def list_literals(program: Program, result: Result) -> tuple[str, ...]:
     return tuple(listed)
 
 
-def _implied_bounds(plan: Plan, program: Program, result: Result) -> Iterator[str]:
+def _implied_bounds(plan: Plan, program: Program, result: Result) -> Iterator[Diagnostic]:
     """Warn about default bounds that apply only as a side effect of an option, or of calling `check()`."""
     request = plan.request
     if plan.main.bounds is BoundsMode.AUTOMATIC or request.exactly or request.preset:
@@ -60,27 +63,31 @@ def _implied_bounds(plan: Plan, program: Program, result: Result) -> Iterator[st
         if names := [name for name in bounds.order if name not in free and bounds.can_be_raised(name, cut)]:
             fuller = "call check_for(model)" if is_python else f"run quorate check without {options}{instead}"
             limits = _describe(program, result, names)
-            yield f"only the default bounds were searched ({limits}); for the full check, {fuller}"
+            text = f"only the default bounds were searched ({limits}); for the full check, {fuller}"
+            yield Diagnostic(text, Code.DEFAULT_BOUNDS)
     elif not is_python and exact_options(request) and not names_message_bounds(plan.protocol, request):
         names = message_parameters(plan.protocol)
         if names and not isinstance(program.network, Fifo):
-            yield (
+            text = (
                 f"the default message bounds apply ({_describe(program, result, names)}); for an unbounded network, "
                 f"run quorate check without {' and '.join(exact_options(request))}{instead}"
             )
+            yield Diagnostic(text, Code.BOUNDED_MESSAGES)
 
 
-def _network_fallback(plan: Plan, program: Program, safety: Result) -> Iterator[str]:
+def _network_fallback(plan: Plan, program: Program, safety: Result) -> Iterator[Diagnostic]:
     if plan.safety and plan.safety.optional and not (safety.exhaustive or safety.has_queues):
-        yield f"the search on an unbounded network did not finish ({safety.reason}); quorate check -p has no time limit"
+        text = f"the search on an unbounded network did not finish ({safety.reason})"
+        yield Diagnostic(f"{text}; quorate check -p has no time limit", Code.UNFINISHED_SEARCH, "unbounded")
     names = message_parameters(plan.protocol)
     # automatic bounds raise a queue's capacity like any other bound, and no fuller check exists
     is_full_check = isinstance(program.network, Fifo) and plan.main.bounds is BoundsMode.AUTOMATIC
     if safety.bounded and names and not (is_full_check or (safety.has_queues and plan.safety)):
-        yield (
+        text = (
             f"the search fell back to bounded messages ({_describe(program, safety, names)}): {safety.bounded}; "
             f"to cover more, raise -p {names[0]} or run quorate check with a longer --time"
         )
+        yield Diagnostic(text, Code.BOUNDED_MESSAGES)
 
 
 def _describe(program: Program, result: Result, names: Iterable[str]) -> str:

@@ -10,9 +10,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 
+from ...models.language.diagnostics import distinct_causes
 from ..core import INTERRUPTED, Doubt, Result, Stop, StopReason, Verdict, Violation
 from ..core.results.verdict import restate
-from ..core.results.warning import distinct_causes
 from .phases import Phase, PhaseKind, PhaseResult
 from .plan import choose_bounds
 from .request import BoundsMode

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ...models.language import ModelError
+from ...models.language.diagnostics import Code, Diagnostic
 from ...models.language.external import node_arguments
 from ...models.semantics import System
 from ..core import Options, Result
@@ -42,7 +43,8 @@ def check_external(plan: Plan, search: SearchSettings, options: Options) -> Resu
     )
     result = check_nodes(query)
     if request.expected == "assertion" and result.violations:
-        result = replace(result, warnings=(*result.warnings, "the expected assertion stands for every panic of a node"))
+        warning = Diagnostic("the expected assertion stands for every panic of a node", Code.EXPECTED_PANIC)
+        result = replace(result, warnings=(*result.warnings, warning))
     return replace(result, follow_up=(*node_arguments(protocol), *_follow_up(plan, result)))
 
 

@@ -6,9 +6,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from ...models.language import Fifo, MessageSet, Network, Place
+from ...models.language.diagnostics import ENGINE_FALLBACKS, Code, Diagnostic, select_warnings
 from ..core import Result
 from ..core.results.diagnosis import DisabledOptimisation
-from ..core.results.warning import ENGINE_FALLBACKS, WarningKind, select_warnings
 from .diagnosis.optimisations import lost_network_reduction, lost_symmetry, wants_symmetry
 from .phases import PhaseResult
 from .request import BoundsMode
@@ -20,12 +20,12 @@ def with_fallbacks(result: Result, ran: Sequence[PhaseResult]) -> Result:
     A lost reduction is no warning, which would fail a strict check, because it may follow from the model's design.
     """
     warnings = (*result.warnings, *(text for finished in ran for text in finished.result.warnings))
-    engine: dict[tuple[str, Place | None], str] = {}
-    for warning in select_warnings(warnings, WarningKind.ENGINE_FALLBACK):
+    engine: dict[tuple[str, Place | None], Diagnostic] = {}
+    for warning in select_warnings(warnings, Code.ENGINE_FALLBACK):
         engine.setdefault((warning.subject, warning.place), warning)
-    moved = select_warnings(warnings, *ENGINE_FALLBACKS, WarningKind.NETWORK_FALLBACK)
+    moved = select_warnings(warnings, *ENGINE_FALLBACKS, Code.NETWORK_FALLBACK)
     fallbacks = [DisabledOptimisation("native_engine", *cause, is_warning=True) for cause in engine]
-    for rare in select_warnings(warnings, WarningKind.RARE_FALLBACK):
+    for rare in select_warnings(warnings, Code.RARE_FALLBACK):
         if (rare.subject, rare.place) not in engine:
             reason = f"the reference engine took a few steps, and no work was left out: {rare.subject}"
             fallbacks.append(DisabledOptimisation("native_engine", reason, rare.place))
@@ -49,10 +49,10 @@ def _lost_reductions(ran: PhaseResult) -> Iterator[DisabledOptimisation]:
     plan, compiled, result = ran.phase.searches, ran.compiled, ran.result
     if plan is None or compiled is None or plan.request.walks:
         return
-    for reason in filter(None, [result.bounded, *select_warnings(result.warnings, WarningKind.NETWORK_FALLBACK)]):
+    for reason in filter(None, [result.bounded, *select_warnings(result.warnings, Code.NETWORK_FALLBACK)]):
         yield lost_network_reduction(compiled, reason)
     if wants_symmetry(plan, result):
         is_warning = plan.request.symmetry and plan.main.bounds is BoundsMode.FIXED
         yield from (replace(optimisation, is_warning=is_warning) for optimisation in lost_symmetry(compiled))
-    for warning in select_warnings(result.warnings, WarningKind.SYMMETRY_FALLBACK):
+    for warning in select_warnings(result.warnings, Code.SYMMETRY_OFF):
         yield DisabledOptimisation("symmetry", warning.subject, warning.place, is_warning=True)

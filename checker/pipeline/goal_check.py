@@ -8,6 +8,7 @@ from dataclasses import replace
 from functools import cache, cached_property, partial
 
 from ...models.language import Protocol
+from ...models.language.diagnostics import Code, Diagnostic
 from ...models.language.recovery import RecoveryGoal, recovery_goals
 from ...models.semantics.recovery import RecoveryScope
 from ..core import Ceiling, Progress, Result, Statistics, TracePrefix
@@ -135,7 +136,7 @@ class GoalCheck:
         result = replace(result, warnings=(*result.warnings, *model_caveats(self._compiled.program)), literals=literals)
         if self._compiled.program.timing:
             caveat = "recovery ignores durations: timers expire in any order, so it can miss a stall that they cause"
-            result = replace(result, warnings=(*result.warnings, caveat))
+            result = replace(result, warnings=(*result.warnings, Diagnostic(caveat, Code.UNTIMED_RECOVERY)))
         return replace(result, follow_up=follow_up_arguments(planned, result))
 
 

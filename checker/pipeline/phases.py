@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 from enum import Enum
 
 from ...models.language import ModelError, Protocol
+from ...models.language.diagnostics import Code, Diagnostic
 from ...models.language.recovery import RecoveryGoal
 from ..core import Result, Verdict
 from ..strategies.problem import CompiledProblem
@@ -47,7 +48,7 @@ class Phase:
     """The plan of a search for safety violations. `narrow` adds it if it depends on earlier results."""
     goal: RecoveryGoal | None = None
     temporal: tuple[str, ...] = ()
-    warnings: tuple[str, ...] = ()
+    warnings: tuple[Diagnostic, ...] = ()
 
     @property
     def search(self) -> SearchSettings:
@@ -107,7 +108,7 @@ def list_phases(protocol: Protocol, request: CheckRequest) -> list[Phase]:
     if obstacle and not phases:
         raise obstacle
     if obstacle:
-        phases[0] = replace(phases[0], warnings=(obstacle.what,))
+        phases[0] = replace(phases[0], warnings=(Diagnostic(obstacle.what, Code.PARTIAL_TEMPORAL),))
     return phases
 
 

@@ -11,6 +11,7 @@ from dataclasses import replace
 from functools import partial
 
 from ...models.language import Protocol
+from ...models.language.diagnostics import Code, Diagnostic
 from ...models.language.protocol import as_instance_of, with_extension
 from ...models.semantics import Outcome, State, System
 from ...models.semantics.timers.timing import ExactTime
@@ -75,7 +76,7 @@ def without_impossible(result: Result, expected: str = "") -> Result:
     properties = {**result.properties, **{violation.name: Verdict.INCONCLUSIVE for violation in dropped}}
     result = replace(result, violations=kept, properties=properties, guarantees=None)
     if kept:
-        warnings = (*result.warnings, *(doubt.reason for doubt in doubts))
+        warnings = (*result.warnings, *(Diagnostic(doubt.reason, Code.IMPOSSIBLE_TRACE) for doubt in doubts))
         result = replace(result, reason=f"{kept[0].name} is violated", warnings=warnings)
     else:
         result = replace(result, follow_up=())

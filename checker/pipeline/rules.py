@@ -8,6 +8,7 @@ from contextlib import suppress
 from dataclasses import replace
 
 from ...models.language import ModelError, Protocol
+from ...models.language.diagnostics import Code, Diagnostic
 from ...models.language.errors import suggest_names
 from ...models.semantics import PropertyEvaluator, PropertyFailed, System
 from ...models.semantics.evaluator import violated_properties
@@ -86,10 +87,10 @@ def note_earlier_violation(error: ModelFailed) -> None:
         error.what += f", after {earlier.violated} was violated at step {earlier.length}"
 
 
-def describe_later_error(error: ModelFailed) -> str:
+def describe_later_error(error: ModelFailed) -> Diagnostic:
     """Return the warning for an error that does not end the check, because it has found a violation."""
     where = f", at {format_source_path(error.place.file)}:{error.place.line}" if error.place else ""
-    return f"the model also raises an error: {error.what}{where}"
+    return Diagnostic(f"the model also raises an error: {error.what}{where}", Code.FAILING_STEP, place=error.place)
 
 
 def as_undecided(guarantees: Sequence[str], broken: Result, error: ModelFailed) -> Result:

@@ -6,11 +6,11 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from ...models.language import ModelError, Protocol
+from ...models.language.diagnostics import Code, drop_warnings
 from ...models.semantics import System
 from ...models.semantics.temporal import TemporalSpecification, mentions_temporal
 from .. import ir
 from ..core import Doubt, Limits, Options, Parameters, Progress, Result, TracePrefix, Verdict, decide
-from ..core.results.warning import WarningKind, drop_warnings
 from ..frontend import compile_model
 from ..strategies.bounds.choices import Bounds
 from ..strategies.problem import build_problem
@@ -54,7 +54,7 @@ def check_temporal_properties(
     program = compile_model(planned.protocol)
     result = _check(planned, program, names, share, progress)
     if not is_alone:  # the safety search reports unused actions for its own, wider bounds
-        return replace(result, warnings=drop_warnings(result.warnings, WarningKind.IDLE_STEP, result.actions))
+        return replace(result, warnings=drop_warnings(result.warnings, Code.UNTAKEN_STEP, result.actions))
     if result.verdict is Verdict.HOLDS and Verdict.HOLDS not in result.properties.values():
         result = decide(result, [Doubt("every property is vacuous", lacks_progress=True)])
     result = warn_about_idle_faults(result, program, planned.protocol)

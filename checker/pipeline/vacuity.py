@@ -6,11 +6,11 @@ import time
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
 
+from ...models.language.diagnostics import Code, Diagnostic, select_warnings
 from ...models.language.never import NEVER_PREFIX, NeverInvariant
 from ...models.language.protocol import as_instance_of, with_never
 from ..core import Result, Verdict
 from ..core.results.verdict import decide
-from ..core.results.warning import WarningKind, select_warnings
 from ..ir import walk
 from ..ir.changes import changed_functions
 from ..strategies.problem import CompiledProblem
@@ -40,7 +40,7 @@ def warn_about_vacuity(result: Result, main: PhaseResult, search: Callable[[Plan
         return result
     started = time.monotonic()
     names = [name for name in main.result.properties if not name.startswith(NEVER_PREFIX)]
-    idle = {warning.subject for warning in select_warnings(result.warnings, WarningKind.IDLE_STEP)}
+    idle = {warning.subject for warning in select_warnings(result.warnings, Code.UNTAKEN_STEP)}
     try:
         witnesses = WitnessSearch(compiled.program, compiled.problem.system, names, idle)
         seek = None if plan.request.is_brief else lambda never: search(_plan_search(plan, never))
@@ -63,13 +63,17 @@ def warn_about_vacuity(result: Result, main: PhaseResult, search: Callable[[Plan
 
 
 def _look_at_the_source(
-    compiled: CompiledProblem, result: Result, names: Sequence[str], idle: Collection[str], earlier: Sequence[str]
-) -> list[str]:
+    compiled: CompiledProblem,
+    result: Result,
+    names: Sequence[str],
+    idle: Collection[str],
+    earlier: Sequence[Diagnostic],
+) -> list[Diagnostic]:
     """Return the warnings about properties that cannot fail, and about lines that never ran."""
     program, system = compiled.program, compiled.problem.system
-    vacuous = {warning.subject for warning in select_warnings(earlier, WarningKind.VACUOUS_PROPERTY)}
+    vacuous = {warning.subject for warning in select_warnings(earlier, Code.VACUOUS_PROPERTY)}
     tautologies = list(list_tautologies(program, system, [name for name in names if name not in vacuous]))
-    vacuous.update(warning.subject for warning in select_warnings(tautologies, WarningKind.VACUOUS_PROPERTY))
+    vacuous.update(warning.subject for warning in select_warnings(tautologies, Code.VACUOUS_PROPERTY))
     if not result.exhaustive:
         return tautologies
     # With automatic bounds, the branches of a candidate change have a search and a warning of their own.

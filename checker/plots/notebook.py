@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
+from ...models.language.diagnostics import Diagnostic
 from ...traces import Trace
 from ...traces.canvas import Element, add, embed_image, to_markup
 from ...traces.show import printable
@@ -40,9 +41,9 @@ def render_plot(svg: str) -> str:
     return to_markup(embed_image(svg, "states, frontier and new states per second by depth"))
 
 
-def render_warning(text: str) -> str:
+def render_warning(warning: Diagnostic) -> str:
     """Return HTML for a warning."""
-    return to_markup(_paragraph(f"warning: {text}"))
+    return to_markup(_paragraph(f"{warning.label}: {warning.named}"))
 
 
 def _paragraph(text: str) -> Element:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from ...models.language.diagnostics import Code, Diagnostic
 from ...models.language.errors import Place, place_of
 from ...models.language.records import MESSAGES
 from ...models.semantics import System
@@ -10,7 +11,6 @@ from ...models.semantics.domains import Domain, IdentityDomain, MapDomain, Recor
 from .. import ir
 from ..core import NotReducible
 from ..core.reduction.dead_messages import LocalStateLimit
-from ..core.results.warning import TaggedWarning, WarningKind
 from ..ir.instance import Instance
 
 BEST_REPLY = "docs/databases.md#take-the-best-reply-of-a-quorum"
@@ -34,7 +34,7 @@ def explain_limit(program: ir.Program, system: System, error: LocalStateLimit) -
         if error.message is None and _holds_replies(largest):
             advice = f"if it gathers replies, take the best one with heard(...): see {BEST_REPLY}"
         reason += f" (give {owner.__name__}.{name} fewer values, or {advice})"
-    return NotReducible(TaggedWarning(reason, WarningKind.NETWORK_FALLBACK, reason, place))
+    return NotReducible(Diagnostic(reason, Code.NETWORK_FALLBACK, reason, place))
 
 
 def _holds_replies(domain: Domain) -> bool:

@@ -6,12 +6,12 @@ from collections import defaultdict
 from collections.abc import Iterable
 
 from ...models.language import Bag, Byzantine, Fifo, MessageSet, Place, Protocol
+from ...models.language.diagnostics import Code, Diagnostic
 from ...models.language.errors import place_of
 from ...models.semantics import Envelope, System
 from ...traces import Trace
 from ...traces.network_usage import find_repeats
 from ..core.reduction.consumption import Consumption
-from ..core.results.warning import TaggedWarning, WarningKind
 from .network_reads import NetworkReads
 
 _EVIDENCE = "as a counterexample on the unbounded network shows"
@@ -43,7 +43,7 @@ def _advise(trace: Trace, repeated: Envelope) -> str:
 
 
 def _at_handler(reason: str, trace: Trace, envelope: Envelope) -> str:
-    return TaggedWarning(reason, WarningKind.NETWORK_FALLBACK, reason, _locate_handler(trace.system, envelope))
+    return Diagnostic(reason, Code.NETWORK_FALLBACK, reason, _locate_handler(trace.system, envelope))
 
 
 def _locate_handler(system: System, envelope: Envelope) -> Place | None:

@@ -17,6 +17,7 @@ from ..core.results.recovery import RecoveryResult
 from . import coverage_text, shards, text
 from .fallbacks import fallback_rows
 from .verdicts import headline_label
+from .warnings import format_warnings
 
 Rows = Iterator[tuple[str, str]]
 _LABEL_WIDTH = len("exhaustive")
@@ -24,7 +25,7 @@ _LABEL_WIDTH = len("exhaustive")
 
 def report(result: Result, command: Callable[[Result], str]) -> str:
     """Return the short report. `command` gives the command line that repeats a violated result."""
-    warnings = text.format_warnings(result)
+    warnings = format_warnings(result.warnings)
     if result.violations:
         blocks = [block for violation in result.violations for block in _violation_blocks(result, violation, command)]
         return "\n\n".join(filter(None, [warnings, *blocks]))

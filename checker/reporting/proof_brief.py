@@ -27,7 +27,7 @@ def brief_report(account: ProofReport, explain: Callable[[Trace], InductionGap])
     if run := format_refuting_run(proof):  # a reachable state says more than a counterexample to induction
         rows += limit_rows(proof)
         rows.append(("next", "decide whether the run below is intended; if so, add lemmas of your own"))
-        rows += _rows("warning", proof.warnings, MAX_WARNINGS)
+        rows += _rows("warning", [warning.named for warning in proof.warnings], MAX_WARNINGS)
         return f"{headline(proof)}\n\n{format_labelled_rows(rows)}\n\n{run}"
     rows += [("reason", reason(proof)), ("next", _next_step(proof))]
     if proof.failure and proof.failure.trace and proof.failure.trace.from_anywhere:
@@ -37,7 +37,7 @@ def brief_report(account: ProofReport, explain: Callable[[Trace], InductionGap])
         count = pluralise(len(proof.established), "lemma")
         rows.append(("lemmas", f"{count} established, which --save-lemmas adds to the model's file:"))
         rows += _rows("", textwrap.wrap(", ".join(proof.established), WIDTH, max_lines=2, placeholder=" ..."), 2)
-    rows += _rows("warning", proof.warnings, MAX_WARNINGS)
+    rows += _rows("warning", [warning.named for warning in proof.warnings], MAX_WARNINGS)
     rows.append(("more", "-v prints the obligations, the lemmas and the whole counterexample"))
     return f"{headline(proof)}\n\n{format_labelled_rows(rows)}"
 

@@ -12,6 +12,7 @@ from ..core.results.proof import FailedArgument, ObligationResult, Proof
 from ..loading.parameters import parameter_to_json
 from .proof_text import ProofReport, reason
 from .trace_files import as_saved
+from .warnings import warnings_as_data
 
 SCHEMA = "quorate.proof/1"
 """The name and version of the format."""
@@ -56,7 +57,7 @@ def _outcomes(proof: Proof) -> dict[str, Any]:
         "outcome": proof.outcome.value,
         "verdict": proof.answer.value,
         "reason": reason(proof),
-        "warnings": list(proof.warnings),
+        **warnings_as_data(proof.warnings),
         "violation": None if proof.violation is None else _violation(proof.violation),
         "interrupted": proof.interrupted,
         "failure": None if failure is None else _outcome(failure),

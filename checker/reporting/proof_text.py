@@ -20,6 +20,7 @@ from ..core.results.result import Violation, describe_assumptions
 from ..runtime.exit_status import ExitStatus
 from .text import assumption_rows, format_counterexample, format_labelled_rows, format_titled_trace
 from .verdicts import colour_of, format_label
+from .warnings import format_warnings
 
 _SEVERITIES = {
     Answer.PROVED: ExitStatus.HOLDS,
@@ -55,7 +56,7 @@ def report(proof_report: ProofReport) -> str:
         _properties("invariants", proof.invariants, proof_report),
         _properties("lemmas", tuple(n for n in proof.lemmas if f"def {n}(" not in proof.inferred), proof_report),
         _inferred(proof),
-        "\n".join(f"{click.style('warning', fg='yellow')}: {warning}" for warning in proof.warnings),
+        format_warnings(proof.warnings),
         format_proof_counterexample(proof),
         format_refuting_run(proof),
     ]

@@ -13,6 +13,7 @@ from ..core.results.recovery import RecoveryResult
 from ..core.results.temporal import TemporalCoverage
 from ..loading.parameters import parameter_to_json
 from .trace_files import as_saved
+from .warnings import warnings_as_data
 
 SCHEMA = "quorate.result/1"
 """The name and version of the format."""
@@ -70,7 +71,7 @@ def _verdicts(result: Result) -> dict[str, Any]:
         "recovery": [_describe_recovery(goal) for goal in result.recovery],
         "unchecked_goals": list(result.unchecked_goals),
         "temporal": result.temporal and _temporal(result.temporal),
-        "warnings": list(result.warnings),
+        **warnings_as_data(result.warnings),
     }
 
 

@@ -18,6 +18,7 @@ from ..core import Coverage, Result, StartState, StopReason, Verdict, Violation
 from . import coverage_text, shards
 from .fallbacks import fallback_rows
 from .verdicts import VERDICT_WIDTH, headline_label, verdict_label
+from .warnings import format_warnings
 
 MIN_STATES_FOR_AVERAGE = 100_000
 """Below this number of states, fixed allocations dominate and bytes per state would mislead."""
@@ -32,7 +33,7 @@ def report(result: Result) -> str:
     counterexamples = (_format_with_command(result, violation) for violation in result.violations)
     runs = coverage_text.format_runs(result.coverage) if result.coverage and not result.violations else ""
     blocks = [_format_verdicts(result), *counterexamples, format_unconfirmed(result), *statistics, runs]
-    blocks += [str(result.diagnosis or ""), format_warnings(result)]
+    blocks += [str(result.diagnosis or ""), format_warnings(result.warnings)]
     return "\n\n".join(block for block in blocks if block)
 
 
@@ -274,11 +275,6 @@ def _actions(result: Result) -> str:
     lines = [f"  {name:{width}}  {times:12,}" for name, times in result.actions.items()]
     marks = ["" if times else f"  {idle}" for times in result.actions.values()]
     return "\n".join(["actions", *map(str.__add__, lines, marks)]) if lines else ""
-
-
-def format_warnings(result: Result) -> str:
-    """Return a line for each warning."""
-    return "\n".join(f"{click.style('warning', fg='yellow')}: {text}" for text in result.warnings)
 
 
 def format_counterexample(violation: Violation, render: Callable[[Trace], str] = EXPORTERS["text"]) -> str:

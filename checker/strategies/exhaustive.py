@@ -8,10 +8,10 @@ from functools import partial
 from typing import Literal
 
 from ...models.language import ModelError
+from ...models.language.diagnostics import Code, Diagnostic
 from ...models.semantics import PropertyEvaluator
 from ..core import INTERRUPTED, FinishedRun, LimitExceeded, Options, Problem, Result, Runner, Statistics, Stop
 from ..core.reduction.dead_messages import Mispredicted
-from ..core.results.warning import TaggedWarning, WarningKind
 from ..engines.native.engine import NativeExplorer, NativeModel
 from ..engines.native.running import FALLBACK_CODES, run_natively
 from ..engines.reference import ReferenceExplorer, SubsumptionExplorer
@@ -25,12 +25,12 @@ Engine = Literal["auto", "native", "reference"]
 """`native` runs machine code and `reference` the model's Python. `auto` uses `native` if it supports the model."""
 
 
-def describe_engine_fallback(error: ModelError) -> str:
+def describe_engine_fallback(error: ModelError) -> Diagnostic:
     """Return the warning that the native engine could not run a model."""
     text = f"fell back to the slower reference engine: {error.what}"
     if error.place:
         text += f", at {error.place}"
-    return TaggedWarning(text, WarningKind.ENGINE_FALLBACK, error.what, error.place)
+    return Diagnostic(text, Code.ENGINE_FALLBACK, error.what, error.place)
 
 
 def make_reference_explorer(problem: Problem, options: Options) -> ReferenceExplorer:
@@ -107,7 +107,7 @@ def _run_with_fallback(
 
 def _run_focused(
     program: Program, problem: Problem, options: Options, native: Callable[[NativeModel, Options], Runner], walks: bool
-) -> tuple[Runner, Stop, tuple[str, ...]]:
+) -> tuple[Runner, Stop, tuple[Diagnostic, ...]]:
     """Run on the native engine, with the guides of walks compiled in, and note the watched branches that were taken."""
     focus, checked = options.focus, [declared.name for declared in problem.evaluator.properties]
     guides = tuple(name for name in focus.guides if walks and name not in checked)
@@ -117,7 +117,7 @@ def _run_focused(
         models.append(model)
         return native(model, given)
 
-    def run(own: Problem, guides: tuple[str, ...]) -> tuple[Runner, Stop, tuple[str, ...]]:
+    def run(own: Problem, guides: tuple[str, ...]) -> tuple[Runner, Stop, tuple[Diagnostic, ...]]:
         focused = replace(options, focus=replace(focus, guides=guides))
         runner, stop, warnings = run_natively(program, own, focused, start, walks)
         if focus.branches and not runner.findings:
@@ -134,7 +134,12 @@ def _run_focused(
 
 
 def _collect_run(
-    engine: str, compiled: CompiledProblem, options: Options, runner: Runner, stop: Stop, warnings: tuple[str, ...] = ()
+    engine: str,
+    compiled: CompiledProblem,
+    options: Options,
+    runner: Runner,
+    stop: Stop,
+    warnings: tuple[Diagnostic, ...] = (),
 ) -> FinishedRun:
     return FinishedRun(
         engine,

@@ -7,6 +7,7 @@ from dataclasses import replace
 from functools import partial
 
 from ...models.language import ModelError
+from ...models.language.diagnostics import Code, Diagnostic
 from ..core import (
     Doubt,
     LimitExceeded,
@@ -71,7 +72,8 @@ def _forgive(query: SearchQuery, trial: Outcome) -> Outcome:
         return trial
     if trial.is_untraced and not (isinstance(run, Search) and run.is_initial):
         what = f"a property fails on the unbounded network{query.describe_changes(run.parameters)}"
-        run = replace(run, shortfall=f"{what}, but its trace is too deep to try on the protocol's own network")
+        text = f"{what}, but its trace is too deep to try on the protocol's own network"
+        run = replace(run, shortfall=Diagnostic(text, Code.SKIPPED_BOUNDS))
     if trial.is_untraced or trial.unfinished:
         return Outcome(run, bounded=TOO_MANY_STATES)
     return trial

@@ -6,6 +6,7 @@ from collections.abc import Iterable
 from typing import NamedTuple
 
 from ...models.language import ModelError, Protocol
+from ...models.language.diagnostics import Code, Diagnostic
 from ...models.language.errors import suggest_names
 from ...models.language.memo import unchanging_models
 from ...models.language.never import NeverInvariant
@@ -25,7 +26,7 @@ class CompiledProblem(NamedTuple):
 
     program: Program
     problem: Problem
-    warnings: tuple[str, ...]
+    warnings: tuple[Diagnostic, ...]
 
 
 @unchanging_models()
@@ -98,7 +99,7 @@ def build_problem(
         raise _no_property_error(program)
     group = symmetry_of(system, program.asymmetric, symmetry)
     if beginning and beginning.warning:
-        warnings = (beginning.warning, *warnings)
+        warnings = (Diagnostic(beginning.warning, Code.CHANGED_START_STATE), *warnings)
     return CompiledProblem(program, Problem(system, evaluator, group, beginning=beginning), warnings)
 
 
@@ -159,9 +160,15 @@ def _no_property_error(program: Program) -> ModelError:
     )
 
 
-def _symmetry_warnings(program: Program, group: Symmetry) -> list[str]:
+def _symmetry_warnings(program: Program, group: Symmetry) -> list[Diagnostic]:
     """Return a warning for each type that symmetry reduction has to skip."""
-    notices = [f"symmetry over {a.name} is off: {a.why}, at {a.place}" for a in program.notices]
-    return notices + [
-        f"symmetry over {name} is off: it has too many members to try every permutation" for name in group.dropped
+    warnings = [
+        Diagnostic(
+            f"symmetry over {off.name} is off: {off.why}, at {off.place}", Code.SYMMETRY_OFF, off.name, off.place
+        )
+        for off in program.notices
     ]
+    for name in group.dropped:
+        text = f"symmetry over {name} is off: it has too many members to try every permutation"
+        warnings.append(Diagnostic(text, Code.SYMMETRY_OFF, name))
+    return warnings

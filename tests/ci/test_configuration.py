@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from quorate.checker.workflows.ci import settings
 from quorate.checker.workflows.ci.configuration import load_configuration
 from quorate.models.language import ModelError
 
@@ -118,3 +119,18 @@ def test_invalid_utf8_is_rejected(folder: Path) -> None:
     with pytest.raises(ModelError, match="UTF-8") as raised:
         load_configuration(folder)
     assert raised.value.code == "no-toml"
+
+
+@pytest.mark.parametrize(
+    ("before", "now", "is_as_strong"),
+    [
+        (None, ("untaken-step:a",), False),
+        (("untaken-step:a",), ("untaken-step",), False),
+        (("untaken-step:a",), ("untaken-step:b",), False),
+        (("untaken-step",), ("untaken-step:a",), True),
+        (("untaken-step:a", "symmetry-off"), ("symmetry-off",), True),
+        (("untaken-step:a",), None, True),
+    ],
+)
+def test_only_a_new_or_wider_acceptance_is_weaker(before, now, is_as_strong):
+    assert settings._is_as_strong("accept", before, now) == is_as_strong

@@ -72,6 +72,7 @@ FIELDS: dict[str, Any] = {
     "violations": {"type": "array", "items": VIOLATION},
     "temporal": {"type": ["object", "null"]},
     "warnings": {"type": "array", "items": {"type": "string"}},
+    "diagnostics": {"type": "array", "items": {"type": "object", "required": ["code", "subject", "line", "text"]}},
     "distinct_states": {"type": "integer", "minimum": 0},
     "generated_states": {"type": "integer", "minimum": 0},
     "depth": {"type": "integer", "minimum": 0},
@@ -215,6 +216,16 @@ def test_json_of_a_model_that_holds(quorate: Quorate) -> None:
         "unconfirmed": None,
         "temporal": None,
         "warnings": ["panic was never taken"],
+        "diagnostics": [
+            {
+                "code": "untaken-step",
+                "subject": "panic",
+                "file": "counter.py",
+                "line": 27,
+                "text": "panic was never taken",
+                "accepted": False,
+            }
+        ],
         "distinct_states": 4,
         "generated_states": 7,
         "depth": 4,

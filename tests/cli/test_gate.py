@@ -40,6 +40,7 @@ def test_one_command_checks_and_compares(quorate, office):
         (LAST, f'{LAST}expect = "violated: prints_once"\n', 'added the key expect = "violated: prints_once"'),
         (LAST, f"{LAST}max-depth = 3\n", "added the key max-depth = 3"),
         (LAST, f"{LAST}seed = 3\n", "added the key seed"),
+        (LAST, f'{LAST}accept = "early-stop"\n', 'added the key accept = ["early-stop"]'),
         ('name = "office"\nmodel = "model.py"', 'name = "other"\nmodel = "die-hard"', "removed the check"),
         ('name = "office"\n', 'name = "other"\nwaive-rules = true\n', "added the key waive-rules"),
         ('name = "office"', 'name = "other"', None),

@@ -187,6 +187,7 @@ FIELDS: dict[str, Any] = {
     "bounds": NAMES,
     "disabled": NAMES,
     "warnings": NAMES,
+    "diagnostics": {"type": "array", "items": {"type": "object", "required": ["code", "subject", "line", "text"]}},
     "inferred": {"type": ["string", "null"]},
     "outcome": {"enum": ["proved", "violated", "not proved"]},
     "violation": {"type": ["object", "null"], "required": ["property", "kind", "length", "trace"]},

@@ -10,7 +10,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from quorate.checker import check
-from quorate.checker.core.results.warning import WarningKind, select_warnings
+from quorate.models.language.diagnostics import Code, select_warnings
 
 from ..examples import examples
 from ..native.lowering import load
@@ -223,7 +223,7 @@ def assemble(field, declared, step, *, is_live):
 def warnings_of(source, folder):
     result = check(load(folder, source).Model(), exactly=True, engine="reference")
     assert result, source
-    return select_warnings(result.warnings, WarningKind.VACUOUS_PROPERTY, WarningKind.UNTAKEN_LINE)
+    return select_warnings(result.warnings, Code.VACUOUS_PROPERTY, Code.UNTAKEN_LINE)
 
 
 @given(st.sampled_from(FIELDS), st.sampled_from(PROPERTIES), st.sampled_from(STEPS))

@@ -3,8 +3,8 @@
 from typing import Annotated
 
 from quorate.checker import Verdict, check
-from quorate.checker.core.results.warning import WarningKind
 from quorate.models.language import Protocol, Range, WeakFairness, action, eventually, require, shared
+from quorate.models.language.diagnostics import Code
 
 
 class Growing(Protocol):
@@ -25,4 +25,4 @@ class Growing(Protocol):
 def test_an_overflowing_predicate_causes_a_warning():
     result = check(Growing(), properties=["is_huge"], exactly=True, engine="native", threads=1)
     assert result.verdict is Verdict.HOLDS
-    assert WarningKind.ENGINE_FALLBACK in [getattr(each, "kind", None) for each in result.warnings]
+    assert Code.ENGINE_FALLBACK in [getattr(each, "kind", None) for each in result.warnings]

@@ -3,10 +3,10 @@
 import pytest
 
 from quorate.checker import ModelFailed, Scale, check, simulate
-from quorate.checker.core.results.warning import WarningKind, select_warnings
 from quorate.checker.engines.native import fallbacks
 from quorate.checker.engines.native.engine import NativeModel
 from quorate.checker.engines.native.layout import room
+from quorate.models.language.diagnostics import Code, select_warnings
 
 from ..zoo import agreement
 from . import overflowing
@@ -14,7 +14,7 @@ from .lowering import RoomyHarness
 
 
 def fallback_lines(result):
-    return [each.place.source() for each in select_warnings(result.warnings, WarningKind.ENGINE_FALLBACK)]
+    return [each.place.source() for each in select_warnings(result.warnings, Code.ENGINE_FALLBACK)]
 
 
 @pytest.mark.parametrize("model", overflowing.OVERFLOWING, ids=lambda model: model.__name__)

@@ -10,7 +10,6 @@ from typing import Annotated, Literal
 import pytest
 
 from quorate.checker import ModelFailed, check
-from quorate.checker.core.results.warning import WarningKind, select_warnings
 from quorate.checker.frontend import compile_model
 from quorate.checker.pipeline import execute
 from quorate.checker.strategies.vacuity import search
@@ -37,6 +36,7 @@ from quorate.models.language import (
     step_invariant,
     vacuous_unless,
 )
+from quorate.models.language.diagnostics import Code, select_warnings
 from quorate.models.language.protocol import with_never
 from quorate.models.semantics import PropertyEvaluator, System
 from quorate.models.two_phase_commit import TwoPhaseCommit
@@ -145,7 +145,7 @@ class Deep(Lock):
 def warnings_of(protocol, engine="reference"):
     result = check(protocol, exactly=True, engine=engine)
     assert result
-    return select_warnings(result.warnings, WarningKind.VACUOUS_PROPERTY)
+    return select_warnings(result.warnings, Code.VACUOUS_PROPERTY)
 
 
 @pytest.mark.parametrize("model", [Lock, Forbids, OnlyAtHigherBounds, Constant, Declared])

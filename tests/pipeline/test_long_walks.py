@@ -11,7 +11,6 @@ import pytest
 from quorate.checker import check, check_for
 from quorate.checker.core import Limits, ModelFailed, Options, Stop, StopReason, WalkOptions
 from quorate.checker.core.focus import Focus
-from quorate.checker.core.results.warning import WarningKind, select_warnings
 from quorate.checker.core.runs import Outcome
 from quorate.checker.engines.native.engine import NativeWalker
 from quorate.checker.frontend import compile_model
@@ -35,6 +34,7 @@ from quorate.models.language import (
     shared,
     vacuous_unless,
 )
+from quorate.models.language.diagnostics import Code, select_warnings
 from quorate.models.raft import AppendReply, Raft, Role, Server
 
 from ..strategies.plans import at_most_walks, intercept, keep_only
@@ -98,7 +98,7 @@ class Branches(Ticker):
 
 
 def idle_steps(result):
-    return [each.subject for each in select_warnings(result.warnings, WarningKind.IDLE_STEP)]
+    return [each.subject for each in select_warnings(result.warnings, Code.UNTAKEN_STEP)]
 
 
 def change_of(protocol):

@@ -5,7 +5,7 @@ from textwrap import dedent, indent
 import pytest
 
 from quorate.checker import check
-from quorate.checker.core.results.warning import WarningKind, select_warnings
+from quorate.models.language.diagnostics import Code, select_warnings
 
 from ..native.lowering import load
 
@@ -109,7 +109,7 @@ def warnings_of(folder, body, test, *, ready, engine="reference"):
     source = MODEL.format(body=indent(dedent(body), " " * 8), test=test, ready=1 if ready else 3)
     result = check(load(folder, source).Model(), exactly=True, engine=engine)
     assert result, source
-    return select_warnings(result.warnings, WarningKind.VACUOUS_PROPERTY, WarningKind.UNTAKEN_LINE)
+    return select_warnings(result.warnings, Code.VACUOUS_PROPERTY, Code.UNTAKEN_LINE)
 
 
 @pytest.mark.parametrize(("body", "test"), EVENTS.values(), ids=EVENTS)

@@ -151,7 +151,7 @@ def test_jsonl_describes_each_step() -> None:
 def test_annotations_escape_names(cases: Any) -> None:
     lines = annotate(cases()).split("\n")
     wrong = [each for each in cases() if each.outcome is not CaseOutcome.PASSED]
-    assert len(lines) == len(wrong)
+    assert len(lines) == len(wrong) + sum(len(each.warnings) for each in cases())
     for line in lines:
         found = re.fullmatch(r"::(error|warning) ((?:\w+=[^,:]*,?)+)::(.+)", line)
         assert found

@@ -13,12 +13,12 @@ from hypothesis import strategies as st
 
 from quorate.checker import Limits, Scale, SelfCheckFailed, Verdict, check
 from quorate.checker.core import Stop
-from quorate.checker.core.results.warning import WarningKind
 from quorate.checker.engines.distributed import search, shard
 from quorate.checker.engines.native.dialect import source_of
 from quorate.checker.engines.native.engine import program
 from quorate.checker.loading.model import load
 from quorate.models.language import ModelError, Protocol, invariant
+from quorate.models.language.diagnostics import Code
 from quorate.models.paxos import Paxos
 from quorate.models.raft import Raft
 from quorate.models.two_phase_commit import TwoPhaseCommit
@@ -75,7 +75,7 @@ def summarise_unbounded(protocol: Protocol, **options: Any) -> object:
     if "model_error" in found:
         return "model_error"
     # The reference engine has nothing to fall back to.
-    warnings = [each for each in found["warnings"] if getattr(each, "kind", None) is not WarningKind.ENGINE_FALLBACK]
+    warnings = [each for each in found["warnings"] if getattr(each, "kind", None) is not Code.ENGINE_FALLBACK]
     return found["distinct"], found["properties"], warnings, sorted(found["cut"])
 
 

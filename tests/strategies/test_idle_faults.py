@@ -5,7 +5,6 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import check
-from quorate.checker.core.results.warning import WarningKind, select_warnings
 from quorate.checker.pipeline.execute import run_check
 from quorate.checker.pipeline.request import CheckRequest
 from quorate.checker.strategies.vacuity import idle_faults
@@ -34,6 +33,7 @@ from quorate.models.language import (
     restart,
     sync,
 )
+from quorate.models.language.diagnostics import Code, select_warnings
 
 from .plans import keep_only
 
@@ -156,7 +156,7 @@ def _few_attempts(monkeypatch):
 
 def idle(result):
     assert result
-    subjects = (each.subject for each in select_warnings(result.warnings, WarningKind.IDLE_STEP))
+    subjects = (each.subject for each in select_warnings(result.warnings, Code.UNTAKEN_STEP))
     return {each for each in subjects if "." not in each}
 
 

@@ -7,18 +7,18 @@ from quorate.checker import check
 from quorate.checker.core import Verdict
 from quorate.checker.core.results.claims import merge_usage
 from quorate.checker.core.results.vacuity import describe_idle, describe_vacuous
-from quorate.checker.core.results.warning import WarningKind, select_warnings
 from quorate.checker.core.runs import Log, Outcome, Search
 from quorate.checker.runtime.serialisation import serialise
+from quorate.models.language.diagnostics import Code, Diagnostic, select_warnings
 
 from ..pipeline.test_rules import Counter
 from .plans import bounds_of
 
 
 def test_kind_survives_the_return_from_a_worker():
-    warnings = pickle.loads(serialise(("add was never taken", describe_idle("add"))))
+    warnings = pickle.loads(serialise((Diagnostic("add was never taken", Code.OTHER), describe_idle("add"))))
     assert warnings[0] == warnings[1]
-    assert [each.subject for each in select_warnings(warnings, WarningKind.IDLE_STEP)] == ["add"]
+    assert [each.subject for each in select_warnings(warnings, Code.UNTAKEN_STEP)] == ["add"]
 
 
 def test_earlier_search_withdraws_only_the_warnings_that_it_refutes():

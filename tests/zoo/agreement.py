@@ -9,8 +9,8 @@ import pytest
 
 from quorate.checker import Limits, ModelFailed, Result, Scale
 from quorate.checker import check as check_by
-from quorate.checker.core.results.warning import WarningKind, select_warnings
 from quorate.models.language import Protocol
+from quorate.models.language.diagnostics import Code, select_warnings
 
 from ..native.interning import tuned
 
@@ -98,7 +98,7 @@ def check_sharded(protocol: Protocol, expected: dict[str, Any], overflows: bool 
     """
     found = summarise_check(protocol, scale=Scale(shards=3), **options)
     if overflows:
-        (fallback,) = select_warnings(found["warnings"], WarningKind.ENGINE_FALLBACK)
+        (fallback,) = select_warnings(found["warnings"], Code.ENGINE_FALLBACK)
         assert fallback.place
         found["warnings"] = tuple(each for each in found["warnings"] if each != fallback)
     assert comparable(found) == comparable(expected)

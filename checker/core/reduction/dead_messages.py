@@ -32,7 +32,7 @@ class NotReducible(Exception):
     """The reduction does not apply to this model. The message gives the reason."""
 
     def __str__(self) -> str:
-        reason: str = self.args[0]  # not a copy, so that a `TaggedWarning` keeps its place
+        reason: str = self.args[0]  # not a copy, so that a `Diagnostic` keeps its place
         return reason
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
+from ....models.language.diagnostics import Code, drop_warnings, select_warnings
 from ....traces.show import format_bounds
 from ..focus import ALL_STATES
 from ..runs import Frontier, Log, Outcome, Scope, Search, Walks, covers, is_within, reached_by
@@ -13,7 +14,6 @@ from .leading_search import LEADER_CHANGE, main_search
 from .omissions import list_left_out
 from .result import Result, Verdict
 from .vacuity import describe_idle, describe_vacuous, idle_steps
-from .warning import WarningKind, drop_warnings, select_warnings
 
 
 def needs_own_network(main: Result, log: Log) -> bool:
@@ -104,13 +104,13 @@ def _merge_steps(result: Result, declared: Sequence[Result], smaller: Sequence[R
     # a fault may have a budget only in other runs
     counts = {name: 0 for run in (result, *declared) for name in run.actions} | taken
     idle = idle_steps(counts)
-    known = {*result.actions, *(warning.subject for warning in select_warnings(result.warnings, WarningKind.IDLE_STEP))}
+    known = {*result.actions, *(warning.subject for warning in select_warnings(result.warnings, Code.UNTAKEN_STEP))}
     unreported = [name for name in idle if name not in known and not result.beginning]
-    warnings = drop_warnings(result.warnings, WarningKind.IDLE_STEP, counts.keys() - idle)
+    warnings = drop_warnings(result.warnings, Code.UNTAKEN_STEP, counts.keys() - idle)
     warnings += tuple(map(describe_idle, unreported))
-    for name in [warning.subject for warning in select_warnings(warnings, WarningKind.IDLE_STEP)]:
+    for name in [warning.subject for warning in select_warnings(warnings, Code.UNTAKEN_STEP)]:
         if sizes := [_describe_smaller(run, scope) for run in smaller if run.actions.get(name)]:
-            warnings = drop_warnings(warnings, WarningKind.IDLE_STEP, [name])
+            warnings = drop_warnings(warnings, Code.UNTAKEN_STEP, [name])
             warnings += (describe_idle(name, f"was never taken, except in a smaller cluster ({sizes[0]})"),)
     actions = {name: result.actions.get(name) or counts[name] for name in (*result.actions, *unreported)}
     return replace(result, actions=actions, warnings=warnings)
@@ -123,7 +123,7 @@ def _merge_witnesses(result: Result, declared: Sequence[Result], smaller: Sequen
         if verdict is not Verdict.INCONCLUSIVE or not exercising:
             continue
         properties[name] = Verdict.HOLDS
-        warnings = drop_warnings(warnings, WarningKind.VACUOUS_PROPERTY, [name])
+        warnings = drop_warnings(warnings, Code.VACUOUS_PROPERTY, [name])
         if sizes := _describe_smaller(exercising[0], scope):
             warnings += (describe_vacuous(name, f"may be vacuous: only a smaller cluster exercised it ({sizes})"),)
     return replace(result, properties=properties, warnings=warnings)

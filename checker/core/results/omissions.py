@@ -8,19 +8,20 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from ....models.language import Place
+from ....models.language.diagnostics import ENGINE_FALLBACKS, Code, Diagnostic, select_warnings
 from ....traces import Trace
 from ....traces.formatting import format_encoded_step
 from ....traces.show import format_bounds, format_changes
 from ....traces.steps import encode_step
 from ..runs import MAX_MEMBERS, Log, Outcome, Scope, Search, Walks, covers, find_plateaus, is_within
 from .coverage import ANY, Coverage, Parameters
-from .warning import ENGINE_FALLBACKS, TaggedWarning, WarningKind, select_warnings
 
 MAX_LISTED = 4
 """The most searches that a summary names. `-v` lists every run."""
 
 
-def list_fallbacks(log: Log) -> Iterator[str]:
+def list_fallbacks(log: Log) -> Iterator[Diagnostic]:
     """Yield a warning for each run that covered less because it was slower or lost a reduction."""
     for outcome in log.outcomes:
         if outcome.result is not None:
@@ -28,8 +29,8 @@ def list_fallbacks(log: Log) -> Iterator[str]:
         if outcome.consumption and any(_is_next_level(outcome, later) for later in log.outcomes):
             continue
         if (reason := outcome.bounded) and isinstance(outcome.run, Search) and not outcome.run.is_initial:
-            place = reason.place if isinstance(reason, TaggedWarning) else None
-            yield TaggedWarning(reason, WarningKind.NETWORK_FALLBACK, str(reason), place)
+            place = reason.place if isinstance(reason, Diagnostic) else None
+            yield Diagnostic(reason, Code.NETWORK_FALLBACK, str(reason), place)
 
 
 def _is_next_level(earlier: Outcome, later: Outcome) -> bool:
@@ -38,23 +39,26 @@ def _is_next_level(earlier: Outcome, later: Outcome) -> bool:
     return is_consuming and later.is_exhaustive and later.run.parameters == earlier.run.parameters
 
 
-def list_gaps(log: Log, scope: Scope) -> Iterator[str]:
+def list_gaps(log: Log, scope: Scope) -> Iterator[Diagnostic]:
     """Yield a warning for each part of the required work that did not run."""
     skipped: dict[str, list[Outcome]] = {}
     for outcome in log.outcomes:
         if not outcome.invalid or _is_settled(outcome, log):
             continue
         # Of the bounds that failed for one cause, those nearest to the declared ones say most.
-        cause = (isinstance(outcome.invalid, TaggedWarning) and outcome.invalid.subject) or outcome.invalid
+        cause = (isinstance(outcome.invalid, Diagnostic) and outcome.invalid.subject) or outcome.invalid
         skipped.setdefault(cause, []).append(outcome)
-    yield from (_nearest(outcomes, log).invalid for outcomes in skipped.values())
+    for outcomes in skipped.values():
+        invalid = _nearest(outcomes, log).invalid
+        yield invalid if isinstance(invalid, Diagnostic) else Diagnostic(invalid, Code.SKIPPED_BOUNDS)
     yield from _list_unrefuted(log, scope)
     if capped := [logged.capped for logged in log.outcomes if logged.capped and not logged.run.is_required]:
-        yield f"{capped[0]} in {len(capped)} of the optional searches at higher bounds; they cover nothing"
+        text = f"{capped[0]} in {len(capped)} of the optional searches at higher bounds; they cover nothing"
+        yield Diagnostic(text, Code.UNFINISHED_SEARCH, "optional")
     yield from (logged.run.shortfall for logged in log.outcomes if logged.run.shortfall and not logged.lacks_native)
 
 
-def _list_unrefuted(log: Log, scope: Scope) -> Iterator[str]:
+def _list_unrefuted(log: Log, scope: Scope) -> Iterator[Diagnostic]:
     """Yield a warning for each property that fails at raised bounds, on a trace that no search has ruled out."""
     suspects: dict[str, list[Outcome]] = {}
     for number, outcome in enumerate(log.outcomes):
@@ -68,7 +72,7 @@ def _list_unrefuted(log: Log, scope: Scope) -> Iterator[str]:
         yield describe_unrefuted(nearest.unconfirmed, changed)
 
 
-def describe_unrefuted(trace: Trace, changed: str) -> str:
+def describe_unrefuted(trace: Trace, changed: str) -> Diagnostic:
     """Return the warning for a trace of the unbounded network, if the protocol's own has too many states."""
     name = trace.violated or "a step"
     what = (
@@ -76,15 +80,15 @@ def describe_unrefuted(trace: Trace, changed: str) -> str:
         "protocol's own network has too many states"
     )
     advice = "let the handler ignore a repeat, or check those bounds with -p"
-    return describe_undecided(what, trace, advice, subject=f"repeats for {name}")
+    return describe_undecided(what, trace, advice, subject=f"repeats:{name}")
 
 
-def describe_undecided(what: str, trace: Trace, advice: str, subject: str) -> str:
+def describe_undecided(what: str, trace: Trace, advice: str, subject: str, place: Place | None = None) -> Diagnostic:
     """Return the warning for a failure that an experiment has neither confirmed nor removed, with its steps."""
     steps = [format_encoded_step(encode_step(trace.system, moment.step)) for moment in trace.moments]
     numbered = [f"({number}) {step}" for number, step in enumerate(steps) if number or trace.system.shape.initials]
     run = f"The trace: {' '.join(numbered)}" if numbered else "That is in the initial state."
-    return TaggedWarning(f"skipped these bounds: {what}; {advice}. {run}", WarningKind.SKIPPED_BOUNDS, subject)
+    return Diagnostic(f"skipped these bounds: {what}; {advice}. {run}", Code.SKIPPED_BOUNDS, subject, place)
 
 
 def _nearest(outcomes: Sequence[Outcome], log: Log) -> Outcome:
@@ -97,30 +101,33 @@ def _nearest(outcomes: Sequence[Outcome], log: Log) -> Outcome:
     return min(outcomes, key=distance)
 
 
-def list_unfinished(log: Log) -> Iterator[str]:
+def list_unfinished(log: Log) -> Iterator[Diagnostic]:
     """Yield a warning if the user's time budget ended the required work."""
     if log.is_timed and log.shortfall:
-        yield f"{log.shortfall} before the required searches finished, so this covers less than a default check"
+        text = f"{log.shortfall} before the required searches finished, so this covers less than a default check"
+        yield Diagnostic(text, Code.UNFINISHED_SEARCH, "required")
 
 
-def list_unraised(scope: Scope) -> Iterator[str]:
+def list_unraised(scope: Scope) -> Iterator[Diagnostic]:
     """Yield a warning for each bound that kept its value because it may be part of the design."""
     for name in scope.possible_durations:
-        yield (
+        text = (
             f"{name} stays at {scope.given[name]}, because it may limit the duration of a timer; if it only bounds "
             "the search, give it a higher value in one of the model's sizes"
         )
+        yield Diagnostic(text, Code.UNRAISED_BOUND, name)
 
 
-def list_simulated(coverage: Coverage) -> Iterator[str]:
+def list_simulated(coverage: Coverage) -> Iterator[Diagnostic]:
     """Yield a warning if random walks took the place of the search for a change of leader."""
     if not coverage.simulated_only:
         return
     bounds = format_changes(coverage.simulated_only, coverage.given)
-    yield (
+    text = (
         f"a change of leader{bounds} was covered only by simulation; "
         "to explore it exhaustively, set those bounds with -p"
     )
+    yield Diagnostic(text, Code.SIMULATED_LEADER_CHANGE)
 
 
 def is_unrefuted(suspect: Outcome, later: Sequence[Outcome]) -> bool:

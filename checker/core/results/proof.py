@@ -7,6 +7,7 @@ from dataclasses import dataclass, field, replace
 from enum import Enum, StrEnum
 from typing import Any, Literal
 
+from ....models.language.diagnostics import Diagnostic, as_diagnostics
 from ....traces import Trace
 from .result import Violation
 
@@ -165,7 +166,7 @@ class Proof:
     """The bounds that are not parameters, such as `Crash(times=1)` and state constraints."""
     disabled: tuple[str, ...] = ()
     """The declared faults that the bounds exclude, such as `no crash (crashes=0)`."""
-    warnings: tuple[str, ...] = ()
+    warnings: tuple[Diagnostic, ...] = ()
     """The ways in which the proof covers less than requested, each with its reason."""
     inferred: str = ""
     """The source of the inferred lemmas and their ghost fields, as the body of a proof class."""
@@ -181,6 +182,9 @@ class Proof:
     """The features of the failed invariant and step that inferred lemmas cannot express, such as arithmetic."""
     argument: FailedArgument | None = None
     """The report of a failed commit safety argument, or None if it succeeded or was not tried."""
+
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "warnings", as_diagnostics(self.warnings))
 
     def __bool__(self) -> bool:
         return self.answer is Answer.PROVED

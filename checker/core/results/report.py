@@ -9,6 +9,7 @@ from functools import cached_property, partial
 from typing import Any, Protocol
 
 from ....models.language import Crash, Fifo, LostDisk, RestoredDisk
+from ....models.language.diagnostics import Code, Diagnostic
 from ....models.semantics import System
 from ....models.semantics.network import StandIn
 from ....models.semantics.timers.timing import describe_assumption
@@ -69,7 +70,7 @@ class FinishedRun:
     ended: Stop
     usage: Usage = field(default_factory=Usage)
     deadlock: bool = False
-    warnings: tuple[str, ...] = ()
+    warnings: tuple[Diagnostic, ...] = ()
 
     def result(self) -> Result:
         """Return the result, with a trace for each finding. An interrupt here loses traces but not the result.
@@ -230,13 +231,13 @@ class FinishedRun:
         names = filter(system.takes, system.step_names())
         return {name: taken[name] for name in dict.fromkeys((*names, *sorted({*taken, *fault_titles(system)})))}
 
-    def _coverage_warnings(self) -> list[str]:
+    def _coverage_warnings(self) -> list[Diagnostic]:
         # With a start state, an action may have been needed only in the trace prefix.
         idle = [] if self.problem.beginning else idle_steps(self._actions())
         return [*map(describe_idle, idle), *map(describe_vacuous, self.problem.evaluator.vacuous())]
 
 
-def _disk_loss_warnings(system: System, violations: Sequence[Violation]) -> Iterator[str]:
+def _disk_loss_warnings(system: System, violations: Sequence[Violation]) -> Iterator[Diagnostic]:
     """Warn about counterexamples that involve a disk fault which the protocol does not claim to tolerate."""
     faults = [f for f in system.faults if isinstance(f, LostDisk | RestoredDisk) and not f.promised]
     hit = {(fault.title, ref) for fault in faults for ref in system.shape.members(fault.of)}
@@ -246,4 +247,5 @@ def _disk_loss_warnings(system: System, violations: Sequence[Violation]) -> Iter
         steps = [moment.step for moment in violation.found.moments]
         if step := next((step for step in steps if step.is_disk_fault and (step.name, step.process) in hit), None):
             name, cause = type(system.protocol).__name__, step.name.replace("_", " ")
-            yield f"a {cause} leads to the violation of {violation.name}: {name} does not claim to survive that"
+            text = f"a {cause} leads to the violation of {violation.name}: {name} does not claim to survive that"
+            yield Diagnostic(text, Code.UNPROMISED_FAULT, step.name)

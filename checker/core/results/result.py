@@ -9,6 +9,13 @@ from html import escape
 from typing import TYPE_CHECKING, Any
 
 from ....models.language import ModelError
+from ....models.language.diagnostics import (
+    Diagnostic,
+    accept_warnings,
+    as_diagnostics,
+    list_unaccepted,
+    parse_acceptances,
+)
 from ....traces import Trace
 from ....traces.show import format_keyword_call, show
 from ...plots import notebook
@@ -159,8 +166,8 @@ class Result:
     """All violations found, at most one per property."""
     actions: Mapping[str, int]
     """The number of times each action, handler and fault was taken."""
-    warnings: tuple[str, ...] = ()
-    """Caveats that do not change the verdict, such as an action that was never taken."""
+    warnings: tuple[Diagnostic, ...] = ()
+    """Caveats that do not change the verdict, such as an action that was never taken. Each has a `code`."""
     symmetry: tuple[str, ...] = ()
     """The clusters and symbol classes to which symmetry reduction was applied."""
     constraints: tuple[str, ...] = ()
@@ -232,13 +239,16 @@ class Result:
     workload: Workload | None = field(default=None, compare=False, kw_only=True)
     """The operations, elections and faults of the straight walks, in a check of real code."""
 
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "warnings", as_diagnostics(self.warnings))
+
     def __bool__(self) -> bool:
         """Return whether the verdict is *holds*, so that `assert check(model)` fails otherwise."""
         return self.verdict is Verdict.HOLDS
 
     def __str__(self) -> str:
         counted = f"{self.distinct_states:,} distinct states, depth {self.depth}" if self.distinct_states else ""
-        warnings = "\n".join(f"warning: {text}" for text in self.warnings)
+        warnings = "\n".join(f"{warning.label}: {warning.named}" for warning in self.warnings)
         recovery = "\n".join(f"recovery: {goal}" for goal in self.recovery)
         lost = "\n".join(f"fallback: {fallback}" for fallback in self.fallbacks if not fallback.is_warning)
         faults = "\n".join(f"faults: {fault}" for fault in self.faults if not self.violations)
@@ -322,6 +332,18 @@ class Result:
         added = {v.name: v for v in others if all(v.name != known.name for known in self.violations)}
         properties = {**self.properties, **dict.fromkeys(added, Verdict.VIOLATED)}
         return replace(self, violations=(*self.violations, *added.values()), properties=properties)
+
+    def accept(self, *names: str) -> Result:
+        """Return a copy in which some warnings are accepted, each by `CODE` or `CODE:SUBJECT`. The verdict stays.
+
+        In a pass, a name that matches no warning adds one. Raises: `ModelError` for an unknown code.
+        """
+        return replace(self, warnings=accept_warnings(self.warnings, parse_acceptances(names), is_complete=bool(self)))
+
+    @property
+    def unaccepted(self) -> tuple[Diagnostic, ...]:
+        """The warnings that fail a strict check."""
+        return tuple(list_unaccepted(self.warnings))
 
     def named(self, model: str) -> Result:
         """Return a copy in which the result and its traces use the given model name."""

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 
-from ....models.language import Crash, ModelError
+from ....models.language import Crash, ModelError, Place
+from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.faults import byzantine_parameters
 from ....models.semantics import Cut, Outcome, State, System
 from ....models.semantics.steps import INTERRUPTED
 from ..options import Problem
 from ..statistics import Statistics
-from .warning import TaggedWarning, WarningKind
 
 MAX_INCREASE = 8
 """The largest increase of a bound that is tried when suggesting a value that enables a step."""
@@ -25,14 +25,16 @@ def idle_steps(counts: Mapping[str, int]) -> list[str]:
     return [title for title, times in counts.items() if not times and not (has_crashed and title == Crash.title)]
 
 
-def describe_idle(step: str, finding: str = "was never taken") -> str:
+def describe_idle(step: str, finding: str = "was never taken") -> Diagnostic:
     """Return the warning for a step that no reachable state enables."""
-    return TaggedWarning(f"{step} {finding}", WarningKind.IDLE_STEP, step)
+    return Diagnostic(f"{step} {finding}", Code.UNTAKEN_STEP, step)
 
 
-def describe_vacuous(name: str, finding: str = "is vacuous: no reachable state exercises it") -> str:
+def describe_vacuous(
+    name: str, finding: str = "is vacuous: no reachable state exercises it", place: Place | None = None
+) -> Diagnostic:
     """Return the warning for a property whose witness no reachable state satisfies."""
-    return TaggedWarning(f"{name} {finding}", WarningKind.VACUOUS_PROPERTY, name)
+    return Diagnostic(f"{name} {finding}", Code.VACUOUS_PROPERTY, name, place)
 
 
 def explain_no_transitions(system: System, depth: int) -> str:

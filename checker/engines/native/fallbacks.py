@@ -8,8 +8,8 @@ from dataclasses import replace
 from typing import NamedTuple, TypeVar
 
 from ....models.language import ModelError
+from ....models.language.diagnostics import Code, Diagnostic
 from ...core import Options
-from ...core.results.warning import TaggedWarning, WarningKind
 from .layout.network import SlotOverflow
 from .layout.room import MESSAGES
 from .lower.kernel.sites import FallbackSite
@@ -100,13 +100,13 @@ class FallbackLog:
             raise SlotOverflow(self._attempt.slots) if MESSAGES in levels else NeedsRoom({**room, **levels})
 
     @property
-    def warnings(self) -> tuple[str, ...]:
+    def warnings(self) -> tuple[Diagnostic, ...]:
         """A warning for each line that caused fallbacks. It has no count, so that equal warnings merge."""
         return tuple(dict.fromkeys(self._describe(site) for site, _ in self._counts.most_common()))
 
-    def _describe(self, site: FallbackSite) -> str:
-        kind = WarningKind.ENGINE_FALLBACK if site in self._unavoidable else WarningKind.RARE_FALLBACK
+    def _describe(self, site: FallbackSite) -> Diagnostic:
+        kind = Code.ENGINE_FALLBACK if site in self._unavoidable else Code.RARE_FALLBACK
         text = f"the slower reference engine took some steps: {site.what}"
         if site.place:
             text += f", at {site.place}"
-        return TaggedWarning(text, kind, site.what, site.place)
+        return Diagnostic(text, kind, site.what, site.place)

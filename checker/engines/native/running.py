@@ -10,6 +10,7 @@ from functools import partial
 from typing import Any
 
 from ....models.language import Bag, MessageSet, Place
+from ....models.language.diagnostics import Diagnostic
 from ....models.language.garbage import gc_disabled
 from ....models.semantics import State, System
 from ... import ir
@@ -38,7 +39,7 @@ def run_natively(
     options: Options,
     make: Callable[[Any, Options], Runner],
     walks: bool = False,
-) -> tuple[Runner, Stop, tuple[str, ...]]:
+) -> tuple[Runner, Stop, tuple[Diagnostic, ...]]:
     """Create a runner with `make` and run it. Return it, its stop reason, and warnings about steps taken in Python.
 
     `make` receives a `TableModel` for a search of an unbounded network in memory, and otherwise a `NativeModel`.
@@ -46,7 +47,7 @@ def run_natively(
     Raises: the errors of `compile_native`; `ModelError` if the machine code cannot evaluate a state.
     """
 
-    def run(attempt: Attempt) -> tuple[Runner, Stop, tuple[str, ...]]:
+    def run(attempt: Attempt) -> tuple[Runner, Stop, tuple[Diagnostic, ...]]:
         if problem.reduction and problem.reduction.envelopes and not options.sharded and not walks:
             from .tabulation import compile_tables  # other searches start sooner without it
 

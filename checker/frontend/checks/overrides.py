@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from types import FunctionType
 
 from ....models.language import Protocol
+from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.errors import place_of
 from ....models.language.memo import once_per_check
 from ....models.language.protocol import cluster_classes
@@ -16,14 +17,14 @@ from ...ir.callgraph import direct_callees, reachable_functions
 
 
 @once_per_check
-def specification_warnings(program: ir.Program) -> tuple[str, ...]:
+def specification_warnings(program: ir.Program) -> tuple[Diagnostic, ...]:
     """Return a warning for dropped properties, and for each override of a property or of a helper of one."""
     bases = baselines(program.cls)
     warnings = (warning for warn in (_warn_dropped, _warn_overridden, _warn_goals) for warning in warn(program, bases))
     return tuple(dict.fromkeys(warnings)) if bases else ()
 
 
-def _warn_goals(program: ir.Program, bases: list[type[Protocol]]) -> Iterator[str]:
+def _warn_goals(program: ir.Program, bases: list[type[Protocol]]) -> Iterator[Diagnostic]:
     original = {cls for base in bases for cls in base.__mro__}
     own = [cls for cls in program.cls.__mro__ if cls not in original and not is_bundled_class(cls)]
     for goal in (goal for base in bases for goal in recovery_goals(base)):
@@ -31,19 +32,22 @@ def _warn_goals(program: ir.Program, bases: list[type[Protocol]]) -> Iterator[st
             for cls in own:
                 if name in vars(cls) and any(hasattr(base, name) for base in bases):
                     place = place_of(vars(cls)[name])
-                    yield f"{cls.__name__}.{name} changes the meaning of the recovery goal {goal.name}, at {place}"
+                    method = f"{cls.__name__}.{name}"
+                    text = f"{method} changes the meaning of the recovery goal {goal.name}, at {place}"
+                    yield Diagnostic(text, Code.CHANGED_PROPERTY, method, place)
 
 
-def _warn_dropped(program: ir.Program, bases: list[type[Protocol]]) -> Iterator[str]:
+def _warn_dropped(program: ir.Program, bases: list[type[Protocol]]) -> Iterator[Diagnostic]:
     checked = {*program.cls.invariants, *program.cls.step_invariants}
     for base in bases:
         if names := [
             invariant.__name__ for invariant in (*base.invariants, *base.step_invariants) if invariant not in checked
         ]:
-            yield f"{program.name} drops or replaces these properties of {base.__name__}: {', '.join(names)}"
+            text = f"{program.name} drops or replaces these properties of {base.__name__}: {', '.join(names)}"
+            yield Diagnostic(text, Code.CHANGED_PROPERTY, ",".join(names), program.place)
 
 
-def _warn_overridden(program: ir.Program, bases: list[type[Protocol]]) -> Iterator[str]:
+def _warn_overridden(program: ir.Program, bases: list[type[Protocol]]) -> Iterator[Diagnostic]:
     original = {cls for base in bases for owner in (base, *cluster_classes(base).values()) for cls in owner.__mro__}
     own = dict(_own_methods(program, original))
     # A helper that inherited steps call, such as a quorum rule, is protocol logic and meant to be overridden.
@@ -63,7 +67,8 @@ def _warn_overridden(program: ir.Program, bases: list[type[Protocol]]) -> Iterat
             f"{name}@" in callee for callee in direct_callees(*function.body)
         )
         if affected and not extends_history:
-            yield f"{label}, which changes the meaning of {', '.join(affected)}, at {function.place}"
+            text = f"{label}, which changes the meaning of {', '.join(affected)}, at {function.place}"
+            yield Diagnostic(text, Code.CHANGED_PROPERTY, label.partition(" ")[0], function.place)
 
 
 def _own_methods(program: ir.Program, original: set[type]) -> Iterator[tuple[str, str]]:

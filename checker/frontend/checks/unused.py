@@ -14,6 +14,7 @@ from types import FunctionType
 from ....models.language import ModelError, Process, Protocol
 from ....models.language.arithmetic import names_in
 from ....models.language.decorators import CostRole, find_cost_method
+from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.fields import FieldDeclaration, ParameterDescriptor
 from ....models.language.memo import once_per_check, unchanging_models
 from ....models.language.proofs import is_saved, source_of_members
@@ -39,7 +40,7 @@ _TYPO_SIMILARITY = 0.8
 
 @once_per_check
 @unchanging_models()
-def check_unused(program: ir.Program) -> tuple[str, ...]:
+def check_unused(program: ir.Program) -> tuple[Diagnostic, ...]:
     """Return warnings for unused process classes and methods that may be used elsewhere.
 
     Raises:
@@ -50,13 +51,18 @@ def check_unused(program: ir.Program) -> tuple[str, ...]:
     errors = [definition.to_error() for definition in unused if definition.is_error]
     if errors:
         raise ModelErrors(errors)
-    return tuple(definition.warning for definition in unused if definition.warning)
+    return tuple(
+        Diagnostic(definition.warning, Code.UNUSED_DEFINITION, definition.name, definition.place)
+        for definition in unused
+        if definition.warning
+    )
 
 
 @dataclass(frozen=True)
 class _UnusedDefinition:
     """An unused definition, with its diagnostic and severity."""
 
+    name: str
     place: ir.Place
     what: str
     advice: str
@@ -123,7 +129,7 @@ class _UnusedFinder:
         advice = f"add it to one: {(*clusters, 'servers')[0]}: Cluster[{cls.__name__}] = cluster(3) {_EXPORT_ADVICE}"
         is_error = not self._is_mentioned(self._written, cls.__name__)
         return _UnusedDefinition(
-            self._sources.class_place(cls), what, advice, is_error, f"{what}, so its code never runs"
+            cls.__name__, self._sources.class_place(cls), what, advice, is_error, f"{what}, so its code never runs"
         )
 
     def attributes(self) -> Iterator[_UnusedDefinition]:
@@ -187,7 +193,12 @@ class _UnusedFinder:
         warning = f"{cls.__name__}.{name} is never called: {advice}" if warns else ""
         is_error = (changes or any(self._may_be_typo(cls, name, similar) for similar in meant)) and not elsewhere
         return _UnusedDefinition(
-            self._sources.attribute(cls, name), what, f"{advice} {_EXPORT_ADVICE}", is_error, warning
+            f"{cls.__name__}.{name}",
+            self._sources.attribute(cls, name),
+            what,
+            f"{advice} {_EXPORT_ADVICE}",
+            is_error,
+            warning,
         )
 
     def _is_candidate(self, cls: type) -> bool:

@@ -7,6 +7,7 @@ from contextlib import suppress
 from itertools import islice
 
 from ....models.language import Fifo, ModelError, Place, Protocol
+from ....models.language.diagnostics import Code, Diagnostic, select_warnings
 from ....models.language.errors import place_of_attribute
 from ....models.language.protocol import source_class
 from ....models.semantics import Outcome, PropertyFailed
@@ -14,7 +15,6 @@ from ... import ir
 from ...core import Result, symmetry_of
 from ...core.reduction.dead_messages import STUTTER
 from ...core.results.diagnosis import DisabledOptimisation
-from ...core.results.warning import TaggedWarning, WarningKind, select_warnings
 from ...ir.callgraph import walk_reachable
 from ...reduction.abstraction import abstract_network
 from ...reduction.network_reads import find_closing_step, find_network_reads
@@ -50,7 +50,7 @@ def lost_symmetry(compiled: CompiledProblem) -> Iterator[DisabledOptimisation]:
 
 def lost_network_reduction(compiled: CompiledProblem, reason: str) -> DisabledOptimisation:
     """Locate the reason for which a search could not use the unbounded network."""
-    if isinstance(reason, TaggedWarning) and reason.place:
+    if isinstance(reason, Diagnostic) and reason.place:
         return DisabledOptimisation("network_reduction", reason.subject, reason.place)
     obstacle = None
     with suppress(ModelError, PropertyFailed):  # the search itself reports what a first step raises
@@ -115,5 +115,5 @@ def _locate_network(model: type[Protocol]) -> Place | None:
 def _native_engine(plan: Plan, result: Result) -> Iterator[DisabledOptimisation]:
     if plan.request.engine == "reference":
         yield DisabledOptimisation("native_engine", "not requested; remove --engine reference")
-    for warning in select_warnings(result.warnings, WarningKind.ENGINE_FALLBACK):
+    for warning in select_warnings(result.warnings, Code.ENGINE_FALLBACK):
         yield DisabledOptimisation("native_engine", warning.subject, warning.place)

@@ -9,6 +9,7 @@ from random import Random
 from typing import TypeVar
 
 from ....models.language import Protocol
+from ....models.language.diagnostics import Code, Diagnostic
 from ....models.semantics import Outcome, State, Step, StepFailed, System
 from ...core import ModelFailed, SelfCheckFailed, Violation
 from ...core.results.proof import Proof, UnboundedChecks
@@ -68,7 +69,7 @@ def _refuted(proof: Proof, found: Violation | ModelFailed) -> Proof:
     if isinstance(found, ModelFailed):
         raise found
     if found.kind == "assertion" or found.name in (*proof.invariants, *proof.lemmas):
-        return replace(proof, violation=found, warnings=(WRONG_PROOF,))
+        return replace(proof, violation=found, warnings=(Diagnostic(WRONG_PROOF, Code.DOUBT),))
     return replace(proof, violation=found, warnings=())
 
 

@@ -10,6 +10,7 @@ from functools import partial
 from typing import NamedTuple
 
 from ....models.language import ModelError, Protocol
+from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.parameters import dependent_parameters
 from ....models.language.proofs import declared_proof, is_saved, proof_classes, proof_ghosts
 from ...core import ModelFailed, SelfCheckFailed, Violation
@@ -55,7 +56,7 @@ class _Result(NamedTuple):
     proof: Proof
     model: ProofModel
     scope: Scope
-    notes: tuple[str, ...]
+    notes: tuple[Diagnostic, ...]
 
 
 class _Searched(NamedTuple):
@@ -114,7 +115,7 @@ class ProofDriver:
                 raise
             note = f"the lemmas of the proof classes are not used: {describe_error(error)}"
         result = self._attempt(goal.plain, request.lemmas, request.houdini, scopes)
-        return result._replace(notes=(note, *result.notes))
+        return result._replace(notes=(Diagnostic(note, Code.UNUSED_LEMMAS), *result.notes))
 
     def _attempt(
         self,
@@ -157,8 +158,13 @@ class ProofDriver:
             reasons.append(f"the lemmas do not show that {first}")
             scopes = [candidate for candidate in scopes if candidate in self._scopes.fallbacks]
         kept = ", ".join(name for name in self._scopes.widest if name not in scope)
-        notes = [f"bound kept on {kept}; without it, {why}" for why in reasons[:1]]
-        notes += [f"the update of the proof's ghost field {name} may fail; widen its type" for name in ghosts]
+        notes = [
+            Diagnostic(f"bound kept on {kept}; without it, {why}", Code.BOUND_KEPT, kept.replace(", ", ","))
+            for why in reasons[:1]
+        ]
+        for name in ghosts:
+            text = f"the update of the proof's ghost field {name} may fail; widen its type"
+            notes.append(Diagnostic(text, Code.FAILING_STEP, name))
         return _Result(proof, model, scope, tuple(notes))
 
     def _repair(self, failed: _Result) -> _Result | None:
@@ -169,7 +175,8 @@ class ProofDriver:
         if failed.model is not self._goal.plain and has_own_lemmas(self._goal):
             alone = self._attempt_again(failed, self._goal.plain, None, self._request.houdini)
             if alone is not None:
-                return alone._replace(notes=(*alone.notes, "the inherited proof classes are not used"))
+                note = Diagnostic("the inherited proof classes are not used", Code.UNUSED_LEMMAS)
+                return alone._replace(notes=(*alone.notes, note))
         cached = self._without_stale_lemmas(failed)
         if cached.proof or cached.proof.violation:
             return cached
@@ -235,11 +242,15 @@ class ProofDriver:
                 errors.append(error)
         side_jobs.finish_check()
         if errors:
-            self._warnings.append(f"lemma inference failed: {describe_error(errors[0])}")
+            self._warnings.append(
+                Diagnostic(f"lemma inference failed: {describe_error(errors[0])}", Code.INFERENCE_FAILED)
+            )
         elif any(remainder.is_late for remainder in remainders):
-            self._warnings.append("lemma inference found no proof within its time; raise --time-limit")
+            self._warnings.append(
+                Diagnostic("lemma inference found no proof within its time; raise --time-limit", Code.INFERENCE_FAILED)
+            )
         else:
-            self._warnings.append("lemma inference found no proof")
+            self._warnings.append(Diagnostic("lemma inference found no proof", Code.INFERENCE_FAILED))
         return failed._replace(proof=self._with_remainder(failed, remainders))
 
     def _derive_commit_argument(self, failed: _Result) -> CommitArgument | None:
@@ -252,7 +263,11 @@ class ProofDriver:
         try:
             return CommitArgument.derive(plain, invariants, failed.scope, self._request.seed)
         except ModelError as error:
-            self._warnings.append(f"the argument for commit safety does not fit this model: {error.what}")
+            self._warnings.append(
+                Diagnostic(
+                    f"the argument for commit safety does not fit this model: {error.what}", Code.INFERENCE_FAILED
+                )
+            )
             return None
 
     def _prove_commits(
@@ -277,7 +292,11 @@ class ProofDriver:
         except ModelFailed:
             raise
         except ModelError as error:
-            self._warnings.append(f"the argument for commit safety does not fit this model: {error.what}")
+            self._warnings.append(
+                Diagnostic(
+                    f"the argument for commit safety does not fit this model: {error.what}", Code.INFERENCE_FAILED
+                )
+            )
             return failed
         proof = result.proof
         if proof or proof.violation:
@@ -391,7 +410,8 @@ class ProofDriver:
             # A command that names invariants has always reported its failed obligation in this case.
             if proof or self._request.invariants is None:
                 raise evidence
-            return result._replace(notes=(*result.notes, f"a reachable step fails: {describe_error(evidence)}"))
+            note = Diagnostic(f"a reachable step fails: {describe_error(evidence)}", Code.FAILING_STEP)
+            return result._replace(notes=(*result.notes, note))
         is_claimed = evidence and evidence.found and proof and evidence.name not in self._unproved(proof)
         if evidence and is_claimed and not has_ghosts and _is_within(evidence, proof):
             raise SelfCheckFailed(
@@ -408,14 +428,20 @@ class ProofDriver:
         model, proof = self._goal.plain, result.proof
         proof = replace(proof, violation=proof.violation and repair(proof.violation))
         if proof.violation and proof.violation.found and proof.violation.trace.is_impossible:
-            self._warnings.append(f"{describe_impossible(proof.violation.trace)}; quorate check searches further")
+            self._warnings.append(
+                Diagnostic(
+                    f"{describe_impossible(proof.violation.trace)}; quorate check searches further",
+                    Code.IMPOSSIBLE_TRACE,
+                )
+            )
             proof = replace(proof, violation=None)
             if proof:  # Its obligations do not cover this violation, and a proof without any is not proved.
                 proof = replace(proof, outcomes=())
         free = dependent_parameters(type(model.protocol), (*result.scope, *proof.any))
         derived = [name for name in proof.parameters if name in free and name not in (*result.scope, *proof.any)]
         if proof and (names := ", ".join(self._unproved(proof))):
-            self._warnings.append(f"only searched for a violation, because the default proof does not name it: {names}")
+            text = f"only searched for a violation, because the default proof does not name it: {names}"
+            self._warnings.append(Diagnostic(text, Code.UNPROVED_PROPERTY, names.replace(", ", ",")))
         dropped = {**proof.dropped, **dict.fromkeys(self._goal.stale, DOES_NOT_COMPILE)}
         self._warnings += _describe_stale({name: why for name, why in dropped.items() if name in self._goal.saved})
         return replace(
@@ -430,11 +456,11 @@ class ProofDriver:
         )
 
 
-def _describe_stale(dropped: Mapping[str, str]) -> Iterator[str]:
+def _describe_stale(dropped: Mapping[str, str]) -> Iterator[Diagnostic]:
     """Yield a warning for each reason for which saved lemmas were dropped."""
     for reason in dict.fromkeys(dropped.values()):
         names = ", ".join(name for name, why in dropped.items() if why == reason)
-        yield f"a saved lemma that {reason} is not used: {names}"
+        yield Diagnostic(f"a saved lemma that {reason} is not used: {names}", Code.UNUSED_LEMMAS, "saved")
 
 
 def _views(failed: _Result, seeds: Sequence[str]) -> list[bool]:

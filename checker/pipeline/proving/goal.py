@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from functools import cached_property, reduce
 
 from ....models.language import ModelError, Protocol
+from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.proofs import (
     declared_proof,
     has_property,
@@ -58,7 +59,7 @@ class ProofGoal:
     """The user's model, with only the proof classes that define a property which the user named."""
     extended: ProofModel
     """The same model with the proof classes of the invariants."""
-    notes: tuple[str, ...]
+    notes: tuple[Diagnostic, ...]
     added: tuple[str, ...] = ()
     """The invariants that a subclass adds or overrides, and that its inherited default proof does not name."""
 
@@ -125,7 +126,7 @@ def left_out(goal: ProofGoal, proved: Collection[str]) -> Iterator[LeftOut]:
     yield from (LeftOut(name, "temporal property") for name in temporal_declarations(cls))
 
 
-def _default_invariants(model: ProofModel) -> tuple[Sequence[str], tuple[str, ...]]:
+def _default_invariants(model: ProofModel) -> tuple[Sequence[str], tuple[Diagnostic, ...]]:
     """Return those of the default proof that the model still has, or else all; and a note about missing ones."""
     program, declared = model.program, declared_proof(type(model.protocol))
     wanted = declared.invariants if declared else [p.name for p in (*program.invariants, *program.step_invariants)]
@@ -138,7 +139,8 @@ def _default_invariants(model: ProofModel) -> tuple[Sequence[str], tuple[str, ..
         advice = "name one with --invariant" if known else "write a method marked @invariant"
         raise ModelError("no-property", what, place=program.place, instead=advice)
     if gone:
-        return kept, (f"not covered, because {program.name} no longer has them: {_listed(gone)}",)
+        text = f"not covered, because {program.name} no longer has them: {_listed(gone)}"
+        return kept, (Diagnostic(text, Code.UNPROVED_PROPERTY, ",".join(gone)),)
     return kept, ()
 
 
@@ -146,7 +148,7 @@ def _listed(names: Sequence[str]) -> str:
     return ", ".join(names)
 
 
-def add_proof_classes(model: ProofModel, names: Collection[str] | None) -> tuple[ProofModel, list[str]]:
+def add_proof_classes(model: ProofModel, names: Collection[str] | None) -> tuple[ProofModel, list[Diagnostic]]:
     """Add the proof classes for these invariants, or all for None. Return a note for each that does not fit.
 
     Of a class that `--save-lemmas` wrote, add the members that still compile.
@@ -158,7 +160,7 @@ def add_proof_classes(model: ProofModel, names: Collection[str] | None) -> tuple
         return _extend(model, wanted), []
     except ModelError:
         pass
-    skipped: dict[type[Protocol], str] = {}
+    skipped: dict[type[Protocol], Diagnostic] = {}
     for proof in wanted:
         if not issubclass(proof, tuple(skipped)):
             try:
@@ -168,7 +170,8 @@ def add_proof_classes(model: ProofModel, names: Collection[str] | None) -> tuple
                     model = _extend_partly(model, proof)
                     continue
                 ProofModel.compile(proof())
-                skipped[proof] = f"the lemmas of {proof.__name__} do not fit this model: {describe_error(error)}"
+                text = f"the lemmas of {proof.__name__} do not fit this model: {describe_error(error)}"
+                skipped[proof] = Diagnostic(text, Code.UNUSED_LEMMAS, proof.__name__)
     return model, list(skipped.values())
 
 

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
 from enum import Enum
 
 from ....models.language import ModelError
+from ....models.language.diagnostics import Acceptance, Diagnostic, accept_warnings, list_unaccepted
 from ....traces import Replay, Replayed, Trace
 from ....traces.show import format_bounds, pluralise, show
 from ...core import Result, Verdict
@@ -90,19 +92,28 @@ class ReportCase:
         return format_bounds(parameters, show)
 
     @property
-    def warnings(self) -> tuple[str, ...]:
+    def warnings(self) -> tuple[Diagnostic, ...]:
         """The warnings of a check, proof or replay."""
         return () if isinstance(self.found, ModelError | ChangeReview) else self.found.warnings
+
+    def accept(self, acceptances: Sequence[Acceptance]) -> ReportCase:
+        """Return the case with some warnings accepted. Only a check or proof that holds can have a needless one."""
+        found = self.found
+        if isinstance(found, ModelError | ChangeReview) or not acceptances:
+            return self
+        is_complete = not isinstance(found, Replayed) and _outcome(found) is CaseOutcome.PASSED
+        warnings = accept_warnings(found.warnings, acceptances, is_complete=is_complete)
+        return replace(self, found=replace(found, warnings=warnings))
 
     @property
     def fails_on_warnings(self) -> bool:
         """Whether it would pass if it were not strict."""
-        return self.is_strict and bool(self.warnings) and self.lenient_outcome is CaseOutcome.PASSED
+        return self.is_strict and bool(list_unaccepted(self.warnings)) and self.lenient_outcome is CaseOutcome.PASSED
 
     @property
     def strict_failure(self) -> str:
         """The reason for a case that `fails_on_warnings`."""
-        return f"{pluralise(len(self.warnings), 'warning')}, and the check is strict"
+        return f"{pluralise(len(list_unaccepted(self.warnings)), 'warning')}, and the check is strict"
 
     @property
     def new_traces(self) -> list[tuple[str, Trace]]:

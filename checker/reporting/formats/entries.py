@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ....models.language import ModelError, Place
+from ....models.language.diagnostics import Diagnostic, list_unaccepted
 from ....traces import Trace
 from ....traces.formatting import format_encoded_step
 from ....traces.lasso import describe_loop
@@ -59,7 +60,8 @@ def report_entries(case: ReportCase) -> tuple[ReportEntry, ...]:
     Warnings that fail a strict check come last, as one more entry.
     """
     if case.fails_on_warnings:
-        message = printable(f"{case.strict_failure}: {'; '.join(case.warnings)}")
+        named = (warning.named for warning in list_unaccepted(case.warnings))
+        message = printable(f"{case.strict_failure}: {'; '.join(named)}")
         return (*report_entries(replace(case, is_strict=False)), ReportEntry("strict", CaseOutcome.ERROR, message))
     match case.found:
         case ModelError() as error:
@@ -93,6 +95,11 @@ def fingerprint(case: ReportCase, entry: ReportEntry) -> str:
     """Hash the case, property and step names, to identify a violation across unrelated edits."""
     titles = [moment.step.title for moment in entry.trace.moments] if entry.trace else []
     return hashlib.sha256(json.dumps([case.name, entry.name, titles]).encode()).hexdigest()
+
+
+def locate_warning(warning: Diagnostic) -> Place | None:
+    """Return the line of a warning, relative to the repository root."""
+    return warning.place and replace(warning.place, file=repository_path(warning.place.file))
 
 
 def _error_entry(error: ModelError) -> ReportEntry:

@@ -11,7 +11,7 @@ from ...core import Result
 from ...core.results.proof import Proof
 from ..proof_text import reason
 from .case import CaseOutcome, ReportCase
-from .entries import ReportEntry, report_entries
+from .entries import ReportEntry, locate_warning, report_entries
 from .markdown import render_markdown
 from .truncation import truncate
 
@@ -28,12 +28,24 @@ def github(cases: Sequence[ReportCase]) -> str:
 
 
 def annotate(cases: Sequence[ReportCase]) -> str:
-    """Return workflow commands: an error for each failure, and a warning for each inconclusive case."""
+    """Return workflow commands: an error for each failure, and a warning for each inconclusive case and each warning.
+
+    An accepted warning is a notice.
+    """
     failures = [(case, entry) for case in cases for entry in report_entries(case) if entry.failed]
     errors = [_command("error", case, entry.place, _failure(case, entry)) for case, entry in failures]
     inconclusive = [case for case in cases if case.outcome is CaseOutcome.INCONCLUSIVE]
     warnings = [_command("warning", case, None, _inconclusive(case)) for case in inconclusive]
-    return "\n".join([*_limit(errors, "error"), *_limit(warnings, "warning")])
+    notices = []
+    for case in cases:
+        for warning in case.warnings:
+            if warning.is_accepted:
+                notices.append(
+                    _command("notice", case, locate_warning(warning), [f"[{warning.name}] accepted: {warning}"])
+                )
+            else:
+                warnings.append(_command("warning", case, locate_warning(warning), [f"[{warning.name}] {warning}"]))
+    return "\n".join([*_limit(errors, "error"), *_limit(warnings, "warning"), *_limit(notices, "notice")])
 
 
 def _limit(commands: Sequence[str], level: str) -> Iterator[str]:

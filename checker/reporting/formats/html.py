@@ -56,7 +56,7 @@ def _case(table: Element, case: ReportCase, entries: Sequence[ReportEntry], trac
         if names:
             add(cell, "div", f"{label}: {', '.join(names)}")
     for warning in case.warnings:
-        add(cell, "div", f"warning: {warning}")
+        add(cell, "div", f"{warning.label}: {warning.named}")
 
 
 def _failure(line: Element, entry: ReportEntry, traces: Sequence[Trace]) -> None:

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from ...core import Result
+from ..warnings import warnings_as_data
 from .case import ReportCase
 from .entries import ReportEntry, report_entries
 
@@ -26,7 +27,7 @@ def _case(case: ReportCase) -> dict[str, Any]:
         "seconds": round(case.seconds, 3),
         "expected": case.known or None,
         "distinct_states": case.found.distinct_states if isinstance(case.found, Result) else None,
-        "warnings": list(case.warnings),
+        **warnings_as_data(case.warnings),
         "properties": [_property(entry) for entry in report_entries(case)],
     }
 

@@ -96,10 +96,10 @@ def _names(entries: Sequence[ReportEntry]) -> str:
 
 
 def _warnings(cases: Sequence[ReportCase], limit: int) -> list[str]:
-    warnings = [warning for case in cases for warning in case.warnings]
-    lines = elide_middle(
-        [f"- warning: {escape_markdown(truncate(text, _MAX_LABEL_CHARS))}" for text in dict.fromkeys(warnings)], limit
-    )
+    items = []
+    for warning in dict.fromkeys(warning for case in cases for warning in case.warnings):
+        items.append(f"- {warning.label}: {escape_markdown(f'{truncate(warning, _MAX_LABEL_CHARS)} [{warning.name}]')}")
+    lines = elide_middle(items, limit)
     return ["", *lines] if lines else []
 
 

@@ -5,20 +5,22 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterator, Sequence
-from itertools import pairwise
+from itertools import pairwise, starmap
 from pathlib import PurePosixPath
 from typing import Any
 from urllib.parse import quote
 
 from ....models.language import Place
+from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.temporal import temporal_docstrings
 from ....models.semantics.properties import properties
 from ....traces import Trace
 from ....traces.changes import diff_states
 from ....traces.formatting import format_encoded, format_encoded_step
+from ....traces.show import printable
 from .attribution import locate_protocol, locate_step
 from .case import CaseOutcome, ReportCase
-from .entries import ReportEntry, decided_entries, fingerprint
+from .entries import ReportEntry, decided_entries, fingerprint, locate_warning
 
 SCHEMA = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json"
 
@@ -27,18 +29,20 @@ _MAX_STEPS = 1_000
 
 
 def sarif(cases: Sequence[ReportCase]) -> str:
-    """Render one result per violation or error, with its trace as a code flow.
+    """Render one result per violation or error, with its trace as a code flow, and one per warning.
 
     An inconclusive case becomes a notification on an unsuccessful invocation.
     """
     results = [(case, decided_entries(case)) for case in cases]
     failures = [(case, entry) for case, entries in results for entry in entries if entry.failed]
     rules = {_rule(entry): _describe_rule(entry) for _, entry in failures}
+    warned = [(case, warning) for case in cases for warning in case.warnings]
+    rules |= {f"warning/{warning.code}": _describe_code(warning.code) for _, warning in warned}
     run = {
         "tool": {"driver": {"name": "quorate", "rules": list(rules.values())}},
         "originalUriBaseIds": {"SRCROOT": {"description": {"text": "The root of the repository."}}},
         "invocations": [_invocation(case, entries) for case, entries in results],
-        "results": [_result(case, entry) for case, entry in failures],
+        "results": [*starmap(_result, failures), *starmap(_warning_result, warned)],
     }
     return json.dumps({"$schema": SCHEMA, "version": "2.1.0", "runs": [run]}, indent=2) + "\n"
 
@@ -62,6 +66,23 @@ def _describe_rule(entry: ReportEntry) -> dict[str, Any]:
     meaning = _message(docstrings.get(entry.name) or entry.name)
     described = {"shortDescription": _message(entry.name), "fullDescription": meaning, "help": meaning}
     return {"id": _rule(entry), "name": entry.name, **described}
+
+
+def _describe_code(code: Code) -> dict[str, Any]:
+    meaning = _message(f"The warning {code} of quorate. Its cause and remedy are in docs/warnings.md.")
+    described = {"shortDescription": _message(code), "fullDescription": meaning, "help": meaning}
+    return {"id": f"warning/{code}", "name": code.value, **described}
+
+
+def _warning_result(case: ReportCase, warning: Diagnostic) -> dict[str, Any]:
+    return {
+        "ruleId": f"warning/{warning.code}",
+        "level": "warning",
+        "message": _message(printable(warning.named)),
+        "locations": [{"physicalLocation": _physical(locate_warning(warning) or Place(case.name, 1))}],
+        "partialFingerprints": {"warning/v1": printable(f"{case.name} {warning.name}")},
+        **({"suppressions": [{"kind": "external"}]} if warning.is_accepted else {}),
+    }
 
 
 def _invocation(case: ReportCase, entries: Sequence[ReportEntry]) -> dict[str, Any]:

@@ -9,6 +9,7 @@ from dataclasses import replace
 from functools import cached_property
 
 from ....models.language import ModelError, Protocol
+from ....models.language.diagnostics import Code, Diagnostic
 from ...core import Limits, ModelFailed, Options, verify_and_explain
 from ...core.runs import Outcome, Walks
 from ...frontend import compile_model
@@ -16,7 +17,9 @@ from ...runtime.cache import caching_on_disk
 from ..perform import perform
 from ..query import SearchQuery
 
-LOST_WALKER = "a worker of the cluster died and was replaced; its batch of walks is missing"
+LOST_WALKER = Diagnostic(
+    "a worker of the cluster died and was replaced; its batch of walks is missing", Code.UNFINISHED_SEARCH, "cluster"
+)
 
 
 def validate_swarm(address: str, protocol: Protocol) -> None:

@@ -15,6 +15,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from ....models.language import Fifo, ModelError, Place, Protocol, rank
+from ....models.language.diagnostics import Code, Diagnostic, name_line
 from ....models.language.never import NeverInvariant
 from ....models.language.protocol import as_instance_of, with_never
 from ....models.language.recovery import RecoveryGoal
@@ -27,7 +28,6 @@ from ....traces.recovery import recovery_checker
 from ....traces.show import format_bounds, format_changes
 from ...core import ModelFailed, Parameters, Violation, assertion_place
 from ...core.results.omissions import describe_undecided
-from ...core.results.warning import TaggedWarning, WarningKind
 from ...core.runs import Run, Search
 from ...core.source_files import locate_exception
 from ...frontend import compile_model
@@ -56,7 +56,7 @@ Failure = ModelError | Violation
 class Dismissal(NamedTuple):
     """The warning for bounds at which a failure does not count."""
 
-    warning: str
+    warning: Diagnostic
     traces: tuple[Trace, ...] = ()
     """The runs in which a step or property fails."""
 
@@ -163,7 +163,7 @@ class FailureJudge:
             stuck = checker.with_wider_ranges.find_stuck(state)
         except (Undecided, PropertyFailed):
             what = f"{name} is unreachable{changed}, and the search with wider literal ranges did not finish"
-            return Dismissal(describe_undecided(what, trace, advice, subject=f"wider ranges for {name}"))
+            return Dismissal(describe_undecided(what, trace, advice, subject=f"ranges:{name}"))
         if stuck is None:
             return _skip(f"{name} is unreachable because a step would exceed a literal range{changed}; {advice}", name)
         if (failed := stuck.search.system.failure) is None:
@@ -236,7 +236,7 @@ class FailureJudge:
             return _skip(f"{site.what}; {FITS_HINT}", site.place, site.trace)
         doubt = "the sizes may not be the cause" if succeeds else f"no run with {format_bounds(declared)} got there"
         warning = describe_undecided(
-            f"{site.what} at {site.place}, and {doubt}", site.trace, FITS_HINT, str(site.place)
+            f"{site.what} at {site.place}, and {doubt}", site.trace, FITS_HINT, name_line(site.place), site.place
         )
         return Dismissal(warning, (site.trace,))
 
@@ -249,7 +249,9 @@ class FailureJudge:
 
 
 def _skip(text: str, subject: object, trace: Trace | None = None) -> Dismissal:
-    warning = TaggedWarning(f"skipped these bounds: {text}", WarningKind.SKIPPED_BOUNDS, str(subject or ""))
+    place = subject if isinstance(subject, Place) else None
+    name = name_line(place) if place else str(subject or "")
+    warning = Diagnostic(f"skipped these bounds: {text}", Code.SKIPPED_BOUNDS, name, place)
     return Dismissal(warning, (trace,) if trace else ())
 
 

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ....models.language.diagnostics import Code, Diagnostic
 from ...core import Parameters
 from ...ir.durations import TimeRole, classify_time_parameters
 from .choices import Bounds
 
 
-def list_hints(bounds: Bounds, found: Parameters) -> Iterator[str]:
+def list_hints(bounds: Bounds, found: Parameters) -> Iterator[Diagnostic]:
     """Yield a warning for each doubtful value among those at which a violation was `found`, after shrinking."""
     for name in bounds.clusters:
         size, declared = found[name], bounds.given[name]
@@ -19,10 +20,12 @@ def list_hints(bounds: Bounds, found: Parameters) -> Iterator[str]:
             advice = "if the model is meant for fewer"
         else:
             continue
-        yield f"the violation has {name}={size}; {advice}, declare that with @fits"
+        text = f"the violation has {name}={size}; {advice}, declare that with @fits"
+        yield Diagnostic(text, Code.UNUSUAL_BOUNDS, name)
     for name, role in classify_time_parameters(bounds.program).items():
         if role is TimeRole.COUNTER and found[name] != bounds.given[name]:
-            yield (
+            text = (
                 f"the violation has {name}={found[name]}, which allows longer timers; if the design has a limit, "
                 "declare that with @fits"
             )
+            yield Diagnostic(text, Code.UNUSUAL_BOUNDS, name)

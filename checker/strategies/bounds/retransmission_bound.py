@@ -9,6 +9,7 @@ from dataclasses import replace
 from itertools import islice
 
 from ....models.language import Bag, Fifo
+from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.protocol import as_instance_of
 from ....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, State, System
 from ....models.semantics.retransmissions import declared_retransmissions, takes_retransmissions
@@ -91,7 +92,9 @@ def limit_network(compiled: CompiledProblem, drops: bool) -> tuple[CompiledProbl
         f"to choose the bound, give the network {setting}"
     )
     bounded = _with_system(compiled, limited(limit))
-    return bounded._replace(warnings=(*compiled.warnings, warning)), len(sample) < SAMPLE_STATES
+    return bounded._replace(warnings=(*compiled.warnings, Diagnostic(warning, Code.BOUNDED_RETRANSMISSIONS))), len(
+        sample
+    ) < SAMPLE_STATES
 
 
 def _without_retransmissions(system: System) -> System:

@@ -9,6 +9,7 @@ from functools import partial
 from pathlib import Path
 
 from ....models.language import ModelError
+from ....models.language.diagnostics import Code, Diagnostic
 from ...core import Options, Result, Scale
 from ...engines.distributed import Checkpoints, LocalShardGroup, ShardedExplorer, ShardGroupFactory
 from ...engines.distributed.checkpoints import unusable_folder_error
@@ -76,12 +77,11 @@ def _open_checkpoints(
     return Checkpoints.opened(folder, identity, resume=scale.resume, upgrade=upgrade, release=installed_release())
 
 
-def _migration_warnings(checkpoints: Checkpoints | None) -> tuple[str, ...]:
+def _migration_warnings(checkpoints: Checkpoints | None) -> tuple[Diagnostic, ...]:
     if checkpoints is None or not checkpoints.is_recomputed:
         return ()
-    if checkpoints.archive:
-        return (UPGRADE_WARNING.format(folder=checkpoints.archive),)
-    return (MIGRATION_WARNING,)
+    text = UPGRADE_WARNING.format(folder=checkpoints.archive) if checkpoints.archive else MIGRATION_WARNING
+    return (Diagnostic(text, Code.RECOMPUTED_CHECKPOINT),)
 
 
 def _shard_factory(scale: Scale, options: Options) -> ShardGroupFactory:

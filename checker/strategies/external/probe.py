@@ -7,6 +7,7 @@ from collections.abc import Iterator
 
 from ....models.language import Crash, Protocol
 from ....models.language.arithmetic import names_in
+from ....models.language.diagnostics import Code, Diagnostic
 from ....models.semantics import System
 from ....models.semantics.properties import properties
 from ....traces import Recording
@@ -31,7 +32,7 @@ PATIENCE = 5
 """The factor by which the search goes on while the nodes have not shown that they work."""
 
 
-def doubt_fix(system: System, recording: Recording) -> tuple[str, list[str]]:
+def doubt_fix(system: System, recording: Recording) -> tuple[str, list[Diagnostic]]:
     """Return a reason not to call a trace fixed, or "", and any warnings. Raises: `ModelError` for a bad node."""
     probe = _Probe(system, recording)
     with asking_until(Deadline.after(scheduler.RUN_SECONDS)):
@@ -113,10 +114,10 @@ class _Probe:
             tables.effects.settle()
         return next((f"the nodes do not work: {text}" for text in self._gaps()), "")
 
-    def list_constant_fields(self) -> list[str]:
+    def list_constant_fields(self) -> list[Diagnostic]:
         """Describe the fields that the trace changes and the nodes do not."""
         names = dict.fromkeys(name for name in self._changing if name not in self._activity.changed)
-        return [f"the field {name} never changes" for name in names]
+        return [Diagnostic(f"the field {name} never changes", Code.CONSTANT_FIELD, name) for name in names]
 
     def _gaps(self) -> Iterator[str]:
         system, activity = self._system, self._activity

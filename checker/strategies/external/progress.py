@@ -6,6 +6,7 @@ from collections.abc import Container, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from ....models.language import External
+from ....models.language.diagnostics import Code, Diagnostic
 from ....models.semantics import System
 from ....models.semantics.node_protocol import DISCONNECT, excerpt
 from ...engines.external.activity import Activity, Input, Tally, descriptions_of, milestones_of
@@ -21,6 +22,12 @@ class Gap(NamedTuple):
 
     text: str
     is_fatal: bool
+    subject: str = ""
+
+    @property
+    def warning(self) -> Diagnostic:
+        """The same as a warning."""
+        return Diagnostic(self.text, Code.UNEXERCISED_NODE, self.subject)
 
 
 def blocks_progress(system: System) -> bool:
@@ -52,14 +59,14 @@ def list_idle_inputs(
         if given in activity.pruned:
             bound, text = activity.pruned[given]
             text = f"every {name}{suffix} with an effect is pruned: {text}; check that field, or raise it"
-            yield Gap(text, name in required and bound in free)
+            yield Gap(text, name in required and bound in free, name)
         elif given in activity.attempted:
             text = f"every {name}{suffix} with an effect is pruned by the network's capacity or another bound"
-            yield Gap(f"{text}; raise that bound", name in required and bool(free))
+            yield Gap(f"{text}; raise that bound", name in required and bool(free), name)
         else:
             advice = f"the adapter should {required[name]}" if name in required else _advise(name)
             text = f'the input "{name}"{suffix} never changed a node or sent a message; {advice}'
-            yield Gap(text, name in required and is_strict)
+            yield Gap(text, name in required and is_strict, name)
 
     # The first required input gets the others going, and then the messages do. Their failure explains that of the rest.
     leading = [(cls, name) for cls in classes for name in list(cls.required_effects)[:1]]
@@ -69,7 +76,7 @@ def list_idle_inputs(
     if needs_messages and all(node_input.name != RECEIVE for node_input in activity.given):
         advice = 'report them in `sent`, or list "receive" in idle_inputs if the nodes have none'
         delivers = all(system.takes(f"{cluster}.deliver") for cluster in system.shape.classes)
-        yield Gap(f"no message was delivered; {advice}", delivers and not may_be_mute)
+        yield Gap(f"no message was delivered; {advice}", delivers and not may_be_mute, RECEIVE)
     for name in dict.fromkeys([RECEIVE, *sorted(node_input.name for node_input in activity.given)]):
         for cls in classes:
             if (cls, name) not in leading:
@@ -104,11 +111,17 @@ def list_unanswered(tally: Tally) -> Iterator[Gap]:
             advice = "check how it restarts"
             if circumstance.startswith("at "):
                 advice = "if that node serves no clients, let it refuse them, so that they count as failed"
-            yield Gap(f"none of the {count:,} operations {circumstance} completed; {advice}", False)
+            yield Gap(
+                f"none of the {count:,} operations {circumstance} completed; {advice}",
+                False,
+                circumstance.replace(" ", "-"),
+            )
 
 
 def list_equal_values(activity: Activity) -> Iterator[Gap]:
     """Yield a warning if different requests have all left the same value."""
     if len(activity.proposed) > 1 and len(activity.stored) == 1:
         problem = f"every request has the value {excerpt(min(activity.stored))}, which hides a misplaced entry"
-        yield Gap(f'{problem}; reply to start with "version": 2, and propose the `value` of each request', False)
+        yield Gap(
+            f'{problem}; reply to start with "version": 2, and propose the `value` of each request', False, "value"
+        )

@@ -10,6 +10,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
+from ....models.language.diagnostics import Diagnostic
 from ....models.semantics import Cut, Kind, Outcome, State, StepFailed, System
 from ....models.semantics.node_protocol import DISCONNECT
 from ....traces import Recording, Replay, Replayed, stale
@@ -37,7 +38,7 @@ def replay_on_nodes(recording: Recording, system: System) -> Replayed:
         replayed = follow(replace(recording, steps=steps), system, detours=True)
     if replayed.outcome is not Replay.FIXED:
         return replayed
-    warnings: list[str] = []
+    warnings: list[Diagnostic] = []
     doubt = doubt or _declined_input(system, recording)
     if not doubt:
         doubt, warnings = doubt_fix(system, recording)

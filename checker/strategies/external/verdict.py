@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 
 from ....models.language import Protocol
+from ....models.language.diagnostics import Code, Diagnostic
 from ....models.semantics import System
 from ....models.semantics.node_protocol import parse_reply
 from ....models.semantics.properties import properties
@@ -189,7 +190,8 @@ class Evidence:
         timers = {name for cls in descriptions_of(problem.system.shape) for name in cls._timer_inputs}
         if declined := [name for name in self.declined if name not in timers]:
             assumed.append(f"no input {' or '.join(declined)}")
-        remarks = (*sorted(activity.warnings.values()), *list(activity.unrepeated.values())[:MAX_SHOWN_REPLIES])
+        remarks = [Diagnostic(text, Code.NODE_WARNING) for text in sorted(activity.warnings.values())]
+        remarks += [Diagnostic(text, Code.DOUBT) for text in list(activity.unrepeated.values())[:MAX_SHOWN_REPLIES]]
         result = replace(result, assumptions=(*assumed, *result.assumptions), warnings=(*result.warnings, *remarks))
         result = replace(result, workload=_describe_workload(activity))
         if findings:
@@ -222,9 +224,10 @@ class Evidence:
         if objection:
             return decide(result, [Doubt(objection, is_vacuity=objection.startswith(ALL_VACUOUS))], log, scope)
         result = decide(result, (), log, scope)
-        warnings = [*result.warnings, *(gap.text for gap in gaps), *map(describe_vacuous, vacuous)]
+        warnings = [*result.warnings, *(gap.warning for gap in gaps), *map(describe_vacuous, vacuous)]
         if result.coverage is None:
-            warnings.append("no walks went beyond these bounds, so this result covers less than a default check")
+            text = "no walks went beyond these bounds, so this result covers less than a default check"
+            warnings.append(Diagnostic(text, Code.UNFINISHED_SEARCH, "walks"))
         return replace(result, reason=f"explored {result.covered}", warnings=tuple(warnings))
 
     def _review_sample(self, result: Result, problem: Problem, activity: Activity) -> Result:
@@ -232,14 +235,14 @@ class Evidence:
         if self.simulation and not self.has_clocks:
             return result
         gaps = list(self._list_sample_gaps(problem, activity))
-        result = replace(result, warnings=(*result.warnings, *(gap.text for gap in gaps if not gap.is_fatal)))
+        result = replace(result, warnings=(*result.warnings, *(gap.warning for gap in gaps if not gap.is_fatal)))
         if objection := next((gap.text for gap in gaps if gap.is_fatal), ""):
             reason = "\n    ".join([objection, *sorted(activity.notes.values())])
             doubt = Doubt(reason, lacks_progress=True)
             if result.stop_reason is StopReason.WALKS or (self.has_clocks and self._walked):
                 return restate(result, (doubt, *result.doubts))
             # The limit may be the cause, so it stays the reason.
-            return decide(replace(result, warnings=(*result.warnings, reason)), [doubt])
+            return decide(replace(result, warnings=(*result.warnings, Diagnostic(reason, Code.DOUBT))), [doubt])
         return result
 
     def _list_sample_gaps(self, problem: Problem, activity: Activity) -> Iterator[Gap]:
@@ -248,7 +251,7 @@ class Evidence:
         yield from list_unanswered(tally)
         if tally.pruned > tally.walks / 2 and self.has_clocks:
             causes = "; ".join(text for _, text in activity.pruned.values()) or "a step exceeds a bound"
-            yield Gap(f"most walks ended early: {causes}; raise that bound with -p", False)
+            yield Gap(f"most walks ended early: {causes}; raise that bound with -p", False, "walks")
         if not self.needs_progress or blocks_progress(system):
             return
         is_sampled = self.has_clocks or tally.invoked  # a budget of time is then all that a job asks for
@@ -306,14 +309,14 @@ class Evidence:
                 continue
             if is_unrestricted and not self.declined and title in system.step_names() and name not in excused:
                 advice = f"check the fields that its guard reads, or add --without {title}"
-                yield Gap(f"{describe_idle(title)}; {advice}", name in required)
+                yield Gap(f"{describe_idle(title)}; {advice}", name in required, title)
             else:
-                yield Gap(describe_idle(title), False)
+                yield Gap(describe_idle(title), False, title)
         if not is_unrestricted:
             return
         for name in self.reported:
             if name not in activity.changed:
-                yield Gap(f"the field {name} never changed; check what the adapter reports for it", False)
+                yield Gap(f"the field {name} never changed; check what the adapter reports for it", False, name)
 
     def _statistics(self) -> Statistics:
         if self.search and not self.simulation:

@@ -9,6 +9,7 @@ from itertools import count
 from typing import NamedTuple
 
 from ....models.language import ModelError
+from ....models.language.diagnostics import Diagnostic
 from ....models.language.recovery import RecoveryGoal
 from ....models.semantics import PropertyFailed, State, System
 from ....models.semantics.recovery import RecoveryChecker, RecoveryScope, Undecided
@@ -62,7 +63,7 @@ class Checked(NamedTuple):
     """The states that were not checked, because their fields at higher bounds are not known."""
     capacity: int | None = None
     """As in `Explored`."""
-    warning: str = ""
+    warning: Diagnostic | None = None
     """The warning for a failure that does not count, or that is undecided."""
     error: ModelFailed | None = None
     """The error that the goal raised or, at raised bounds, a step."""

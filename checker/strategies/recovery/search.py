@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from ....models.language.diagnostics import ENGINE_FALLBACKS, Code, Diagnostic, distinct_causes, select_warnings
 from ....models.semantics import System
 from ....traces.recovery import recovery_checker
 from ....traces.show import pluralise
@@ -24,7 +25,6 @@ from ...core import (
 from ...core.results.claims import highest
 from ...core.results.recovery import RecoveryResult
 from ...core.results.verdict import as_sample
-from ...core.results.warning import ENGINE_FALLBACKS, distinct_causes, select_warnings
 from ...core.runs import Log, Outcome, Run, Search, Walks
 from ...core.symmetry.canonical import Symmetry
 from ..scheduler import Schedule, is_violation
@@ -138,7 +138,7 @@ class StuckSearch:
             states = pluralise(report.undecided, "state")
             reason = f"no recovery to {name} was found in {states}, nor could it be ruled out; {ADVICE}"
             doubt = Doubt(reason, trace=first.example_trace)
-            return decide(replace(result, warnings=(*result.warnings, first.example)), [doubt])
+            return decide(replace(result, warnings=(*result.warnings, Diagnostic(first.example, Code.DOUBT))), [doubt])
         if stop:
             return decide(result, [Doubt(f"{stop} before the recovery check finished")])
         if not (report.states or report.sampled or initial.exhaustive):
@@ -155,36 +155,40 @@ class StuckSearch:
         query = self._runner.query
         return bool(Symmetry(System(query.protocol), query.program.asymmetric).orbits)
 
-    def _list_caveats(self, outcomes: Sequence[Outcome]) -> Iterator[str]:
+    def _list_caveats(self, outcomes: Sequence[Outcome]) -> Iterator[Diagnostic]:
         """Yield the warnings for a pass."""
         name, schedule, initial = self._name, self._runner.schedule, _checked(outcomes[0])
         if schedule is not None and schedule.is_cut_short(outcomes):
-            yield _SHORT_WARNING
+            yield Diagnostic(_SHORT_WARNING, Code.UNFINISHED_SEARCH, name)
         elif initial.has_run_out:
             options = "--exactly --symmetry --recovery" if self._has_symmetry() else "--exactly --recovery"
-            yield (
+            text = (
                 f"{name} was checked in only the first {initial.states:,} states within the initial bounds; "
                 f"to check all, add {options}, or give a longer --time"
             )
+            yield Diagnostic(text, Code.PARTIAL_RECOVERY, name)
         if initial.unknown:
-            yield (
+            text = (
                 f"{name} was not checked in {pluralise(initial.unknown, 'state')} that need higher bounds to recover: "
                 "the model stores values that depend on those bounds, and has too many states to replay each run; "
                 "check it with lower bounds too"
             )
+            yield Diagnostic(text, Code.PARTIAL_RECOVERY, name)
         yield from distinct_causes(filter(None, (_checked(outcome).warning for outcome in outcomes)))
         if used_up := tuple(sorted({name for outcome in outcomes for name in _checked(outcome).used_up})):
-            yield (
+            text = (
                 f"some states reached {name} only because a timer fired after a sender had used up "
                 f"{' or '.join(used_up)}; if only the search has that limit they are stuck, and "
                 f"headroom={(*self._runner.goal.headroom, *used_up)!r} in @recovery_goal shows how; if the protocol "
                 "has it too, give the counter a literal range"
             )
+            yield Diagnostic(text, Code.RECOVERY_NEEDS_HEADROOM, name)
         if needed := tuple(sorted({name for outcome in outcomes for name in _checked(outcome).needed})):
-            yield (
+            text = (
                 f"some states reached {name} only with a higher {' or '.join(needed)}; if the protocol itself has that "
                 f"limit they are stuck, and if only the search does, declare headroom={needed!r} in @recovery_goal"
             )
+            yield Diagnostic(text, Code.RECOVERY_NEEDS_HEADROOM, name)
 
 
 def _checked(outcome: Outcome) -> Checked:

@@ -7,6 +7,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
 
 from ....models.language import ModelError
+from ....models.language.diagnostics import Code, Diagnostic
 from ...core import Limits, Parameters, Result, Stop, StopReason, Verdict, decide
 from ...core.runs import Outcome, Run, Search
 from ...ir.roles import ParameterRole
@@ -55,7 +56,12 @@ class TemporalSearch:
             raise KeyboardInterrupt
         faults = [name for name in bounds.frontier(best).next if bounds.roles[name] is ParameterRole.FAULTS]
         unchecked = [name for name in faults if best and not best.parameters[name]]
-        warnings = (f"temporal properties were checked only with {name}=0; add -p {name}=1" for name in unchecked)
+        warnings = (
+            Diagnostic(
+                f"temporal properties were checked only with {name}=0; add -p {name}=1", Code.PARTIAL_TEMPORAL, name
+            )
+            for name in unchecked
+        )
         seconds = sum(result.elapsed_seconds for result in log.results)
         best = replace(best, warnings=(*best.warnings, *warnings), elapsed_seconds=seconds)
         outcomes = [

@@ -8,6 +8,7 @@ from dataclasses import replace
 from functools import partial
 
 from ....models.language import ModelError
+from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.temporal import Operator
 from ....models.semantics import PropertyFailed
 from ....models.semantics.temporal import Atom, Formula, TemporalSpecification
@@ -33,6 +34,7 @@ from ...core import (
 )
 from ...core.labelled_graph import GOAL, PREMISE, LabelledGraph, PredicateFailed
 from ...core.results.temporal import VACUOUS, TemporalCoverage
+from ...core.results.vacuity import describe_vacuous
 from ...engines.native.contract import FallbackRequired
 from ...engines.native.engine.cycles import Pattern
 from ...engines.native.engine.graph import NativeGraph
@@ -189,7 +191,8 @@ class _TemporalSearch:
             judgements, key=lambda judgement: tuple(map(bool, judgement)), default=FormulaVerdict(undecided=VACUOUS)
         )
         if worst.warning:
-            self.warnings.append(f"{name} {worst.warning}")
+            code = Code.BOUNDED_LASSO if worst.lasso else Code.PARTIAL_TEMPORAL
+            self.warnings.append(Diagnostic(f"{name} {worst.warning}", code, name))
         if worst.lasso:
             self._report(name, self._trace("temporal", name, *worst.lasso))
             return
@@ -253,4 +256,5 @@ class _TemporalSearch:
             return result
         if coverage.reason:
             return decide(result, [Doubt(coverage.reason, is_partial=True)])
-        return replace(result, warnings=(*result.warnings, *(f"{name} is vacuous: {VACUOUS}" for name in undecided)))
+        vacuous = (describe_vacuous(name, f"is vacuous: {VACUOUS}") for name in undecided)
+        return replace(result, warnings=(*result.warnings, *vacuous))

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from ....models.language import Protocol
+from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.recovery import recovery_goals
 from ....models.semantics import PropertyFailed, System
 from ....models.semantics.properties import evaluate_predicate
@@ -101,7 +102,7 @@ def _describe_causes(edits: Edits | None) -> str:
 
 
 def _warn(fixed: Replayed, warning: str) -> Replayed:
-    return replace(fixed, warnings=(*fixed.warnings, warning))
+    return replace(fixed, warnings=(*fixed.warnings, Diagnostic(warning, Code.WEAKENED_TRACE, fixed.violated)))
 
 
 def _has_assertions(program: Program) -> bool:

@@ -9,6 +9,7 @@ from types import MappingProxyType
 
 from ....models.language import Bag, Fifo, ModelError, Protocol
 from ....models.language.arithmetic import names_in
+from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.external import is_external
 from ....models.language.memo import unchanging_models
 from ....models.language.parameters import format_parameter_value, without_derived
@@ -74,7 +75,7 @@ def replay(
             "it was replayed with the constants of the check, but with its own cluster sizes, so it may stop for that "
             "reason alone; undo the fix and save the trace again, or remove it"
         )
-        replayed = replace(replayed, warnings=(*replayed.warnings, warning))
+        replayed = replace(replayed, warnings=(*replayed.warnings, Diagnostic(warning, Code.MIXED_DESIGNS)))
     return replace(replayed, remarks=(*_describe_parameters(own, protocol, checked), *replayed.remarks))
 
 

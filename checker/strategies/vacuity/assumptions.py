@@ -13,6 +13,7 @@ from typing import NamedTuple
 
 from ....models.language import ModelError, Protocol
 from ....models.language.decorators import MethodRole, methods_with_role
+from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.errors import place_of
 from ....models.semantics import Outcome, State, Step, System
 from ....models.semantics.walks import advance, candidate_steps
@@ -34,13 +35,16 @@ class Masking(NamedTuple):
     title: str
     baseline: type[Protocol]
 
-    def __str__(self) -> str:
+    @property
+    def warning(self) -> Diagnostic:
+        """The finding, for users."""
         place = place_of(getattr(self.baseline, self.assumption))
         where = f" ({format_source_path(place.file)}:{place.line})" if place else ""
-        return (
+        text = (
             f"the inherited assumption {self.assumption}{where} disables {self.title}, which it allows in "
             f"{self.baseline.__name__}, so it may hide a bug; override it to state what the change assumes"
         )
+        return Diagnostic(text, Code.MASKING_ASSUMPTION, f"{self.assumption}:{self.title}", place)
 
 
 def has_inherited_assumptions(system: System) -> bool:

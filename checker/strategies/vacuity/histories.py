@@ -13,6 +13,7 @@ from random import Random
 from typing import NamedTuple
 
 from ....models.language import ModelError
+from ....models.language.diagnostics import Code, Diagnostic
 from ....models.semantics import PropertyFailed, System
 from ....traces.operations import records_operations
 from ...ir import Program
@@ -34,11 +35,12 @@ class _Event(NamedTuple):
 
     witness: NeverWitnessed
     warning: str
+    subject: str
 
 
 def warn_about_history(
     program: Program, system: System, names: Collection[str], seek: Seek, *, is_raised: bool
-) -> list[str]:
+) -> list[Diagnostic]:
     """Return the warnings for the named properties, if they read a history. Raises: as `seek_witness`.
 
     `is_raised` says that the check has also tried higher bounds.
@@ -58,17 +60,17 @@ def warn_about_history(
         result = seek_witness(seek, event.witness)
         if result is None or not result.violations:
             runs = "any run" if result is not None and is_decisive(result) else "the runs that were tried"
-            warnings.append(event.warning.replace("{runs}", runs))
+            warnings.append(Diagnostic(event.warning.replace("{runs}", runs), Code.UNEXERCISED_HISTORY, event.subject))
     return warnings
 
 
 def _list_events(program: Program, system: System, names: Collection[str]) -> Iterator[_Event]:
     finding = "no two operations of the client history overlap in {runs}, so a bug that needs two at once is missed"
-    yield _Event(NeverWitnessed(OVERLAP), f"{finding}; {_advise(program, system)}")
+    yield _Event(NeverWitnessed(OVERLAP), f"{finding}; {_advise(program, system)}", "overlap")
     if "strictly_linearizable" in names:
         finding = "no operation times out in {runs}, so strictly_linearizable says no more than linearizable"
         advice = "call self.time_out() where a client gives up"
-        yield _Event(NeverWitnessed("len(self._recorded_timeouts) > 0"), f"{finding}; {advice}")
+        yield _Event(NeverWitnessed("len(self._recorded_timeouts) > 0"), f"{finding}; {advice}", "time_out")
     from ....invariants.recording import sequential_object  # importing the properties would slow every check
 
     if target := sequential_object(program.cls):
@@ -80,7 +82,7 @@ def _list_events(program: Program, system: System, names: Collection[str]) -> It
                 name = f"{target.__name__}.{method.function.__name__}"
                 finding = f"{name} is never checked: no client gets an answer to {request.__name__} in {{runs}}"
                 witness = NeverWitnessed(test, (("derived_request", request),))
-                yield _Event(witness, f"{finding}; call invoke and respond for it, or remove the method")
+                yield _Event(witness, f"{finding}; call invoke and respond for it, or remove the method", name)
 
 
 def _walk(system: System, random: Random, events: list[_Event]) -> list[_Event]:

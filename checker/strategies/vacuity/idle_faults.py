@@ -12,13 +12,13 @@ from itertools import islice
 
 from ....models.language import Byzantine, ModelError, Protocol, RestoredDisk
 from ....models.language.arithmetic import names_in
+from ....models.language.diagnostics import Code, Diagnostic, select_warnings
 from ....models.language.faults import Fault, byzantine_parameters
 from ....models.language.protocol import explicit_parameters
 from ....models.semantics import Kind, Outcome, PropertyFailed, State, Step, System
 from ...core import Result, Verdict
 from ...core.results.fault_model import is_allowed
 from ...core.results.vacuity import describe_idle
-from ...core.results.warning import WarningKind, select_warnings
 from ...ir import Program
 from ..bounds.choices import Bounds
 from .pruned_steps import attempts_on_walks
@@ -35,7 +35,7 @@ def warn_about_idle_faults(result: Result, program: Program, protocol: Protocol)
     return replace(result, warnings=(*result.warnings, *warnings))
 
 
-def _never_raised(result: Result, protocol: Protocol) -> Iterator[str]:
+def _never_raised(result: Result, protocol: Protocol) -> Iterator[Diagnostic]:
     """Yield a warning for each Byzantine fault whose default of no faulty process automatic bounds could not raise."""
     if result.coverage is None or byzantine_parameters(type(protocol)) & explicit_parameters(protocol):
         return
@@ -43,17 +43,18 @@ def _never_raised(result: Result, protocol: Protocol) -> Iterator[str]:
         if not isinstance(fault, Byzantine) or not names_in(fault.at_most):
             continue
         if not any(is_allowed(fault, run.parameters) for run in result.coverage.runs):
-            yield (
+            text = (
                 f"no process was Byzantine: {fault.at_most} is 0, and no cluster size is known to suit more; "
                 "relate it to the size in a @fits constraint, or set both with -p"
             )
+            yield Diagnostic(text, Code.NO_BYZANTINE_PROCESS, str(fault.at_most))
 
 
-def _never_seen(result: Result, program: Program, protocol: Protocol) -> list[str]:
+def _never_seen(result: Result, program: Program, protocol: Protocol) -> list[Diagnostic]:
     """Return a warning for each fault that has a budget, but that no walk shows."""
     faults = program.faults
     titles = [fault.title for fault in faults]
-    reported = {warning.subject for warning in select_warnings(result.warnings, WarningKind.IDLE_STEP)}
+    reported = {warning.subject for warning in select_warnings(result.warnings, Code.UNTAKEN_STEP)}
     hidden = [n for n, fault in enumerate(faults) if isinstance(fault, Byzantine) or titles.count(fault.title) > 1]
     if not hidden:
         return []
@@ -94,7 +95,7 @@ def _shows(system: System, number: int, before: State, step: Step, after: State)
     return bool(before.faults[number] != after.faults[number])
 
 
-def _describe(fault: Fault, number: int) -> str:
+def _describe(fault: Fault, number: int) -> Diagnostic:
     name = f"faults[{number}] ({type(fault).__name__})"
     if isinstance(fault, Byzantine):
         return describe_idle(name, "may only keep processes silent: no sampled step accepted a message that it forged")

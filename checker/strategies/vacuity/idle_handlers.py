@@ -8,11 +8,11 @@ from functools import reduce
 from itertools import islice
 from operator import or_
 
+from ....models.language.diagnostics import Code, drop_warnings
 from ....models.semantics import Step, System
 from ....models.semantics.state import Locals
 from ...core import Options, Reduction, Result, StopReason, Verdict
 from ...core.results.vacuity import describe_idle
-from ...core.results.warning import WarningKind, drop_warnings
 from ..problem import CompiledProblem
 from .probes import Targets, exhaustive_probes, pursue
 
@@ -52,7 +52,7 @@ def count_idle_handlers(result: Result, unbounded: CompiledProblem, options: Opt
     stop = pursue(targets, unbounded._replace(problem=problem), probes, options, ())
     taken = {name: targets.taken[name] for name in masks if targets.taken[name]}
     unknown = [] if targets.is_exhausted else targets.steps
-    warnings = drop_warnings(result.warnings, WarningKind.IDLE_STEP, (*taken, *unknown))
+    warnings = drop_warnings(result.warnings, Code.UNTAKEN_STEP, (*taken, *unknown))
     warnings += tuple(describe_idle(name, "never had an effect") for name in unknown)
     interrupted = stop.reason is StopReason.INTERRUPTED
     return replace(result, actions={**result.actions, **taken}, warnings=warnings, interrupted=interrupted)

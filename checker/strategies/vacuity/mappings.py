@@ -15,6 +15,7 @@ from types import FunctionType
 from typing import TYPE_CHECKING, Any
 
 from ....models.language import ModelError
+from ....models.language.diagnostics import Diagnostic
 from ....models.language.errors import JOINER
 from ....models.language.fields import StorageClass
 from ....models.language.never import NeverInvariant
@@ -41,9 +42,9 @@ class MappingSearch:
         self._refinements = [own for name, own in refinements_of(program.cls).items() if name in names]
         self.doubts: list[Doubt] = []
 
-    def warnings(self, seek: Seek, result: Result) -> list[str]:
+    def warnings(self, seek: Seek, result: Result) -> list[Diagnostic]:
         """Return the warnings, and add to `doubts` if a mapping never changes. Raises: as `seek_witness`."""
-        warnings: list[str] = []
+        warnings: list[Diagnostic] = []
         for refinement in self._refinements:
             unseen = _Unseen(refinement, self._system)
             self._observe(unseen, result)
@@ -139,7 +140,7 @@ class _Unseen:
                 return False
         return True
 
-    def describe(self, runs: str) -> Iterator[str]:
+    def describe(self, runs: str) -> Iterator[Diagnostic]:
         """Yield the warnings."""
         refinement, spec = self._refinement, self._view.name
         covered = {field for name in self._actions for field in refinement.links.steps[name].effects.written}
@@ -150,7 +151,7 @@ class _Unseen:
             yield describe_vacuous(refinement.name, f"may be vacuous: {finding} in {runs}; {advice}")
 
 
-def _warn_about_ghosts(program: ir.Program, refinement: Refinement) -> Iterator[str]:
+def _warn_about_ghosts(program: ir.Program, refinement: Refinement) -> Iterator[Diagnostic]:
     name = refinement.abstract_state.__name__
     mapping = next(function for function in program.functions.values() if function.name.endswith(name))
     receiver, spec = refinement.mapping.__code__.co_varnames[1], refinement.spec.cls.__name__

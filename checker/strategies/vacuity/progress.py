@@ -7,6 +7,7 @@ from contextlib import suppress
 from dataclasses import replace
 
 from ....models.language import ModelError, Protocol
+from ....models.language.diagnostics import Code, Diagnostic
 from ....models.semantics import System
 from ....models.semantics.lineage import baselines, is_bundled_protocol
 from ....models.semantics.properties import properties
@@ -35,7 +36,8 @@ def require_progress(result: Result, protocol: Protocol, search: BoundedSearch, 
     if not vacuous and (unselected := [name for name in required if name not in result.properties]):
         vacuous, unknown = _probe(_at_explored_bounds(protocol, result), unselected, search)
         if unknown:
-            warning = f"progress is not confirmed: the search for a state that exercises {', '.join(unknown)} gave up"
+            text = f"progress is not confirmed: the search for a state that exercises {', '.join(unknown)} gave up"
+            warning = Diagnostic(text, Code.UNCONFIRMED_PROGRESS, ",".join(unknown))
             result = replace(result, warnings=(*result.warnings, warning))
     if baseline is None:
         # Bounds below the model's defaults may be meant to isolate one phase, such as elections.

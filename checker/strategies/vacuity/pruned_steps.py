@@ -7,10 +7,10 @@ from dataclasses import replace
 from itertools import islice
 from random import Random
 
+from ....models.language.diagnostics import Code, select_warnings
 from ....models.semantics import Cut, Outcome, State, Step, System
 from ...core import ANY, Result
 from ...core.results.vacuity import describe_idle
-from ...core.results.warning import WarningKind, select_warnings
 from ..problem import CompiledProblem
 
 MAX_ATTEMPTS = 4_000
@@ -24,14 +24,14 @@ def explain_pruned_steps(result: Result, compiled: CompiledProblem) -> Result:
 
     A search counts pruned steps only by bound, so seeded walks find out which steps they were.
     """
-    idle = {warning.subject: warning for warning in select_warnings(result.warnings, WarningKind.IDLE_STEP)}
+    idle = {warning.subject: warning for warning in select_warnings(result.warnings, Code.UNTAKEN_STEP)}
     values = {name: value for name, value in result.parameters.items() if value is not ANY}
     bounds = {name for name, times in result.cut.items() if times and name in values}
     if not idle or not bounds:
         return result
     given = compiled.problem.system
     system = System(type(given.protocol)(**{**given.protocol.parameters, **values}), given.without)
-    explained: dict[str, str] = {
+    explained = {
         idle[step]: describe_idle(step, f"was never taken: it was enabled, but exceeds {bound}={values[bound]}")
         for step, bound in _find_pruned(system, idle, bounds).items()
     }

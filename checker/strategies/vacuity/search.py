@@ -13,6 +13,7 @@ from itertools import cycle, islice
 from random import Random
 
 from ....models.language import ModelError, Place
+from ....models.language.diagnostics import Diagnostic
 from ....models.language.literals import StringLiteral
 from ....models.language.never import NeverInvariant
 from ....models.semantics import Outcome, PropertyFailed, State, Step, System
@@ -85,7 +86,7 @@ class WitnessSearch:
         self._reached: dict[System, list[tuple[Step, State]]] = {}
         self._relevance: dict[str, Relevance] = {}
 
-    def warnings(self, seek: Seek | None, samples: Sequence[tuple[State, str]]) -> list[str]:
+    def warnings(self, seek: Seek | None, samples: Sequence[tuple[State, str]]) -> list[Diagnostic]:
         """Return a warning for each vacuous property. `samples` is as in `Problem`.
 
         Raises: `OtherViolation`, `ModelFailed`, `KeyboardInterrupt`.
@@ -157,7 +158,7 @@ class WitnessSearch:
             if needed := relevance.needed(self._unseen, impossible):
                 yield name, needed
 
-    def _list_unfed_flags(self, vacuous: Collection[str]) -> Iterator[str]:
+    def _list_unfed_flags(self, vacuous: Collection[str]) -> Iterator[Diagnostic]:
         """Yield a warning for each property whose error flag depends on a ghost field that nothing assigns."""
         for name, witnesses in self._witnesses.items():
             flags = [witness for witness in witnesses if witness in self._unseen and name not in vacuous]
@@ -191,7 +192,7 @@ class WitnessSearch:
                 self._unseen.difference_update(sought)
         return True
 
-    def _describe(self, name: str, needed: Sequence[DerivedWitness], *, is_decided: bool) -> str:
+    def _describe(self, name: str, needed: Sequence[DerivedWitness], *, is_decided: bool) -> Diagnostic:
         events = " or ".join(map(_describe_event, needed))
         setters = [value.expr.place for witness in needed for value in self._assignments.setters(witness)]
         if not setters:

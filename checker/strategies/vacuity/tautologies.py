@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 
 from ....models.language import ModelError, Protocol
+from ....models.language.diagnostics import Diagnostic
 from ....models.language.protocol import try_parameters
 from ....models.semantics import System
 from ....traces.show import format_source_path
@@ -27,7 +28,7 @@ ENCODING_SECONDS, SOLVER_UNITS = 5.0, 1_000_000
 """The limits for one property. Without an answer there is no warning."""
 
 
-def list_tautologies(program: ir.Program, given: System, names: Collection[str]) -> Iterator[str]:
+def list_tautologies(program: ir.Program, given: System, names: Collection[str]) -> Iterator[Diagnostic]:
     """Yield a warning for each of the model's own properties that cannot fail, even at higher bounds."""
     own = [
         declared
@@ -50,7 +51,7 @@ def list_tautologies(program: ir.Program, given: System, names: Collection[str])
             where = f"{format_source_path(place.file)}:{place.line}"
             advice = "look for a slip in it, or mark its def line with # pragma: no cover"
             finding = f"is vacuous: it cannot fail in any state that the types allow ({where}); {advice}"
-            yield describe_vacuous(declared.name, finding)
+            yield describe_vacuous(declared.name, finding, place)
 
 
 def _beyond_thresholds(program: ir.Program, protocol: Protocol, declared: ir.Property) -> Protocol | None:

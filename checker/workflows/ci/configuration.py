@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from ....models.language import ModelError, Place
+from ....models.language.diagnostics import parse_acceptances
 from ....models.language.errors import suggest_names
 from ....models.language.external import Implementation
 from ...loading.model import ModelSpec
@@ -184,6 +185,7 @@ def _parse_entry(
         places=places,
         proof=proof,
         is_strict=values.get("strict", False),
+        accepted=parse_acceptances(values.get("accept", ())),
         allows_inconclusive=values.get("allow-inconclusive", False),
         settings=settings,
     )

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from ....models.language import ModelError, Place, Protocol
+from ....models.language.diagnostics import Acceptance
 from ...loading.importing import ModuleScope, importable_from
 from ...loading.model import ModelSpec
 from ...loading.model_errors import convert_model_errors
@@ -56,6 +57,8 @@ class ConfiguredCheck:
     """The proof to attempt in place of the search that `request` describes."""
     is_strict: bool = False
     """Whether a warning fails the check, or the replay of one of its traces."""
+    accepted: tuple[Acceptance, ...] = field(default=(), kw_only=True)
+    """The warnings that do not fail it."""
     allows_inconclusive: bool = False
     """Whether it passes if a limit or its budget ends it without a violation."""
     settings: Mapping[str, Any] = field(default_factory=dict, compare=False)
@@ -92,6 +95,7 @@ class ConfiguredCheck:
             arguments.append("--allow-inconclusive")
         if self.is_strict:
             arguments.append("--strict")
+        arguments += [word for acceptance in self.accepted for word in ("--accept", str(acceptance))]
         return shlex.join(arguments)
 
     def protocol(self) -> Protocol:

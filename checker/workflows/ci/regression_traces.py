@@ -11,6 +11,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from ....models.language import ModelError
+from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.parameters import format_parameter_value, without_derived
 from ....traces import Header, Replay, Replayed
 from ....traces.format import encode_parameters
@@ -94,7 +95,10 @@ def _replay_folder(entry: ConfiguredCheck, models: ModelResolver, checks: Sequen
             command = shlex.join(["quorate", "replay", str(file.path), *options_for(str(entry.asked)), *node])
             if isinstance(case, Replayed):
                 command += "".join(f" -p {shlex.quote(override)}" for override in _list_overrides(case, file.path))
-            yield ReportCase(str(file.path), command, case, time.monotonic() - started, entry.known, entry.is_strict)
+            seconds = time.monotonic() - started
+            yield ReportCase(str(file.path), command, case, seconds, entry.known, entry.is_strict).accept(
+                entry.accepted
+            )
 
 
 def _list_overrides(replayed: Replayed, path: Path) -> Iterator[str]:
@@ -126,5 +130,5 @@ def _replay_file(
     except ModelError as error:
         return error
     if replayed.outcome is Replay.FIXED and (warning := note_stop(file.path, checks, entry.configured, replayed)):
-        return replace(replayed, warnings=(*replayed.warnings, warning))
+        return replace(replayed, warnings=(*replayed.warnings, Diagnostic(warning, Code.EARLY_STOP, file.path.name)))
     return replayed

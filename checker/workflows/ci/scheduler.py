@@ -5,10 +5,12 @@ from __future__ import annotations
 import math
 import pickle
 from collections.abc import Callable, Generator, Hashable, Iterable, Iterator, Sequence
+from dataclasses import replace
 from functools import partial
 from typing import NamedTuple
 
 from ....models.language import ModelError
+from ....models.language.diagnostics import Code, Diagnostic
 from ....models.semantics import PropertyEvaluator, System
 from ....models.semantics.properties import properties
 from ...core import FinishedRun, Options, Problem, Result, Statistics, Stop, StopReason, symmetry_of
@@ -48,6 +50,15 @@ def run_configured_checks(
             entry.imported.install()  # reporting a counterexample reads the model's source
 
 
+def _strictest(group: Sequence[ConfiguredCheck]) -> ConfiguredCheck:
+    """Return the last check, with only those acceptances that every strict one has."""
+    accepted = group[-1].accepted
+    for entry in group:
+        if entry.is_strict:
+            accepted = tuple(kept for kept in accepted if any(own.covers(kept) for own in entry.accepted))
+    return group[-1] if accepted == group[-1].accepted else replace(group[-1], accepted=accepted)
+
+
 def _run_all(
     entries: Sequence[ConfiguredCheck], progress: RunningCallback, only_kept: bool, comparisons: Iterable[ReportCase]
 ) -> Iterator[ReportCase]:
@@ -61,7 +72,7 @@ def _run_all(
     for entry, _ in sorted(tasks, key=lambda task: task.entry.is_strict):
         groups.setdefault(identify_replay(entry), []).append(entry)
     for group in groups.values():  # of the checks that would replay the same, a strict one does it
-        yield from replay_saved_traces(group[-1], [entry.name for entry in group])
+        yield from replay_saved_traces(_strictest(group), [entry.name for entry in group])
     if len(tasks) == len(entries):  # otherwise the job fails anyway, and its error says why
         yield from comparisons
     if not only_kept:
@@ -140,7 +151,7 @@ def _lost_case(task: CheckTask) -> ReportCase:
     """Return an inconclusive outcome for a check whose worker died."""
     entry = task.entry
     if entry.proof:
-        warnings = ("the worker process died",)
+        warnings = (Diagnostic("the worker process died", Code.DOUBT),)
         lost = Proof(
             str(entry.asked), dict(task.protocol.parameters), (), (), (), 0.0, interrupted=True, warnings=warnings
         )

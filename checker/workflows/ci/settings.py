@@ -12,6 +12,7 @@ from contextlib import suppress
 from typing import Any
 
 from ....models.language import ModelError
+from ....models.language.diagnostics import parse_acceptances
 from ....models.language.proofs import declared_proof
 from ..compare.weakening import Weakening
 from .entry import ConfiguredCheck
@@ -31,6 +32,10 @@ def list_weaker_settings(old: ConfiguredCheck, new: ConfiguredCheck, renamed: Ma
     found, old_settings, new_settings = False, _with_default_proof(old), _with_default_proof(new)
     for key in KEYS:
         before, now = _rename(old_settings.get(key), renamed), new_settings.get(key)
+        if key == "accept" and before:
+            before = tuple(
+                str(old._replace(subject=_rename(old.subject, renamed))) for old in parse_acceptances(before)
+            )
         if key in (*_WITHOUT_EFFECT, *_COMPARED_BY_MEANING, "shards") or _is_as_strong(key, before, now):
             continue
         found = found or key == "exactly"
@@ -72,6 +77,9 @@ def _is_as_strong(key: str, before: Any, now: Any) -> bool:
         return set(now or ()) >= set(before or ())
     if key in _BETTER_IF_FEWER:
         return set(now or ()) <= set(before or ())
+    if key == "accept":
+        old, new = parse_acceptances(before or ()), parse_acceptances(now or ())
+        return all(any(earlier.covers(acceptance) for earlier in old) for acceptance in new)
     if key == "engine":
         return now in (None, "auto")
     if key == "properties" and not now:

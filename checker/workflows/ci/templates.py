@@ -25,7 +25,7 @@ _CONFIGURATION = """\
 name = "cautious"
 model = "raft"
 with = "protocol/cautious.py"
-strict = true  # fail on a warning, such as a step that is never taken
+strict = true  # fail on a warning, such as a step that is never taken; `accept` lists the exceptions
 """
 
 _CANDIDATE = '''\

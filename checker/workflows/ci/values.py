@@ -6,6 +6,8 @@ import re
 from collections.abc import Callable, Mapping
 from typing import Any, get_args
 
+from ....models.language import ModelError
+from ....models.language.diagnostics import parse_acceptances
 from ....models.language.errors import suggest_names
 from ...loading.durations import parse_seconds
 from ...loading.memory_sizes import parse_bytes
@@ -65,6 +67,13 @@ def _proved(value: object) -> bool | tuple[str, ...]:
         return value if isinstance(value, bool) else _strings(value)
     except InvalidConfigValue:
         raise InvalidConfigValue("true, false or a list of invariants") from None
+
+
+def _acceptances(value: object) -> tuple[str, ...]:
+    try:
+        return () if value == [] else tuple(map(str, parse_acceptances(_strings(value))))
+    except ModelError as error:
+        raise InvalidConfigValue(f"the names of warnings, but {error.what}", error.instead) from error
 
 
 def _duration(value: object) -> float:
@@ -155,6 +164,7 @@ KEYS: Mapping[str, Callable[[object], Any]] = {
     "any": _strings,
     "expect": _expected,
     "strict": _flag,
+    "accept": _acceptances,
     "allow-inconclusive": _flag,
     "traces": _path,
 }
@@ -178,6 +188,7 @@ SHARED_KEYS = (
     "no-cache",
     "traces",
     "strict",
+    "accept",
     "prove",
 )
 """The keys that apply to both searches and proofs."""

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import Enum
 
+from ....models.language.diagnostics import Diagnostic
 from ...core import Result, Verdict
 from ...core.results.result import describe_assumptions
 from ...runtime.stop import Stop, StopReason
@@ -110,7 +111,7 @@ class Comparison:
         return widest if widest.verdict is Verdict.INCONCLUSIVE else None
 
     @property
-    def warnings(self) -> tuple[str, ...]:
+    def warnings(self) -> tuple[Diagnostic, ...]:
         """The warnings of the candidate's widest search, unless there is a new violation."""
         return () if self.newly_violated else self.candidate_results[-1].warnings
 

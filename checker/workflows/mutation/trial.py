@@ -6,9 +6,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
 from ....models.language import ModelError, Protocol
+from ....models.language.diagnostics import Code, select_warnings
 from ....traces.show import format_bounds
 from ...core import Result, Verdict
-from ...core.results.warning import WarningKind, select_warnings
 from ...frontend import compile_model
 from ...pipeline.execute import run_check
 from ...pipeline.request import CheckRequest
@@ -38,7 +38,7 @@ class Trial:
     @classmethod
     def of(cls, result: Result) -> Trial:
         """Return the facts of a result."""
-        warnings = select_warnings(result.warnings, WarningKind.IDLE_STEP, WarningKind.VACUOUS_PROPERTY)
+        warnings = select_warnings(result.warnings, Code.UNTAKEN_STEP, Code.VACUOUS_PROPERTY)
         return cls(
             result.verdict,
             tuple(violation.name for violation in result.violations),

@@ -1,0 +1,222 @@
+"""Warnings with stable codes, and the acceptance of one of them by its code. `docs/warnings.md` explains each code."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterable, Sequence
+from enum import StrEnum
+from typing import Any, NamedTuple
+
+from .errors import ModelError, Place, suggest_names
+
+
+class Code(StrEnum):
+    """The finding that a warning reports. Users write these values in their configuration, so none may change."""
+
+    UNUSED_DEFINITION = "unused-definition"
+    CHANGED_PROPERTY = "changed-property"
+    MASKING_ASSUMPTION = "masking-assumption"
+    LOOKUP_IN_GUARD = "lookup-in-guard"
+    INSTANT_RESTART = "instant-restart"
+
+    UNTAKEN_STEP = "untaken-step"
+    UNTAKEN_LINE = "untaken-line"
+    UNTAKEN_BRANCH = "untaken-branch"
+    VACUOUS_PROPERTY = "vacuous-property"
+    UNCONFIRMED_PROGRESS = "unconfirmed-progress"
+    UNEXERCISED_HISTORY = "unexercised-history"
+    NO_BYZANTINE_PROCESS = "no-byzantine-process"
+
+    DEFAULT_BOUNDS = "default-bounds"
+    BOUNDED_MESSAGES = "bounded-messages"
+    BOUNDED_RETRANSMISSIONS = "bounded-retransmissions"
+    SKIPPED_BOUNDS = "skipped-bounds"
+    UNRAISED_BOUND = "unraised-bound"
+    UNFINISHED_SEARCH = "unfinished-search"
+    SIMULATED_LEADER_CHANGE = "simulated-leader-change"
+    FINGERPRINT_COLLISION = "fingerprint-collision"
+    ENGINE_FALLBACK = "engine-fallback"
+    SYMMETRY_OFF = "symmetry-off"
+    CHANGED_START_STATE = "changed-start-state"
+    RECOMPUTED_CHECKPOINT = "recomputed-checkpoint"
+
+    PARTIAL_RECOVERY = "partial-recovery"
+    RECOVERY_NEEDS_HEADROOM = "recovery-needs-headroom"
+    UNTIMED_RECOVERY = "untimed-recovery"
+    PARTIAL_TEMPORAL = "partial-temporal"
+
+    UNUSUAL_BOUNDS = "unusual-bounds"
+    UNPROMISED_FAULT = "unpromised-fault"
+    BOUNDED_LASSO = "bounded-lasso"
+    IMPOSSIBLE_TRACE = "impossible-trace"
+    FAILING_STEP = "failing-step"
+
+    INFERENCE_FAILED = "inference-failed"
+    UNUSED_LEMMAS = "unused-lemmas"
+    BOUND_KEPT = "bound-kept"
+    UNPROVED_PROPERTY = "unproved-property"
+
+    WEAKENED_TRACE = "weakened-trace"
+    EARLY_STOP = "early-stop"
+    MIXED_DESIGNS = "mixed-designs"
+    CONSTANT_FIELD = "constant-field"
+
+    NODE_WARNING = "node-warning"
+    UNEXERCISED_NODE = "unexercised-node"
+    EXPECTED_PANIC = "expected-panic"
+    INCOMPLETE_LOG = "incomplete-log"
+    UNCHECKED_LOG = "unchecked-log"
+
+    UNUSED_ACCEPTANCE = "unused-acceptance"
+    OTHER = "other"
+    DOUBT = "doubt"
+
+    RARE_FALLBACK = "rare-fallback"
+    NETWORK_FALLBACK = "network-fallback"
+
+
+INTERNAL_CODES = Code.RARE_FALLBACK, Code.NETWORK_FALLBACK
+"""The codes of fallbacks that remove no work, or follow from the design. They are no warnings of a result."""
+
+ENGINE_FALLBACKS = Code.ENGINE_FALLBACK, Code.RARE_FALLBACK
+
+REPLAY_CODES = Code.WEAKENED_TRACE, Code.EARLY_STOP, Code.MIXED_DESIGNS, Code.CONSTANT_FIELD
+"""The codes that only the replay of a saved trace gives."""
+
+
+class Diagnostic(str):
+    """A warning. It is a `str` with its text, because `Result.warnings` holds strings.
+
+    Attributes:
+        code: The kind of finding.
+        subject: The step, property, goal or parameter that it is about, or its cause, or an empty string.
+        place: The line that is responsible, if there is one.
+        is_accepted: Whether the user has accepted it, so that it fails no strict check.
+    """
+
+    code: Code
+    subject: str
+    place: Place | None
+    is_accepted: bool
+
+    def __new__(
+        cls, text: str, code: Code, subject: str = "", place: Place | None = None, is_accepted: bool = False
+    ) -> Diagnostic:
+        warning = super().__new__(cls, text)
+        warning.code, warning.subject, warning.place, warning.is_accepted = code, subject, place, is_accepted
+        return warning
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return Diagnostic, (str(self), self.code, self.subject, self.place, self.is_accepted)
+
+    def with_text(self, text: str) -> Diagnostic:
+        """Return the same finding in other words."""
+        return Diagnostic(text, self.code, self.subject, self.place, self.is_accepted)
+
+    @property
+    def name(self) -> str:
+        """The text by which a user accepts it: `untaken-step:servers.timeout`. A subject with spaces is left out."""
+        return f"{self.code}:{self.subject}" if self.subject and " " not in self.subject else str(self.code)
+
+    @property
+    def label(self) -> str:
+        """The word that precedes it."""
+        return "accepted" if self.is_accepted else "warning"
+
+    @property
+    def named(self) -> str:
+        """Its text, followed by its name."""
+        return f"{self} [{self.name}]"
+
+
+def as_diagnostics(warnings: Iterable[str]) -> tuple[Diagnostic, ...]:
+    """Give a code to the plain strings that a user's program has put among the warnings of a result."""
+    return tuple(each if isinstance(each, Diagnostic) else Diagnostic(each, Code.OTHER) for each in warnings)
+
+
+class Acceptance(NamedTuple):
+    """The warnings of one `code` that a user has accepted: those about one `subject`, or else all."""
+
+    code: Code
+    subject: str = ""
+
+    def __str__(self) -> str:
+        return f"{self.code}:{self.subject}" if self.subject else str(self.code)
+
+    @classmethod
+    def parse(cls, text: str) -> Acceptance:
+        """Read `CODE` or `CODE:SUBJECT`. Raises: `ModelError`."""
+        code, colon, subject = (part.strip() for part in text.strip().strip("[]").partition(":"))
+        if code == Code.DOUBT:
+            raise ModelError(
+                "unknown-warning",
+                "a doubt cannot be accepted",
+                because="it makes a check inconclusive, so there is no pass to keep",
+                instead="remove its cause, which the result names",
+            )
+        known = [str(known) for known in Code if known not in (Code.DOUBT, *INTERNAL_CODES)]
+        if code not in known:
+            raise ModelError("unknown-warning", f"there is no warning {code!r}", instead=suggest_names(code, known))
+        if colon and not subject:
+            what = f"{text!r} has no subject after its colon"
+            raise ModelError("unknown-warning", what, instead=f"write {code}:SUBJECT, or {code} for every subject")
+        # The brackets of a pasted name are gone, but a subject such as `faults[1]` has its own.
+        return cls(Code(code), subject + "]" * (subject.count("[") - subject.count("]")))
+
+    def covers(self, other: Diagnostic | Acceptance) -> bool:
+        """Return whether it accepts a warning, or all that another acceptance does."""
+        return self.code is other.code and self.subject in ("", other.subject)
+
+
+def parse_acceptances(texts: Iterable[str] | str) -> tuple[Acceptance, ...]:
+    """Read one acceptance or several. Raises: `ModelError`."""
+    return tuple(dict.fromkeys(map(Acceptance.parse, [texts] if isinstance(texts, str) else texts)))
+
+
+def accept_warnings(
+    warnings: Iterable[Diagnostic], acceptances: Sequence[Acceptance], *, is_complete: bool
+) -> tuple[Diagnostic, ...]:
+    """Mark the accepted warnings. If the list `is_complete`, as that of a pass is, warn about needless acceptances."""
+    warnings = list(warnings)
+    for acceptance in acceptances if is_complete else ():
+        if acceptance.code in (Code.UNUSED_ACCEPTANCE, *REPLAY_CODES) or any(map(acceptance.covers, warnings)):
+            continue
+        alike = [warning.name for warning in warnings if warning.code is acceptance.code]
+        advice = f"did you mean {alike[0]}?" if alike else "remove it"
+        text = f"{acceptance} is accepted, but there is no such warning; {advice}"
+        warnings.append(Diagnostic(text, Code.UNUSED_ACCEPTANCE, str(acceptance)))
+    marked = []
+    for warning in warnings:
+        is_accepted = warning.is_accepted or any(acceptance.covers(warning) for acceptance in acceptances)
+        marked.append(Diagnostic(warning, warning.code, warning.subject, warning.place, is_accepted))
+    return tuple(marked)
+
+
+def name_line(place: Place) -> str:
+    """Return the subject of a warning about a line, which is the same on every machine: `raft.py:12`."""
+    return f"{os.path.basename(place.file)}:{place.line}"
+
+
+def list_unaccepted(warnings: Iterable[Diagnostic]) -> list[Diagnostic]:
+    """Return the warnings that fail a strict check."""
+    return [warning for warning in warnings if not warning.is_accepted]
+
+
+def select_warnings(warnings: Iterable[Diagnostic], *codes: Code) -> list[Diagnostic]:
+    """Return the warnings with these codes."""
+    return [warning for warning in warnings if warning.code in codes]
+
+
+def drop_warnings(warnings: Iterable[Diagnostic], code: Code, subjects: Iterable[str]) -> tuple[Diagnostic, ...]:
+    """Return the warnings without those of a code that concern one of the `subjects`."""
+    dropped = {(code, subject) for subject in subjects}
+    return tuple(warning for warning in warnings if (warning.code, warning.subject) not in dropped)
+
+
+def distinct_causes(warnings: Iterable[Diagnostic]) -> tuple[Diagnostic, ...]:
+    """Return the warnings without repeats, and with only the first of those that skip bounds for the same cause."""
+    kept: dict[object, Diagnostic] = {}
+    for warning in warnings:
+        has_cause = warning.code is Code.SKIPPED_BOUNDS and warning.subject
+        kept.setdefault((warning.code, warning.subject) if has_cause else warning, warning)
+    return tuple(kept.values())
