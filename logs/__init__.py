@@ -1,4 +1,8 @@
-"""Trace validation: check the logs of a real system against a model."""
+"""Trace validation: check the logs of a real system against a model.
+
+There are two passes. The first matches each process's events separately and can only reject. The second looks for one
+execution of the whole model; only that accepts.
+"""
 
 from .coverage import Coverage
 from .events import BacksUp, Begins, Crashes, Looks, Observation, Receives, Saves, Sent, Size, Takes

@@ -1,6 +1,8 @@
 """Test helpers for protocols: `from quorate.testing import assert_holds, replay`.
 
 Names load lazily, because pytest imports this package at start-up and only `ModelMachine` needs Hypothesis.
+
+The pytest plugin must be named, because discovery would make pytest rewrite the library's assertions.
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""Counterexamples: the trace format, graphs, exporters and replay."""
+"""Counterexamples: the trace format, graphs, exporters and replay.
+
+Replay recomputes the evidence of a step: heard messages and lost writes are in a trace file only for its readers. An
+edit renumbers sync points, so replay tries every place for a crash.
+"""
 
 from .decoding import read
 from .errors import TraceError

@@ -1,1 +1,6 @@
-"""Worker processes and the resources available to them."""
+"""Worker processes and the resources available to them.
+
+One supervisor starts all workers, because Z3, LLVM, Ray and model code do not poll for cancellation, and Ray exits with
+status 1 when it loses its head node. Each runs in a process group that dies and is suspended with its parent. Kernels
+run in threads, so the main thread can always handle signals. A dead worker causes a retry or an inconclusive result.
+"""

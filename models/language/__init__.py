@@ -2,6 +2,23 @@
 
 A model is a `Protocol` with clusters of processes. Values are immutable; steps change the state by assigning fields.
 quorate explores every interleaving of the declared actions, message deliveries and faults.
+
+New names of the language are functions, which cannot clash with a model's fields. These constructs lower to existing
+mechanisms, so that engines need no special case:
+
+- A step that a crash interrupts is a function that `ir/cuts.py` derives. Each engine chooses the unsent messages at its
+  `Interrupt`.
+- Timers are ghost fields, actions, a history method and an assumption, which `semantics/timers` generates as Python.
+- A client history is ghost fields and a history method of the base classes in `invariants/recording.py`, whose
+  subscripts supply the types.
+- A specification or a sequential object is functions from a tuple of its fields to the next, at the user's source
+  positions (`specifications/functions.py`).
+- A refinement mapping is a history method, two ghost flags and one invariant, so that no selection of properties can
+  leave out the initial states (`specifications/mapping.py`).
+- Forwarding is an action that asks `heard` for the signed message, and for one that only Byzantine processes send.
+- `raise` is a failing assertion. The reference engine then reports the real exception.
+- A second name of a collection is a change of its owner, which the alias analysis checks.
+- A message subclass is another copy of the handler.
 """
 
 from . import star_imports

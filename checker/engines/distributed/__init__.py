@@ -1,4 +1,7 @@
-"""Sharded breadth-first search, with checkpoints, spilling to disk and Ray clusters."""
+"""Sharded breadth-first search, with checkpoints, spilling to disk and Ray clusters.
+
+One journal is frontier, checkpoint and path. Levels are completed, so results do not depend on the number of shards.
+"""
 
 from .checkpoints import Checkpoints
 from .explorer import ShardedExplorer

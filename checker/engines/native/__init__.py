@@ -1,1 +1,10 @@
-"""The native engine: compile a model to machine code and explore it on all cores."""
+"""The native engine: compile a model to machine code and explore it on all cores.
+
+Models and the search share one kernel dialect, a subset of Python over 64-bit words. A step can thus be inlined into
+the search loop, and tests can interpret both without LLVM. Helpers are inlined and specialised. Code works on cells,
+one integer per scalar, and repacks only the words that a step may change. Values above 32 cells, forged messages and
+restart arguments are in memory, so code size does not grow with the bounds.
+
+Compilation can outlast a search. A search therefore starts on baseline code, and searches share code across bounds. A
+layout has no room for overflow until a step needs it. A check keeps LLVM's subprocess between its compilations.
+"""

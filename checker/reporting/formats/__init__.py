@@ -1,4 +1,7 @@
-"""Report formats for CI systems and code review. A report covers any number of checks and saved traces."""
+"""Report formats for CI systems and code review. A report covers any number of checks and saved traces.
+
+A violation is attributed to the user's method by removing overrides one at a time until a step changes.
+"""
 
 from __future__ import annotations
 

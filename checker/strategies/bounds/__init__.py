@@ -1,1 +1,10 @@
-"""The bounds of a model: how they can change, and which values it supports."""
+"""The bounds of a model: how they can change, and which values it supports.
+
+For every phase, `ir/parameter_uses.py` says what each parameter limits, and `byzantine_sizes.py` how a Byzantine
+cluster grows.
+
+At changed bounds, `failures.py` judges the errors, assertions and stuck states. The source only suggests a cause; an
+experiment on the reference engine has to remove the failure. A trace that repeats a message first gets resends
+(`reduction/resends.py`), and then a search of the protocol's own network. What stays undecided is a warning with the
+trace.
+"""
