@@ -25,4 +25,4 @@ class Growing(Protocol):
 def test_an_overflowing_predicate_causes_a_warning():
     result = check(Growing(), properties=["is_huge"], exactly=True, engine="native", threads=1)
     assert result.verdict is Verdict.HOLDS
-    assert Code.ENGINE_FALLBACK in [getattr(each, "kind", None) for each in result.warnings]
+    assert Code.ENGINE_FALLBACK in [each.code for each in result.warnings]

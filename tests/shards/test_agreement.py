@@ -75,7 +75,7 @@ def summarise_unbounded(protocol: Protocol, **options: Any) -> object:
     if "model_error" in found:
         return "model_error"
     # The reference engine has nothing to fall back to.
-    warnings = [each for each in found["warnings"] if getattr(each, "kind", None) is not Code.ENGINE_FALLBACK]
+    warnings = [each for each in found["warnings"] if each.code is not Code.ENGINE_FALLBACK]
     return found["distinct"], found["properties"], warnings, sorted(found["cut"])
 
 

@@ -187,5 +187,6 @@ def test_walks_within_an_exhaustive_search_do_not_count_as_beyond_it(monkeypatch
 def test_rerun_repeats_the_walks_unless_a_search_has_found_their_bug_too(is_confirmed, rerun, monkeypatch):
     keep_only(monkeypatch, lambda run: False, walks_far=True)
     if not is_confirmed:
-        monkeypatch.setattr(shrinking._Shrinker, "_search", lambda self: False)
+        for search in ("_search_lower", "_search_shorter"):
+            monkeypatch.setattr(shrinking._Shrinker, search, lambda self: False)
     assert shlex.join(check_for(Climb(), seed=3).follow_up) == rerun
