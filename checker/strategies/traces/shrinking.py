@@ -194,7 +194,15 @@ class _Shrinker:
         if self._shortest is None or self._best.length != self._shortest.length:
             return False
         searched, own = self._shortest.system.protocol.parameters, self._best.system.protocol.parameters
-        return searched == own or (not self._best.system.nodes and covers(searched, own, self._bounds.only_pruning))
+        return self._covers(searched, own)
+
+    def _covers(self, higher: Parameters, lower: Parameters) -> bool:
+        """Return whether a search at `higher` has every run of one at `lower`."""
+        if higher == lower:
+            return True
+        if is_external(self._original.system.protocol):  # real code has no IR that says what a bound limits
+            return False
+        return covers(higher, lower, self._bounds.only_pruning)
 
     @cached_property
     def _bounds(self) -> Bounds:
@@ -226,7 +234,7 @@ class _Shrinker:
         return None
 
     def _has_passed(self, system: System) -> bool:
-        return any(covers(passed, system.protocol.parameters, self._bounds.only_pruning) for passed in self._passed)
+        return any(self._covers(passed, system.protocol.parameters) for passed in self._passed)
 
     def _is_required(self, name: str) -> bool:
         lower = self._find_next_lower(name)
