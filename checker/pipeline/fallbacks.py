@@ -54,5 +54,5 @@ def _lost_reductions(ran: PhaseResult) -> Iterator[DisabledOptimisation]:
     if wants_symmetry(plan, result):
         is_warning = plan.request.symmetry and plan.main.bounds is BoundsMode.FIXED
         yield from (replace(optimisation, is_warning=is_warning) for optimisation in lost_symmetry(compiled))
-    for warning in select_warnings(result.warnings, Code.SYMMETRY_OFF):
+    for warning in select_warnings(result.warnings, Code.HIDDEN_ASYMMETRY):
         yield DisabledOptimisation("symmetry", warning.subject, warning.place, is_warning=True)

@@ -37,6 +37,7 @@ class Code(StrEnum):
     FINGERPRINT_COLLISION = "fingerprint-collision"
     ENGINE_FALLBACK = "engine-fallback"
     SYMMETRY_OFF = "symmetry-off"
+    HIDDEN_ASYMMETRY = "hidden-asymmetry"
     CHANGED_START_STATE = "changed-start-state"
     RECOMPUTED_CHECKPOINT = "recomputed-checkpoint"
 

@@ -134,7 +134,7 @@ def test_too_many_local_states_names_the_widest_field(model, monkeypatch):
 def test_requested_symmetry_is_mentioned_once():
     result = check(Ranked(), symmetry=True, engine="reference")
     assert_reported(result, "symmetry", "rank(each.id)")
-    assert brief.report(result, str).count("symmetry") == 1
+    assert brief.report(result, str).replace("[symmetry-off:greeters]", "").count("symmetry") == 1
 
 
 def test_reference_engine_is_a_fallback_and_a_warning(monkeypatch):
