@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from quorate.traces import Reason, Trace, explained, replay, write
+from quorate.traces.export.text import export_tests
 
 from ..traces.toys import Faulty, TwoLeaders, find, walk
 from .conftest import NARROW, WIDE, find_accessibility_issues, show
@@ -95,7 +96,7 @@ def test_print_view_lists_all_steps(shown: Page, violation: Trace) -> None:
     shown.emulate_media(media="print")
     shown.evaluate("dispatchEvent(new Event('beforeprint'))")
     printed = " ".join((shown.text_content("#printed") or "").split())
-    told = str(violation).partition("violated after")[0]
+    told = export_tests(violation).partition("violated after")[0]
     assert printed == " ".join(told.split())
     assert shown.is_visible("#printed")
     assert not shown.is_visible(".panel")
