@@ -242,3 +242,21 @@ def test_a_shortened_trace_tells_one_exchange_at_a_time():
     shrunk = shrink(run(Contest(rounds=2), "one_wins", "callers[0] call", *interleaved))
     callers = [moment.step.process for moment in shrunk.trace.moments[1:] if moment.step.process.cluster == "callers"]
     assert [caller.index for caller in callers] == [0, 0, 1, 1]
+
+
+class Distant(Protocol):
+    far: int = 2
+    position: Annotated[int, Range(0, "far")] = shared(0)
+
+    @action
+    def jump(self) -> None:
+        self.position = 100_003
+
+    @invariant
+    def stays(self) -> bool:
+        return self.position == 0
+
+
+def test_a_huge_bound_is_lowered_by_bisection():
+    found = check(Distant(far=2**40), engine="reference").violation
+    assert shrink(found).trace.system.protocol.far == 100_003

@@ -41,7 +41,7 @@ def test_diagram_matches_the_text_export(violation: Trace) -> None:
     drawn = " ".join(map(_get_text, boxes))
     for line in str(violation).partition("servers[0] stand")[2].partition("violated after")[0].splitlines():
         text = " ".join(re.sub(r"^ *\d+ +(servers\[\d\] )?", "", line).split())
-        assert text in drawn
+        assert re.sub(r" \(\S+\.py:\d+\)$", "", text) in drawn  # a box has no room for the line of a test
 
 
 def test_boxes_are_centred_under_their_process(violation: Trace) -> None:

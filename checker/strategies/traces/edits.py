@@ -19,6 +19,9 @@ Plan = list[PlannedStep]
 EDIT_WEIGHTS = {"move": 7, "replace": 8, "insert": 3, "swap processes": 2}
 """The relative frequency of each random edit."""
 
+FEW_VALUES = 16
+"""The most values of a parameter that are tried one by one. A duration or a counter may have billions."""
+
 NEW_POSITION = -1
 """The position of a step that the trace does not have."""
 
@@ -62,8 +65,8 @@ def list_renamings(larger: System, smaller: System, parameter: str) -> Iterator[
         for number, dropped in enumerate(members[:-1]):
             yield dict(zip((*members[:number], *members[number + 1 :], dropped), members, strict=True))
         yield from ({members[-1]: member} for member in members[:-1])
-    if not groups:
-        last = larger.protocol.parameters[parameter]
+    last = larger.protocol.parameters[parameter]
+    if not groups and last <= FEW_VALUES:
         for dropped in reversed(range(last)):
             later = {(parameter, value): value - 1 for value in range(dropped + 1, last + 1)}
             yield {**later, (parameter, dropped): last}

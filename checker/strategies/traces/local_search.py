@@ -10,7 +10,15 @@ from ....models.semantics import System
 from ....traces import Trace
 from ....traces.partial_replay import PartialReplayer, plan_steps, rename_steps
 from ...core import Limits, Parameters, Statistics
-from .edits import Plan, edit_at_random, list_pair_deletions, list_renamings, list_weaker_faults, move_to_cause
+from .edits import (
+    FEW_VALUES,
+    Plan,
+    edit_at_random,
+    list_pair_deletions,
+    list_renamings,
+    list_weaker_faults,
+    move_to_cause,
+)
 
 MAX_WORK = 40_000
 """The replayed steps after which no more edits are tried. They take a few seconds."""
@@ -75,14 +83,23 @@ class LocalSearch:
         for name in names:
             if name not in self._lowest:
                 continue
-            value = self.best.system.protocol.parameters[name]
-            while (value := value - 1) >= self._lowest[name]:
-                if (replayer := self._find_replayer({name: value})) is None:
-                    continue
-                old, plan = self.best.system, plan_steps(self.best)
-                plans = (rename_steps(old, plan, renaming) for renaming in list_renamings(old, replayer.system, name))
-                if not any(self._adopt(self._replay(renamed, replayer, is_loose=True)) for renamed in plans):
+            floor, value = self._lowest[name], self.best.system.protocol.parameters[name]
+            while value - floor > FEW_VALUES:
+                middle = (floor + value) // 2
+                replayer = self._find_replayer({name: middle})
+                if replayer and self._adopt_lower(name, replayer):
+                    value = middle
+                else:
+                    floor = middle
+            for lower in reversed(range(floor, value)):
+                replayer = self._find_replayer({name: lower})
+                if replayer and not self._adopt_lower(name, replayer):
                     break
+
+    def _adopt_lower(self, name: str, replayer: PartialReplayer) -> bool:
+        old, plan = self.best.system, plan_steps(self.best)
+        plans = (rename_steps(old, plan, renaming) for renaming in list_renamings(old, replayer.system, name))
+        return any(self._adopt(self._replay(renamed, replayer, is_loose=True)) for renamed in plans)
 
     def is_valid(self, found: Trace) -> bool:
         """Return whether a trace can replace the best one: it has real times, keeps the prefix and extends it.

@@ -34,6 +34,7 @@ from ...ir.roles import ParameterRole
 from ...nodes.lifetime import asking_until, closing_nodes
 from ...runtime.cache import caching_on_disk
 from ..bounds.choices import Bounds
+from .edits import FEW_VALUES
 from .local_search import LocalSearch
 from .shortest_trace import ShortestTraceResult, find_any, find_shortest
 
@@ -228,7 +229,7 @@ class _Shrinker:
     def _find_next_lower(self, name: str) -> System | None:
         """Return the system with the next lower value of a parameter that the model supports, if there is one."""
         protocol = self._best.system.protocol
-        for value in range(protocol.parameters[name] - 1, self._lowest[name] - 1, -1):
+        for value in range(protocol.parameters[name] - 1, self._lowest[name] - 1, -1)[:FEW_VALUES]:
             with suppress(ModelError):
                 return System(protocol.with_parameters(**{name: value}), self._without)
         return None
