@@ -19,7 +19,7 @@ Plan = list[PlannedStep]
 EDIT_WEIGHTS = {"move": 7, "replace": 8, "insert": 3, "swap processes": 2}
 """The relative frequency of each random edit."""
 
-FEW_VALUES = 16
+FEW_VALUES = 64
 """The most values of a parameter that are tried one by one. A duration or a counter may have billions."""
 
 NEW_POSITION = -1
