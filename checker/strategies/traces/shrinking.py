@@ -69,25 +69,7 @@ def shrink(
     """
     violation = found if isinstance(found, Violation) else _to_violation(found)
     options = Options(limits or Limits(), progress=progress, threads=threads, cached=cached)
-    return _shrink(violation, lowest, tuple(without), options, TracePrefix.of(begin), ())
-
-
-def _shrink(
-    found: Violation,
-    lowest: Parameters | None,
-    without: tuple[str, ...],
-    options: Options,
-    begin: TracePrefix | None,
-    passed: Sequence[Parameters],
-) -> Violation:
-    options = replace(options, limits=options.limits.begun())
-    with caching_on_disk(options.cached), closing_nodes():
-        shrinker = _Shrinker(found, lowest, without, options, begin, passed)
-        with asking_until(options.limits.deadline):
-            run_until_stopped(shrinker.run)
-        with suppress(LimitExceeded, KeyboardInterrupt):
-            return shrinker.result()
-        return shrinker.result()
+    return _Shrinker(violation, lowest, tuple(without), options, TracePrefix.of(begin), ()).shrink()
 
 
 def shrink_result(result: Result, lowest: Parameters, options: Options, begin: TracePrefix | None = None) -> Result:
@@ -106,7 +88,8 @@ def shrink_result(result: Result, lowest: Parameters, options: Options, begin: T
     limits = Limits(seconds=SHRINK_SECONDS if is_timed else None)
     options = Options(limits, progress=options.progress, threads=options.threads, cached=options.cached)
     passed = _list_passed(result, first_trace)
-    violations = tuple(_shrink(found, lowest, result.without, options, begin, passed) for found in result.violations)
+    shrinkers = (_Shrinker(found, lowest, result.without, options, begin, passed) for found in result.violations)
+    violations = tuple(shrinker.shrink() for shrinker in shrinkers)
     protocol = violations[0].trace.system.protocol
     first = begin.on(protocol).state if begin else None
     return replace(
@@ -151,16 +134,25 @@ class _Shrinker:
         self._original = found.trace
         self._lowest = type(self._original.system.protocol)().parameters if lowest is None else lowest
         self._without = without
-        self._options = options
+        self._options = replace(options, limits=options.limits.begun())
         self._begin = begin
         self._passed = list(passed)
         self._undecided: list[Parameters] = []
         self._shortest = found.trace if found.shortest else None
-        self._edits = LocalSearch(found.trace, {}, (), without, None, options.limits)
+        self._edits = LocalSearch(found.trace, {}, (), without, None, self._options.limits)
 
     @property
     def _best(self) -> Trace:
         return self._edits.best
+
+    def shrink(self) -> Violation:
+        """Return the best counterexample when nothing makes progress, or at a limit or an interrupt."""
+        with caching_on_disk(self._options.cached), closing_nodes():
+            with asking_until(self._options.limits.deadline):
+                run_until_stopped(self.run)
+            with suppress(LimitExceeded, KeyboardInterrupt):
+                return self.result()
+            return self.result()
 
     def result(self) -> Violation:
         """Verify and return the best counterexample. Raises: `SelfCheckFailed`."""
