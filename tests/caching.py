@@ -4,9 +4,7 @@ import pytest
 
 from quorate.models.language.memo import unchanging_models
 
-COMPILER = tuple(
-    f"quorate.checker.{part}." for part in ("frontend", "ir", "engines.native.layout", "engines.native.lower")
-)
+COMPILER = tuple(f"quorate.checker.{part}." for part in ("frontend", "ir", "codegen.layout", "codegen.lower"))
 
 
 class _MonkeyPatch(pytest.MonkeyPatch):

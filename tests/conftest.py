@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 from hypothesis import HealthCheck, settings
 
-from quorate.checker.engines.native import tiering
-from quorate.checker.engines.native.dialect import reusing_compiler
+from quorate.checker.codegen import tiering
+from quorate.checker.codegen.dialect import reusing_compiler
 
 from .budgets import (  # noqa: F401
     AMPLE,

@@ -14,8 +14,9 @@ LAYERS = [
     ["models", "traces", "checker/ir", "checker/nodes"],
     ["checker/plots"],
     ["logs", "checker/frontend", "checker/core"],
-    ["checker/engines", "checker/reduction", "checker/loading", "checker/definitions"],
-    ["checker/strategies", "checker/reporting"],
+    ["checker/codegen", "checker/reduction", "checker/loading", "checker/definitions"],
+    ["checker/engines"],
+    ["checker/inference", "checker/strategies", "checker/reporting"],
     ["checker/pipeline"],
     ["checker/workflows"],
     ["checker/cli", "testing"],
@@ -23,24 +24,27 @@ LAYERS = [
 LAYER = {package: number for number, packages in enumerate(LAYERS) for package in packages}
 FACADES = {"checker/__init__.py": "checker/workflows", "checker/__main__.py": "checker/cli"}
 
-ENGINE_IMPORTS = {
-    "reference": [],
-    "symbolic": [],
-    "external": [],
-    "distributed": ["native"],
-    "native": [],
-    "native/dialect": [],
-    "native/layout": [],
-    "native/lower": [
-        "native/contract",
-        "native/isolation",
-        "native/step_notes",
-        "native/recovery_notes",
-        "native/dialect",
-        "native/layout",
-    ],
-    "native/engine": ["native/contract", "native/isolation", "native/step_notes", "native/dialect", "native/tiering"],
+INTERFACES, DIALECT, BASE = "codegen/interfaces", "codegen/dialect", "engines/native/base"
+PARTS = {
+    DIALECT: [],
+    "codegen/layout": [],
+    INTERFACES: [DIALECT],
+    "codegen/lower": [INTERFACES, DIALECT, "codegen/layout"],
+    BASE: ["codegen"],
+    "engines/native/packed": [BASE, INTERFACES, DIALECT],
+    "engines/native/interned": [BASE, INTERFACES, DIALECT, "codegen/tiering", "engines/native/packed"],
+    "engines/native/walks": [BASE, INTERFACES, DIALECT],
+    "engines/native/tables": [BASE, "codegen"],
+    "engines/native/cycles": [BASE, "codegen"],
+    "engines/native/recovery": [BASE, "codegen"],
+    "engines/native": ["codegen"],
+    "engines/distributed": [BASE, "codegen"],
+    "engines/reference": [],
+    "engines/symbolic": [],
+    "engines/external": [],
+    "inference": ["engines/symbolic"],
 }
+"""What each folder may import from the code generator and the engines."""
 
 
 def package_of(file):
@@ -82,10 +86,9 @@ def test_no_files_form_a_cycle(imports):
     assert [files for files in networkx.strongly_connected_components(imports) if len(files) > 1] == []
 
 
-def test_engines_do_not_import_the_front_end(imports):
-    assert [
-        a for a, b in imports.edges if (package_of(a), package_of(b)) == ("checker/engines", "checker/frontend")
-    ] == []
+@pytest.mark.parametrize("package", ["checker/codegen", "checker/engines"])
+def test_the_back_end_does_not_import_the_front_end(package, imports):
+    assert [a for a, b in imports.edges if (package_of(a), package_of(b)) == (package, "checker/frontend")] == []
 
 
 def test_only_loading_and_log_readers_import_bundled_protocols(imports):
@@ -96,12 +99,20 @@ def test_only_loading_and_log_readers_import_bundled_protocols(imports):
     }
 
 
-def test_parts_of_the_engines_are_independent(imports):
-    for part, others in ENGINE_IMPORTS.items():
-        used = {b for a, b in imports.edges if a.startswith(f"checker/engines/{part}/")}
-        allowed = tuple(f"checker/engines/{name}" for name in (part, *others))
-        assert used
-        assert [b for b in used if package_of(b) == "checker/engines" and not b.startswith(allowed)] == []
+@pytest.mark.parametrize("part", PARTS)
+def test_parts_of_the_back_end_are_independent(part, imports):
+    used = {b for a, b in imports.edges if a.startswith(f"checker/{part}/")}
+    allowed = tuple(f"checker/{name}" for name in (part, *PARTS[part]))
+    assert used
+    assert [b for b in used if b.startswith(("checker/codegen", "checker/engines")) and not b.startswith(allowed)] == []
+
+
+def test_every_search_has_a_rule_and_its_own_kernels_and_tests():
+    folders = {file.parent for file in (ROOT / "checker/engines/native").glob("*/__init__.py")}
+    assert {f"engines/native/{folder.name}" for folder in folders} <= {*PARTS}
+    for folder in folders:
+        assert resolve(folder / "kernels")
+        assert any((ROOT / "tests/native" / folder.name).glob("test_*.py"))
 
 
 def test_the_package_imports_itself_relatively(imports):

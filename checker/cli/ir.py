@@ -21,7 +21,7 @@ def _show_ir(protocol: Protocol) -> str:
 
 
 def _show_kernels(protocol: Protocol) -> str:
-    from ..engines.native.lower.code import lower_model  # the other stages need not load this engine
+    from ..codegen.lower.code import lower_model  # the other stages need not load this engine
 
     program, system = compile_model(protocol), System(protocol)
     return lower_model(program, system, PropertyEvaluator(system)).text

@@ -11,9 +11,9 @@ import click
 from ...models.language import Protocol
 from ...models.semantics import System
 from ...traces.show import format_bounds, pluralise
-from ..engines.native.layout.pack import Packing
-from ..engines.native.layout.show import FieldSummary, LayoutSummary, SectionSummary, summarise_layout
-from ..engines.native.layout.state import StateLayout
+from ..codegen.layout.pack import Packing
+from ..codegen.layout.show import FieldSummary, LayoutSummary, SectionSummary, summarise_layout
+from ..codegen.layout.state import StateLayout
 from ..frontend import compile_model
 from ..loading.model import ModelSpec
 from ..loading.parameters import parameter_to_json

@@ -19,7 +19,7 @@ from ...models.language import ModelError
 from ...models.language.bytecode import reject_stale_modules
 from ...traces import Replay, open_recording, write
 from ..core import Result
-from ..engines.native.engine.tables.linking import kernel_source
+from ..engines.native.tables.linking import kernel_source
 from ..loading.changes import (
     POLL_SECONDS,
     Stamps,

@@ -12,8 +12,12 @@ from ...models.language.diagnostics import Code, Diagnostic
 from ...models.semantics import PropertyEvaluator
 from ..core import INTERRUPTED, FinishedRun, LimitExceeded, Options, Problem, Result, Runner, Statistics, Stop
 from ..core.reduction.dead_messages import Mispredicted
-from ..engines.native.engine import NativeExplorer, NativeModel
+from ..engines.native.base.linker import SearchKernels
+from ..engines.native.base.model import NativeModel
+from ..engines.native.explorer import NativeExplorer
+from ..engines.native.packed.linking import PACKED_KERNELS
 from ..engines.native.running import FALLBACK_CODES, run_natively
+from ..engines.native.walks.linking import WALK_KERNELS
 from ..engines.reference import ReferenceExplorer, SubsumptionExplorer
 from ..ir import Program
 from ..runtime.supervisor import WorkerLost
@@ -57,16 +61,16 @@ def run_on_engine(
     reference: Callable[[Problem, Options], Runner],
     native: Callable[[NativeModel, Options], Runner],
     *,
-    walks: bool = False,
+    kernels: SearchKernels = PACKED_KERNELS,
 ) -> FinishedRun:
-    """Run a problem with the `reference` or `native` runner, as `engine` selects. Set `walks` for a simulation.
+    """Run a problem with the `reference` or `native` runner, as `engine` selects. The latter needs its `kernels`.
 
     Raises: `ModelError` if `engine` is `native` and does not support the model.
     """
-    run = partial(_run_with_fallback, engine, reference=reference, native=native, walks=walks)
+    run = partial(_run_with_fallback, engine, reference=reference, native=native, kernels=kernels)
     try:
         # A sharded search has one checkpoint, so it cannot be followed by a second search.
-        if walks or options.sharded or compiled.problem.reduction or not can_flood(compiled.problem.system):
+        if kernels is not PACKED_KERNELS or compiled.problem.reduction or not can_flood(compiled.problem.system):
             return run(compiled, options)
         return explore_with_limit(compiled, options, run)
     except (LimitExceeded, KeyboardInterrupt) as cause:
@@ -89,12 +93,12 @@ def _run_with_fallback(
     *,
     reference: Callable[[Problem, Options], Runner],
     native: Callable[[NativeModel, Options], Runner],
-    walks: bool,
+    kernels: SearchKernels,
 ) -> FinishedRun:
     program, problem, warnings = compiled.program, compiled.problem, compiled.warnings
     if engine != "reference":
         try:
-            return _collect_run("native", compiled, options, *_run_focused(program, problem, options, native, walks))
+            return _collect_run("native", compiled, options, *_run_focused(program, problem, options, native, kernels))
         except ModelError as error:
             if engine == "native" and isinstance(error.__cause__, WorkerLost):
                 raise error.__cause__ from None
@@ -106,11 +110,15 @@ def _run_with_fallback(
 
 
 def _run_focused(
-    program: Program, problem: Problem, options: Options, native: Callable[[NativeModel, Options], Runner], walks: bool
+    program: Program,
+    problem: Problem,
+    options: Options,
+    native: Callable[[NativeModel, Options], Runner],
+    kernels: SearchKernels,
 ) -> tuple[Runner, Stop, tuple[Diagnostic, ...]]:
     """Run on the native engine, with the guides of walks compiled in, and note the watched branches that were taken."""
     focus, checked = options.focus, [declared.name for declared in problem.evaluator.properties]
-    guides = tuple(name for name in focus.guides if walks and name not in checked)
+    guides = tuple(name for name in focus.guides if kernels is WALK_KERNELS and name not in checked)
     models: list[NativeModel] = []
 
     def start(model: NativeModel, given: Options) -> Runner:
@@ -119,7 +127,7 @@ def _run_focused(
 
     def run(own: Problem, guides: tuple[str, ...]) -> tuple[Runner, Stop, tuple[Diagnostic, ...]]:
         focused = replace(options, focus=replace(focus, guides=guides))
-        runner, stop, warnings = run_natively(program, own, focused, start, walks)
+        runner, stop, warnings = run_natively(program, own, focused, start, kernels)
         if focus.branches and not runner.findings:
             runner.statistics.reached.update(taken_branches(problem.system, models[-1].samples, focus.branches))
         return runner, stop, warnings

@@ -24,7 +24,8 @@ from ..core import (
     verify_and_explain,
 )
 from ..core.runs import SLOW_ANALYSIS, TOO_MANY_STATES, Outcome, Run, Search, Walks
-from ..engines.native.engine import NativeWalker
+from ..engines.native.walks.linking import WALK_KERNELS
+from ..engines.native.walks.simulation import NativeWalker
 from ..engines.reference import Walker
 from ..runtime.deadline import Deadline
 from ..runtime.meter import measuring
@@ -200,7 +201,9 @@ def _walk(run: Run, problem: CompiledProblem, options: Options) -> tuple[Result,
             raise _NeedsReference
         return Walker(given, options, walks)
 
-    finished = run_on_engine("auto", problem, options, reference, partial(NativeWalker, walks=walks), walks=True)
+    finished = run_on_engine(
+        "auto", problem, options, reference, partial(NativeWalker, walks=walks), kernels=WALK_KERNELS
+    )
     result = finished.result()
     if options.limits.is_out_of_work or result.violations:
         return result, finished.statistics.walks / run.count

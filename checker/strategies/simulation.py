@@ -15,7 +15,8 @@ from ...models.language import ModelError
 from ..core import Doubt, Result, Stop, StopReason, WalkOptions, decide, explain_no_transitions
 from ..core.results.verdict import restate
 from ..core.runs import Outcome, Run, Walks
-from ..engines.native.engine import NativeWalker
+from ..engines.native.walks.linking import WALK_KERNELS
+from ..engines.native.walks.simulation import NativeWalker
 from ..engines.reference import Walker
 from ..runtime.deadline import Deadline
 from .bounds.choices import Bounds
@@ -65,7 +66,7 @@ def _divide_walks(bounds: Bounds, walks: WalkOptions) -> Schedule:
 
 def _walk(query: SearchQuery, engine: Engine, walks: WalkOptions, problem: CompiledProblem) -> Result:
     reference, native = partial(Walker, walks=walks), partial(NativeWalker, walks=walks)
-    run = run_on_engine(engine, problem, query.options, reference, native, walks=True)
+    run = run_on_engine(engine, problem, query.options, reference, native, kernels=WALK_KERNELS)
     if run.ended and run.ended.reason is not StopReason.INTERRUPTED:
         message = explain_no_transitions(run.problem.system, run.statistics.depth) or run.ended
         run = replace(run, ended=Stop(message, run.ended.reason))

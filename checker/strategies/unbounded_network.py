@@ -12,6 +12,7 @@ from ...models.language.domains import Bound
 from ...models.language.memo import once_per_check
 from ...models.semantics import PropertyEvaluator, System
 from ...traces import Trace
+from ..codegen.interfaces.packed_steps import FallbackRequired
 from ..core import (
     ANY,
     Doubt,
@@ -35,7 +36,6 @@ from ..core.reduction.consumption import Consumption
 from ..core.reduction.dead_messages import LocalAnalysis, LocalStateLimit, Mispredicted, Sampling, SecondCopy
 from ..core.results.verdict import restate
 from ..core.runs import Outcome, Run
-from ..engines.native.contract import FallbackRequired
 from ..engines.native.running import FALLBACK_CODES
 from ..ir import Program
 from ..ir.features import hearing_functions
@@ -353,7 +353,7 @@ def _tabulate(
     program: Program, problem: Problem, options: Options, moves: int | None, sampling: Sampling | None
 ) -> LocalAnalysis | None:
     """Analyse the processes in machine code, without the properties if those cannot be compiled."""
-    from ..engines.native.tabulation import tabulate  # other searches start sooner without it
+    from ..engines.native.tables.tabulation import tabulate  # other searches start sooner without it
 
     for attempt in (problem, replace(problem, evaluator=PropertyEvaluator(problem.system, ()))):
         try:

@@ -20,7 +20,7 @@ from ...models.language.proofs import SAVED, has_property, is_proof_class, lemma
 from ...models.language.protocol import source_class, substituted_processes
 from ...models.semantics.lineage import is_bundled_class
 from ..core.results.proof import DOES_NOT_COMPILE, IS_FALSE, Proof
-from ..engines.symbolic.inference.terms import Namespace
+from ..inference.terms import Namespace
 from ..loading.importing import import_file
 from ..pipeline.proving.goal import ProofModel, add_proof_classes
 from ..reporting.output import require_folder, write

@@ -6,8 +6,8 @@ from quorate.checker import check, check_for
 from quorate.checker.core.runs import Walks
 from quorate.models.language import Protocol
 
+from ..codegen.lower.harness import load
 from ..models.guarantees import benchmark
-from ..native.lowering import load
 from ..strategies.plans import plan
 
 SOURCES = {file.stem: file.read_text() for file in benchmark.DEEP}

@@ -13,7 +13,7 @@ from quorate.models.language import ModelError, Place
 from quorate.models.language.diagnostics import INTERNAL_CODES, Acceptance, Code, Diagnostic
 from quorate.testing import assert_holds
 
-from ..native.lowering import load
+from ..codegen.lower.harness import load
 
 ROOT = Path(__file__).parents[2]
 

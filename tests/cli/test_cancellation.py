@@ -15,7 +15,7 @@ from quorate.checker import Limits
 from quorate.checker.cli import check, watchdog
 from quorate.checker.core import LimitExceeded
 from quorate.checker.core.results import report
-from quorate.checker.engines.native.engine.search import BreadthFirstSearch
+from quorate.checker.engines.native.packed.search import BreadthFirstSearch
 from quorate.checker.runtime.stop import Stop
 
 from .conftest import Quorate, mentions

@@ -12,9 +12,9 @@ from quorate.checker.frontend import compile_model
 from quorate.checker.workflows.mutation.mistakes import EditKind, Mistake, MistakeFinder, fix_results, substitute
 from quorate.models.language import ModelError
 
+from ..codegen.lower.harness import load
 from ..compare.pairs import edited, weakenings
 from ..compare.sources import ANSWERS_ONCE, CACHE, DROPS_WRITES, FORGETS, PRINTER, REPRINTS
-from ..native.lowering import load
 from .repository import GATE, save_and_fix
 
 GHOSTS = "printed", "has_reprinted", "highest"

@@ -14,6 +14,7 @@ NOT_NATIVE = ("jsonschema", "networkx", "numpy", "rich", "z3")
 THIRD_PARTY = (*NOT_NATIVE, "llvmlite")
 ENGINES = (
     "quorate.checker.frontend",
+    "quorate.checker.codegen",
     "quorate.checker.engines.native",
     "quorate.checker.engines.reference",
     "quorate.checker.engines.symbolic",
@@ -32,8 +33,8 @@ FORBIDDEN = {
     "check die-hard": (*NOT_NATIVE, "quorate.checker.engines.symbolic.solving.obligations", "quorate.models.mutants"),
     "check two-phase-commit -p managers=2": (
         *NOT_NATIVE,
-        "quorate.checker.engines.native.engine.tables.model",
-        "quorate.checker.engines.native.lower.symmetry",
+        "quorate.checker.engines.native.tables.model",
+        "quorate.checker.codegen.lower.symmetry",
         "quorate.checker.strategies.auto_bounds.driver",
         "quorate.checker.strategies.recovery.search",
     ),
@@ -42,8 +43,13 @@ FORBIDDEN = {
         "quorate.checker.engines.symbolic.solving.obligations",
         "quorate.models.mutants",
     ),
-    "layout die-hard": (*THIRD_PARTY, "quorate.checker.engines.native.engine", "quorate.models.mutants"),
-    "ir die-hard": (*THIRD_PARTY, "quorate.checker.engines.native", "quorate.models.mutants"),
+    "layout die-hard": (*THIRD_PARTY, "quorate.checker.engines.native", "quorate.models.mutants"),
+    "ir die-hard": (
+        *THIRD_PARTY,
+        "quorate.checker.codegen",
+        "quorate.checker.engines.native",
+        "quorate.models.mutants",
+    ),
 }
 """Modules that each command must not import."""
 

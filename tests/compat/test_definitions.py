@@ -8,8 +8,8 @@ import pytest
 from quorate.checker.definitions.model import Definitions
 from quorate.checker.definitions.parts import SCHEME, digest_of
 
+from ..codegen.lower.harness import load
 from ..compare.sources import CACHE, PRINTER
-from ..native.lowering import load
 
 
 @pytest.mark.parametrize(

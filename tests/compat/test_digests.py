@@ -8,8 +8,8 @@ from quorate.checker.frontend import compile_model
 from quorate.checker.ir.digest import semantic_digest
 from quorate.checker.strategies.checkpoints.equivalents import as_released
 
+from ..codegen.lower.harness import load
 from ..frontend.test_everyday import source_of
-from ..native.lowering import load
 
 RELEASED = {
     "ballot = (ballot if flag else None) or Ballot(0, 0)": "5b04e0b0ed67b248d06f541f7dbdeff8",

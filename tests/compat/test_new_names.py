@@ -10,7 +10,7 @@ from quorate.checker.frontend import compile_model
 from quorate.models import language
 from quorate.models.semantics import System
 
-from ..native.lowering import load
+from ..codegen.lower.harness import load
 
 NAMES = ("Byzantine", "RestoredDisk", "has_lost_writes", "heard", "is_faulty", "sync")
 IMPORT = "from quorate.models.language import *"

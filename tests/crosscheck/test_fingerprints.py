@@ -5,13 +5,14 @@ from types import SimpleNamespace
 
 import pytest
 
+from quorate.checker.codegen.dialect.intrinsics import Words
+from quorate.checker.codegen.interfaces.packed_steps import hash_keys
 from quorate.checker.core import Options, Statistics
-from quorate.checker.engines.native.contract import hash_keys
-from quorate.checker.engines.native.dialect.intrinsics import Words
-from quorate.checker.engines.native.engine import NativeExplorer
-from quorate.checker.engines.native.engine.collisions import collision_probability
-from quorate.checker.engines.native.engine.kernels import table
-from quorate.checker.engines.native.engine.memory import RegionAllocator
+from quorate.checker.engines.distributed import SHARD_KERNELS
+from quorate.checker.engines.native.base import kernels
+from quorate.checker.engines.native.base.collisions import collision_probability
+from quorate.checker.engines.native.base.memory import RegionAllocator
+from quorate.checker.engines.native.explorer import NativeExplorer
 from quorate.checker.engines.native.running import compile_native
 from quorate.checker.strategies.problem import compile_problem
 
@@ -22,8 +23,8 @@ from .planted import Deep
 def fingerprint(monkeypatch):
     def compute(seed, *words):
         for name, value in {**hash_keys(seed), "WORDS": len(words)}.items():
-            monkeypatch.setattr(table, name, value)
-        return table.fingerprint(Words(list(words)))
+            monkeypatch.setattr(kernels, name, value)
+        return kernels.fingerprint(Words(list(words)))
 
     return compute
 
@@ -41,7 +42,7 @@ def test_collision_under_one_seed_is_none_under_the_others(fingerprint):
 
 def test_machine_code_uses_the_seed(fingerprint):
     program, problem, _ = compile_problem(Deep(), None)
-    model, _ = compile_native(program, problem, Options(hash_seed=7, sharded=True))
+    model, _ = compile_native(program, problem, Options(hash_seed=7, sharded=True), kernels=SHARD_KERNELS)
     memory, zeros = RegionAllocator(None), [0] * model.code.words
     found = model.program.fingerprint(memory.take(len(zeros), "desks"))
     memory.close()

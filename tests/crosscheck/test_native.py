@@ -3,9 +3,9 @@
 import pytest
 
 from quorate.checker import Scale, SelfCheckFailed, Verdict, check, simulate
-from quorate.checker.engines.native.engine.selfcheck import SelfCheck
-from quorate.checker.engines.native.engine.tables import crosscheck
-from quorate.checker.engines.native.lower.kernel.frame import InlineFrame
+from quorate.checker.codegen.lower.kernel.frame import InlineFrame
+from quorate.checker.engines.native.base.selfcheck import SelfCheck
+from quorate.checker.engines.native.tables import crosscheck
 
 from .planted import SITES, Deep, mistranslate
 

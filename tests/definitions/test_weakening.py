@@ -10,9 +10,9 @@ from quorate.checker.workflows.compare.definitions import list_weaker_definition
 from quorate.checker.workflows.compare.pair import Pair, Side
 from quorate.checker.workflows.compare.version import Version
 
+from ..codegen.lower.harness import load
 from ..compare.pairs import edited, review, weakenings
 from ..compare.sources import ANSWERS_ONCE, CACHE, FORGETS, GUESSES, PRINTER, REPRINTS
-from ..native.lowering import load
 from ..traces.faulty_toys import AtomicVoter, CarefulVoter, Votes
 
 COUNTER = """\

@@ -5,7 +5,7 @@ import pytest
 from quorate.checker import bmc, check
 from quorate.models.language import ModelError
 
-from ..native.lowering import load
+from ..codegen.lower.harness import load
 
 HEAD = """
 from itertools import combinations, permutations

@@ -9,7 +9,7 @@ from quorate.checker.core import ModelFailed, NotSymmetric
 from quorate.checker.frontend import compile_model
 from quorate.models.language import ModelError
 
-from ..native.lowering import load
+from ..codegen.lower.harness import load
 
 HEADER = """\
 from __future__ import annotations

@@ -8,8 +8,8 @@ import pytest
 
 from quorate.checker.frontend import ModelErrors, compile_model
 
+from ..codegen.lower.harness import load
 from ..fuzz.differential import compare
-from ..native.lowering import load
 
 _, *_PARTS = re.split(r"^=== (.*)\n", Path(__file__).with_name("everyday.txt").read_text(), flags=re.M)
 CASES = dict(zip(_PARTS[::2], _PARTS[1::2], strict=True))

@@ -11,8 +11,8 @@ from quorate.checker.frontend import ModelErrors, compile_model
 from quorate.models.semantics import Outcome, StepFailed, System
 from quorate.models.semantics.domains import OutOfDomainError
 
+from ..codegen.lower.harness import load
 from ..fuzz.differential import compare
-from ..native.lowering import load
 from .test_everyday import source_of
 
 

@@ -7,8 +7,8 @@ import pytest
 
 from quorate.checker.frontend import ModelErrors, compile_model
 
+from ..codegen.lower.harness import load
 from ..fuzz.differential import compare
-from ..native.lowering import load
 from . import test_everyday
 
 _, *_PARTS = re.split(r"^=== (.*)\n", Path(__file__).with_name("idioms.txt").read_text(), flags=re.M)

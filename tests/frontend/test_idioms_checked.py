@@ -5,7 +5,7 @@ import pytest
 from quorate.checker import ModelFailed, check
 from quorate.checker.frontend import compile_model
 
-from ..native.lowering import load
+from ..codegen.lower.harness import load
 from .test_idioms import source_of
 
 ENGINES = ["reference", "native"]

@@ -14,7 +14,7 @@ from quorate.models.raft import Raft
 from quorate.models.semantics import StepFailed, System
 from quorate.traces.values import decode, encode
 
-from ..native.lowering import load
+from ..codegen.lower.harness import load
 from .test_everyday import source_of
 
 GOSSIP = """\

@@ -5,9 +5,9 @@ import pytest
 from quorate.checker.frontend import compile_model
 from quorate.models.language import ModelError
 
+from ..codegen.lower.harness import load
 from ..fuzz.differential import compare
 from ..fuzz.source import HEADER
-from ..native.lowering import load
 
 MODEL = """
 class Base(Process):

@@ -10,8 +10,8 @@ from quorate.checker.frontend import compile_model
 from quorate.models.language import ModelError
 from quorate.models.semantics import Outcome, StepFailed
 
+from ..codegen.lower.harness import load
 from ..ir.test_evaluate import DifferentialHarness
-from ..native.lowering import load
 
 _TEMPLATE, *_PARTS = re.split(r"^=== (.*)\n", Path(__file__).with_name("python_semantics.txt").read_text(), flags=re.M)
 CASES = dict(zip(_PARTS[::2], _PARTS[1::2], strict=True))

@@ -5,7 +5,7 @@ import pytest
 from quorate.checker import check
 from quorate.checker.core import ModelFailed
 
-from ..native.lowering import load
+from ..codegen.lower.harness import load
 
 SOURCE = """
 from __future__ import annotations

@@ -26,7 +26,7 @@ from quorate.models.semantics import Cut, Outcome, PropertyEvaluator, StepFailed
 from quorate.models.semantics.properties import PropertyFailed
 from quorate.models.semantics.steps import INTERRUPTED
 
-from ..native.lowering import LoweringHarness, RoomyHarness, load, random_domain_value
+from ..codegen.lower.harness import LoweringHarness, RoomyHarness, load, random_domain_value
 from ..programs import compile_once
 from ..symbolic.successors import enumerate_models
 

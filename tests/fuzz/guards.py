@@ -20,7 +20,7 @@ from quorate.models.language.decorators import Disabled
 from quorate.models.language.memo import unchanging_models
 from quorate.models.language.process import ProcessContext
 
-from ..native.lowering import load
+from ..codegen.lower.harness import load
 
 HEADER = """\
 from __future__ import annotations

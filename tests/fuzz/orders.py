@@ -22,7 +22,7 @@ from quorate.models.language.memo import unchanging_models
 from quorate.models.semantics import Outcome, StepFailed
 from quorate.models.semantics.state import freeze_value
 
-from ..native.lowering import LoweringHarness, load
+from ..codegen.lower.harness import LoweringHarness, load
 from ..symbolic.successors import EnginePair
 
 HEADER = """\

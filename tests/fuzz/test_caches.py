@@ -23,7 +23,7 @@ from quorate.checker.strategies.auto_bounds import driver
 from quorate.checker.strategies.perform import perform
 from quorate.models.language import ModelError, Protocol, Range
 
-from ..native import lowering
+from ..codegen.lower import harness
 from ..strategies.plans import query_of
 from . import campaign
 from .verdicts.case import Case
@@ -44,7 +44,7 @@ CHANGES = {
 
 @pytest.fixture(autouse=True)
 def _one_module_and_an_empty_cache(tmp_path, monkeypatch):
-    monkeypatch.setattr(lowering, "NUMBERS", repeat("edited"))
+    monkeypatch.setattr(harness, "NUMBERS", repeat("edited"))
     monkeypatch.setattr("quorate.checker.runtime.cache._IMPORTED_AT", float("inf"))
     monkeypatch.setenv("QUORATE_CACHE_DIR", str(tmp_path / "cache"))
 
@@ -57,7 +57,7 @@ def outcome(translate, model):
 
 
 def load_model(folder, source):
-    module = lowering.load(folder, source)
+    module = harness.load(folder, source)
     return next(each for each in vars(module).values() if isinstance(each, type) and Protocol in each.__bases__)
 
 

@@ -11,7 +11,7 @@ from quorate.checker import ModelFailed
 from quorate.checker.core import Ceiling, Options
 from quorate.checker.core.focus import ALL_STATES
 from quorate.checker.core.runs import Walks
-from quorate.checker.engines.native.engine import random_walks
+from quorate.checker.engines.native.walks import search
 from quorate.checker.strategies.perform import perform
 from quorate.models.language import ModelError, Protocol, Range, action, invariant, shared
 
@@ -32,7 +32,7 @@ def test_generated_models_have_the_same_findings(tmp_path, monkeypatch):
         with suppress(ModelError), monkeypatch.context() as patch:
             case = Case(generate(seed), tmp_path)
             short = walk(case.model())
-            patch.setattr(random_walks, "REVISITS", math.inf)
+            patch.setattr(search, "REVISITS", math.inf)
             whole = walk(case.model())
             assert bool(short.violations) >= bool(whole.violations), seed
             if ALL_STATES in short.reached:

@@ -10,7 +10,7 @@ from quorate.checker.core import ModelFailed
 from quorate.checker.frontend import compile_model
 from quorate.models.semantics import Envelope, Kind, Step, StepFailed, System
 
-from ..native.lowering import load
+from ..codegen.lower.harness import load
 
 SOURCE = """
 from __future__ import annotations

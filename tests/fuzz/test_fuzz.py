@@ -8,8 +8,8 @@ import pytest
 from hypothesis import given
 
 from quorate.checker import ir
-from quorate.checker.engines.native.lower.kernel import cells
-from quorate.checker.engines.native.lower.methods import expressions
+from quorate.checker.codegen.lower.kernel import cells
+from quorate.checker.codegen.lower.methods import expressions
 from quorate.checker.engines.symbolic.code import scalars
 
 from . import campaign

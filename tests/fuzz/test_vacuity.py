@@ -12,8 +12,8 @@ from hypothesis import strategies as st
 from quorate.checker import check
 from quorate.models.language.diagnostics import Code, select_warnings
 
+from ..codegen.lower.harness import load
 from ..examples import examples
-from ..native.lowering import load
 
 MODEL = """\
 from __future__ import annotations

@@ -4,7 +4,7 @@ from textwrap import indent
 
 import pytest
 
-from ..native.lowering import load
+from ..codegen.lower.harness import load
 from ..strategies.plans import bounds_of
 
 SOURCE = """\

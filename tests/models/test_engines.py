@@ -16,10 +16,10 @@ from quorate.models.semantics import Outcome, PropertyEvaluator, System
 from quorate.models.semantics.facts import ModelFacts, has_default_facts
 from quorate.traces import Trace
 
+from ..codegen.ceilings import check_neighbours
+from ..codegen.layout.checks import check_layout
+from ..codegen.lower.harness import check_with_walks
 from ..ir.bundled import bundled, some_mutants
-from ..native.ceilings import check_neighbours
-from ..native.layout_checks import check_layout
-from ..native.lowering import check_with_walks
 from ..programs import compile_once
 from ..symbolic.successors import EnginePair
 from ..zoo.agreement import check, check_interned, check_sharded, comparable_fields, summarise_check

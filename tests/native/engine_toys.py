@@ -6,10 +6,10 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any, ClassVar, cast
 
+from quorate.checker.codegen.interfaces.packed_steps import FIXED_MOVES, ModelCode, PortableCode
 from quorate.checker.core import Limits, Options, Problem, Symmetry
-from quorate.checker.engines.native.contract import FIXED_MOVES, ModelCode, PortableCode
-from quorate.checker.engines.native.engine import NativeModel
-from quorate.checker.engines.native.engine.program import NativeProgram
+from quorate.checker.engines.native.base.linker import NativeProgram
+from quorate.checker.engines.native.base.model import NativeModel
 from quorate.checker.engines.reference import ReferenceExplorer
 from quorate.models.semantics import (
     Cut,

@@ -5,9 +5,7 @@ import pytest
 from quorate.checker import Limits, Scale, Verdict, simulate
 from quorate.checker import check as check_by
 
-from ..zoo.agreement import check
-from .interning import tuned
-from .quorum_models import (
+from ..codegen.lower.quorum_models import (
     LyingBag,
     LyingQueues,
     Operated,
@@ -18,6 +16,8 @@ from .quorum_models import (
     Whispering,
     Wiped,
 )
+from ..zoo.agreement import check
+from .interned.forcing import tuned
 
 MODELS = {
     "broadcasts": Voting(rounds=1),

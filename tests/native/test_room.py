@@ -3,14 +3,14 @@
 import pytest
 
 from quorate.checker import ModelFailed, Scale, check, simulate
-from quorate.checker.engines.native import fallbacks
-from quorate.checker.engines.native.engine import NativeModel
-from quorate.checker.engines.native.layout import room
+from quorate.checker.codegen.layout import room
+from quorate.checker.engines.native.base import fallbacks
+from quorate.checker.engines.native.base.model import NativeModel
 from quorate.models.language.diagnostics import Code, select_warnings
 
+from ..codegen.lower.harness import RoomyHarness
 from ..zoo import agreement
 from . import overflowing
-from .lowering import RoomyHarness
 
 
 def fallback_lines(result):

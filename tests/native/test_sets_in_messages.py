@@ -31,9 +31,9 @@ from quorate.models.language import (
 )
 from quorate.models.semantics import Envelope, Outcome
 
+from ..codegen.lower.symmetric import Canon
 from ..zoo.agreement import check, comparable_fields
 from ..zoo.networks import Poll
-from .symmetric import Canon
 
 NETWORKS: dict[str, Network] = {
     "set": MessageSet(),

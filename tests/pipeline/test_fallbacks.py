@@ -6,7 +6,7 @@ import signal
 import pytest
 
 from quorate.checker import check, check_for
-from quorate.checker.engines.native.dialect.compiler import CompilerProcess
+from quorate.checker.codegen.dialect.compiler import CompilerProcess
 from quorate.checker.runtime.supervisor import WorkerLost
 from quorate.checker.strategies import exhaustive
 from quorate.models.language import ModelError

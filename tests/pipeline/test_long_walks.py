@@ -12,7 +12,8 @@ from quorate.checker import check, check_for
 from quorate.checker.core import Limits, ModelFailed, Options, Stop, StopReason, WalkOptions
 from quorate.checker.core.focus import Focus
 from quorate.checker.core.runs import Outcome
-from quorate.checker.engines.native.engine import NativeWalker
+from quorate.checker.engines.native.walks.linking import WALK_KERNELS
+from quorate.checker.engines.native.walks.simulation import NativeWalker
 from quorate.checker.frontend import compile_model
 from quorate.checker.reporting import brief, text
 from quorate.checker.strategies.changes import Change
@@ -268,7 +269,9 @@ class FailingRule(Harms):
 def walk(protocol, names, focus, walks=64, steps=60):
     walker = partial(NativeWalker, walks=WalkOptions(walks, steps))
     options = Options(threads=1, brief=True, focus=focus)
-    return run_on_engine("native", compile_problem(protocol, names), options, None, walker, walks=True).result()
+    return run_on_engine(
+        "native", compile_problem(protocol, names), options, None, walker, kernels=WALK_KERNELS
+    ).result()
 
 
 def test_a_guide_is_noted_and_never_reported():

@@ -8,7 +8,7 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import check, check_for
-from quorate.checker.engines.native.lower.errors import NotNative
+from quorate.checker.codegen.lower.errors import NotNative
 from quorate.checker.reduction import builder
 from quorate.checker.reporting import brief, text
 from quorate.checker.reporting.result_json import as_data
@@ -125,7 +125,7 @@ def test_automatic_bounds_report_a_lost_reduction(model, name, source):
 @pytest.mark.parametrize("model", [Greeting, Limited])
 def test_too_many_local_states_names_the_widest_field(model, monkeypatch):
     monkeypatch.setattr(builder, "MAX_DELIVERIES", 1)
-    monkeypatch.setattr("quorate.checker.engines.native.tabulation.tabulate", lambda *_: None)
+    monkeypatch.setattr("quorate.checker.engines.native.tables.tabulation.tabulate", lambda *_: None)
     result = check(model(greeters=2), any_messages=True, engine="reference")
     assert (result.any_messages, bool(result.bounded)) == (False, model is Limited)
     assert_reported(result, "network_reduction", "heard: frozenset")

@@ -7,7 +7,7 @@ import pytest
 from quorate.checker import check
 from quorate.models.language.diagnostics import Code, select_warnings
 
-from ..native.lowering import load
+from ..codegen.lower.harness import load
 
 MODEL = """\
 from __future__ import annotations

@@ -4,7 +4,7 @@ import pytest
 
 from quorate.checker import check_for
 
-from ..native.lowering import load
+from ..codegen.lower.harness import load
 
 SOURCE = """\
 from __future__ import annotations

@@ -10,7 +10,7 @@ from quorate.checker.reporting import brief
 from quorate.checker.strategies.recovery import machine_code, schedule
 from quorate.models.semantics.recovery import search, separate
 
-from ..native.lowering import load
+from ..codegen.lower.harness import load
 from . import mirror
 
 HEAD = """\

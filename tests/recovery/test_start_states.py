@@ -9,7 +9,7 @@ from quorate.checker.reporting import brief
 from quorate.checker.strategies.recovery import machine_code, start_states
 from quorate.models.semantics import paired_runs
 
-from ..native.lowering import load
+from ..codegen.lower.harness import load
 
 HEAD = """\
 from __future__ import annotations

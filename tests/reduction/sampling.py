@@ -4,8 +4,8 @@ from contextlib import contextmanager
 from unittest.mock import patch
 
 from quorate.checker.core.reduction.local_moves import possible_liars
-from quorate.checker.engines.native.engine.tables import analysis, cells
-from quorate.checker.engines.native.engine.tables.group import Group
+from quorate.checker.engines.native.tables import analysis, cells
+from quorate.checker.engines.native.tables.group import Group
 
 
 class _PoorAnalysis(analysis._Analysis):

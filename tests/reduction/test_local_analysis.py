@@ -8,10 +8,10 @@ from typing import Annotated
 
 import pytest
 
+from quorate.checker.codegen.interfaces.packed_steps import LOCAL_DISABLED
 from quorate.checker.core import NotReducible, Options, Problem, Reduction, SelfCheckFailed, symmetry_of
-from quorate.checker.engines.native.contract import LOCAL_DISABLED
-from quorate.checker.engines.native.engine.tables import analysis, local_tables
-from quorate.checker.engines.native.tabulation import tabulate
+from quorate.checker.engines.native.tables import analysis, local_tables
+from quorate.checker.engines.native.tables.tabulation import tabulate
 from quorate.checker.loading.model import load
 from quorate.checker.reduction.builder import build_reduction
 from quorate.models.language import (

@@ -8,7 +8,7 @@ import pytest
 
 from quorate.checker import check
 from quorate.checker.core import NotReducible
-from quorate.checker.engines.native.engine.tables import analysis
+from quorate.checker.engines.native.tables import analysis
 from quorate.checker.loading.model import load
 from quorate.checker.strategies import unbounded_network
 from quorate.models.language import (

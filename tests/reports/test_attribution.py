@@ -11,7 +11,7 @@ from quorate.checker import check
 from quorate.checker.reporting.formats.attribution import locate_violation, repository_path
 from quorate.traces import ASSUMED, Moment, Trace
 
-from ..native.lowering import load
+from ..codegen.lower.harness import load
 from .cases import result_of
 
 MODELS = Path(__file__).parents[2] / "models"

@@ -9,7 +9,7 @@ from typing import Protocol as Interface
 import pytest
 
 from quorate.checker import ModelFailed, Verdict
-from quorate.checker.engines.native.layout.state import StateLayout
+from quorate.checker.codegen.layout.state import StateLayout
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir.printer import show
 from quorate.models.language import (

@@ -4,11 +4,11 @@ from pathlib import Path
 
 import pytest
 
+from quorate.checker.codegen.interfaces.packed_steps import PortableCode
+from quorate.checker.codegen.lower.code import lower_model
 from quorate.checker.engines.distributed import Shard, ShardConfig
 from quorate.checker.engines.distributed.cluster.actor import ShardActor, ShardCode
 from quorate.checker.engines.distributed.rows import allocate_rows
-from quorate.checker.engines.native.contract import PortableCode
-from quorate.checker.engines.native.lower.code import lower_model
 from quorate.checker.strategies.problem import compile_problem
 from quorate.models.language import ModelError
 from quorate.models.two_phase_commit import TwoPhaseCommit

@@ -12,10 +12,10 @@ from hypothesis import assume, given
 from hypothesis import strategies as st
 
 from quorate.checker import Limits, Scale, SelfCheckFailed, Verdict, check
+from quorate.checker.codegen.dialect import source_of
 from quorate.checker.core import Stop
 from quorate.checker.engines.distributed import search, shard
-from quorate.checker.engines.native.dialect import source_of
-from quorate.checker.engines.native.engine import program
+from quorate.checker.engines.native.base import linker
 from quorate.checker.loading.model import load
 from quorate.models.language import ModelError, Protocol, invariant
 from quorate.models.language.diagnostics import Code
@@ -25,7 +25,7 @@ from quorate.models.two_phase_commit import TwoPhaseCommit
 
 from ..examples import examples
 from ..models.catalog import model
-from ..native.test_engine_covering import Alone, Archive, Crowd, Outside
+from ..native.tables.test_covering import Alone, Archive, Crowd, Outside
 from ..reduction.searching import problem_of, run_search
 from ..reduction.tables import tables
 from ..reduction.test_network_properties import Rally, Ring
@@ -156,7 +156,7 @@ BROKEN = {
 @pytest.mark.parametrize("rule", BROKEN)
 def test_kernel_mutation_is_detected(rule: str, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     expected, (right, wrong) = summarise_unbounded(Raft()), BROKEN[rule]
-    monkeypatch.setattr(program, "source_of", lambda *kernels: source_of(*kernels).replace(right, wrong))
+    monkeypatch.setattr(linker, "source_of", lambda *kernels: source_of(*kernels).replace(right, wrong))
     shrink_budget(monkeypatch)
     with pytest.raises((AssertionError, SelfCheckFailed, ModelError)) if right else nullcontext():
         assert summarise_unbounded(Raft(), scale=Scale(disk=tmp_path, shards=2), threads=2) == expected

@@ -9,7 +9,7 @@ from quorate.models.raft import Raft
 from quorate.models.two_phase_commit import TwoPhaseCommit
 
 from ..external.nodes import ALWAYS_YES, election
-from ..native.interning import tuned
+from ..native.interned.forcing import tuned
 from ..zoo import agreement
 
 BUG = MUTANTS["two-phase-commit-by-majority"]

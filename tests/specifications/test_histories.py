@@ -13,9 +13,9 @@ from quorate.invariants.monitoring import with_monitor
 from quorate.models.language import ModelError
 from quorate.traces.export.history import export_history_json
 
+from ..codegen.lower.harness import load
 from ..compare.pairs import edited, weakenings
 from ..manual import run
-from ..native.lowering import load
 
 SPECIFIED = Path(__file__).parents[2] / "benchmarks" / "specified"
 

@@ -8,9 +8,9 @@ from quorate.checker import check
 from quorate.checker.core import Verdict
 from quorate.models.language import ModelError
 
+from ..codegen.lower.harness import load
 from ..compare.pairs import edited, weakenings
 from ..manual import run
-from ..native.lowering import load
 
 POOL = """\
 from __future__ import annotations

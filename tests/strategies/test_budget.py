@@ -12,7 +12,7 @@ import pytest
 from quorate.checker import check, check_for
 from quorate.checker.core import Options
 from quorate.checker.core.runs import Outcome, Search, Walks
-from quorate.checker.engines.native.engine import watch
+from quorate.checker.engines.native.base import cancellation
 from quorate.checker.reporting import brief, result_json
 from quorate.checker.runtime.meter import Cost
 from quorate.checker.strategies import perform as performing
@@ -36,7 +36,7 @@ from quorate.models.language import (
 from quorate.models.paxos import Paxos
 from quorate.models.raft import Raft
 
-from ..native.test_walks_by_rounds import RollCall
+from ..native.walks.test_rounds import RollCall
 from .plans import bounds_of, keep_only, query_of
 
 
@@ -107,7 +107,7 @@ RUNS = {
 def test_a_run_stops_at_the_same_count_however_often_it_is_polled(name, monkeypatch):
     ends = []
     for seconds in (1e-4, 60):  # The second run also finds its code in the cache.
-        monkeypatch.setattr(watch, "_POLL_SECONDS", seconds)
+        monkeypatch.setattr(cancellation, "_POLL_SECONDS", seconds)
         outcome = run_once(*RUNS[name])
         assert not outcome.is_exhaustive
         ends.append((outcome.result.generated_states, outcome.share, outcome.cost))

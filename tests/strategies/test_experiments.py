@@ -13,8 +13,8 @@ from quorate.checker.strategies.recovery import schedule
 from quorate.models.semantics import Kind
 from quorate.models.semantics.recovery import search
 
+from ..codegen.lower.harness import load
 from ..fuzz.verdicts.work import counted_work
-from ..native.lowering import load
 from .plans import query_of
 
 HEAD = """\

@@ -8,7 +8,8 @@ from typing import Annotated
 import pytest
 
 from quorate.checker.core import Options, Result, Scale, StopReason, WalkOptions, assertion_place
-from quorate.checker.engines.native.engine import NativeWalker
+from quorate.checker.engines.native.walks.linking import WALK_KERNELS
+from quorate.checker.engines.native.walks.simulation import NativeWalker
 from quorate.checker.engines.reference import Walker
 from quorate.checker.strategies.checkpoints.sharded import explore_sharded
 from quorate.checker.strategies.exhaustive import explore, run_on_engine
@@ -30,7 +31,7 @@ from quorate.models.language import (
     shared,
 )
 
-from ..native.interning import tuned
+from ..native.interned.forcing import tuned
 
 Level = Annotated[int, Range(0, 2)]
 
@@ -102,7 +103,7 @@ def _unbounded(engine, compiled, options):
 
 def _walk(engine, compiled, options):
     reference, native = (partial(each, walks=WalkOptions(50, 10)) for each in (Walker, NativeWalker))
-    return run_on_engine(engine, compiled, options, reference, native, walks=True).result()
+    return run_on_engine(engine, compiled, options, reference, native, kernels=WALK_KERNELS).result()
 
 
 SEARCHES = {

@@ -8,7 +8,7 @@ import pytest
 
 from quorate.checker import check, check_for
 from quorate.checker.core.runs import Outcome, Walks
-from quorate.checker.engines.native.engine import random_walks
+from quorate.checker.engines.native.walks import search
 from quorate.checker.strategies.auto_bounds import driver, overtime
 from quorate.checker.strategies.perform import perform
 from quorate.models.language import Cluster, Process, Protocol, Range, action, cluster, durable, fits, invariant
@@ -130,7 +130,7 @@ def test_initial_violation_with_four_voters_does_not_hide_other_violations():
 
 
 def test_unfinished_required_run_is_inconclusive(monkeypatch):
-    monkeypatch.setattr(random_walks, "REVISITS", math.inf)  # or a search of the few states would finish the walks
+    monkeypatch.setattr(search, "REVISITS", math.inf)  # or a search of the few states would finish the walks
     intercept(monkeypatch, lambda run, do: do(replace(run, count=10**9), 0.0) if isinstance(run, Walks) else do())
     result = check_for(Endless())
     assert (result.verdict, result.stop_reason, result.coverage.minimum_met) == ("inconclusive", "time", False)

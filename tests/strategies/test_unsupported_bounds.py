@@ -14,8 +14,8 @@ from quorate.checker.ir.size_failures import sizes_behind_assertion
 from quorate.checker.strategies.bounds import remainders
 from quorate.checker.strategies.perform import perform
 
+from ..codegen.lower.harness import load
 from ..fuzz.verdicts.work import counted_work
-from ..native.lowering import load
 from .plans import query_of
 
 SOURCE = """\

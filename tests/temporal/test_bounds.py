@@ -5,7 +5,7 @@ import pytest
 from quorate.checker import Verdict, check, check_for
 from quorate.checker.strategies.temporal import beyond_bounds
 
-from ..native.lowering import load
+from ..codegen.lower.harness import load
 from . import bounded
 
 CUT_OFF = [

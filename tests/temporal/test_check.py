@@ -11,10 +11,9 @@ from click.testing import CliRunner
 
 from quorate.checker import Limits, StopReason, Verdict, bmc, check, check_for, prove, simulate
 from quorate.checker.cli import main
+from quorate.checker.codegen.lower.errors import NotNative
 from quorate.checker.core import SelfCheckFailed
-from quorate.checker.engines.native import graph_code
-from quorate.checker.engines.native.engine import graph
-from quorate.checker.engines.native.lower.errors import NotNative
+from quorate.checker.engines.native.cycles import linking, state_graph
 from quorate.checker.strategies.temporal import raising as temporal_bounds
 from quorate.models.language import ModelError
 from quorate.testing import assert_holds
@@ -157,7 +156,7 @@ def test_automatic_bounds_warn_if_no_fault_was_affordable(monkeypatch):
 
 
 def test_a_model_that_cannot_be_compiled_falls_back_to_the_reference_engine(monkeypatch):
-    monkeypatch.setattr(graph_code, "lower_model", Mock(side_effect=NotNative("too deep", None)))
+    monkeypatch.setattr(linking, "lower_model", Mock(side_effect=NotNative("too deep", None)))
     result = check(toys.Pinging(), exactly=True)
     assert (result.verdict, result.engine, len(result.warnings)) == (Verdict.HOLDS, "reference", 1)
     with pytest.raises(NotNative):
@@ -166,7 +165,7 @@ def test_a_model_that_cannot_be_compiled_falls_back_to_the_reference_engine(monk
 
 @pytest.mark.parametrize(("method", "wrong"), [("_evaluate", False), ("edges_of", [])])
 def test_a_mistranslated_step_or_predicate_is_an_internal_error(monkeypatch, method, wrong):
-    monkeypatch.setattr(graph.NativeGraph, method, lambda *arguments: wrong)
+    monkeypatch.setattr(state_graph.NativeGraph, method, lambda *arguments: wrong)
     with pytest.raises(SelfCheckFailed):
         check(toys.Pinging(), engine="native")
 

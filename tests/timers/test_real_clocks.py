@@ -9,8 +9,8 @@ from quorate.checker.frontend import compile_model
 from quorate.checker.ir.durations import TimeRole, classify_time_parameters
 from quorate.traces import real_clocks
 
+from ..codegen.lower.harness import load
 from ..fuzz.verdicts.work import counted_work
-from ..native.lowering import load
 from ..strategies.plans import bounds_of
 
 HEADER = """\

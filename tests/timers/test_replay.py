@@ -9,7 +9,7 @@ from quorate.models.semantics import System
 from quorate.traces import Replay
 from quorate.traces.verify import verify
 
-from ..native.lowering import load
+from ..codegen.lower.harness import load
 
 SOURCE = """
 from __future__ import annotations

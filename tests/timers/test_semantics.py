@@ -12,7 +12,7 @@ from quorate.models.language import ModelError
 from quorate.traces import read
 from quorate.traces.partial_replay import PartialReplayer
 
-from ..native.lowering import load
+from ..codegen.lower.harness import load
 
 MODEL = """\
 from __future__ import annotations

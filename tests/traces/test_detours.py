@@ -6,7 +6,7 @@ from quorate.checker import check, replay
 from quorate.traces import Replay
 from quorate.traces.verify import verify
 
-from ..native.lowering import load
+from ..codegen.lower.harness import load
 
 SOURCE = """
 from __future__ import annotations

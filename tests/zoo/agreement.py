@@ -12,7 +12,7 @@ from quorate.checker import check as check_by
 from quorate.models.language import Protocol
 from quorate.models.language.diagnostics import Code, select_warnings
 
-from ..native.interning import tuned
+from ..native.interned.forcing import tuned
 
 FIGURES = ("distinct", "generated", "depth", "levels", "cut", "actions")
 

@@ -13,7 +13,7 @@ from quorate.checker.frontend import compile_model
 from quorate.models.language import ModelError, Protocol, WeakFairness, eventually
 from quorate.models.semantics import State, System
 
-from ..native.lowering import check_lowering
+from ..codegen.lower.harness import check_lowering
 from ..symbolic.successors import EnginePair
 from .agreement import check, check_interned, check_sharded, comparable_fields, summarise_check
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from quorate.checker import Answer, check, prove
-from quorate.checker.engines.native.layout.domains import rep_for_domain
+from quorate.checker.codegen.layout.domains import rep_for_domain
 from quorate.checker.engines.symbolic.context import EncodingContext
 from quorate.checker.engines.symbolic.formulas.skeletons import enumerate_domain
 from quorate.checker.engines.symbolic.formulas.unions import split_variants

@@ -13,8 +13,8 @@ from quorate.checker.ir import Expr, Field, Program, Stmt, walk
 from quorate.checker.ir.cuts import with_cut_steps
 from quorate.models.language import Bag, Fifo, MessageSet, Network, Protocol
 
+from ..codegen.ceilings import check_neighbours
 from ..ir.test_nodes import kinds
-from ..native.ceilings import check_neighbours
 from . import ZOO
 from .agreement import check
 from .engines import check_all_engines, check_temporal_graph

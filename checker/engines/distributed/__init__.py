@@ -6,5 +6,6 @@ One journal is frontier, checkpoint and path. Levels are completed, so results d
 from .checkpoints import Checkpoints
 from .explorer import ShardedExplorer
 from .group import LocalShardGroup, ShardGroup, ShardGroupFactory, ShardLost
+from .linking import SHARD_KERNELS
 from .messages import ShardConfig, ShardStatus
 from .shard import Shard

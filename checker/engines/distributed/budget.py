@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from ...runtime.resources import available_memory, memory_used
-from ..native.engine.control import CANDIDATE
-from ..native.engine.memory import CELL
+from ..native.base.cells import CANDIDATE
+from ..native.base.memory import CELL
 from .messages import ShardConfig
 
 _MAX_PIECE_STATES = 2**14

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from ....models.language import ModelError
+from ...codegen.interfaces.packed_steps import PortableCode
 from ...core import (
     Finding,
     Findings,
@@ -20,12 +21,11 @@ from ...core import (
     run_until_stopped,
 )
 from ...runtime.stop import Stop, StopReason
-from ..native.contract import PortableCode
-from ..native.engine import NativeModel
-from ..native.engine.collisions import collision_probability
-from ..native.engine.memory import RegionAllocator
-from ..native.engine.selfcheck import SelfCheck
-from ..native.engine.watch import run_cancellable
+from ..native.base.cancellation import run_cancellable
+from ..native.base.collisions import collision_probability
+from ..native.base.memory import RegionAllocator
+from ..native.base.model import NativeModel
+from ..native.base.selfcheck import SelfCheck
 from .checkpoints import Checkpoints
 from .group import ShardGroup, ShardGroupFactory, ShardLost
 from .history import SearchHistory

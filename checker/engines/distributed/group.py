@@ -7,7 +7,7 @@ from contextlib import ExitStack, closing
 from dataclasses import replace
 from typing import Concatenate, ParamSpec, Protocol, TypeVar
 
-from ..native.engine.program import NativeProgram
+from ..native.base.linker import NativeProgram
 from .messages import ShardConfig, ShardStatus
 from .rows import Rows
 from .shard import Shard

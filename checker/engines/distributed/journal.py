@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from ....models.language import ModelError
-from ..native.engine.memory import CELL
+from ..native.base.memory import CELL
 from .files import GrowingFile
 from .rows import Rows, allocate_rows
 

@@ -8,9 +8,9 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import NamedTuple
 
+from ...codegen.interfaces.packed_steps import PortableCode
 from ...core import ShardUsage
 from ...runtime.stop import Stop
-from ..native.contract import PortableCode
 
 
 class ResourceExhausted(Exception):

@@ -22,10 +22,10 @@ from ...core import (
     saturate_network,
 )
 from ...core.counterexamples.finding import name_by_place
-from ..native.engine.memory import RegionAllocator, signed
-from ..native.engine.model import NativeModel, mask_of
-from ..native.engine.program import is_unbounded
-from ..native.engine.worker import KernelWorker
+from ..native.base.linker import is_unbounded
+from ..native.base.memory import RegionAllocator, signed
+from ..native.base.model import NativeModel, mask_of
+from ..native.base.worker import KernelWorker
 from .messages import LevelSummary, SearchGoals, UnconfirmedViolation
 from .rows import Rows, call
 

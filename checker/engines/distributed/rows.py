@@ -8,7 +8,7 @@ from typing import TypeAlias
 import numpy as np
 from numpy.typing import NDArray
 
-from ..native.engine.program import Kernel, NativeProgram
+from ..native.base.linker import Kernel, NativeProgram
 
 Rows: TypeAlias = NDArray[np.int64]
 

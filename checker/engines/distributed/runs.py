@@ -12,9 +12,9 @@ from typing import NamedTuple
 
 import numpy as np
 
-from ..native.engine.control import KEY, NOVELTY, OLD
-from ..native.engine.pool import ThreadPool
-from ..native.engine.program import NativeProgram
+from ..native.base.cells import KEY, NOVELTY, OLD
+from ..native.base.linker import NativeProgram
+from ..native.base.threads import ThreadPool
 from .files import GrowingFile
 from .rows import Rows, allocate_rows, call
 

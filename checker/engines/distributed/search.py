@@ -8,8 +8,8 @@ from dataclasses import dataclass, field, replace
 
 from ...core import LimitExceeded, Limits, Statistics, no_initial_state, unbounded_network
 from ...runtime.stop import Stop
-from ..native.engine.program import is_unbounded
-from ..native.engine.selfcheck import SelfCheck, is_sampled
+from ..native.base.linker import is_unbounded
+from ..native.base.selfcheck import SelfCheck, is_sampled
 from .bands import MANY_STATES, bands_between
 from .group import ShardGroup
 from .history import CompletedLevel, SearchHistory

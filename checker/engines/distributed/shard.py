@@ -15,10 +15,10 @@ from itertools import chain
 import numpy as np
 
 from ...core import ShardUsage
-from ..native.engine.memory import RegionAllocator
-from ..native.engine.pool import ThreadPool
-from ..native.engine.program import NativeProgram, is_unbounded
-from ..native.engine.worker import CoverageSample
+from ..native.base.linker import NativeProgram, is_unbounded
+from ..native.base.memory import RegionAllocator
+from ..native.base.threads import ThreadPool
+from ..native.base.worker import CoverageSample
 from .budget import budget_of
 from .journal import Journal, Segment
 from .messages import LevelSummary, SearchGoals, ShardConfig, ShardStatus

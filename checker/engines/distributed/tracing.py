@@ -13,7 +13,7 @@ from functools import partial
 import numpy as np
 
 from ...core import SelfCheckFailed
-from ..native.engine.model import disagreement_error
+from ..native.base.model import disagreement_error
 from .group import ShardGroup
 from .history import CompletedLevel
 from .messages import UnconfirmedViolation

@@ -7,15 +7,15 @@ from collections.abc import Callable, Iterable, Iterator
 from functools import partial
 
 from ...runtime.stop import Stop
-from ..native.engine.control import CANDIDATE
-from ..native.engine.memory import MemoryLimitExceeded
-from ..native.engine.pool import ThreadPool
-from ..native.engine.program import NativeProgram
+from ..native.base.cells import CANDIDATE
+from ..native.base.linker import NativeProgram
+from ..native.base.memory import MemoryLimitExceeded
+from ..native.base.threads import ThreadPool
 from .budget import ShardBudget
 from .messages import ResourceExhausted, ShardConfig
 from .rows import Rows, concatenate_rows, pieces
 from .runs import SortedRuns
-from .table import StateTable
+from .visited_table import StateTable
 
 
 class VisitedSet:

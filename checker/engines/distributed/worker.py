@@ -8,8 +8,8 @@ from collections.abc import Iterable
 
 import numpy as np
 
-from ..native.contract import CodeText, undecided_error
-from ..native.engine.control import (
+from ...codegen.interfaces.packed_steps import CodeText, undecided_error
+from ..native.base.cells import (
     ASK,
     BAD_STEP,
     DEADLOCKS,
@@ -25,9 +25,9 @@ from ..native.engine.control import (
     UNSEEN,
     VERDICT,
 )
-from ..native.engine.memory import RegionAllocator
-from ..native.engine.program import Kernel, NativeProgram
-from ..native.engine.worker import KernelWorker
+from ..native.base.linker import Kernel, NativeProgram
+from ..native.base.memory import RegionAllocator
+from ..native.base.worker import KernelWorker
 from .messages import LevelSummary, SearchGoals, UnconfirmedViolation
 from .rows import Rows, allocate_rows, call
 

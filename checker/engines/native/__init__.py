@@ -1,10 +1,15 @@
-"""The native engine: compile a model to machine code and explore it on all cores.
+"""The native engine: searches that run a model's machine code on all cores.
 
-Models and the search share one kernel dialect, a subset of Python over 64-bit words. A step can thus be inlined into
-the search loop, and tests can interpret both without LLVM. Helpers are inlined and specialised. Code works on cells,
-one integer per scalar, and repacks only the words that a step may change. Values above 32 cells, forged messages and
-restart arguments are in memory, so code size does not grow with the bounds.
+| folder | search |
+|---|---|
+| `packed` | breadth-first, on a bounded network |
+| `interned` | the same for long searches, with tables of local transitions |
+| `tables` | the unbounded network |
+| `walks` | random walks |
+| `cycles` | fair cycles, for temporal properties |
+| `recovery` | paths to a recovery goal |
 
-Compilation can outlast a search. A search therefore starts on baseline code, and searches share code across bounds. A
-layout has no room for overflow until a step needs it. A check keeps LLVM's subprocess between its compilations.
+They build on `base`, and not on each other, except that `interned` extends `packed`. In a folder, `search.py` drives
+the `kernels`, `cells.py` lays out their memory, and `linking.py` joins them with the model's code. `running.py`
+compiles a model for a search, and `explorer.py` runs one of the first three.
 """

@@ -14,20 +14,23 @@ from ....models.language.diagnostics import Diagnostic
 from ....models.language.garbage import gc_disabled
 from ....models.semantics import State, System
 from ... import ir
+from ...codegen.dialect import MachineCode
+from ...codegen.interfaces.packed_steps import FAILURE, KIND, FallbackRequired
+from ...codegen.layout.network import WIDE_SLOTS
+from ...codegen.lower.errors import NotNative
+from ...codegen.lower.kernel.sites import SITE
+from ...codegen.lower.packed_code import Code
+from ...codegen.reuse import shared_code
+from ...codegen.tiering import BackgroundOptimiser, load_code
 from ...core import Options, Problem, Runner
 from ...ir.features import constant_invariants
 from ...runtime.stop import Stop
-from .contract import FAILURE, KIND, FallbackRequired
-from .dialect import MachineCode
-from .engine import NativeModel, load_program, program_source, program_units
-from .fallbacks import FALLBACK_CODES as FALLBACK_CODES
-from .fallbacks import SLOTS, Attempt, FallbackLog, with_enough_room
-from .layout.network import WIDE_SLOTS
-from .lower.errors import NotNative
-from .lower.kernel.sites import SITE
-from .lower.packed_code import Code
-from .reuse import shared_code
-from .tiering import BackgroundOptimiser, load_code
+from .base.fallbacks import FALLBACK_CODES as FALLBACK_CODES
+from .base.fallbacks import SLOTS, Attempt, FallbackLog, with_enough_room
+from .base.linker import SearchKernels, load_program, program_source, program_units
+from .base.model import NativeModel
+from .packed.linking import PACKED_KERNELS
+from .walks.linking import WALK_KERNELS
 
 MAX_WALK_SLOTS = 64
 """The most message slots with which walks start. Below that, all processes can broadcast at once."""
@@ -38,18 +41,20 @@ def run_natively(
     problem: Problem,
     options: Options,
     make: Callable[[Any, Options], Runner],
-    walks: bool = False,
+    kernels: SearchKernels = PACKED_KERNELS,
 ) -> tuple[Runner, Stop, tuple[Diagnostic, ...]]:
     """Create a runner with `make` and run it. Return it, its stop reason, and warnings about steps taken in Python.
 
-    `make` receives a `TableModel` for a search of an unbounded network in memory, and otherwise a `NativeModel`.
+    `make` receives a `TableModel` for a search of an unbounded network in memory, and otherwise a `NativeModel`
+    that is linked with the `kernels`.
 
     Raises: the errors of `compile_native`; `ModelError` if the machine code cannot evaluate a state.
     """
+    walks = kernels is WALK_KERNELS
 
     def run(attempt: Attempt) -> tuple[Runner, Stop, tuple[Diagnostic, ...]]:
-        if problem.reduction and problem.reduction.envelopes and not options.sharded and not walks:
-            from .tabulation import compile_tables  # other searches start sooner without it
+        if problem.reduction and problem.reduction.envelopes and kernels is PACKED_KERNELS:
+            from .tables.tabulation import compile_tables  # other searches start sooner without it
 
             tables, optimiser = compile_tables(program, problem, attempt.options)
             log = FallbackLog(tables.linked.code.sites, attempt)
@@ -59,7 +64,7 @@ def run_natively(
         elif problem.reduction and problem.reduction.consumed:
             raise NotNative("only a search over tables can consume the messages of an unbounded network")
         else:
-            model, optimiser = compile_native(program, problem, attempt.options, attempt.slots, walks)
+            model, optimiser = compile_native(program, problem, attempt.options, attempt.slots, kernels)
             assert isinstance(model.code, Code)
             log = FallbackLog(model.code.sites, attempt)
             runner = make(replace(model, on_fallback=partial(_record_fallback, model, log)), attempt.options)
@@ -100,20 +105,19 @@ def _place(program: ir.Program, asked: str) -> Place | None:
 
 
 def compile_native(
-    program: ir.Program, problem: Problem, options: Options, slots: int = SLOTS, walks: bool = False
+    program: ir.Program, problem: Problem, options: Options, slots: int = SLOTS, kernels: SearchKernels = PACKED_KERNELS
 ) -> tuple[NativeModel, AbstractContextManager[object]]:
     """Compile a model with `slots` message slots. Also return a context manager that optimises it in the background.
 
-    Code for `walks` cannot search. LLVM has the run's memory limit, by default most of the free memory.
+    LLVM has the run's memory limit, by default most of the free memory.
 
     Raises: `LimitExceeded`; `ModelError` if the model has no fixed-width layout, or LLVM is missing or fails.
     """
     given = problem.system, problem.evaluator, problem.symmetry
     with gc_disabled():
-        code = _model_code(program, problem, options, slots, walks)
-        units = program_units(code) if walks else ()
-        loaded = load_code(*program_source(code, options.sharded), options, units)
-    linked = load_program(loaded.machine, code, options.sharded)
+        code = _model_code(program, problem, options, slots, walks=kernels is WALK_KERNELS)
+        loaded = load_code(*program_source(code, kernels), options, program_units(code, kernels))
+    linked = load_program(loaded.machine, code, kernels)
     constraints = problem.system.shape.constraints
     model = NativeModel(
         *given,
@@ -126,7 +130,7 @@ def compile_native(
     )
 
     def swap(optimised: MachineCode) -> None:
-        linked.swap_code(load_program(optimised, code, options.sharded))
+        linked.swap_code(load_program(optimised, code, kernels))
 
     return model, BackgroundOptimiser(loaded.upgrades(swap), options)
 
@@ -145,7 +149,7 @@ def _model_code(program: ir.Program, problem: Problem, options: Options, slots: 
     }
 
     def lower(system: System) -> Code:
-        from .lower.code import lower_model  # slow to import, and not needed for cached code
+        from ...codegen.lower.code import lower_model  # slow to import, and not needed for cached code
 
         return lower_model(program, system, evaluator, symmetry, slots, reduction, options.hash_seed, None, **variant)
 

@@ -12,14 +12,14 @@ from ....models.semantics import PropertyEvaluator, State, System
 from ...core import Finding, Limits, Problem, Violation, reconstruct_trace, symmetry_of
 from ...core.results.proof import Answer, FailedArgument, Proof
 from ...engines.symbolic.context import EncodingContext
-from ...engines.symbolic.inference import source
-from ...engines.symbolic.inference.commits.argument import Argument
-from ...engines.symbolic.inference.commits.derivation import derive_argument
-from ...engines.symbolic.inference.commits.roles import reads_commits
-from ...engines.symbolic.inference.grammar import Grammar
-from ...engines.symbolic.inference.terms import Namespace
 from ...engines.symbolic.solving.houdini import drop_reasons
 from ...engines.symbolic.solving.obligations import POSTPONED
+from ...inference import source
+from ...inference.commits.argument import Argument
+from ...inference.commits.derivation import derive_argument
+from ...inference.commits.roles import reads_commits
+from ...inference.grammar import Grammar
+from ...inference.terms import Namespace
 from ...strategies.traces.shrinking import SHRINK_SECONDS, shrink
 from .goal import ProofModel
 from .inference import Inferred, extended_by, without_additions

@@ -16,8 +16,8 @@ from ....traces.states import encode_envelope
 from ....traces.values import encode
 from ... import ir
 from ...core.results.proof import InductionGap
-from ...engines.symbolic.inference.samples import Sampler
 from ...frontend import compile_model
+from ...inference.samples import Sampler
 from ...ir.callgraph import fields_read, walk_reachable
 
 SAMPLE_STEPS = 5000

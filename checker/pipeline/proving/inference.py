@@ -24,7 +24,7 @@ from ...frontend.timers.lowering import define_outlasts, lower_timers
 from ...runtime.pool import run_forked
 
 if TYPE_CHECKING:
-    from ...engines.symbolic.inference.search import Stop
+    from ...inference.search import Stop
 
 SEARCH_SHARE = 0.9
 """The share of the time in which lemmas are added. The rest is for finding out which of them are inductive."""
@@ -122,12 +122,12 @@ def _drafts(
     """Yield the results of `search_lemmas`."""
     # z3 takes a third of a second to load, which no other command should pay
     from ...engines.symbolic.context import EncodingContext
-    from ...engines.symbolic.inference import source
-    from ...engines.symbolic.inference.candidates import Candidates
-    from ...engines.symbolic.inference.grammar import Grammar
-    from ...engines.symbolic.inference.search import search_lemmas
-    from ...engines.symbolic.inference.slicing import sliced
-    from ...engines.symbolic.inference.terms import Namespace
+    from ...inference import source
+    from ...inference.candidates import Candidates
+    from ...inference.grammar import Grammar
+    from ...inference.search import search_lemmas
+    from ...inference.slicing import sliced
+    from ...inference.terms import Namespace
 
     model, cls = protocol, type(protocol)
     names = Namespace(model_globals(cls))

@@ -12,8 +12,8 @@ from ....traces import Trace
 from ... import ir
 from ...core import SelfCheckFailed, build_cti
 from ...core.results.proof import Answer, Obligation, ObligationResult, Proof
-from ...engines.symbolic.inference.limits import describe_limits
-from ...engines.symbolic.inference.search import Stop
+from ...inference.limits import describe_limits
+from ...inference.search import Stop
 
 
 def with_partial_proof(failed: Proof, partial: Proof) -> Proof:

@@ -15,9 +15,9 @@ from ....models.language.protocol import explicit_parameters
 from ....models.semantics import System
 from ....models.semantics.cardinality import MAX_VALUES, cardinality
 from ....models.semantics.shape import Shape
+from ...codegen.layout.pack import Packing
+from ...codegen.layout.state import StateLayout
 from ...core import Parameters
-from ...engines.native.layout.pack import Packing
-from ...engines.native.layout.state import StateLayout
 from ...engines.native.running import SLOTS
 from ...ir.roles import ParameterRole, compared_literals
 from ..bounds.choices import Bounds

@@ -7,9 +7,8 @@ from importlib import import_module
 
 from ....models.language import ModelError
 from ....models.semantics import PropertyEvaluator, System
-from ...engines import native
-from ...engines.native.engine.tables.linking import features_of, kernel_source
-from ...engines.native.tiering import preload
+from ...codegen.tiering import preload
+from ...engines.native.tables.linking import features_of, kernel_source
 from ...ir.instance import Instance
 from ...ir.roles import message_only_bounds
 from ...ir.routes import find_routes
@@ -20,12 +19,12 @@ from ..query import SearchQuery
 from ..unbounded_network import has_messages, on_network
 
 _LAZY_MODULES = (
-    "lower.code",
-    "lower.symmetry",
-    "lower.tabulated",
-    "tabulation",
-    "engine.tables.analysis",
-    "engine.tables.passes",
+    "codegen.lower.code",
+    "codegen.lower.symmetry",
+    "codegen.lower.tabulated",
+    "engines.native.tables.tabulation",
+    "engines.native.tables.analysis",
+    "engines.native.tables.passes",
 )
 """The parts of the native engine that a single search imports only if it needs them."""
 
@@ -34,7 +33,7 @@ def load_native_engine() -> None:
     """Import the whole native engine and load LLVM, so that forked workers need not."""
     preload()
     for name in _LAZY_MODULES:
-        import_module(f"{native.__name__}.{name}")
+        import_module(f"...{name}", __package__)
 
 
 def prepare_for_runs(query: SearchQuery) -> None:

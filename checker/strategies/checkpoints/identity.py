@@ -8,7 +8,7 @@ from typing import Any
 
 from ....models.language import Byzantine, LostDisk, Process, RestoredDisk
 from ...core import Options, Problem
-from ...engines.native.engine import NativeModel
+from ...engines.native.base.model import NativeModel
 from ...ir import Program, RefT, Type, parts
 from ...ir.digest import semantic_digest, value_digest
 from ...ir.features import heard_classes, syncing_functions

@@ -11,11 +11,11 @@ from pathlib import Path
 from ....models.language import ModelError
 from ....models.language.diagnostics import Code, Diagnostic
 from ...core import Options, Result, Scale
-from ...engines.distributed import Checkpoints, LocalShardGroup, ShardedExplorer, ShardGroupFactory
+from ...engines.distributed import SHARD_KERNELS, Checkpoints, LocalShardGroup, ShardedExplorer, ShardGroupFactory
 from ...engines.distributed.checkpoints import unusable_folder_error
 from ...engines.distributed.cluster.connection import Placement, require_reachable
 from ...engines.distributed.cluster.proxy import RayProxy
-from ...engines.native.engine import NativeModel
+from ...engines.native.base.model import NativeModel
 from ..exhaustive import Engine, make_reference_explorer, run_on_engine
 from ..network_levels import check_unbounded_with_fallback
 from ..problem import CompiledProblem
@@ -42,7 +42,9 @@ def explore_sharded(
                     own.bounded, own.layout = bounded, layout_identity(compiled.program, model)
                 return ShardedExplorer(model, options, factory, own, disk)
 
-            result = run_on_engine("native", compiled, options, make_reference_explorer, native).result()
+            result = run_on_engine(
+                "native", compiled, options, make_reference_explorer, native, kernels=SHARD_KERNELS
+            ).result()
             return replace(result, warnings=(*result.warnings, *_migration_warnings(checkpoints)))
 
         fallback_reason = checkpoints.bounded if checkpoints else ""

@@ -19,7 +19,8 @@ from ...core import COMPLETED, LimitExceeded, ModelFailed, Options, Result, Stop
 from ...core.results.omissions import describe_unrefuted
 from ...core.runs import Outcome, Search, Walks
 from ...core.stored_state import StoredState
-from ...engines.native.engine import NativeWalker
+from ...engines.native.walks.linking import WALK_KERNELS
+from ...engines.native.walks.simulation import NativeWalker
 from ...engines.reference import Walker
 from ...runtime.meter import charge, measuring, work_done
 from ..bounds.choices import Bounds
@@ -197,7 +198,7 @@ class GoalRunner:
         if isinstance(run, Walks):
             walks = WalkOptions(run.count, run.steps, run.seed)
             runners = partial(Walker, walks=walks), partial(NativeWalker, walks=walks)
-            return run_on_engine(self.engine, problem, options, *runners, walks=True).result()
+            return run_on_engine(self.engine, problem, options, *runners, kernels=WALK_KERNELS).result()
         return self.explore(problem, options)
 
     def _find_trace(self, run: Search | Walks, detector: StuckDetector, options: Options) -> Trace | None:

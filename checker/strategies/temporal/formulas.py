@@ -10,10 +10,10 @@ from typing import NamedTuple
 from ....models.semantics import Step
 from ....models.semantics.temporal import Atom
 from ...core.labelled_graph import PRUNED, LabelledGraph
-from ...engines.native.engine.cycles import CycleSearch, LassoPath, Pattern
-from ...engines.native.engine.extended_graph import ExtendedGraph
-from ...engines.native.engine.memory import RegionAllocator
-from ...engines.native.engine.program import Kernel
+from ...engines.native.base.linker import Kernel
+from ...engines.native.base.memory import RegionAllocator
+from ...engines.native.cycles.extended_graph import ExtendedGraph
+from ...engines.native.cycles.search import CycleSearch, LassoPath, Pattern
 from ...ir import Program
 from ...ir.parameter_uses import Use
 from ...ir.roles import ParameterRole, byzantine_thresholds, time_constants

@@ -14,6 +14,9 @@ from ....models.semantics import PropertyFailed
 from ....models.semantics.temporal import Atom, Formula, TemporalSpecification
 from ....traces import Trace
 from ....traces.moments import Kind
+from ...codegen.interfaces.packed_steps import FallbackRequired
+from ...codegen.lower.errors import NotNative
+from ...codegen.lower.kernel.sites import SITE
 from ...core import (
     Doubt,
     Finding,
@@ -35,16 +38,13 @@ from ...core import (
 from ...core.labelled_graph import GOAL, PREMISE, LabelledGraph, PredicateFailed
 from ...core.results.temporal import VACUOUS, TemporalCoverage
 from ...core.results.vacuity import describe_vacuous
-from ...engines.native.contract import FallbackRequired
-from ...engines.native.engine.cycles import Pattern
-from ...engines.native.engine.graph import NativeGraph
-from ...engines.native.engine.memory import RegionAllocator
-from ...engines.native.engine.program import Kernel
-from ...engines.native.engine.watch import run_cancellable
-from ...engines.native.fallbacks import FALLBACK_CODES, Attempt, FallbackLog, with_enough_room
-from ...engines.native.graph_code import compile_graph_kernels
-from ...engines.native.lower.errors import NotNative
-from ...engines.native.lower.kernel.sites import SITE
+from ...engines.native.base.cancellation import run_cancellable
+from ...engines.native.base.fallbacks import FALLBACK_CODES, Attempt, FallbackLog, with_enough_room
+from ...engines.native.base.linker import Kernel
+from ...engines.native.base.memory import RegionAllocator
+from ...engines.native.cycles.linking import compile_graph_kernels
+from ...engines.native.cycles.search import Pattern
+from ...engines.native.cycles.state_graph import NativeGraph
 from ...engines.reference.graph import ReferenceGraph
 from ...runtime.resources import available_memory, memory_used
 from ..bounds.retransmission_bound import can_flood, limit_network

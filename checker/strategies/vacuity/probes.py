@@ -23,7 +23,9 @@ from ...core import (
     WalkOptions,
 )
 from ...core.stored_state import StoredState
-from ...engines.native.engine import NativeExplorer, NativeWalker
+from ...engines.native.explorer import NativeExplorer
+from ...engines.native.walks.linking import WALK_KERNELS
+from ...engines.native.walks.simulation import NativeWalker
 from ...engines.reference import Walker
 from ...runtime.meter import work_done
 from ..exhaustive import Engine, make_reference_explorer, run_on_engine
@@ -108,7 +110,7 @@ def _run(probe: Probe, targets: Targets, compiled: CompiledProblem, options: Opt
     compiled = compiled._replace(problem=replace(compiled.problem, evaluator=evaluator))
     if probe.walks:
         walkers = partial(Walker, walks=WALKS), partial(NativeWalker, walks=WALKS)
-        return run_on_engine(probe.engine, compiled, options, *walkers, walks=True)
+        return run_on_engine(probe.engine, compiled, options, *walkers, kernels=WALK_KERNELS)
     return run_on_engine(probe.engine, compiled, options, make_reference_explorer, NativeExplorer)
 
 

@@ -5,7 +5,7 @@ from functools import cache, cached_property
 
 from quorate.checker.core import Verdict
 
-from ...native.lowering import load
+from ...codegen.lower.harness import load
 from ..differential import MismatchError
 from .oracle.goals import GoalOracle
 from .oracle.language import Byzantine, run_module

@@ -12,14 +12,15 @@ from random import Random
 from unittest.mock import patch
 
 from quorate.checker import check, check_for, prove, replay
+from quorate.checker.codegen.layout import network
 from quorate.checker.core import Ceiling, Limits, NotReducible, Options, Verdict, WalkOptions
 from quorate.checker.core.focus import Focus
 from quorate.checker.core.results.coverage import OVERTIME
 from quorate.checker.core.results.proof import Answer
 from quorate.checker.engines.native import running
-from quorate.checker.engines.native.engine import NativeWalker
-from quorate.checker.engines.native.engine.walk_layout import GRADUAL_FAMILY
-from quorate.checker.engines.native.layout import network
+from quorate.checker.engines.native.walks.cells import GRADUAL_FAMILY
+from quorate.checker.engines.native.walks.linking import WALK_KERNELS
+from quorate.checker.engines.native.walks.simulation import NativeWalker
 from quorate.checker.frontend import compile_model
 from quorate.checker.pipeline import execute, goal_check
 from quorate.checker.pipeline.real_time import without_impossible
@@ -37,7 +38,7 @@ from quorate.models.semantics import Outcome, System
 from quorate.models.semantics.traversal import BreadthFirst
 from quorate.traces import Replay
 
-from ...native.interning import tuned
+from ...native.interned.forcing import tuned
 from ...reduction.sampling import poor_samples
 from ..differential import MismatchError
 from .claims import modes as claims
@@ -123,7 +124,7 @@ def walks(case, bounds):
         walker = partial(NativeWalker, walks=WalkOptions(count, 60))
         options = Options(threads=1, brief=True, focus=focus)
         with patch.object(running, "MAX_WALK_SLOTS", 3), patch.multiple(network, **limits):
-            result = run_on_engine("native", problem, options, None, walker, walks=True).result()
+            result = run_on_engine("native", problem, options, None, walker, kernels=WALK_KERNELS).result()
         for violation in without_impossible(result).violations:
             case.confirm_violation(violation, bounds)
     return "missed" if case.truth(bounds).findings and not result.violations else result.verdict.value

@@ -18,7 +18,7 @@ from quorate.models.semantics import State
 
 from .twins import adversary, declarations, indirection, interruptions
 
-SOURCES_OF_NAMES = ("models/semantics", "checker/engines/symbolic", "checker/engines/native/lower")
+SOURCES_OF_NAMES = ("models/semantics", "checker/engines/symbolic", "checker/inference", "checker/codegen/lower")
 
 
 @cache

@@ -7,12 +7,13 @@ from collections.abc import Callable
 from typing import Any, NamedTuple
 
 from .....models.language import ModelError
+from ....codegen.dialect import Build, Cache, CompilerProcess, MachineCode, default_folder, engine_key
+from ....codegen.interfaces.packed_steps import CodeText
 from ....runtime.resources import available_memory
-from ...native.contract import CodeText
-from ...native.dialect import Build, Cache, CompilerProcess, MachineCode, default_folder, engine_key
-from ...native.engine import load_program, program_source
+from ...native.base.linker import load_program, program_source
 from .. import Shard, ShardConfig
 from ..checkpoints import lock_holder
+from ..linking import SHARD_KERNELS
 
 
 class ShardCode(NamedTuple):
@@ -25,7 +26,7 @@ class ShardCode(NamedTuple):
 
 def compile_shard(code: CodeText, cached: bool, poll: Callable[[], None] = lambda: None) -> ShardCode:
     """Compile optimised code for this processor. Raises: `ModelError` if LLVM fails; anything from `poll`."""
-    build = Build(*program_source(code, sharded=True), cache=Cache(default_folder() if cached else None))
+    build = Build(*program_source(code, SHARD_KERNELS), cache=Cache(default_folder() if cached else None))
     machine = build.load_cached("full")
     if machine is None:
         with CompilerProcess(available_memory(), poll) as compiler:
@@ -47,7 +48,7 @@ class ShardActor:
             )
         if code.key != engine_key():
             code = compile_shard(config.code, code.cached)
-        self._shard = Shard(config, load_program(MachineCode(code.object), config.code, sharded=True))
+        self._shard = Shard(config, load_program(MachineCode(code.object), config.code, SHARD_KERNELS))
 
     def call(self, method: Callable[..., Any], *given: Any, **named: Any) -> Any:
         """Call a method of the shard."""

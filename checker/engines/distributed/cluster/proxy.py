@@ -15,7 +15,7 @@ from operator import methodcaller
 from typing import Any, Concatenate, ParamSpec, TypeVar, cast
 
 from ....runtime.supervisor import SpawnedWorker
-from ...native.engine.program import NativeProgram
+from ...native.base.linker import NativeProgram
 from .. import Shard, ShardConfig, ShardLost, ShardStatus
 from ..rows import Rows
 from .connection import POLL_SECONDS, Placement, ray_connection

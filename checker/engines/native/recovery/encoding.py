@@ -14,8 +14,8 @@ from .....models.semantics.local_transitions import Effect
 from .....models.semantics.recovery.hearing import Pending
 from .....models.semantics.recovery.system import Local, Point, RecoverySystem, Status
 from .....models.semantics.state import Locals
-from .. import recovery_notes as note
-from ..layout.state import StateLayout
+from ....codegen.interfaces import recovery_steps as note
+from ....codegen.layout.state import StateLayout
 from . import cells
 from .kernels import network
 from .workspace import Workspace

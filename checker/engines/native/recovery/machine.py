@@ -8,10 +8,10 @@ from .....models.semantics import Cut, PropertyFailed
 from .....models.semantics.local_transitions import Effect
 from .....models.semantics.recovery import Undecided
 from .....models.semantics.recovery.system import FAILED_STEP, Point, RecoverySystem
+from ....codegen.interfaces import recovery_steps as note
+from ....codegen.interfaces.packed_steps import LOCAL_CUT, LOCAL_DISABLED, LOCAL_FAILED, LOCAL_UNSURE
 from ....core import Options, Statistics
 from ....runtime.meter import charge
-from .. import recovery_notes as note
-from ..contract import LOCAL_CUT, LOCAL_DISABLED, LOCAL_FAILED, LOCAL_UNSURE
 from . import cells
 from .crosscheck import CrossCheck
 from .encoding import Encoding, NotEncodable

@@ -8,9 +8,9 @@ from .....models.language import MessageSet, Place
 from .....models.language.records import is_signed
 from .....models.semantics.recovery.steps import RecoveryStep
 from .....models.semantics.recovery.system import RecoverySystem
-from .. import recovery_notes as note
-from ..contract import LOCAL_CUT, MAX_SENT
-from ..lower.errors import NotNative
+from ....codegen.interfaces import recovery_steps as note
+from ....codegen.interfaces.packed_steps import LOCAL_CUT, MAX_SENT
+from ....codegen.lower.errors import NotNative
 from . import cells
 from .encoding import Encoding
 from .kernels.moves import MAX_LOG

@@ -13,15 +13,15 @@ from typing import NamedTuple
 
 from .....models.semantics import System
 from .... import ir
+from ....codegen.dialect import MachineCode, collect_globals, source_of
+from ....codegen.interfaces.recovery_steps import RecoveryCode
+from ....codegen.layout.state import StateLayout
+from ....codegen.lower.errors import NotNative
+from ....codegen.lower.recovery import lower_recovery, recovery_layout
+from ....codegen.reuse import lowered
+from ....codegen.tiering import load_code
 from ....core import Options
-from ..dialect import MachineCode, collect_globals, source_of
-from ..engine.memory import CELL, Region
-from ..layout.state import StateLayout
-from ..lower.errors import NotNative
-from ..lower.recovery import lower_recovery, recovery_layout
-from ..recovery_notes import RecoveryCode
-from ..reuse import lowered
-from ..tiering import load_code
+from ..base.memory import CELL, Region
 from . import cells
 from .kernels import dives, effects, moves, network, pool, questions, searches, symmetry
 

@@ -12,7 +12,7 @@ import networkx
 from quorate.checker import check
 from quorate.checker.strategies.recovery import machine_code
 
-from ....native.lowering import load
+from ....codegen.lower.harness import load
 from ..disks.system import SplitCase
 from ..oracle.recovery import MAX_UNDECIDED, Instance, Lockstep
 from ..oracle.search import search

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from ...contract import HASH_ONE
-from ...dialect.intrinsics import Word, Words, at, copy, kernel, lshr, mul, pointer
-from ...recovery_notes import CONTENT_AT, KIND_AT
+from .....codegen.dialect.intrinsics import Word, Words, at, copy, kernel, lshr, mul, pointer
+from .....codegen.interfaces.packed_steps import HASH_ONE
+from .....codegen.interfaces.recovery_steps import CONTENT_AT, KIND_AT
 from ..cells import (
     APPLICABLE,
     APPLIES,

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from ...contract import LOCAL_DISABLED, LOCAL_DISABLED_LATE, LOCAL_DONE, LOCAL_FAILED
-from ...dialect.intrinsics import Word, Words, at, copy, invoke, kernel, pointer
-from ...recovery_notes import ASKED, DISCONNECTED, HEARD, IGNORED, IS_NOVEL, RELAYS, SENT
+from .....codegen.dialect.intrinsics import Word, Words, at, copy, invoke, kernel, pointer
+from .....codegen.interfaces.packed_steps import LOCAL_DISABLED, LOCAL_DISABLED_LATE, LOCAL_DONE, LOCAL_FAILED
+from .....codegen.interfaces.recovery_steps import ASKED, DISCONNECTED, HEARD, IGNORED, IS_NOVEL, RELAYS, SENT
 from ..cells import (
     AFTER,
     ARGUMENTS,

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from ...contract import HASH_TWO, LOCAL_DISABLED, LOCAL_UNSURE
-from ...dialect.intrinsics import Word, Words, at, copy, kernel, lshr, mul, urem
-from ...recovery_notes import RELAYS
+from .....codegen.dialect.intrinsics import Word, Words, at, copy, kernel, lshr, mul, urem
+from .....codegen.interfaces.packed_steps import HASH_TWO, LOCAL_DISABLED, LOCAL_UNSURE
+from .....codegen.interfaces.recovery_steps import RELAYS
 from ..cells import (
     ASKS,
     CANDIDATE,

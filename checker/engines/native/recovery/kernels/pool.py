@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from ...contract import HASH_ONE, HASH_TWO
-from ...dialect.intrinsics import Word, Words, at, copy, invoke, kernel, lshr, mul, pointer
+from .....codegen.dialect.intrinsics import Word, Words, at, copy, invoke, kernel, lshr, mul, pointer
+from .....codegen.interfaces.packed_steps import HASH_ONE, HASH_TWO
 from ..cells import (
     ANSWERED,
     CALLBACK,

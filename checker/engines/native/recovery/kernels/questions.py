@@ -6,7 +6,7 @@ a node is a read, or the complement of an answer, or zero while neither is known
 
 from __future__ import annotations
 
-from ...dialect.intrinsics import Word, Words, at, copy, kernel
+from .....codegen.dialect.intrinsics import Word, Words, at, copy, kernel
 from ..cells import (
     BRANCH,
     DOWN,

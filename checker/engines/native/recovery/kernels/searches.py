@@ -7,7 +7,7 @@ one is exact. The LINK of a point is its successor in the queue, and in a pooled
 
 from __future__ import annotations
 
-from ...dialect.intrinsics import Word, Words, at, copy, kernel, pointer
+from .....codegen.dialect.intrinsics import Word, Words, at, copy, kernel, pointer
 from ..cells import (
     CLOSED,
     COPIES,

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from ...dialect.intrinsics import Word, Words, at, copy, kernel, pointer
-from ...recovery_notes import CONTENT_AT, KIND, KIND_AT, LISTENER, LISTENER_AT, RELAYS
+from .....codegen.dialect.intrinsics import Word, Words, at, copy, kernel, pointer
+from .....codegen.interfaces.recovery_steps import CONTENT_AT, KIND, KIND_AT, LISTENER, LISTENER_AT, RELAYS
 from ..cells import (
     BEST_POINT,
     CHANNEL_AT,

@@ -1,0 +1,278 @@
+"""Integer encodings of envelopes (a message with its sender and receiver).
+
+The *index* is a dense numbering of all envelopes, used by bit sets. The *code* is stored in network slots: it packs the
+sender, receiver, message class and fields into a fixed width, so shifts can extract them.
+"""
+
+from __future__ import annotations
+
+import itertools
+from bisect import bisect_right
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from functools import cached_property
+from operator import attrgetter
+
+from ....models.language import Byzantine, MessageSet
+from ....models.semantics import Envelope, System
+from ....models.semantics.domains import RecordDomain
+from ...ir.instance import Instance
+from ...ir.routes import find_routes
+from .broadcasts import broadcast_classes
+from .domains import RepCache
+from .errors import NoLayout
+from .limits import check_size_limits
+from .reps import Rep
+
+MAX_CODE_BITS = 62
+"""Maximum width of a code, chosen so that neither `code` nor `code + 1` overflows a signed cell."""
+
+
+@dataclass(frozen=True)
+class PayloadField:
+    """Bit field of an envelope code that stores one message cell as `(cell - lo) << shift`."""
+
+    lo: int
+    bits: int
+    shift: int
+
+    @property
+    def mask(self) -> int:
+        return (1 << self.bits) - 1
+
+
+@dataclass(frozen=True)
+class Payload:
+    """Encoding of a message class's fields within an envelope code."""
+
+    cls: type
+    rep: Rep
+
+    @cached_property
+    def parts(self) -> tuple[PayloadField, ...]:
+        """The bit field of each cell, most significant first."""
+        result: list[PayloadField] = []
+        shift = 0
+        for lo, hi in reversed(self.rep.cell_ranges()):
+            bits = (hi - lo).bit_length()
+            result.insert(0, PayloadField(lo, bits, shift))
+            shift += bits
+        return tuple(result)
+
+    @property
+    def bits(self) -> int:
+        """Total width of the fields."""
+        return sum(part.bits for part in self.parts)
+
+    def pack(self, cells: Sequence[int]) -> int:
+        """Pack a message's cells into one integer."""
+        return sum((cell - part.lo) << part.shift for part, cell in zip(self.parts, cells, strict=True))
+
+    def unpack(self, payload: int) -> list[int]:
+        """Extract a message's cells from a packed payload."""
+        return [(payload >> part.shift & part.mask) + part.lo for part in self.parts]
+
+
+@dataclass(frozen=True)
+class EnvelopeBlock:
+    """Index range of the envelopes that share a sender, receiver and message class, ordered by message index.
+
+    The receivers of a block that `is_broadcast` always get the same messages, and share one range.
+    """
+
+    source: int
+    target: int
+    kind: int
+    offset: int
+    size: int
+    is_broadcast: bool = False
+
+
+class EnvelopeCodec:
+    """Numbering and encoding of a system's envelopes.
+
+    `messages` has the message classes that some process accepts. `processes` and `kinds` count the processes and those
+    classes. If `listed` enumerates the envelopes that can be sent, only those have indices. Otherwise a model that
+    calls `heard` `shares_bits`: the copies of a broadcast have one index.
+
+    `forgers` numbers the processes that may be Byzantine, and `forged_routes` has the sender, receiver and class of the
+    messages that they can deliver. Those have codes but no indices.
+    """
+
+    def __init__(
+        self, system: System, instance: Instance, reps: RepCache, listed: tuple[Envelope, ...] | None = None
+    ) -> None:
+        self.listed = listed
+        self._decoded: dict[int, tuple[Envelope, ...]] = {}
+        self._refs = system.refs
+        self._numbers = {ref: number for number, ref in enumerate(system.refs)}
+        self._kinds = {message.cls: kind for kind, message in enumerate(system.shape.messages)}
+        self.messages = tuple(_payload(message, reps) for message in system.shape.messages)
+        self.processes = len(system.refs)
+        self.kinds = len(self.messages)
+        routes = (route for route in find_routes(instance) if route.message.cls in self._kinds)
+        result = ((*map(self._numbers.__getitem__, r.ends), self._kinds[r.message.cls]) for r in routes)
+        self._routes = sorted(route for route in result if self.messages[route[2]].rep.size != 0)
+        self.shares_bits = system.shape.hears and listed is None and isinstance(instance.program.network, MessageSet)
+        self._broadcasts = self._find_broadcasts(instance) if self.shares_bits else set()
+        self.forgers = _forgers(system)
+        self.forged_routes = tuple(self._find_forged_routes(system))
+
+    def _find_broadcasts(self, instance: Instance) -> set[tuple[int, int]]:
+        """Return the pairs of a sender and a class whose receivers all get the same messages."""
+        classes = {process.type: broadcast_classes(instance.program, process) for process in instance.program.processes}
+        own = (classes[instance.class_of(ref).type] & self._kinds.keys() for ref in self._refs)
+        return {(source, self._kinds[cls]) for source, found in enumerate(own) for cls in found}
+
+    def _find_forged_routes(self, system: System) -> Iterator[tuple[int, int, int]]:
+        for source, (target, ref) in itertools.product(self.forgers, enumerate(self._refs)):
+            for kind, payload in enumerate(self.messages):
+                handler = system.shape.shapes[ref.cluster].handlers.get(payload.cls)
+                if handler and source != target and handler.accepts(self._refs[source]) and payload.rep.size != 0:
+                    yield source, target, kind
+
+    @cached_property
+    def countable(self) -> bool:
+        """Whether every message class is enumerable, so that envelopes have indices."""
+        return all(self.messages[kind].rep.size is not None for _, _, kind in self._routes)
+
+    @cached_property
+    def blocks(self) -> tuple[EnvelopeBlock, ...]:
+        """Index ranges sorted by sender, receiver and class. Sizes and offsets are 0 unless `countable`."""
+        result: list[EnvelopeBlock] = []
+        broadcasts: dict[tuple[int, int], EnvelopeBlock] = {}
+        offset = 0
+        for source, target, kind in self._routes:
+            if first := broadcasts.get((source, kind)):
+                result.append(replace(first, target=target))
+                continue
+            size = (self.messages[kind].rep.size or 0) if self.countable else 0
+            result.append(EnvelopeBlock(source, target, kind, offset, size, (source, kind) in self._broadcasts))
+            if result[-1].is_broadcast:
+                broadcasts[source, kind] = result[-1]
+            offset += size
+        return tuple(result)
+
+    @cached_property
+    def _sharing(self) -> dict[EnvelopeBlock, list[EnvelopeBlock]]:
+        """The blocks that share each index range, keyed by the first."""
+        ranges: dict[object, list[EnvelopeBlock]] = defaultdict(list)
+        for block in self.blocks:
+            ranges[(block.source, block.kind) if block.is_broadcast else block].append(block)
+        return {blocks[0]: blocks for blocks in ranges.values()}
+
+    @cached_property
+    def stored(self) -> tuple[EnvelopeBlock, ...]:
+        """The first block of each index range, in index order."""
+        return tuple(self._sharing)
+
+    @cached_property
+    def _by_ends(self) -> dict[tuple[int, int, int], EnvelopeBlock]:
+        return {(block.source, block.target, block.kind): block for block in self.blocks}
+
+    def block(self, source: int, target: int, kind: int) -> EnvelopeBlock | None:
+        """Return the index range for a sender, receiver and class, or None if no such message can be sent."""
+        return self._by_ends.get((source, target, kind))
+
+    @cached_property
+    def universe(self) -> int | None:
+        """Number of possible envelopes, or None if there are too many to enumerate."""
+        if self.listed is not None:
+            return len(self.listed)
+        return sum(block.size for block in self.stored) if self.countable else None
+
+    @cached_property
+    def channels(self) -> tuple[tuple[int, int], ...]:
+        """Sorted (sender, receiver) pairs that can carry a message."""
+        return tuple(dict.fromkeys((block.source, block.target) for block in self.blocks))
+
+    def parts(self, envelope: Envelope) -> tuple[EnvelopeBlock, list[int]]:
+        """Return an envelope's block and message cells. Raise `KeyError` if it cannot be sent."""
+        ends = (self._numbers[envelope.source], self._numbers[envelope.target])
+        block = self._by_ends[(*ends, self._kinds[type(envelope.message)])]
+        return block, self.messages[block.kind].rep.flatten(envelope.message)
+
+    def whole(self, source: int, target: int, kind: int, cells: Sequence[int]) -> Envelope:
+        """Build an envelope from its endpoints, message class and cells."""
+        return Envelope(self._refs[source], self._refs[target], self.messages[kind].rep.unflatten(cells))
+
+    @cached_property
+    def _places(self) -> dict[Envelope, int]:
+        return {envelope: index for index, envelope in enumerate(self.listed or ())}
+
+    def place(self, envelope: Envelope) -> int:
+        """Return the dense index of an envelope."""
+        if self.listed is not None:
+            return self._places[envelope]
+        block, cells = self.parts(envelope)
+        return block.offset + self.messages[block.kind].rep.index(cells)
+
+    def at(self, index: int) -> Envelope:
+        """Return the first envelope with the given index."""
+        return self.all_at(index)[0]
+
+    def all_at(self, index: int) -> tuple[Envelope, ...]:
+        """Return the envelopes with the given index: one, or the copies of a broadcast."""
+        if self.listed is not None:
+            return (self.listed[index],)
+        if index not in self._decoded:
+            block = self.stored[bisect_right(self.stored, index, key=attrgetter("offset")) - 1]
+            cells = self.messages[block.kind].rep.from_index(index - block.offset)
+            self._decoded[index] = tuple(self.whole(b.source, b.target, b.kind, cells) for b in self._sharing[block])
+        return self._decoded[index]
+
+    @cached_property
+    def payload_bits(self) -> int:
+        """Width of the message fields within a code."""
+        return max((self.messages[kind].bits for _, _, kind in (*self._routes, *self.forged_routes)), default=0)
+
+    @cached_property
+    def bits(self) -> int:
+        """Width of a code."""
+        heads = max(self.processes * self.processes * self.kinds - 1, 0)
+        return heads.bit_length() + self.payload_bits
+
+    def require_codes(self) -> None:
+        """Raise `NoLayout` if codes are too wide for a slot."""
+        if (self.blocks or self.forged_routes) and self.bits > MAX_CODE_BITS:
+            raise NoLayout(
+                f"a message needs {self.bits} bits with its sender and receiver",
+                f"a network slot holds at most {MAX_CODE_BITS} bits",
+            )
+
+    @property
+    def most_code(self) -> int:
+        """Largest possible code, or 0 if the model sends no messages."""
+        ends = [self.head(*route) for route in self._routes[-1:]]
+        return max(((head << self.payload_bits) + (1 << self.payload_bits) - 1 for head in ends), default=0)
+
+    def head(self, source: int, target: int, kind: int) -> int:
+        """Return the header of a code: the bits above the payload."""
+        return (source * self.processes + target) * self.kinds + kind
+
+    def code(self, envelope: Envelope) -> int:
+        """Encode an envelope. Raise `KeyError` if it can be neither sent nor forged."""
+        route = self._numbers[envelope.source], self._numbers[envelope.target], self._kinds[type(envelope.message)]
+        if route not in self._by_ends and route not in self.forged_routes:
+            raise KeyError(route)
+        payload = self.messages[route[2]]
+        return self.head(*route) << self.payload_bits | payload.pack(payload.rep.flatten(envelope.message))
+
+    def envelope(self, code: int) -> Envelope:
+        """Decode an envelope."""
+        ends, kind = divmod(code >> self.payload_bits, self.kinds)
+        payload = code & (1 << self.payload_bits) - 1
+        return self.whole(*divmod(ends, self.processes), kind, self.messages[kind].unpack(payload))
+
+
+def _forgers(system: System) -> tuple[int, ...]:
+    faults = (fault for fault in system.faults if isinstance(fault, Byzantine))
+    possible = (fault for fault in faults if system.shape.resolver.count(fault.at_most)[0])
+    return tuple(sorted({system.number(ref) for fault in possible for ref in system.shape.members(fault.of)}))
+
+
+def _payload(message: RecordDomain, reps: RepCache) -> Payload:
+    rep = reps.of(message)
+    check_size_limits(f"the message {message.cls.__name__}", rep)
+    return Payload(message.cls, rep)

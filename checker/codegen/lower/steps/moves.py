@@ -1,0 +1,396 @@
+"""Step kernels for random walks, which compute one successor at a time.
+
+A move is a candidate for a step: an action with its arguments, a delivery, the losses or one kind of fault. Moves are
+numbered in reference-engine order. The actions come first, and are the same in every state.
+
+With `heard` or Byzantine faults, values come from arguments and lies, and their many alternatives would crowd out the
+other steps. One move then stands for all arguments of an action, or for all forged messages of one sender, receiver and
+class. It tries them in a random order until one changes the state.
+"""
+
+from __future__ import annotations
+
+import itertools
+import operator
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, nullcontext
+from functools import partial
+from typing import Any
+
+from .....models.semantics import Kind
+from .....models.semantics.shape import MethodShape
+from .... import ir
+from ....ir.changes import changed_functions
+from ...interfaces.packed_steps import (
+    ACTOR_AT,
+    BRANCHES_AT,
+    CUT,
+    LUCK_AT,
+    MAX_SECTION,
+    MOVE_AT,
+    MOVE_NUMBER,
+    MOVE_TITLE,
+    NAME_AT,
+    NAME_BITS,
+    SAME,
+    SENDER_AT,
+)
+from ...layout.faults import CrashLayout, FaultLayout, PartitionLayout
+from ...layout.network import BagLayout, BitStore, FifoLayout, PooledFifoLayout, SetLayout, SlotStore
+from ...layout.pack import Packing
+from ..changes import change_kernel, field_cells
+from ..digests import FIELD_BITS, digest_kernel
+from ..errors import NotNative
+from ..kernel.cells import Cell, add, bit, bit_and, call, multiply, sub, udiv, urem
+from ..kernel.context import Context
+from ..methods.kernels import new_frame, new_kernel
+from ..operations.messages import block_codes, code_table, decode_endpoints, decode_kind, decode_message
+from ..payload_filter import reserve_filter
+from ..signals import signal_kernels
+from .actions import lower_protocol_action
+from .candidates import (
+    MAX_ALTERNATIVES,
+    MIN_ALTERNATIVES,
+    STRIDE_AT,
+    candidate_kernels,
+    lower_candidate,
+    reserve_candidates,
+)
+from .crashes import declaration
+from .emitter import argument_rows
+from .step import StepBuilder, argument_tuples
+
+_SPREAD = 0x2545F4914F6CDD1D
+
+_STEP = """\
+def step(s: Words, m: Words, out: Words, tags: Words) -> Word:
+    ready(s, m)
+    moves = cells({moves})
+    n = 0
+    for i in range({fixed} + open_moves(m, moves)):
+        n = attempt(s, m, out, tags, n, i if i < {fixed} else moves[i - {fixed}] >> {shift} & {mask})
+        if n < 0:
+            return -1
+    return n
+
+"""
+
+
+def _actor(number: int) -> int:
+    """Return the number by which a move refers to the process with this index."""
+    return min(number + 1, MAX_SECTION)
+
+
+class MoveBuilder(StepBuilder):
+    """Generator of the walk kernels in `packed_steps`, and of a `step` that attempts every move.
+
+    `fixed` lists each action's title and section, as `fixed_move` returns them. If it `shuffles`, `attempt` takes a
+    random number from bit `LUCK_AT` of the move, or zero for all alternatives in order.
+    """
+
+    def __init__(self, context: Context, packing: Packing, step_invariants: int) -> None:
+        self.fixed: list[int] = []
+        self.shuffles = context.system.shape.hears or bool(context.layout.envelopes.forgers)
+        self._packing = packing
+        # A step that is disabled in the end may still have variants that a crash interrupts.
+        self._turns = reserve_candidates(context) if self.shuffles and not context.cuts else 0
+        reserve_filter(context)
+        self._menu = new_frame(new_kernel(context, writes=True), "open_moves")
+        self._next = 0
+        changed = ir.walk(*changed_functions(context.program))
+        context.probes.watched = {id(branch.test) for branch in changed if isinstance(branch, ir.If | ir.Conditional)}
+        super().__init__(context, packing, step_invariants)
+        if self._next > MOVE_NUMBER:
+            raise NotNative(f"it has more than {MOVE_NUMBER} actions and messages", context.program.place)
+        if len(self.titles) > MOVE_TITLE:
+            raise NotNative(f"it has more than {MOVE_TITLE} kinds of step", context.program.place)
+
+    def _entry_points(self) -> Iterator[str]:
+        head = "def attempt(s: Words, m: Words, out: Words, tags: Words, n: Word, move: Word) -> Word:"
+        yield from (*self._f.writer.text(head), "", "")
+        if self._turns:
+            yield candidate_kernels(self._context, self._turns)
+        yield from (*self._menu.writer.text("def open_moves(m: Words, moves: Words) -> Word:"), "", "")
+        yield "def fixed_move(move: Word) -> Word:"
+        yield from (f"    return {self._context.table([*self.fixed, 0])}[move]", "", "")
+        most = max(1, self._next if self.shuffles else self.most)
+        yield _STEP.format(moves=most, fixed=len(self.fixed), shift=MOVE_AT, mask=MOVE_NUMBER)
+        layout = self._context.layout
+        records = itertools.pairwise([*layout.process_base, layout.shared])
+        sections = [(min(number, MAX_SECTION), range(*ends)) for number, ends in enumerate(records, 1)]
+        yield from change_kernel(self._packing, "changed_sections", sections)
+        fields = [(owner, name) for owner, record in layout.records.items() for name in record.fields]
+        groups = [(number % FIELD_BITS, field_cells(layout, [field])) for number, field in enumerate(fields)]
+        yield from change_kernel(self._packing, "changed_fields", groups)
+        yield digest_kernel(self._context, self._packing, fields)
+        yield from signal_kernels(layout, self._packing)
+
+    def _outcome(
+        self, status: str, title: int, changed: frozenset[int], crash: int = 0, choice: Cell = 0, variant: Cell = 0
+    ) -> None:
+        # One epilogue for all steps compiles much sooner, and a walk runs it only once per state.
+        writer, probes = self._f.writer, self._context.probes
+        first = writer.variable("n") if probes.watched else None
+        super()._outcome(status, title, frozenset(range(self._context.layout.cells)), crash)
+        if first is not None:
+            with writer.nest(f"if n > {first}:"):
+                writer.emit(f"tags[{first}] |= urem(m[{probes.path}], 13) << {BRANCHES_AT}")
+            writer.emit(f"m[{probes.path}] = 0")
+
+    def _write(self) -> None:
+        self._menu.writer.emit("n = 0")
+        if self.shuffles:
+            self._f.writer.emit(f"luck = move >> {LUCK_AT}")
+            self._f.writer.emit(f"move &= {(1 << LUCK_AT) - 1}")
+        self._protocol_moves()
+        for cluster in self._context.layout.clusters:
+            self._cluster_moves(cluster)
+        self._delivery_moves()
+        self._forged_moves()
+        if self._can_lose():
+            with self._open_move("lose"):
+                self._losses()
+        for fault in self._context.layout.faults:
+            if fault.times:
+                self._fault_moves(fault)
+        self._f.writer.emit("return n")
+        self._menu.writer.emit("return n")
+
+    def _fault_moves(self, fault: FaultLayout) -> None:
+        has_budget = f"m[{fault.left}]"
+        if isinstance(fault, PartitionLayout):
+            self._fault_move(("partition", "heal"), f"{has_budget} | m[{fault.side}]", partial(self._partitions, fault))
+        elif isinstance(fault, CrashLayout):
+            if fault.restores:
+                self._fault_move((Kind.BACKUP.value,), has_budget, partial(self._backups, fault))
+            title = declaration(self._context, fault)[1].title
+            self._fault_move((title,), "1" if fault.restores else has_budget, partial(self._crashes, fault))
+
+    def _fault_move(self, titles: Sequence[str], test: str, emit: Callable[[], None]) -> None:
+        if title := next(filter(self._is_included, titles), None):
+            with self._open_move(title, test):
+                emit()
+
+    @contextmanager
+    def _each_choice(self, count: Cell, row: Cell = 0) -> Iterator[Cell]:
+        """Open a loop that, with luck, has a random start and stride, and ends the move once a step makes progress.
+
+        With a `row`, it skips the alternatives that are no candidates.
+        """
+        writer = self._f.writer
+        first = writer.fresh("first")
+        # An odd stride visits every index below a power of two.
+        size = writer.let(1 << (count - 1).bit_length() if isinstance(count, int) else bit(sub(64, call("clz", count))))
+        with self._each_turn(size, row) as turn:
+            index = writer.variable(bit_and(f"(luck + {turn} * (luck >> {STRIDE_AT} | 1))", sub(size, 1)))
+            with writer.nest(f"if {index} < {count}:"):
+                writer.set(first, "n")
+                yield index
+                with writer.nest(f"if luck != 0 and n > {first} and tags[{first}] & {SAME | CUT} == 0:"):
+                    writer.emit("return n")
+
+    @contextmanager
+    def _each_turn(self, size: Cell, row: Cell) -> Iterator[str]:
+        writer, index = self._f.writer, self._f.writer.fresh("i")
+        with writer.nest(f"for {index} in range({call('order_turns', 'm', row, 'luck', size) if row else size}):"):
+            if not row:
+                yield index
+                return
+            left = writer.variable(f"m[{self._turns} + {index}]")
+            with writer.nest(f"while {left} != 0:"):
+                turn = writer.variable(f"{index} << 6 | ctz({left})")
+                writer.emit(f"{left} &= wrap({left} - 1)")
+                yield turn
+
+    def _candidates(self, count: Cell, record: Cell, size: Cell, status: Callable[[str], Cell]) -> Cell:
+        """Emit the look-up of the current move's row. `status` builds that of an alternative that hears everyone."""
+        writer, index = self._f.writer, self._f.writer.fresh("i")
+        row = writer.variable(call("find_row", "m", "move", record, size))
+        with writer.nest(f"if {row} < 0:"):
+            writer.emit(f"{row} = ~{row}")
+            with writer.nest(f"for {index} in range({count}):"):
+                is_last = f"undo(m, {status(index)}) and add_candidate(m, {row}, {index})"
+                with writer.nest(f"if {is_last}:"):
+                    writer.emit("break")
+        return row
+
+    def _action_candidates(
+        self, cluster: str, method: MethodShape, function: str, choices: Sequence[tuple[Any, ...]], *own: Cell
+    ) -> Cell:
+        context, name = self._context, f"may_{cluster}_{method.name}"
+        if not self._turns or not MIN_ALTERNATIVES <= len(choices) <= MAX_ALTERNATIVES:
+            return 0
+        self._kernels[name] = lower_candidate(context, name, function, cluster, self._reps(method))
+        columns = list(zip(*argument_rows(context, method.parameters, choices), strict=True))
+
+        def status(index: str) -> Cell:
+            return call(name, "m", *own, 0, *(context.lookup(column, index) for column in columns))
+
+        return self._candidates(len(choices), own[0], context.layout.stride(cluster), status)
+
+    def _forged_candidates(self, route: Cell, most: int, count: Cell, code_at: Callable[[Cell], Cell]) -> Cell:
+        context, writer, routes = self._context, self._f.writer, self._forged_routes()
+        if not self._turns or most < MIN_ALTERNATIVES:
+            return 0
+        refs, layout = context.system.refs, context.layout
+        source, me, kind = (writer.let(context.lookup(column, route)) for column in zip(*routes, strict=True))
+        record = writer.let(context.lookup([context.after + base for base in layout.process_base], me))
+
+        def status(index: str) -> Cell:
+            code, result = writer.let(code_at(index)), writer.variable(0)
+            for number, cluster in dict.fromkeys((kind, refs[target].cluster) for _, target, kind in routes):
+                payload, name = layout.envelopes.messages[number], f"may{number}_{cluster}"
+                handled = next(
+                    handler for handler in self._class(cluster).handlers if handler.message.cls is payload.cls
+                )
+                self._kernels[name] = lower_candidate(
+                    context, name, handled.function, cluster, [payload.rep], takes_sender=handled.takes_sender
+                )
+                with writer.nest(f"if {kind} == {number} and {context.is_in(cluster, me)}:"):
+                    fields = decode_message(self._f, code, number).cells
+                    writer.set(result, call(name, "m", record, me, source, *fields))
+            return result
+
+        return self._candidates(count, record, context.lookup([layout.stride(ref.cluster) for ref in refs], me), status)
+
+    def _move_count(self, choices: Sequence[tuple[Any, ...]]) -> int:
+        return 1 if self.shuffles else len(choices)
+
+    @contextmanager
+    def _arguments(
+        self, method: MethodShape, choices: Sequence[tuple[Any, ...]], move: Cell, row: Cell = 0
+    ) -> Iterator[list[Cell]]:
+        """Yield the cells of the arguments for an action's move with this index, in a loop if it stands for several."""
+        rows = argument_rows(self._context, method.parameters, choices)
+        with self._each_choice(len(rows), row) if len(rows) > self._move_count(choices) else nullcontext(move) as index:
+            yield [self._context.lookup(column, index) for column in zip(*rows, strict=True)]
+
+    @contextmanager
+    def _moves(self, count: int) -> Iterator[Cell]:
+        """Open the branch of `attempt` for the next `count` moves, and yield the index among them."""
+        first, self._next = self._next, self._next + count
+        with self._f.writer.nest(f"if move < {self._next}:"):
+            yield self._f.writer.let(sub("move", first))
+            self._f.writer.emit("return n")
+
+    def _offer(self, title: Cell, move: Cell) -> None:
+        self._menu.writer.emit(f"moves[n] = {add(multiply(move, 1 << MOVE_AT), title)}")
+        self._menu.writer.emit("n += 1")
+
+    @contextmanager
+    def _open_move(self, title: str, test: str = "1") -> Iterator[None]:
+        """Open the branch for a single move that is offered while `test` holds."""
+        with self._menu.writer.nest(f"if {test}:"):
+            self._offer(self._title(title), self._next)
+        self.most += 1
+        with self._moves(1):
+            yield
+
+    def _protocol_moves(self) -> None:
+        context = self._context
+        for method, function in zip(context.system.shape.actions, context.program.actions, strict=True):
+            choices = [step.arguments for step in context.system.protocol_steps if step.name == method.name]
+            if choices and self._is_included(method.name):
+                name, title = f"own_{method.name}", self._title(method.name)
+                self._kernels[name] = lower_protocol_action(context, name, function, self._reps(method))
+                self.fixed += [title] * self._move_count(choices)
+                self.most += len(choices)
+                with self._moves(self._move_count(choices)) as index, self._arguments(method, choices, index) as given:
+                    self._outcome(self._f.writer.variable(call(name, "m", *given)), title, frozenset())
+
+    def _cluster_moves(self, cluster: str) -> None:
+        context, writer = self._context, self._f.writer
+        numbers = context.numbers[cluster]
+        declared = zip(context.system.shape.shapes[cluster].actions, self._class(cluster).actions, strict=True)
+        actions = [
+            (method, function, choices, self._title(f"{cluster}.{method.name}"))
+            for method, function in declared
+            if numbers and self._is_included(f"{cluster}.{method.name}") and (choices := argument_tuples(method))
+        ]
+        titles = [title for _, _, choices, title in actions for _ in range(self._move_count(choices))]
+        if not titles:
+            return
+        # An assumption or a message that is heard may enable an action whose process has not changed.
+        is_local = not (context.program.assumptions or context.system.shape.hears)
+        sections = [_actor(number) if is_local else 0 for number in numbers]
+        owners = [section << MOVE_AT | _actor(n) << ACTOR_AT for section, n in zip(sections, numbers, strict=True)]
+        self.fixed += [title | owner for owner in owners for title in titles]
+        with self._moves(len(numbers) * len(titles)) as index:
+            position, own = writer.let(udiv(index, len(titles))), writer.let(urem(index, len(titles)))
+            me = writer.let(context.lookup(numbers, position))
+            record = writer.let(context.lookup([context.after + context.layout.base(n) for n in numbers], position))
+            with writer.nest(f"if {self._is_up(str(me)) or 1}:"):
+                first = 0
+                for method, function, choices, title in actions:
+                    with writer.nest(f"if {own} < {first + self._move_count(choices)}:"):
+                        row = self._action_candidates(cluster, method, function, choices, record, me)
+                        with self._arguments(method, choices, sub(own, first), row) as given:
+                            step = self._action(cluster, method, function)
+                            self._take(step, me, given, self.titles[title], record=record)
+                        writer.emit("return n")
+                    first += self._move_count(choices)
+                    self.most += len(numbers) * len(choices) * self._entries(step.name)
+
+    def _delivery_moves(self) -> None:
+        """Emit a move per channel, slot or message bit, which is offered if there is a message."""
+        context, network = self._context, self._context.layout.network
+        with self._in_menu():
+            self._deliveries()
+        if not context.layout.envelopes.blocks:
+            return
+        store = network.posted if isinstance(network, BagLayout | SetLayout) else network
+        if isinstance(network, PooledFifoLayout):
+            store = network.pool
+        table, cells = "", list[int]()
+        if isinstance(store, BitStore):
+            table = block_codes(context, self._handled_blocks()) if store.envelopes.shares_bits else code_table(context)
+        elif isinstance(store, SlotStore):
+            cells = [*range(store.first, store.first + store.slots)]
+        elif isinstance(store, FifoLayout):
+            cells = [channel.first for channel in store.channels]
+        count = len(context.tables[table]) if table else len(cells)
+        with self._moves(count) as at:
+            code = f"{table}[{at}]" if table and count else f"m[{context.lookup(cells, at)}]"
+            self._f.writer.emit(f"n = deliver(s, m, out, tags, n, {code}, {at})")
+
+    def _forged_moves(self) -> None:
+        """Emit a move per forged route. A Byzantine process never sleeps, so the receiver counts as the sender."""
+        routes, refs = self._forged_routes(), self._context.system.refs
+        if not routes:
+            return
+        titles = [self._title(self.handlers[kind, refs[target].cluster][1]) for _, target, kind in routes]
+        ends = [_actor(target) << SENDER_AT | _actor(target) << ACTOR_AT for _, target, _ in routes]
+        with self._in_menu(), self._each_forged_route() as route:
+            self._offer(self._context.lookup([*map(operator.or_, titles, ends)], route), add(route, self._next))
+        with self._moves(len(routes)) as index:
+            self._forge(index)
+
+    @contextmanager
+    def _in_menu(self) -> Iterator[None]:
+        """Redirect output to `open_moves`."""
+        outer, self._f = self._f, self._menu
+        yield
+        self._f = outer
+
+    def _delivery(self, code: str, at: str) -> None:
+        context, writer = self._context, self._f.writer
+        titles = [
+            self._handler_title(ref.cluster, payload.cls)
+            for ref in context.system.refs
+            for payload in context.layout.envelopes.messages
+        ]
+        source, target = decode_endpoints(self._f, code)
+        index = writer.let(add(multiply(target.cell, context.layout.envelopes.kinds), decode_kind(context, code)))
+        title = writer.let(context.lookup(titles, index))
+        with writer.nest(f"if {title} >= 0:"):
+            actors = [_actor(number) for number in range(len(context.system.refs))]
+            sender = context.lookup([actor << SENDER_AT for actor in actors], source.cell)
+            receiver = context.lookup([actor << ACTOR_AT for actor in actors], target.cell)
+            name = writer.variable(f"(lshr(mul({code}, {_SPREAD}), {64 - NAME_BITS}) or 1) << {NAME_AT}")
+            self._offer(add(add(add(title, sender), receiver), name), add(at, self._next))
+
+    def _handler_title(self, cluster: str, message: type) -> int:
+        """Return the number of the title of a delivery, or -1 if it is never taken."""
+        handlers = [handler.function for handler in self._class(cluster).handlers if handler.message.cls is message]
+        titles = [f"{cluster}.{function.rpartition('.')[2]}" for function in handlers]
+        return self._title(titles[0]) if titles and self._is_included(titles[0]) else -1

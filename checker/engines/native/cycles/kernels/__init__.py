@@ -1,0 +1,1 @@
+"""The kernels that build a state graph and search it."""

@@ -1,1 +1,0 @@
-"""The engine's kernels: search, simulation and the fingerprint table."""

@@ -1,1 +1,0 @@
-"""The search of an unbounded network, over tables of local transitions."""

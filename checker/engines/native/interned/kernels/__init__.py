@@ -1,0 +1,1 @@
+"""The kernels that implement `packed_steps` on interned states."""

@@ -1,0 +1,19 @@
+"""The kernels of the breadth-first search, as the linker takes them."""
+
+from __future__ import annotations
+
+from ..base.kernels import contains, fingerprint, insert, is_near_slot, mix, rehash, reserve
+from ..base.linker import SearchKernels
+from . import kernels
+
+PACKED_KERNELS = SearchKernels(
+    kernels=(mix, fingerprint, insert, contains, is_near_slot, rehash, reserve, *kernels.KERNELS),
+    entry_points={
+        "expand": kernels.expand,
+        "admit": kernels.admit,
+        "probe": kernels.probe,
+        "probe_batch": kernels.probe_batch,
+        "insert_initial": kernels.insert_initial,
+        "rehash": rehash,
+    },
+)

@@ -1,0 +1,1 @@
+"""Random walks, which are steered towards rare events."""

@@ -1,0 +1,1 @@
+"""The kernels of random walks. One build of them serves every model."""

@@ -1,0 +1,213 @@
+"""Kernels that draw a random walk's next move.
+
+Moves are drawn by weight until one is enabled. An action reads only its own process, so a disabled one keeps the weight
+zero until that process changes. The moves of one process form a section, and the open moves follow the last section.
+"""
+
+from __future__ import annotations
+
+from .....codegen.dialect.intrinsics import Word, Words, at, copy, ctz, kernel, lshr, urem
+from .....codegen.interfaces.packed_steps import (
+    ACTOR_AT,
+    MOVE_AT,
+    MOVE_TITLE,
+    NAME_AT,
+    SENDER_AT,
+    fixed_move,
+    open_moves,
+)
+from ...base.cells import (
+    ACTIONS,
+    FIRST,
+    FULL_TOTALS,
+    FULL_WEIGHTS,
+    MOVES,
+    RANDOM,
+    SCRATCH,
+    SECTION_STARTS,
+    SECTIONS,
+    STALE,
+    TITLE_WEIGHTS,
+    TITLES,
+    TOTALS,
+    WEIGHTS,
+)
+from ...base.kernels import mix
+from ..cells import (
+    ALL_LATE,
+    ASLEEP,
+    CUT_FROM,
+    DELIVERY_SHIFT,
+    FAVOURED_AT,
+    FOLLOWED,
+    HELD_AT,
+    LATE,
+    LEAD,
+    LEAD_STEPS,
+    MUTED,
+    OMITTED,
+    PHASED,
+    PROMPTNESS,
+    ROUND,
+    ROUND_STEPS,
+    SEEKS_VALUES,
+    TURN,
+)
+
+
+@kernel
+def draw(worker: Words, n: Word) -> Word:
+    """Return a uniform random integer in `range(n)`, using SplitMix64."""
+    worker[RANDOM] = worker[RANDOM] + FIRST
+    return urem(lshr(mix(worker[RANDOM]), 1), n)
+
+
+@kernel
+def draw_weights(worker: Words, archive: Words) -> Word:
+    """Give each title a weight from 1 to 128 for one walk or phase. A favoured title gets the higher of two.
+
+    Under a uniform choice, numerous steps crowd out the rare ones that a bug may need. Those are unknown, so the
+    weights vary per walk (Holzmann, Joshi and Groce, Swarm Verification Techniques, 2011).
+    """
+    for title in range(TITLES):
+        weight = 1 << draw(worker, 8)
+        other = 1 << draw(worker, 8) if archive[archive[FAVOURED_AT] + title] else 0
+        worker[TITLE_WEIGHTS + title] = weight if weight > other else other
+    if archive[PHASED] and archive[HELD_AT] == 0:
+        draw_phase(worker, archive)
+    return weigh_actions(worker, archive)
+
+
+@kernel
+def weigh_actions(worker: Words, archive: Words) -> Word:
+    """Compute the weights of the actions from those of their titles."""
+    sections = 0
+    for move in range(ACTIONS):
+        while sections <= fixed_move(move) >> MOVE_AT:
+            worker[SECTION_STARTS + sections] = move
+            worker[FULL_TOTALS + sections] = 0
+            sections += 1
+        worker[FULL_WEIGHTS + move] = weigh_move(worker, archive, fixed_move(move))
+        worker[FULL_TOTALS + sections - 1] += worker[FULL_WEIGHTS + move]
+    worker[SECTION_STARTS + sections] = ACTIONS
+    worker[SECTIONS] = sections
+    worker[STALE] = -1
+    return 0
+
+
+@kernel
+def draw_phase(worker: Words, archive: Words) -> Word:
+    """Choose the processes that sleep, the actions to omit, and which messages arrive promptly or are held back.
+
+    A leader is deposed while it sleeps, and its messages are late when it wakes. With equal weights, a large cluster
+    would hardly ever finish an election.
+    """
+    archive[ASLEEP] = draw(worker, 1 << 62) & ~1 if draw(worker, 8) else 0
+    archive[OMITTED] = draw(worker, 1 << 62)
+    if archive[SEEKS_VALUES] and draw(worker, 4):  # A wrong value does its harm once a quorum has gone on with it.
+        archive[ASLEEP] &= draw(worker, 1 << 62)
+        archive[OMITTED] &= draw(worker, 1 << 62)
+    archive[MUTED] = archive[ASLEEP] if draw(worker, 2) else 0
+    archive[DELIVERY_SHIFT] = PROMPTNESS if draw(worker, 4) else 0
+    return 0
+
+
+@kernel
+def weigh_move(worker: Words, archive: Words, move: Word) -> Word:
+    """Return the weight of a move in the current phase."""
+    weight = worker[TITLE_WEIGHTS + (move & MOVE_TITLE)]
+    if archive[TURN]:  # Older messages count too, since its last step may have enabled one.
+        if (move >> ACTOR_AT) & 63 != archive[TURN]:
+            return 0
+        number = find_in_lead(archive, move & MOVE_TITLE)
+        return weight if number < 0 else 1 << (12 + 3 * (archive[LEAD_STEPS] - number))
+    if archive[HELD_AT]:
+        return weight if is_in_round(archive, move) else 0
+    if archive[PHASED]:
+        sender = (move >> SENDER_AT) & 63
+        blocked = lshr(archive[ASLEEP], (move >> ACTOR_AT) & 63) | lshr(archive[MUTED], sender)
+        if sender:
+            weight <<= archive[DELIVERY_SHIFT]
+        else:
+            blocked |= lshr(archive[OMITTED], urem(move & MOVE_TITLE, 62))
+        return 0 if blocked & 1 else weight  # a branch would be mispredicted
+    return weight
+
+
+@kernel
+def find_in_lead(archive: Words, title: Word) -> Word:
+    """Return the number of the next step with this title that the current turn is to imitate, or -1."""
+    for number in range(archive[FOLLOWED], archive[LEAD_STEPS]):
+        if archive[LEAD + number] & MOVE_TITLE == title:
+            return number
+    return -1
+
+
+@kernel
+def is_in_round(archive: Words, move: Word) -> Word:
+    """Return whether the round may take a move now. Before its first step, hold back the messages in flight."""
+    name = move >> NAME_AT
+    if archive[ROUND_STEPS] == 0:
+        if archive[LATE] != ALL_LATE:
+            archive[archive[HELD_AT] + name] = archive[ROUND]
+        return name == 0 or archive[LATE] != 0
+    if name == 0 or archive[archive[HELD_AT] + name] == archive[ROUND]:
+        return 0
+    cut = lshr(archive[ASLEEP], (move >> ACTOR_AT) & 63) | lshr(archive[MUTED], (move >> SENDER_AT) & 63)
+    return archive[ROUND_STEPS] <= archive[CUT_FROM] or cut & 1 == 0
+
+
+@kernel
+def offer_moves(worker: Words, archive: Words) -> Word:
+    """Weigh the moves of the state in scratch memory, and return the total."""
+    sections = worker[SECTIONS]
+    stale = (worker[STALE] | 1) & ~(-1 << sections)
+    worker[STALE] = 0
+    if archive[ROUND_STEPS] and archive[TURN] == 0:  # only deliveries
+        stale = 0
+        for section in range(sections):
+            worker[TOTALS + section] = 0
+    while stale != 0:
+        section = ctz(stale)
+        first = worker[SECTION_STARTS + section]
+        copy(
+            at(worker, WEIGHTS + first), at(worker, FULL_WEIGHTS + first), worker[SECTION_STARTS + section + 1] - first
+        )
+        worker[TOTALS + section] = worker[FULL_TOTALS + section]
+        stale &= stale - 1
+    total = 0
+    for i in range(open_moves(at(worker, SCRATCH), at(worker, MOVES))):
+        weight = weigh_move(worker, archive, worker[MOVES + i])
+        worker[WEIGHTS + ACTIONS + i] = weight
+        total += weight
+    worker[TOTALS + sections] = total
+    for section in range(sections):
+        total += worker[TOTALS + section]
+    return total
+
+
+@kernel
+def draw_move(worker: Words, total: Word) -> Word:
+    """Return the position of a move drawn by weight."""
+    left = draw(worker, total)
+    section = 0
+    while left >= worker[TOTALS + section]:
+        left -= worker[TOTALS + section]
+        section += 1
+    position = worker[SECTION_STARTS + section]
+    while left >= worker[WEIGHTS + position]:
+        left -= worker[WEIGHTS + position]
+        position += 1
+    return position
+
+
+@kernel
+def withdraw_move(worker: Words, position: Word, is_disabled: Word) -> Word:
+    """Exclude a move from this state's draw, and for longer if it `is_disabled`. Return its weight."""
+    section = fixed_move(position) >> MOVE_AT if position < ACTIONS else worker[SECTIONS]
+    weight = worker[WEIGHTS + position]
+    worker[WEIGHTS + position] = 0
+    worker[TOTALS + section] -= weight
+    if not is_disabled:  # a full network or a constraint may have pruned it
+        worker[STALE] |= 1 << section
+    return weight

@@ -1,0 +1,21 @@
+"""The kernels of random walks, as the linker takes them."""
+
+from __future__ import annotations
+
+from ....codegen.interfaces import packed_steps as model
+from ..base.kernels import differ, fingerprint, insert, mix, rehash, reserve
+from ..base.linker import SearchKernels
+from . import cells
+from .kernels import exhaustion, walking
+
+WALK_KERNELS = SearchKernels(
+    kernels=(mix, fingerprint, insert, rehash, reserve, differ, *walking.KERNELS, *exhaustion.KERNELS),
+    entry_points={"walk": walking.walk, "exhaust": exhaustion.exhaust, "rehash": rehash},
+    layouts=(cells,),
+    model_calls=(
+        *(model.step, model.state_verdict, model.ready, model.fixed_move, model.open_moves, model.attempt),
+        *(model.field_digest, model.stale_digests, model.changed_sections, model.changed_fields),
+        *(model.drops_message, model.rewrites, model.is_visible, model.highest_counter, model.correct_processes),
+        *(model.disagreement, model.stale_timer),
+    ),
+)

@@ -1,0 +1,338 @@
+"""Parallel random walks."""
+
+from __future__ import annotations
+
+import math
+from array import array
+from collections import Counter
+from collections.abc import Callable
+from dataclasses import replace
+from itertools import islice
+
+from .....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, State, StepFailed, Tried
+from ....codegen.interfaces.packed_steps import CUT, FAILURE, KIND, WITHIN, FallbackRequired, undecided_error
+from ....core import Finding, LimitExceeded, Options, Statistics, WalkOptions, erase_loops, failed_step, first_violation
+from ....core.counterexamples.finding import is_known_failure, name_by_place
+from ....core.focus import ALL_STATES
+from ....core.stored_state import StoredState
+from ....runtime.meter import COUNTER, PER_SECOND, uncounted
+from ....runtime.stop import Stop
+from ..base.cells import (
+    ARRIVED,
+    ASK,
+    DISTINCT,
+    DONE,
+    ENDED_LENGTH,
+    ENTRIES,
+    ENTRY,
+    FAILED,
+    GAVE_UP,
+    LAST_READING,
+    LENGTH,
+    LIMIT,
+    LONGEST,
+    LOWEST,
+    PENDING,
+    SEED,
+    SHARED,
+    STARTS,
+    STEPS,
+    TABLE_FULL,
+    VERDICT,
+    WALK,
+    WALK_BATCH,
+)
+from ..base.fingerprint_table import FingerprintTable
+from ..base.memory import RegionAllocator, signed
+from ..base.model import NativeModel, disagreement_error
+from ..base.selfcheck import SelfCheck
+from ..base.threads import ThreadPool
+from ..base.work_queue import WorkQueue
+from ..base.worker import NO_LIMIT, KernelWorker
+from .archive import WalkArchive, family_size
+
+_SAMPLE = 4
+
+PILOT_WALKS = 256
+"""The walks after which a default check looks whether they go round in a small state space. It divides a family."""
+
+REVISITS = 4
+"""The mean number of visits to a state from which the walks give way to a search of all states."""
+
+
+class WalkWorker(KernelWorker):
+    """A worker with the path of its current walk."""
+
+    def __init__(self, model: NativeModel, options: Options, memory: RegionAllocator, walks: WalkOptions) -> None:
+        super().__init__(model.program, model.code, memory, options.limits.states, deadlocks=False)
+        self.path = memory.take((walks.steps + 1) * model.code.words, "paths")
+        self.archive = WalkArchive(model.code, model.system, memory, walks.steps, options.focus)
+        self.busy = False
+        self.cells[STEPS] = walks.steps
+        self.cells[SEED] = signed(walks.seed % 2**64)
+
+    def states(self) -> list[list[int]]:
+        """Return the packed states of the current walk."""
+        k = self.code.words
+        return [self.path.read(i * k, k) for i in range(self.cells[LENGTH])]
+
+    def last_state(self) -> list[int]:
+        """Return the packed state that the current walk has reached."""
+        return self.path.read((self.cells[LENGTH] - 1) * self.code.words, self.code.words)
+
+    def skip(self, entry: int) -> None:
+        """Make the walk choose again among its entries, with this one pruned. The others keep their numbers."""
+        self.cells[self._at["TAGS"] + entry] = CUT
+        self.cells[PENDING] = 1
+
+
+class RandomWalks:
+    """Task that runs `count` walks, stopping once the lowest-numbered walk with a finding is known.
+
+    `found` holds that walk's index and finding, and `known` the same for the known assertion, which ends no walk.
+    """
+
+    def __init__(
+        self,
+        model: NativeModel,
+        options: Options,
+        walks: WalkOptions,
+        count: int,
+        memory: RegionAllocator,
+        threads: int,
+        statistics: Statistics,
+    ) -> None:
+        self._model = model
+        self._limits = options.limits
+        self._known_assertion = options.known_assertion
+        self._guides, self._is_phased = options.focus.guides, options.focus.phased
+        # One thread can pause within a family, since it also runs the rest of it.
+        is_alone = options.ceiling is not None and threads == 1 and options.limits.states is None
+        self._is_target = options.is_target
+        self._may_search = is_alone and not (options.focus.skips_errors or options.known_assertion or self._is_target)
+        self._chunk = PILOT_WALKS if self._may_search else family_size(options.focus)
+        if self._is_target:
+            assert threads == 1
+            self._chunk, self._reader, self._tested = 1, model.code.make_reader(), 0
+        self._chunks = iter(range(0, count, self._chunk))
+        self._next_search, self._first_reading, self._has_all_states = PILOT_WALKS, COUNTER.value, False
+        self._count = count
+        self._selfcheck = SelfCheck(model, memory, options.ceiling.store if options.ceiling else None)
+        self._memory = memory
+        self._statistics = statistics
+        self._pool = ThreadPool(threads)
+        self._shared = memory.take(SHARED, "desks")
+        self._shared.cells[LOWEST] = NO_LIMIT
+        work = options.limits.work
+        self._shared.cells[LAST_READING] = NO_LIMIT if work is None else math.ceil(work * PER_SECOND) + 1
+        self._workers = [WalkWorker(model, options, memory, walks) for _ in range(threads)]
+        self._table = FingerprintTable(model.program, memory, self._shared, threads * WALK_BATCH)
+        self._queue: WorkQueue[WalkWorker] = WorkQueue(self._pool, self._shared, self._table)
+        self.found: tuple[int, Finding] | None = None
+        self.known: tuple[int, Finding] | None = None
+
+    def begin(self, poll: Callable[[], None]) -> None:
+        """Collect the initial states within the constraints, recording any failure, and call `poll` for each.
+
+        Raises: `MemoryLimitExceeded`; anything from `poll`.
+        """
+        starts = array("q")
+        state: State | None = None
+        try:
+            for _, tried in self._model.system.attempts(None):
+                poll()
+                if isinstance(tried, StepFailed) and not self._note_known(0, tried, list):
+                    self._find(0, failed_step(tried, None), [])
+                    break
+                state = tried.state if isinstance(tried, Outcome) else None
+                if state is not None and self._model.system.within(state):
+                    starts.extend(map(signed, self._model.code.encode(state)))
+        except PropertyFailed as failed:
+            self._find(0, Finding("error", failed.name, None, state, failed.cause), [])
+        self._starts = self._memory.take(max(1, len(starts)), "desks")
+        self._starts.cells[: len(starts)] = memoryview(starts)
+        for worker in self._workers:
+            worker.cells[STARTS] = len(starts) // self._model.code.words
+
+    def run(self) -> None:
+        """Run the walks. Raises: `LimitExceeded`, `FallbackRequired`, `SelfCheckFailed`, or the argument of `stop`."""
+        with self._pool:
+            if self.found is None:
+                self._queue.work(self._workers, len(self._workers), lambda _, worker: self._walk(worker))
+            if self.found is None:
+                self._check_self()  # a finding is replayed anyway
+
+    def stop(self, why: BaseException) -> None:
+        """Cancel the walks from another thread."""
+        self._queue.stop(why)
+
+    def count(self) -> None:
+        """Update the statistics."""
+        workers, stats = self._workers, self._statistics
+        stats.distinct = sum(w.distinct for w in workers)
+        stats.generated = sum(w.cells[ARRIVED] for w in workers)
+        stats.walks = max(w.cells[WALK] for w in workers)
+        stats.depth = max(w.cells[LONGEST] for w in workers)
+        stats.actions = sum((w.actions() for w in workers), Counter[str]())
+        stats.reached = {name for w in workers for name in w.archive.broken_guides()}
+        if self._has_all_states:
+            stats.walks = self._count
+            stats.reached.add(ALL_STATES)
+
+    def _walk(self, worker: WalkWorker) -> bool:
+        """Run walks until none remain. Return False if the current one must wait for the next round."""
+        while worker.busy or self._claim_walks(worker):
+            regions = worker.region, self._starts, worker.path, worker.archive.region, self._table.region
+            code = self._model.program.walk(self._shared, *regions)
+            worker.busy = code != DONE
+            if code < FAILED:  # a finding is replayed anyway
+                self._selfcheck.cover(worker.samples())
+            if code == LIMIT and self._limits.is_out_of_work:
+                return True
+            if code == DONE and self._is_target:
+                self._test_targets(worker, self._is_target)
+            if worker.busy and not self._handle_status(worker, code):
+                self._queue.put_back(worker)
+                return False
+        return True
+
+    def _test_targets(self, worker: WalkWorker, is_target: Callable[[StoredState], bool]) -> None:
+        """Test the states that the last walk has added to the one that it continued."""
+        length, words = worker.cells[ENDED_LENGTH], self._model.code.words
+        new, self._tested = worker.cells[ARRIVED] - self._tested, worker.cells[ARRIVED]
+        for index in range(max(0, length - new), length):
+            if is_target(StoredState(self._reader, worker.path.read_integer(index * words, words))):
+                path = [self._model.code.decode(worker.path.read(step * words, words)) for step in range(index + 1)]
+                self._find(worker.cells[WALK] - 1, Finding("run", "run", path[-1]), path)
+                return
+
+    def _claim_walks(self, worker: WalkWorker) -> bool:
+        first = next(self._chunks, self._count)
+        is_going_round = worker.cells[ARRIVED] >= REVISITS * worker.distinct
+        if (
+            self._may_search
+            and self.found is None
+            and is_going_round
+            and self._next_search <= first <= self._count // 2
+        ):
+            self._next_search = 4 * first
+            self._search_all_states(worker, first)
+        if self._has_all_states:
+            return False
+        worker.begin_walks(first, min(first + self._chunk, self._count))
+        return first < min(self._count, self._shared.cells[LOWEST])
+
+    def _search_all_states(self, worker: WalkWorker, walk: int) -> None:
+        """Search in place of the remaining walks, unless that costs more than the walks so far."""
+        width, slots = self._model.code.words + 1, 1 << (4 * worker.distinct + 256).bit_length()
+        queue, table = (self._memory.take(size, "table") for size in (slots // 2 * width, slots))
+        regions = worker.region, worker.archive.region, self._starts, queue, table
+        limit = 2 * COUNTER.value - self._first_reading
+        with uncounted():  # If it gives up, the walks are those that they would have been.
+            states = self._model.program.exhaust(*regions, slots - 1, limit)
+        if states < 0:
+            path, index = list[State](), ~states
+            while index >= 0:
+                index, *words = queue.read(index * width, width)
+                path.insert(0, self._model.code.decode(words))
+            entry = worker.cells[ENTRY]
+            if worker.tag(entry) & KIND == FAILURE:
+                finding = failed_step(self._model.step(path[-1], entry, StepFailed)[1], path[-1])
+            else:
+                finding = self._violation(path[-1], entry)
+            self._find(walk, finding, path)
+        else:
+            self._selfcheck.cover(worker.samples())
+        if states > 0:
+            self._has_all_states = True
+            worker.cells[DISTINCT] = max(states, worker.distinct)
+        self._memory.free(queue, "table")
+        self._memory.free(table, "table")
+
+    def _handle_status(self, worker: WalkWorker, code: int) -> bool:
+        if code == ASK:
+            worker.put(self._model.expanded(worker.last_state()))
+            worker.cells[PENDING] = 1
+        elif code == TABLE_FULL:
+            self._queue.pause()
+        elif code == LIMIT:
+            raise LimitExceeded(Stop.at_states(self._limits.states))
+        elif code == GAVE_UP:
+            raise undecided_error(self._model.code, worker.cells[VERDICT])
+        elif code >= FAILED:
+            with self._model.lock:
+                is_skipped = code == FAILED and self._skip_known(worker)
+                if not is_skipped and worker.cells[WALK] < self._shared.cells[LOWEST]:
+                    self._confirm(worker, code)
+        return code == ASK or code >= FAILED
+
+    def _skip_known(self, worker: WalkWorker) -> bool:
+        """Let a walk choose again without the steps that fail the known assertion. Return whether it chose one."""
+        if self._known_assertion is None:
+            return False
+        decode, walk = self._model.code.decode, worker.cells[WALK]
+        before, skipped = decode(worker.last_state()), []
+        for number, (_, tried) in enumerate(islice(self._model.system.attempts(before), worker.cells[ENTRIES])):
+            if self._note_known(walk, tried, lambda: list(map(decode, worker.states()))):
+                worker.skip(number)
+                skipped.append(number)
+        return worker.cells[ENTRY] in skipped
+
+    def _note_known(self, walk: int, tried: Tried | StepFailed, path: Callable[[], list[State]]) -> bool:
+        """Return whether a step fails the known assertion, and record the lowest-numbered walk in which one does."""
+        if not isinstance(tried, StepFailed) or not is_known_failure(tried, self._known_assertion):
+            return False
+        if self.known is None or walk < self.known[0]:
+            states = path()
+            self.known = walk, self._with_path(failed_step(tried, states[-1] if states else None), states)
+        return True
+
+    def _check_self(self) -> None:
+        """Cross-check a few states of the last walks on the reference engine."""
+        k, worker = self._model.code.words, self._workers[0]
+        if worker.cells[LONGEST]:
+            few = range(0, worker.cells[LONGEST], -(-worker.cells[LONGEST] // _SAMPLE))
+            # Walks merge no states. Only short ones test the symmetry, since they stay near the searched bounds.
+            self._selfcheck.compare((worker.path.read(i * k, k) for i in few), with_symmetry=not self._is_phased)
+
+    def _confirm(self, worker: WalkWorker, code: int) -> None:
+        """Confirm a walk's finding on the reference engine and record it. Raises: `SelfCheckFailed`."""
+        path = list(map(self._model.code.decode, worker.states()))
+        if code == FAILED:
+            _, failed = self._model.step(path[-1], worker.cells[ENTRY], StepFailed)
+            self._find(worker.cells[WALK], failed_step(failed, path[-1]), path)
+            return
+        if worker.cells[VERDICT] & WITHIN:
+            path.pop()
+        finding = self._violation(path[-1] if path else None, worker.cells[ENTRY])
+        self._find(worker.cells[WALK], finding, path)
+
+    def _violation(self, before: State | None, number: int) -> Finding:
+        """Return the violation in step `number` from `before`, or in that initial state for None."""
+        step, k = None, self._model.code.words
+        if before is None:
+            after = self._model.code.decode(self._starts.read(number * k, k))
+        else:
+            step, outcome = self._model.step(before, number, Outcome)
+            after = outcome.state
+        problem = self._model
+        if self._guides:
+            checked = [
+                checked_property.name
+                for checked_property in problem.evaluator.properties
+                if checked_property.name not in self._guides
+            ]
+            problem = replace(problem, evaluator=PropertyEvaluator(problem.system, checked))
+        finding = first_violation(problem, before, step, after)
+        if finding is None and self._guides:
+            raise FallbackRequired("a design rule that guides the walks raised an error")
+        if finding is None:
+            raise disagreement_error("a violation", "none", after)
+        return finding
+
+    def _find(self, walk: int, finding: Finding, path: list[State]) -> None:
+        self.found = walk, self._with_path(finding, path)
+        self._shared.cells[LOWEST] = walk
+
+    def _with_path(self, finding: Finding, path: list[State]) -> Finding:
+        return replace(name_by_place(finding, self._known_assertion), path=erase_loops(path), shortest=False)
