@@ -27,9 +27,10 @@ from typing import Any
 from unittest.mock import patch
 
 from quorate.checker import Limits, Result, Violation, check, check_for
+from quorate.checker.core import SearchResult
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir.roles import ParameterRole, classify_parameters
-from quorate.checker.pipeline import execute, goal_check
+from quorate.checker.pipeline import goal_check, safety_check
 from quorate.checker.runtime.pool import run_forked
 from quorate.checker.strategies.traces.shrinking import shrink_result
 from quorate.models.language import ModelError, Protocol
@@ -127,7 +128,7 @@ def measure(case: BoundsCase, seconds: float) -> Iterator[Row]:
     """Check one case in this process, and yield its row."""
     shrinking: list[float] = []
 
-    def timed(*arguments: Any) -> Result:
+    def timed(*arguments: Any) -> SearchResult:
         started = cpu_seconds()
         shrunk = shrink_result(*arguments)
         shrinking.append(cpu_seconds() - started)
@@ -136,7 +137,7 @@ def measure(case: BoundsCase, seconds: float) -> Iterator[Row]:
     with tempfile.TemporaryDirectory() as folder:
         os.environ["QUORATE_CACHE_DIR"] = folder
         protocol, started = load_protocol(case), cpu_seconds()
-        with patch.object(execute, "shrink_result", timed), patch.object(goal_check, "shrink_result", timed):
+        with patch.object(safety_check, "shrink_result", timed), patch.object(goal_check, "shrink_result", timed):
             result = check_for(protocol)
         row: Row = {"name": case.name, "kind": case.kind, "cpu": round(cpu_seconds() - started, 2)}
         row["shrinking"] = round(sum(shrinking), 2)

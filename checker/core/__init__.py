@@ -22,7 +22,8 @@ from .reduction.send_only import saturate_network
 from .results.coverage import ANY, Coverage, Parameters, PartialSearch
 from .results.growing_network import unbounded_network
 from .results.report import FinishedRun, Runner
-from .results.result import Doubt, Result, Usage, Verdict, Violation
+from .results.result import Result
+from .results.search_result import Doubt, SearchResult, Usage, Verdict, Violation
 from .results.vacuity import explain_no_transitions, no_initial_state
 from .results.verdict import decide
 from .scale import Scale

@@ -1,7 +1,9 @@
-"""The checking pipeline: request, plan, execute.
+"""The checking pipeline: request, plan, phases, reviews, result.
 
 `plan_searches` chooses bounds, network mode and storage; later phases and fallbacks may narrow that choice. Warnings
 about narrower searches and reproduction commands are derived from the plan. With `--time`, `budget.py` gives each phase
-a share. `real_time.py` repeats a check with exact time if its counterexample has no times. Real code has no IR, so
-`external.py` runs its safety phases with bounds from annotations.
+a share. Real code has no IR, so `external.py` runs its safety phases with bounds from annotations.
+
+Searches and phases return a `SearchResult`. `reviews` adds warnings and doubts to it, `combine.py` ranks the phases,
+and `building.py` makes the `Result` that users get.
 """

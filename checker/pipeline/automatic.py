@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ...traces import Trace
-from ..core import ModelFailed, Result, WalkOptions
+from ..core import ModelFailed, SearchResult, WalkOptions
 from ..runtime.deadline import Deadline
 from ..strategies.auto_bounds.driver import AutomaticCheck, search_with_automatic_bounds
 from ..strategies.auto_bounds.long_walks import LongWalks
@@ -26,7 +26,7 @@ def search_automatically(
     compiled: CompiledProblem,
     query: SearchQuery,
     broken_rule: Trace | None,
-) -> Result:
+) -> SearchResult:
     """Search with automatic bounds. If the model raises an error after a broken rule, look for a violation too."""
     request, seed = plan.request, plan.request.seed
     budget = None if search.seconds is None else Deadline.after(search.seconds, query.options.limits.since)
@@ -46,7 +46,7 @@ def search_automatically(
         return replace(found, warnings=(*found.warnings, describe_later_error(error)))
 
 
-def simulate(query: SearchQuery, search: SearchSettings, walks: WalkOptions, seed: int) -> Result:
+def simulate(query: SearchQuery, search: SearchSettings, walks: WalkOptions, seed: int) -> SearchResult:
     """Take random walks. With automatic bounds, they are steered like the long walks of a check."""
     is_automatic = search.bounds is BoundsMode.AUTOMATIC
     if is_automatic:

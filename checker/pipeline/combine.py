@@ -11,9 +11,9 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 
 from ...models.language.diagnostics import distinct_causes
-from ..core import INTERRUPTED, Doubt, Result, Stop, StopReason, Verdict, Violation
+from ..core import INTERRUPTED, Doubt, SearchResult, Stop, StopReason, Verdict, Violation
 from ..core.results.verdict import restate
-from .phases import Phase, PhaseKind, PhaseResult
+from .phases import CheckLog, Phase, PhaseKind, PhaseResult
 from .plan import choose_bounds
 from .request import BoundsMode
 
@@ -31,6 +31,11 @@ class Ranking:
     def of_kind(self, *kinds: PhaseKind) -> list[PhaseResult]:
         """Return the phases of these kinds that ran."""
         return [finished for finished in self.ran if finished.phase.kind in kinds]
+
+    @property
+    def guarantees(self) -> PhaseResult | None:
+        """The search for a broken guarantee, if it ran."""
+        return next(iter(self.of_kind(PhaseKind.GUARANTEES)), None)
 
     def has_failed(self, finished: PhaseResult) -> bool:
         """Return whether a phase found an unexpected violation."""
@@ -108,40 +113,37 @@ class Ranking:
         return phases
 
 
-def combine(ranking: Ranking, goals: Sequence[str]) -> Result:
-    """Return the result of a check of a model with these recovery goals."""
-    ran, deciding, main = ranking.ran, ranking.deciding, ranking.main.result
+def combine(ranking: Ranking) -> CheckLog:
+    """Return the log of a check, with one result for all its phases."""
+    ran, deciding, main, guarantees = ranking.ran, ranking.deciding, ranking.main.result, ranking.guarantees
     violations = _violations(ranking)
-    recovery = tuple(report for finished in ran for report in finished.result.recovery)
-    guarantees = next((finished.result for finished in ranking.of_kind(PhaseKind.GUARANTEES)), None)
     warnings = [text for finished in ranking.reported for text in finished.result.warnings]
     if guarantees is not None:
-        warnings += guarantees.warnings
+        warnings += guarantees.result.warnings
     result = replace(
         deciding.result,
         violations=violations,
         properties=dict(_verdicts(ranking)) | {violation.name: Verdict.VIOLATED for violation in violations},
         warnings=distinct_causes((*warnings, *ran[0].phase.warnings)),
         elapsed_seconds=sum(finished.result.elapsed_seconds for finished in ran),
-        interrupted=any(finished.result.interrupted for finished in ran if finished.result is not guarantees),
+        interrupted=any(finished.result.interrupted for finished in ran if finished is not guarantees),
         coverage=main.coverage,
         design_rules=main.design_rules,
-        waived=ran[0].phase.request.waive if ranking.of_kind(PhaseKind.SAFETY) else (),
-        guarantees=guarantees,
-        recovery=recovery,
-        unchecked_goals=tuple(goal for goal in goals if all(goal != report.goal for report in recovery)),
+        recovery=tuple(report for finished in ran for report in finished.result.recovery),
         temporal=next((finished.result.temporal for finished in ranking.of_kind(PhaseKind.TEMPORAL)), None),
     )
     if ranking.has_failed(deciding):
-        return _as_failure(result, ranking)
-    return _require_decided(result, ranking)
+        result = _as_failure(result, ranking)
+    else:
+        result = _require_decided(result, ranking)
+    return CheckLog(result, tuple(ran), deciding, guarantees, deciding.commands, deciding.literals)
 
 
-def _as_failure(result: Result, ranking: Ranking) -> Result:
+def _as_failure(result: SearchResult, ranking: Ranking) -> SearchResult:
     """Add what the other phases say about the reason and the extent of an unexpected violation."""
-    deciding = ranking.deciding
-    if result.guarantees is not None and result.guarantees.violation:
-        reason = f"the guarantee {result.guarantees.violation.name} is violated, and {ranking.main.result.reason}"
+    deciding, guarantees = ranking.deciding, ranking.guarantees
+    if guarantees is not None and (violation := guarantees.result.violation):
+        reason = f"the guarantee {violation.name} is violated, and {ranking.main.result.reason}"
         result = replace(result, reason=reason)
     if deciding.phase.kind is PhaseKind.TEMPORAL:
         earlier = [ranking.main, *filter(ranking.is_open, ranking.of_kind(PhaseKind.RECOVERY))]
@@ -153,7 +155,7 @@ def _as_failure(result: Result, ranking: Ranking) -> Result:
     return result
 
 
-def _require_decided(result: Result, ranking: Ranking) -> Result:
+def _require_decided(result: SearchResult, ranking: Ranking) -> SearchResult:
     """Make a result without an unexpected violation inconclusive, unless every phase was decided."""
     # The first undecided phase in this order gives the reason.
     phases = []
@@ -204,7 +206,7 @@ def _is_decided(finished: PhaseResult) -> bool:
     return has_verdict or (phase.search.optional and not (result.interrupted or result.unconfirmed))
 
 
-def _was_aborted(result: Result) -> bool:
+def _was_aborted(result: SearchResult) -> bool:
     return result.interrupted or result.stop_reason is StopReason.WORKER_LOST
 
 
@@ -230,7 +232,7 @@ def _violations(ranking: Ranking) -> tuple[Violation, ...]:
     by_name = {violation.name: violation for violation in ranking.deciding.result.violations}
     for finished in ranking.ran:
         for violation in finished.result.violations:
-            by_name.setdefault(violation.name, replace(violation, follow_up=finished.result.follow_up))
+            by_name.setdefault(violation.name, replace(violation, follow_up=finished.commands.follow_up))
     return tuple(by_name.values())
 
 

@@ -5,11 +5,12 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
+from typing import NamedTuple
 
 from ...models.language import Bag, Fifo
 from ...models.language.never import NEVER_PREFIX
 from ...models.language.parameters import format_parameter_value, without_derived
-from ..core import ANY, Result
+from ..core import ANY, SearchResult
 from ..loading.parameters import defaults
 from .plan import Plan, message_parameters
 from .request import CheckRequest
@@ -51,6 +52,16 @@ TOO_LARGE_SECONDS = 900.0
 """The time to suggest for bounds that a default check could not finish, perhaps after minutes of overtime."""
 
 
+class Commands(NamedTuple):
+    """The `follow_up` and `passing` arguments of a `Result`."""
+
+    follow_up: tuple[str, ...] = ()
+    passing: tuple[str, ...] = ()
+
+
+NO_COMMANDS = Commands()
+
+
 def option_values(request: CheckRequest, field: str) -> list[str]:
     """Return a field's values in command-line syntax; none if it has its default."""
     value = getattr(request, field)
@@ -76,7 +87,15 @@ def to_arguments(request: CheckRequest, parameters: Mapping[str, object]) -> Ite
                 yield text
 
 
-def follow_up_arguments(plan: Plan, result: Result) -> tuple[str, ...]:
+def suggest_commands(plan: Plan, request: CheckRequest, result: SearchResult) -> Commands:
+    """Return the commands after a search for safety violations. `request` is that of its phase."""
+    follow_up = _repeating_arguments(plan, request, result)
+    if follow_up is None:
+        follow_up = follow_up_arguments(plan, result)
+    return Commands(follow_up, _passing_arguments(plan, result))
+
+
+def follow_up_arguments(plan: Plan, result: SearchResult) -> tuple[str, ...]:
     """Return the arguments that reproduce a result's violations at fixed bounds, or else search for longer."""
     given, parameters, request = plan.request, _parameters(plan, result), _same_question(plan.request, result.without)
     messages = set(message_parameters(plan.protocol))
@@ -105,7 +124,7 @@ def follow_up_arguments(plan: Plan, result: Result) -> tuple[str, ...]:
     return tuple(to_arguments(request, parameters))
 
 
-def repeating_arguments(plan: Plan, request: CheckRequest, result: Result) -> tuple[str, ...] | None:
+def _repeating_arguments(plan: Plan, request: CheckRequest, result: SearchResult) -> tuple[str, ...] | None:
     """Return the arguments that repeat the whole check, if its walks found a violation that no search has confirmed.
 
     A search at those bounds may never get that deep, while the same seed takes the same walks.
@@ -122,7 +141,7 @@ def repeating_arguments(plan: Plan, request: CheckRequest, result: Result) -> tu
     return *to_arguments(same, parameters), OPTIONS["seed"], str(request.seed)
 
 
-def passing_arguments(plan: Plan, result: Result) -> tuple[str, ...]:
+def _passing_arguments(plan: Plan, result: SearchResult) -> tuple[str, ...]:
     """Return the arguments for the lower bounds that a check exhausted, if the declared ones were too large."""
     lower = result.coverage.passes_with if result.coverage else None
     if lower is None or result.violations:
@@ -144,14 +163,14 @@ def _same_question(given: CheckRequest, without: tuple[str, ...]) -> CheckReques
     )
 
 
-def exceeds_capacity(plan: Plan, result: Result) -> bool:
+def exceeds_capacity(plan: Plan, result: SearchResult) -> bool:
     """Return whether a counterexample has more messages in flight than any parameter of the model could allow."""
     own = type(plan.protocol).network
     networks = (type(violation.found.system.protocol).network for violation in result.violations if violation.found)
     return isinstance(own, Bag | Fifo) and own.capacity is not None and any(network != own for network in networks)
 
 
-def _parameters(plan: Plan, result: Result) -> dict[str, object]:
+def _parameters(plan: Plan, result: SearchResult) -> dict[str, object]:
     """Return the result's parameters that the name of the model alone would not give."""
     model, given = type(plan.protocol), plan.protocol.parameters
     values = {name: value for name, value in result.parameters.items() if value is not ANY}

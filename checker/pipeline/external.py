@@ -5,24 +5,25 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ...models.language import ModelError
-from ...models.language.diagnostics import Code, Diagnostic
 from ...models.language.external import node_arguments
 from ...models.semantics import System
-from ..core import Options, Result
+from ..core import Options, SearchResult
 from ..strategies.external.check import ExternalQuery, check_nodes
 from ..strategies.external.jobs import Selection
 from ..strategies.problem import disable_steps, validate_names
-from .commands import LONGER_SECONDS, OPTIONS, to_arguments
-from .plan import Plan, SearchSettings, exact_options
+from .commands import LONGER_SECONDS, OPTIONS, Commands, to_arguments
+from .phases import Phase, PhaseResult
+from .plan import Plan, exact_options
 from .request import BoundsMode, CheckRequest
+from .reviews import Evidence, Occasion, review
 
 UNSUPPORTED = ("deadlock", "symmetry", "engine", "checkpoint", "resume", "disk", "cluster", "shards")
 """The fields of a request that need a model's source or stored states."""
 
 
-def check_external(plan: Plan, search: SearchSettings, options: Options) -> Result:
+def check_external(phase: Phase, plan: Plan, options: Options) -> PhaseResult:
     """Run a search on external nodes. Raises: `ModelError` for an unsupported option or a bad node."""
-    request, protocol = plan.request, plan.protocol
+    request, protocol, search = plan.request, plan.protocol, phase.search
     _validate(plan)
     if search.seconds is None and options.limits.seconds is None:  # each phase of a default check has its own time
         options = replace(options, limits=replace(options.limits, since=None))
@@ -42,10 +43,8 @@ def check_external(plan: Plan, search: SearchSettings, options: Options) -> Resu
         needs_progress=request.never is None,
     )
     result = check_nodes(query)
-    if request.expected == "assertion" and result.violations:
-        warning = Diagnostic("the expected assertion stands for every panic of a node", Code.EXPECTED_PANIC)
-        result = replace(result, warnings=(*result.warnings, warning))
-    return replace(result, follow_up=(*node_arguments(protocol), *_follow_up(plan, result)))
+    result = review(Occasion.REAL_CODE, Evidence(result, plan, None, result))
+    return PhaseResult(phase, result, plan, commands=Commands((*node_arguments(protocol), *_follow_up(plan, result))))
 
 
 def _validate(plan: Plan) -> None:
@@ -60,7 +59,7 @@ def _validate(plan: Plan) -> None:
     validate_names(system, list(plan.properties or ()))
 
 
-def _follow_up(plan: Plan, result: Result) -> list[str]:
+def _follow_up(plan: Plan, result: SearchResult) -> list[str]:
     """Return the arguments that repeat the same seeded walks, since a search at their bounds would not end."""
     given = plan.request
     kept = ("properties", "waive", "waive_rules", "never", "without", "keep_going", "seed", "exactly", "seconds")

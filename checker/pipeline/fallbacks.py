@@ -7,38 +7,51 @@ from dataclasses import replace
 
 from ...models.language import Fifo, MessageSet, Network, Place
 from ...models.language.diagnostics import ENGINE_FALLBACKS, Code, Diagnostic, select_warnings
-from ..core import Result
+from ..core import SearchResult
 from ..core.results.diagnosis import DisabledOptimisation
 from .diagnosis.optimisations import lost_network_reduction, lost_symmetry, wants_symmetry
 from .phases import PhaseResult
 from .request import BoundsMode
 
 
-def with_fallbacks(result: Result, ran: Sequence[PhaseResult]) -> Result:
-    """Add the fallbacks of all phases to their combined result, once for each cause.
+def list_fallbacks(result: SearchResult, ran: Sequence[PhaseResult]) -> tuple[DisabledOptimisation, ...]:
+    """Return the fallbacks of all phases, once for each cause. `result` is their combined result.
 
     A lost reduction is no warning, which would fail a strict check, because it may follow from the model's design.
     """
-    warnings = (*result.warnings, *(text for finished in ran for text in finished.result.warnings))
-    engine: dict[tuple[str, Place | None], Diagnostic] = {}
-    for warning in select_warnings(warnings, Code.ENGINE_FALLBACK):
-        engine.setdefault((warning.subject, warning.place), warning)
-    moved = select_warnings(warnings, *ENGINE_FALLBACKS, Code.NETWORK_FALLBACK)
+    warnings = _list_warnings(result, ran)
+    engine = _by_cause(warnings)
     fallbacks = [DisabledOptimisation("native_engine", *cause, is_warning=True) for cause in engine]
     for rare in select_warnings(warnings, Code.RARE_FALLBACK):
         if (rare.subject, rare.place) not in engine:
             reason = f"the reference engine took a few steps, and no work was left out: {rare.subject}"
             fallbacks.append(DisabledOptimisation("native_engine", reason, rare.place))
     fallbacks += [fallback for finished in ran for fallback in _lost_reductions(finished)]
-    # These networks have no bound to fall back to, so only the speed was lost.
+    return tuple(dict.fromkeys(fallbacks))
+
+
+def merge_fallback_warnings(result: SearchResult, ran: Sequence[PhaseResult]) -> list[Diagnostic]:
+    """Return the warnings of a combined result, in which only the reference engine's fallbacks remain, as the first."""
+    warnings = _list_warnings(result, ran)
+    moved = select_warnings(warnings, *ENGINE_FALLBACKS, Code.NETWORK_FALLBACK)
+    return [*_by_cause(warnings).values(), *(kept for kept in result.warnings if kept not in moved)]
+
+
+def explain_bounded_network(result: SearchResult, ran: Sequence[PhaseResult]) -> str:
+    """Return the reason for bounded messages. A network without a bound has none, since only the speed was lost."""
     networks = (finished.compiled.program.network for finished in ran if finished.compiled)
-    is_unlimited = any(map(_is_unlimited, networks))
-    return replace(
-        result,
-        fallbacks=tuple(dict.fromkeys(fallbacks)),
-        warnings=(*engine.values(), *(kept for kept in result.warnings if kept not in moved)),
-        bounded="" if is_unlimited else str(result.bounded),
-    )
+    return "" if any(map(_is_unlimited, networks)) else str(result.bounded)
+
+
+def _list_warnings(result: SearchResult, ran: Sequence[PhaseResult]) -> list[Diagnostic]:
+    return [*result.warnings, *(warning for finished in ran for warning in finished.result.warnings)]
+
+
+def _by_cause(warnings: Sequence[Diagnostic]) -> dict[tuple[str, Place | None], Diagnostic]:
+    first: dict[tuple[str, Place | None], Diagnostic] = {}
+    for warning in select_warnings(warnings, Code.ENGINE_FALLBACK):
+        first.setdefault((warning.subject, warning.place), warning)
+    return first
 
 
 def _is_unlimited(network: Network) -> bool:

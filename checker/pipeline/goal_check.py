@@ -8,12 +8,10 @@ from dataclasses import replace
 from functools import cache, cached_property, partial
 
 from ...models.language import Protocol
-from ...models.language.diagnostics import Code, Diagnostic
 from ...models.language.recovery import RecoveryGoal, recovery_goals
 from ...models.semantics.recovery import RecoveryScope
-from ..core import Ceiling, Progress, Result, Statistics, TracePrefix
+from ..core import Ceiling, Progress, Statistics, TracePrefix
 from ..frontend import compile_model
-from ..frontend.checks.caveats import model_caveats
 from ..runtime.deadline import Deadline
 from ..runtime.resources import memory_used
 from ..strategies.bounds.choices import Bounds
@@ -27,12 +25,13 @@ from ..strategies.scheduler import Schedule, Scheduler, Work
 from ..strategies.traces.shrinking import shrink_result
 from ..strategies.vacuity.confirmation import confirm_precondition
 from .budget import explicit_seconds, share_seconds
-from .caveats import list_literals
-from .commands import follow_up_arguments
-from .phases import Phase
+from .commands import Commands, follow_up_arguments
+from .literals import list_literals
+from .phases import Phase, PhaseResult
 from .plan import Plan, choose_bounds
 from .recovery import plan_enumeration
 from .request import BoundsMode, CheckRequest
+from .reviews import Evidence, Occasion, review
 from .single_search import explore_fixed_bounds, search_options
 
 REUSABLE_BYTES = 2**29
@@ -117,8 +116,8 @@ class GoalCheck:
         explore = partial(explore_fixed_bounds, planned.main)
         return StuckSearch(GoalRunner(query, self._goal, scope, planned.main.engine, explore, schedule))
 
-    def finish(self, *, follows_violation: bool) -> Result:
-        """Wait for the runs, and return their result. The option is that of `StuckSearch.result`."""
+    def finish(self, *, follows_violation: bool) -> PhaseResult:
+        """Wait for the runs, and review their result. The option is that of `StuckSearch.result`."""
         planned, statistics = self._planned, Statistics(within="recovery")
         log = self._scheduler.finish(self.work, lambda _: self._progress(statistics) if self._is_sampled else None)
         options = search_options(planned, planned.main, self._progress)
@@ -132,12 +131,12 @@ class GoalCheck:
             if shorter := self._search.find_shorter(result):
                 result = shrink_result(shorter, self._protocol.parameters, options, begin)
             result = describe_stuck(result)
-        literals = list_literals(self._compiled.program, result)
-        result = replace(result, warnings=(*result.warnings, *model_caveats(self._compiled.program)), literals=literals)
-        if self._compiled.program.timing:
-            caveat = "recovery ignores durations: timers expire in any order, so it can miss a stall that they cause"
-            result = replace(result, warnings=(*result.warnings, Diagnostic(caveat, Code.UNTIMED_RECOVERY)))
-        return replace(result, follow_up=follow_up_arguments(planned, result))
+        result = review(Occasion.GOAL, Evidence(result, planned, self._compiled, result))
+        commands, literals = (
+            Commands(follow_up_arguments(planned, result)),
+            list_literals(self._compiled.program, result),
+        )
+        return PhaseResult(self._phase, result, planned, commands=commands, literals=literals)
 
 
 def plan_schedule(plan: Plan, ceiling: Ceiling, request: CheckRequest, share: float) -> RecoverySchedule | None:

@@ -10,9 +10,12 @@ from enum import Enum
 from ...models.language import ModelError, Protocol
 from ...models.language.diagnostics import Code, Diagnostic
 from ...models.language.recovery import RecoveryGoal
-from ..core import Result, Verdict
+from ...models.semantics.facts import facts_of
+from ...models.semantics.timers.timing import EXACT
+from ..core import SearchResult, Verdict
 from ..strategies.problem import CompiledProblem
 from .budget import RECOVERY_SHARE, TEMPORAL_SHARE, without_temporal_share
+from .commands import NO_COMMANDS, Commands
 from .plan import Plan, SearchSettings, choose_bounds, has_safety_search, plan_remainder, plan_searches
 from .recovery import select_goals
 from .request import BoundsMode, CheckRequest
@@ -33,6 +36,8 @@ class PhaseKind(Enum):
     """The guarantees alone, after automatic bounds stopped at a broken design rule."""
     RECOVERY = "recovery"
     TEMPORAL = "temporal"
+    EXACT_TIME = "exact time"
+    """All the other phases on a variant of a model with timers, after a counterexample that has no real times."""
 
 
 @dataclass(frozen=True)
@@ -62,8 +67,24 @@ class PhaseResult:
     """A phase that ran. `compiled` is the problem of a search for safety violations."""
 
     phase: Phase
-    result: Result
+    result: SearchResult
+    plan: Plan
     compiled: CompiledProblem | None = None
+    commands: Commands = NO_COMMANDS
+    literals: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
+class CheckLog:
+    """The reviewed result of all phases together, and what else `build_result` needs."""
+
+    result: SearchResult
+    ran: Sequence[PhaseResult] = ()
+    """The phases that were combined. There are none if an error, or the search of a review, has overruled them."""
+    deciding: PhaseResult | None = None
+    guarantees: PhaseResult | None = None
+    commands: Commands = NO_COMMANDS
+    literals: tuple[str, ...] = ()
 
 
 def list_phases(protocol: Protocol, request: CheckRequest) -> list[Phase]:
@@ -71,6 +92,7 @@ def list_phases(protocol: Protocol, request: CheckRequest) -> list[Phase]:
 
     Raises: `ModelError` for conflicting options or an invalid model.
     """
+    given = request
     request = replace(request, since=request.since or time.monotonic(), waive=waived_rules(protocol, request))
     temporal, obstacle = select_temporal(protocol, request)
     states = _without(request, temporal)
@@ -109,7 +131,13 @@ def list_phases(protocol: Protocol, request: CheckRequest) -> list[Phase]:
         raise obstacle
     if obstacle:
         phases[0] = replace(phases[0], warnings=(Diagnostic(obstacle.what, Code.PARTIAL_TEMPORAL),))
+    if _has_inexact_timers(protocol):
+        phases.append(Phase(PhaseKind.EXACT_TIME, given))
     return phases
+
+
+def _has_inexact_timers(protocol: Protocol) -> bool:
+    return facts_of(type(protocol)).timing is not None and not getattr(protocol, EXACT, False)
 
 
 def _without(request: CheckRequest, names: Sequence[str]) -> CheckRequest:
@@ -117,7 +145,7 @@ def _without(request: CheckRequest, names: Sequence[str]) -> CheckRequest:
     return replace(request, properties=others, expected="" if request.expected in names else request.expected)
 
 
-def narrow(protocol: Protocol, phase: Phase, earlier: Sequence[PhaseResult], so_far: Result) -> Phase | None:
+def narrow(protocol: Protocol, phase: Phase, earlier: Sequence[PhaseResult], so_far: SearchResult) -> Phase | None:
     """Return the phase with the searches that the earlier ones left to it, or None if they left none."""
     previous, request = earlier[-1], phase.request
     match phase.kind:
@@ -145,18 +173,20 @@ def narrow(protocol: Protocol, phase: Phase, earlier: Sequence[PhaseResult], so_
     return replace(phase, searches=searches)
 
 
-def is_due(phase: Phase, so_far: Result) -> bool:
-    """Return whether a phase is worth its time after this result. Skipping one never leads to a pass."""
-    request = phase.request
-    if so_far.interrupted or (so_far.guarantees is not None and so_far.guarantees.interrupted):
+def is_due(phase: Phase, so_far: CheckLog) -> bool:
+    """Return whether a phase is worth its time after the earlier ones. Skipping one never leads to a pass."""
+    request, result, guarantees = phase.request, so_far.result, so_far.guarantees
+    if result.interrupted or (guarantees is not None and guarantees.result.interrupted):
         return False
-    violated = {violation.name for violation in so_far.violations}
+    violated = {violation.name for violation in result.violations}
     match phase.kind:
         case PhaseKind.RECOVERY:
-            is_rule_only = so_far.guarantees is not None and violated <= {*so_far.design_rules}
-            follows_goal = bool(so_far.recovery and (request.keep_going or request.expected))
-            return so_far.verdict is Verdict.HOLDS or violated == {request.expected} or is_rule_only or follows_goal
+            is_rule_only = guarantees is not None and violated <= {*result.design_rules}
+            follows_goal = bool(result.recovery and (request.keep_going or request.expected))
+            return result.verdict is Verdict.HOLDS or violated == {request.expected} or is_rule_only or follows_goal
         case PhaseKind.TEMPORAL:
             return violated <= {request.expected} or request.keep_going
+        case PhaseKind.EXACT_TIME:
+            return result.unconfirmed is not None and result.unconfirmed.is_impossible
         case _:
             return True

@@ -1,7 +1,7 @@
 """The treatment of counterexamples for which no real times exist.
 
-Margins allow some orders of expiry that cannot happen. After one, the check is repeated with exact time, which has many
-more states, and decides the check if it finishes.
+Margins allow some orders of expiry that cannot happen. After one, the last phase searches with exact time, which has
+many more states, and decides the check if it finishes.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ from ..core import (
     Doubt,
     LimitExceeded,
     ModelFailed,
-    Result,
+    SearchResult,
     Stop,
     StopReason,
     Verdict,
@@ -34,13 +34,15 @@ from ..core.results.verdict import restate
 from ..strategies.exhaustive import aborted_run
 from ..strategies.problem import compile_problem
 from .budget import explicit_seconds
+from .commands import NO_COMMANDS
+from .phases import CheckLog, Phase
 from .plan import choose_bounds
 from .request import BoundsMode, CheckRequest
 
 EXACT_STATES = 200_000
 """The default limit of a search with exact time and fixed bounds."""
 
-Check = Callable[[Protocol, CheckRequest], Result]
+Check = Callable[[Protocol, CheckRequest], CheckLog]
 
 
 def describe_impossible(trace: Trace) -> str:
@@ -63,7 +65,7 @@ def repair(violation: Violation) -> Violation:
     return replace(violation, found=verify_and_explain(trace), shortest=False)
 
 
-def without_impossible(result: Result, expected: str = "") -> Result:
+def without_impossible(result: SearchResult, expected: str = "") -> SearchResult:
     """Return a result in which each counterexample without times is a doubt."""
     result = replace(result, violations=tuple(map(repair, result.violations)))
     dropped = list(filter(_is_impossible, result.violations))
@@ -74,41 +76,51 @@ def without_impossible(result: Result, expected: str = "") -> Result:
     ]
     kept = tuple(violation for violation in result.violations if not _is_impossible(violation))
     properties = {**result.properties, **{violation.name: Verdict.INCONCLUSIVE for violation in dropped}}
-    result = replace(result, violations=kept, properties=properties, guarantees=None)
+    result = replace(result, violations=kept, properties=properties)
     if kept:
         warnings = (*result.warnings, *(Diagnostic(doubt.reason, Code.IMPOSSIBLE_TRACE) for doubt in doubts))
         result = replace(result, reason=f"{kept[0].name} is violated", warnings=warnings)
-    else:
-        result = replace(result, follow_up=())
     return restate(result, doubts, expected)
 
 
-def check_in_real_time(check: Check, protocol: Protocol, request: CheckRequest) -> Result:
-    """Run a check, and search on if it ends with a counterexample or an error that has no times."""
-    try:
-        result = without_impossible(check(protocol, request), request.expected)
-    except ModelFailed as error:
-        error.found = error.found and (add_missing_expiries(error.found) or error.found)
-        if error.found is None or not error.found.is_impossible:
-            raise
-        result = _as_undecided(protocol, request, error.found)
-    if result.interrupted or result.unconfirmed is None or not result.unconfirmed.is_impossible:
-        return result
+def without_impossible_traces(log: CheckLog, expected: str) -> CheckLog:
+    """Apply `without_impossible` to a log, and drop what followed from the counterexamples that it discards."""
+    result = without_impossible(log.result, expected)
+    if len(result.violations) == len(log.result.violations):
+        return replace(log, result=result)
+    return replace(log, result=result, guarantees=None, commands=log.commands if result.violations else NO_COMMANDS)
+
+
+def doubt_impossible_error(protocol: Protocol, request: CheckRequest, error: ModelFailed) -> CheckLog:
+    """Return the log of a check that an error without times has ended. Raises: the error, if it has times."""
+    error.found = error.found and (add_missing_expiries(error.found) or error.found)
+    if error.found is None or not error.found.is_impossible:
+        raise error
+    reason = describe_impossible(error.found)
+    cause = LimitExceeded(Stop(reason, StopReason.VIOLATION))
+    run = aborted_run(request.engine, compile_problem(protocol, None), cause)
+    return CheckLog(restate(run.result(), [Doubt(reason, trace=error.found)]))
+
+
+def check_exact_time(protocol: Protocol, phase: Phase, earlier: CheckLog, check: Check) -> CheckLog:
+    """Run the phase with exact time. Return its log if it decides the check, and otherwise the `earlier` one."""
     model = type(protocol)
     try:
-        exact = check(as_instance_of(with_extension(model, ExactTime()), protocol), _limited(request))
+        log = check(as_instance_of(with_extension(model, ExactTime()), protocol), _limited(phase.request))
     except ModelFailed as error:
         error.found = error.found and _without_zones(error.found, model)
         raise
-    seconds = result.elapsed_seconds + exact.elapsed_seconds
+    exact, seconds = log.result, earlier.result.elapsed_seconds + log.result.elapsed_seconds
     if exact.verdict is Verdict.INCONCLUSIVE:
-        reason = f"{result.reason}; with exact time, {exact.reason}"
-        return replace(result, reason=reason, interrupted=exact.interrupted, elapsed_seconds=seconds)
+        reason = f"{earlier.result.reason}; with exact time, {exact.reason}"
+        undecided = replace(earlier.result, reason=reason, interrupted=exact.interrupted, elapsed_seconds=seconds)
+        return replace(earlier, result=undecided)
     found = tuple(
         replace(violation, found=violation.found and _without_zones(violation.found, model))
         for violation in exact.violations
     )
-    return without_impossible(replace(exact, violations=found, elapsed_seconds=seconds), request.expected)
+    log = replace(log, result=replace(exact, violations=found, elapsed_seconds=seconds))
+    return without_impossible_traces(log, phase.request.expected)
 
 
 def _limited(request: CheckRequest) -> CheckRequest:
@@ -121,14 +133,6 @@ def _limited(request: CheckRequest) -> CheckRequest:
     if has_limit or bounds is BoundsMode.AUTOMATIC:
         return request
     return replace(request, state_limit=EXACT_STATES)
-
-
-def _as_undecided(protocol: Protocol, request: CheckRequest, trace: Trace) -> Result:
-    reason = describe_impossible(trace)
-    run = aborted_run(
-        request.engine, compile_problem(protocol, None), LimitExceeded(Stop(reason, StopReason.VIOLATION))
-    )
-    return restate(run.result(), [Doubt(reason, trace=trace)])
 
 
 def _without_zones(trace: Trace, model: type[Protocol]) -> Trace:

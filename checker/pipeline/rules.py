@@ -16,7 +16,7 @@ from ...models.semantics.properties import properties
 from ...traces import Trace
 from ...traces.moments import Kind
 from ...traces.show import format_source_path
-from ..core import Doubt, ModelFailed, Result, Verdict, decide
+from ..core import Doubt, ModelFailed, SearchResult, Verdict, decide
 from .budget import guarantee_seconds
 from .request import CheckRequest
 
@@ -50,7 +50,7 @@ def select_unwaived(protocol: Protocol, request: CheckRequest) -> tuple[str, ...
     return tuple(declared.name for declared in known if not declared.lemma and declared.name not in request.waive)
 
 
-def request_guarantees(request: CheckRequest, result: Result) -> CheckRequest | None:
+def request_guarantees(request: CheckRequest, result: SearchResult) -> CheckRequest | None:
     """Return the request for the guarantees alone, if automatic bounds stopped at a broken rule with time left."""
     broken = {violation.name for violation in result.violations}
     guarantees = tuple(name for name in result.properties if name not in result.design_rules)
@@ -93,7 +93,7 @@ def describe_later_error(error: ModelFailed) -> Diagnostic:
     return Diagnostic(f"the model also raises an error: {error.what}{where}", Code.FAILING_STEP, place=error.place)
 
 
-def as_undecided(guarantees: Sequence[str], broken: Result, error: ModelFailed) -> Result:
+def as_undecided(guarantees: Sequence[str], broken: SearchResult, error: ModelFailed) -> SearchResult:
     """Return the result of a search for a broken guarantee that an error ended, given that of the broken rule."""
     result = replace(
         broken,

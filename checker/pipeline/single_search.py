@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ..core import Options, Progress, Result
+from ..core import Options, Progress, SearchResult
 from ..strategies.exhaustive import explore
 from ..strategies.network_levels import check_unbounded_with_fallback
 from ..strategies.problem import CompiledProblem
@@ -25,7 +25,7 @@ def search_options(plan: Plan, search: SearchSettings, progress: Progress) -> Op
     )
 
 
-def explore_fixed_bounds(search: SearchSettings, compiled: CompiledProblem, options: Options) -> Result:
+def explore_fixed_bounds(search: SearchSettings, compiled: CompiledProblem, options: Options) -> SearchResult:
     """Explore the state space within fixed bounds."""
     if search.scale is not None:
         from ..strategies.checkpoints.sharded import (

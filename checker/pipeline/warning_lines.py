@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 from ...models.language import Place, Protocol
 from ...models.language.diagnostics import Code, Diagnostic
 from ...models.language.errors import place_of
 from ...models.language.protocol import cluster_classes
-from ..core import Result
 
 _ABOUT_METHODS = (
     Code.UNTAKEN_STEP,
@@ -20,15 +17,11 @@ _ABOUT_METHODS = (
 )
 
 
-def with_warning_lines(result: Result, model: type[Protocol]) -> Result:
-    """Give each warning about a method the line of that method, unless it has a better one."""
-    warnings = []
-    for warning in result.warnings:
-        place = warning.place
-        if place is None and warning.code in _ABOUT_METHODS:
-            place = _locate_method(model, warning.subject)
-        warnings.append(Diagnostic(warning, warning.code, warning.subject, place))
-    return replace(result, warnings=tuple(warnings))
+def add_line(warning: Diagnostic, model: type[Protocol]) -> Diagnostic:
+    """Give a warning about a method the line of that method, unless it has a better one."""
+    if warning.place is not None or warning.code not in _ABOUT_METHODS:
+        return warning
+    return Diagnostic(warning, warning.code, warning.subject, _locate_method(model, warning.subject))
 
 
 def _locate_method(model: type[Protocol], title: str) -> Place | None:

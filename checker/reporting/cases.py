@@ -10,7 +10,7 @@ from ...traces import Replay, Replayed
 from ...traces.show import format_bounds, pluralise
 from ..core import Result, Verdict
 from ..core.results.proof import Proof
-from ..core.results.result import describe_assumptions
+from ..core.results.search_result import describe_assumptions
 from . import coverage_text
 from .formats import CaseOutcome, ChangeReview, ReportCase
 from .proof_text import describe_scope, format_proof_counterexample, reason

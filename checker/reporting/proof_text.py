@@ -16,7 +16,7 @@ from ...models.language.parameters import format_parameter_value
 from ...traces import Trace
 from ...traces.show import pluralise
 from ..core.results.proof import Answer, Obligation, ObligationResult, Proof, ProofOutcome
-from ..core.results.result import Violation, describe_assumptions
+from ..core.results.search_result import Violation, describe_assumptions
 from ..runtime.exit_status import ExitStatus
 from .text import assumption_rows, format_counterexample, format_labelled_rows, format_titled_trace
 from .verdicts import colour_of, format_label

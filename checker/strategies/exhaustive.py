@@ -10,7 +10,7 @@ from typing import Literal
 from ...models.language import ModelError
 from ...models.language.diagnostics import Code, Diagnostic
 from ...models.semantics import PropertyEvaluator
-from ..core import INTERRUPTED, FinishedRun, LimitExceeded, Options, Problem, Result, Runner, Statistics, Stop
+from ..core import INTERRUPTED, FinishedRun, LimitExceeded, Options, Problem, Runner, SearchResult, Statistics, Stop
 from ..core.reduction.dead_messages import Mispredicted
 from ..engines.native.base.linker import SearchKernels
 from ..engines.native.base.model import NativeModel
@@ -49,7 +49,7 @@ def make_reference_explorer(problem: Problem, options: Options) -> ReferenceExpl
     return SubsumptionExplorer(problem, options, problem.reduction)
 
 
-def explore(engine: Engine, compiled: CompiledProblem, options: Options) -> Result:
+def explore(engine: Engine, compiled: CompiledProblem, options: Options) -> SearchResult:
     """Explore a problem's state space in memory."""
     return run_on_engine(engine, compiled, options, make_reference_explorer, NativeExplorer).result()
 

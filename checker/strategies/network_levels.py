@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 
-from ..core import FinishedRun, NotReducible, Options, Result, Statistics, Stop, StopReason, Verdict, decide
+from ..core import FinishedRun, NotReducible, Options, SearchResult, Statistics, Stop, StopReason, Verdict, decide
 from ..core.reduction.consumption import Consumption
 from ..core.results.verdict import doubt_unconfirmed
 from ..core.runs import TOO_MANY_STATES, Search
@@ -34,13 +34,13 @@ OWN_STATES = 10_000_000
 SHARDED_TRIAL_STATES = 20_000_000
 """The generated states for the only trial of a sharded search, which has no meter and only one checkpoint."""
 
-Run = Callable[[CompiledProblem, Options, str], Result]
+Run = Callable[[CompiledProblem, Options, str], SearchResult]
 """A search, which also receives the reason for using the protocol's own network."""
 
 
 def check_unbounded_with_fallback(
     compiled: CompiledProblem, run: Run, options: Options, known_reason: str = "", *, native: bool = True
-) -> Result:
+) -> SearchResult:
     """Run `check_unbounded` on each level that applies, and then search the protocol's own network if need be.
 
     A `known_reason` for that skips the unbounded network.
@@ -71,7 +71,7 @@ class _Descent:
         self._reason = ""
         self.is_unfinished = False
 
-    def search_unbounded(self, seconds: float) -> Result | None:
+    def search_unbounded(self, seconds: float) -> SearchResult | None:
         """Return the result of the first level that decides, or None. A trial takes up to so many nominal seconds."""
         options, self.is_unfinished = self._options, False
         is_trial = self._consumption is not None or has_queues(self._compiled.problem.system.protocol)
@@ -103,7 +103,7 @@ class _Descent:
             return None
         return result
 
-    def _has_given_up(self, result: Result) -> bool:
+    def _has_given_up(self, result: SearchResult) -> bool:
         """Return whether a trial ended at a limit that the protocol's own network may stay within."""
         if self._options.sharded:  # the user's own limits leave a checkpoint to resume
             return result.stop_reason is StopReason.STATES and result.generated_states > SHARDED_TRIAL_STATES
@@ -111,7 +111,7 @@ class _Descent:
             return False
         return not result.exhaustive and result.stop_reason in (StopReason.STATES, StopReason.MEMORY)
 
-    def search_own(self, generated: int | None) -> Result:
+    def search_own(self, generated: int | None) -> SearchResult:
         """Search the protocol's own network, and give up after so many states."""
         options = replace(self._options, limits=replace(self._options.limits, generated=generated))
         spurious = self._spurious
@@ -121,7 +121,7 @@ class _Descent:
             result = self._search_with_room(options, spurious)
         return _with_real(replace(result, bounded=self._reason), spurious.real if spurious else None)
 
-    def _search_with_room(self, options: Options, spurious: SpuriousTrace) -> Result:
+    def _search_with_room(self, options: Options, spurious: SpuriousTrace) -> SearchResult:
         """Search the same bounds with room for as many messages as a spurious trace has."""
         compiled, roomy = self._compiled, with_room(self._compiled, spurious.needs)
         if options.sharded and roomy is not compiled:  # a checkpoint could not be resumed with another capacity
@@ -155,7 +155,7 @@ def _limit_trial(options: Options, seconds: float) -> Options:
     return replace(options, limits=limits, is_metered=True, threads=1)
 
 
-def _with_real(own: Result, real: Result | None) -> Result:
+def _with_real(own: SearchResult, real: SearchResult | None) -> SearchResult:
     """Add to a search of the protocol's own network the violations that need more room than it had."""
     if real is None or {violation.name for violation in real.violations} <= {
         violation.name for violation in own.violations

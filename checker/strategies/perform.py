@@ -14,8 +14,8 @@ from ..core import (
     NotReducible,
     Options,
     Problem,
-    Result,
     Runner,
+    SearchResult,
     Statistics,
     Stop,
     StopReason,
@@ -155,7 +155,7 @@ def _judge(query: SearchQuery) -> FailureJudge:
     return FailureJudge(Bounds.of(query.program, query.protocol), query.properties, query.ignored)
 
 
-def _is_stopped_in_analysis(query: SearchQuery, run: Run, result: Result) -> bool:
+def _is_stopped_in_analysis(query: SearchQuery, run: Run, result: SearchResult) -> bool:
     """Return whether a search at raised bounds has covered nothing, so that a bounded network would do more."""
     if not isinstance(run, Search) or not run.any_messages or run.is_decisive:
         return False
@@ -166,7 +166,7 @@ def _is_brief(run: Run) -> bool:
     return not isinstance(run, Search) or (run.limit > 0 and not run.is_overtime)
 
 
-def _confirm_on_declared_clusters(query: SearchQuery, run: Search, result: Result) -> Outcome:
+def _confirm_on_declared_clusters(query: SearchQuery, run: Search, result: SearchResult) -> Outcome:
     violation = result.violations[0]
     if violation.found is None:
         return Outcome(run, UnconfirmedTrace(result).result, is_untraced=True)
@@ -179,7 +179,7 @@ def _confirm_on_declared_clusters(query: SearchQuery, run: Search, result: Resul
     return Outcome(run, replace(result, parameters=trace.system.protocol.parameters, violations=(violation,)))
 
 
-def _search(run: Search, problem: CompiledProblem, options: Options) -> Result:
+def _search(run: Search, problem: CompiledProblem, options: Options) -> SearchResult:
     # `Limits.states` would record every path, and the cost of a distinct state varies too much.
     options = replace(options, limits=replace(options.limits, generated=run.limit or None, patience=run.patience))
     if not run.any_messages:
@@ -191,7 +191,7 @@ def _search(run: Search, problem: CompiledProblem, options: Options) -> Result:
     )
 
 
-def _walk(run: Run, problem: CompiledProblem, options: Options) -> tuple[Result, float]:
+def _walk(run: Run, problem: CompiledProblem, options: Options) -> tuple[SearchResult, float]:
     """Return the result of the walks, and the part of them that was taken."""
     assert isinstance(run, Walks)
     walks = WalkOptions(run.count, run.steps, run.seed)

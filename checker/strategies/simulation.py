@@ -12,7 +12,7 @@ from itertools import islice
 from random import Random
 
 from ...models.language import ModelError
-from ..core import Doubt, Result, Stop, StopReason, WalkOptions, decide, explain_no_transitions
+from ..core import Doubt, SearchResult, Stop, StopReason, WalkOptions, decide, explain_no_transitions
 from ..core.results.verdict import restate
 from ..core.runs import Outcome, Run, Walks
 from ..engines.native.walks.linking import WALK_KERNELS
@@ -30,7 +30,7 @@ WIDER_BOUNDS_COUNT = 3
 """Number of wider bounds to simulate after the initial ones. Each costs a compilation."""
 
 
-def run_simulation(query: SearchQuery, engine: Engine, walks: WalkOptions, *, wider: bool) -> Result:
+def run_simulation(query: SearchQuery, engine: Engine, walks: WalkOptions, *, wider: bool) -> SearchResult:
     """Take random walks within the protocol's bounds and, if `wider`, within higher ones too."""
     bounds = Bounds.of(query.program, query.protocol, grows=query.begin is None)
     judge = FailureJudge(bounds, query.properties, query.ignored)
@@ -64,7 +64,7 @@ def _divide_walks(bounds: Bounds, walks: WalkOptions) -> Schedule:
             yield Walks(parameters, "simulation", is_required=False, count=count, seed=walks.seed, steps=walks.steps)
 
 
-def _walk(query: SearchQuery, engine: Engine, walks: WalkOptions, problem: CompiledProblem) -> Result:
+def _walk(query: SearchQuery, engine: Engine, walks: WalkOptions, problem: CompiledProblem) -> SearchResult:
     reference, native = partial(Walker, walks=walks), partial(NativeWalker, walks=walks)
     run = run_on_engine(engine, problem, query.options, reference, native, kernels=WALK_KERNELS)
     if run.ended and run.ended.reason is not StopReason.INTERRUPTED:
@@ -73,7 +73,7 @@ def _walk(query: SearchQuery, engine: Engine, walks: WalkOptions, problem: Compi
     return run.result()
 
 
-def _merge(query: SearchQuery, walks: WalkOptions, results: Sequence[Result]) -> Result:
+def _merge(query: SearchQuery, walks: WalkOptions, results: Sequence[SearchResult]) -> SearchResult:
     """Return the last result with the statistics of all."""
     last = results[-1]
     is_finished = last.stop_reason is StopReason.WALKS and max(result.depth for result in results) > 1

@@ -23,7 +23,7 @@ from ..core import (
     NotSymmetric,
     Options,
     Problem,
-    Result,
+    SearchResult,
     Statistics,
     Stop,
     StopReason,
@@ -54,7 +54,7 @@ from .vacuity.idle_handlers import count_idle_handlers
 MAX_SAMPLES = 40
 """The number of times that a search may start again with a better sample of local states."""
 
-Explore = Callable[[CompiledProblem, Options], Result]
+Explore = Callable[[CompiledProblem, Options], SearchResult]
 
 
 class UnconfirmedTrace(NotReducible):
@@ -63,7 +63,7 @@ class UnconfirmedTrace(NotReducible):
     `result` is the result of the search, marked inconclusive.
     """
 
-    def __init__(self, result: Result) -> None:
+    def __init__(self, result: SearchResult) -> None:
         super().__init__("the violation on the unbounded network has no trace")
         reason = f"on an unbounded network, which the protocol may not allow, {result.reason}"
         undecided = dict.fromkeys(result.properties, Verdict.INCONCLUSIVE)
@@ -82,7 +82,7 @@ class SpuriousTrace(NotReducible):
     def __init__(self, trace: Trace, protocol: Protocol) -> None:
         super().__init__(explain_spurious(trace, protocol))
         self.trace, self.protocol, self.needs = trace, protocol, count_in_flight(trace, protocol)
-        self.real: Result | None = None
+        self.real: SearchResult | None = None
         self.consumption: Consumption | None = None
 
     @property
@@ -130,7 +130,7 @@ def check_unbounded(
     moves: int | None = None,
     any_crashes: bool = False,
     consumption: Consumption | None = None,
-) -> Result:
+) -> SearchResult:
     """Call `run` on a network that delivers each message any number of times, or never.
 
     Message bounds are `ANY` in a passing result, and have the required values in a counterexample. Steps and
@@ -151,7 +151,7 @@ def check_unbounded(
         raise NotReducible(closing[0])
     uncounted = uncounted_faults(compiled.program, compiled.problem.system) if any_crashes else {}
 
-    def search(problem: CompiledProblem, given: Options) -> tuple[Result, list[SpuriousTrace]]:
+    def search(problem: CompiledProblem, given: Options) -> tuple[SearchResult, list[SpuriousTrace]]:
         nonlocal consumption
         while True:
             consumed = consumption.classes if consumption else frozenset()
@@ -187,12 +187,12 @@ def _propose_consumption(compiled: CompiledProblem, spurious: SpuriousTrace) -> 
 
 
 def _search_other_properties(
-    search: Callable[[CompiledProblem, Options], tuple[Result, list[SpuriousTrace]]],
+    search: Callable[[CompiledProblem, Options], tuple[SearchResult, list[SpuriousTrace]]],
     compiled: CompiledProblem,
     options: Options,
-    result: Result,
+    result: SearchResult,
     spurious: list[SpuriousTrace],
-) -> Result:
+) -> SearchResult:
     """Search on past each spurious counterexample, and add further ones to the list. Return the last result.
 
     The protocol's own network has a capacity, so its search would miss what the other properties need more room for.
@@ -230,11 +230,11 @@ def _search_other_properties(
 
 def _search_and_concretise(
     compiled: CompiledProblem,
-    run: Callable[[CompiledProblem], Result],
+    run: Callable[[CompiledProblem], SearchResult],
     options: Options,
     abstract: Callable[[Sampling | None], CompiledProblem],
     native: bool,
-) -> tuple[Result, list[SpuriousTrace]]:
+) -> tuple[SearchResult, list[SpuriousTrace]]:
     """Return the result with the counterexamples that the protocol's own network allows, and the others."""
     protocol = compiled.problem.system.protocol
     try:
@@ -280,11 +280,11 @@ def with_any(parameters: Mapping[str, Any], names: Sequence[str]) -> dict[str, A
 
 def _run_until_predicted(
     compiled: CompiledProblem,
-    run: Callable[[CompiledProblem], Result],
+    run: Callable[[CompiledProblem], SearchResult],
     options: Options,
     abstract: Callable[[Sampling | None], CompiledProblem],
     native: bool,
-) -> Result:
+) -> SearchResult:
     """Repeat the search while it meets local states that a sample did not predict. Raises: `NotReducible`."""
     sampling = Sampling() if native and not options.sharded else None
     while True:
@@ -299,10 +299,10 @@ def _run_until_predicted(
 
 def _run_unbounded(
     compiled: CompiledProblem,
-    run: Callable[[CompiledProblem], Result],
+    run: Callable[[CompiledProblem], SearchResult],
     options: Options,
     abstract: Callable[[], CompiledProblem],
-) -> Result:
+) -> SearchResult:
     try:
         unbounded = abstract()
     except (LimitExceeded, KeyboardInterrupt) as end:

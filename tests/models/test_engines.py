@@ -9,7 +9,7 @@ from quorate.checker import Limits
 from quorate.checker.core import symmetry_of
 from quorate.checker.frontend import check_unused
 from quorate.checker.ir.facts import find_facts
-from quorate.checker.pipeline import execute
+from quorate.checker.pipeline import building, safety_check
 from quorate.checker.reduction.network_reads import find_network_reads
 from quorate.models.mutants import MUTANTS, STUCK_MUTANTS
 from quorate.models.semantics import Outcome, PropertyEvaluator, System
@@ -43,18 +43,18 @@ SHALLOW = [name for name, mutant in MUTANTS.items() if mutant.breaks and mutant.
 @pytest.fixture
 def one_diagnosis(monkeypatch):
     """Sample a model once for the causes of state explosion and of idle steps. Each search would repeat the walks."""
-    diagnose, explain = execute.diagnose, execute.explain_pruned_steps
+    diagnose, explain = building.diagnose, safety_check.explain_pruned_steps
 
     def first_diagnosis(*arguments):
-        monkeypatch.setattr(execute, "diagnose", lambda *_: None)
+        monkeypatch.setattr(building, "diagnose", lambda *_: None)
         return diagnose(*arguments)
 
     def first_explanation(*arguments):
-        monkeypatch.setattr(execute, "explain_pruned_steps", lambda result, _: result)
+        monkeypatch.setattr(safety_check, "explain_pruned_steps", lambda result, _: result)
         return explain(*arguments)
 
-    monkeypatch.setattr(execute, "diagnose", first_diagnosis)
-    monkeypatch.setattr(execute, "explain_pruned_steps", first_explanation)
+    monkeypatch.setattr(building, "diagnose", first_diagnosis)
+    monkeypatch.setattr(safety_check, "explain_pruned_steps", first_explanation)
 
 
 def check_translation(cls):

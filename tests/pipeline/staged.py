@@ -6,11 +6,11 @@ from dataclasses import replace
 from functools import cache
 from types import SimpleNamespace
 
-from quorate.checker.core import Coverage, Result, StopReason, Verdict, Violation
+from quorate.checker.core import Coverage, SearchResult, StopReason, Verdict, Violation
 from quorate.checker.core.results.recovery import RecoveryResult
 from quorate.checker.core.results.temporal import TemporalCoverage
 from quorate.checker.frontend.caching import translations
-from quorate.checker.pipeline import automatic, execute, goal_check, plan, temporal
+from quorate.checker.pipeline import automatic, building, execute, goal_check, plan, reviews, safety_check, temporal
 from quorate.checker.reporting.formats import ReportCase
 from quorate.checker.strategies import problem
 from quorate.checker.strategies.temporal import raising as temporal_bounds
@@ -78,11 +78,11 @@ class Stage:
         monkeypatch.setattr(goal_check, "StuckSearch", self._recover)
         monkeypatch.setattr(automatic, "search_with_automatic_bounds", self._search)
         monkeypatch.setattr(temporal_bounds, "TemporalSearch", lambda *_: SimpleNamespace(run=self._check_temporal))
-        for name in ("shrink_result", "require_progress"):
-            monkeypatch.setattr(execute, name, lambda result, *_: result)
+        monkeypatch.setattr(safety_check, "shrink_result", lambda result, *_: result)
+        monkeypatch.setitem(reviews.REVIEWS, reviews.find_missing_progress, reviews.Occasion(0))
         for name in ("shrink_result", "describe_stuck"):
             monkeypatch.setattr(goal_check, name, lambda result, *_: result)
-        monkeypatch.setattr(execute, "diagnose", lambda *_: None)
+        monkeypatch.setattr(building, "diagnose", lambda *_: None)
 
     def check(self, request, outcomes):
         """Return the result of a check, and its outcome in `quorate ci`."""
@@ -122,7 +122,7 @@ class Stage:
         name = violated_name(phase, outcome)
         verdict = Verdict.VIOLATED if name else Verdict.INCONCLUSIVE if outcome in STOPS else Verdict.HOLDS
         verdicts = dict.fromkeys(names, Verdict.HOLDS if verdict is Verdict.HOLDS else Verdict.INCONCLUSIVE)
-        return Result(
+        return SearchResult(
             *("Staged", self.protocol.parameters, "reference", verdict, phase, PHASES.index(phase), 0, 0, {}, 1.0),
             properties=verdicts | ({name: verdict} if name else {}),
             violations=(Violation(name, "invariant", None),) if name else (),

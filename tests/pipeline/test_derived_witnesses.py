@@ -170,7 +170,7 @@ def test_an_unreached_case_names_the_line_that_sets_it():
     [(Forgotten, "exclusive", 'left takes the value "in"'), (Unchanged, "grows", "epoch changes")],
 )
 def test_a_missing_assignment_needs_no_search(model, subject, event, monkeypatch):
-    monkeypatch.setattr(execute, "_search_again", lambda *_: pytest.fail("searched again"))
+    monkeypatch.setattr(execute, "search_again", lambda *_: pytest.fail("searched again"))
     (warning,) = warnings_of(model())
     assert warning.subject == subject
     assert f"after {event}, but no step makes that assignment" in warning
@@ -199,7 +199,7 @@ class Sleepers(Protocol):
 
 
 def test_an_assignment_in_a_step_that_is_never_taken_needs_no_search(monkeypatch):
-    monkeypatch.setattr(execute, "_search_again", lambda *_: pytest.fail("searched again"))
+    monkeypatch.setattr(execute, "search_again", lambda *_: pytest.fail("searched again"))
     (warning,) = warnings_of(Sleepers())
     assert warning.startswith("one_is_asleep is vacuous: it can fail only after is_awake changes, but no run got there")
 
@@ -211,7 +211,7 @@ def test_a_witness_beyond_the_walks_is_found_by_the_search(monkeypatch):
 
 
 def test_a_witness_in_a_sampled_step_needs_no_search(monkeypatch):
-    monkeypatch.setattr(execute, "_search_again", lambda *_: pytest.fail("searched again"))
+    monkeypatch.setattr(execute, "search_again", lambda *_: pytest.fail("searched again"))
     result = check(TwoPhaseCommit(managers=8), symmetry=True, engine="native")
     assert (result.verdict, result.warnings) == ("holds", ())
 
@@ -228,10 +228,10 @@ class Raises(Lock):
 
 
 def test_a_failure_that_only_the_repeated_search_finds_is_not_discarded(monkeypatch):
-    monkeypatch.setattr(execute, "_search_again", lambda *_: check(Asserts(), exactly=True, engine="reference"))
+    monkeypatch.setattr(execute, "search_again", lambda *_: check(Asserts(), exactly=True, engine="reference"))
     result = check(Shut(), exactly=True, engine="reference")
     assert (result.verdict, result.violation.name) == ("violated", "assertion")
-    monkeypatch.setattr(execute, "_search_again", lambda *_: check(Raises(), exactly=True, engine="reference"))
+    monkeypatch.setattr(execute, "search_again", lambda *_: check(Raises(), exactly=True, engine="reference"))
     with pytest.raises(ModelFailed):
         check(Shut(), exactly=True, engine="reference")
 

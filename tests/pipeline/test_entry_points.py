@@ -17,7 +17,7 @@ from click.testing import CliRunner
 from quorate.checker import Limits, check, check_for, simulate
 from quorate.checker.cli import main
 from quorate.checker.loading.model import load
-from quorate.checker.pipeline import execute, single_search
+from quorate.checker.pipeline import safety_check, single_search
 from quorate.checker.strategies.auto_bounds import driver
 from quorate.testing import assert_holds
 
@@ -166,7 +166,9 @@ def test_each_limit_has_its_stop_reason(engine, limits, reason):
 def test_likely_fingerprint_collision_warns(monkeypatch, probability, warnings):
     real = check(Election(crashes=0))
     monkeypatch.setattr(
-        execute, "explore_fixed_bounds", lambda *_: replace(real, usage=replace(real.usage, collisions=probability))
+        safety_check,
+        "explore_fixed_bounds",
+        lambda *_: replace(real, usage=replace(real.usage, collisions=probability)),
     )
     assert ["--hash-seed 1" in text for text in check(Election(crashes=0)).warnings] == [True] * warnings
 

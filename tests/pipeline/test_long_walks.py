@@ -168,7 +168,7 @@ class StalledAndFailing(Stalled):
 
 @pytest.mark.parametrize(("model", "states"), [(Stalled, 3), (StalledAndFailing, 100)])
 def test_a_waived_rule_whose_witness_stays_undecided_gives_a_warning(model, states, monkeypatch):
-    monkeypatch.setattr("quorate.checker.strategies.vacuity.progress.MAX_STATES", states)
+    monkeypatch.setattr("quorate.checker.pipeline.reviews.progress.MAX_STATES", states)
     result = check(model(), waive=["ends_well"], engine="reference", exactly=True)
     [warning] = [each for each in result.warnings if "progress" in each]
     assert (result.verdict, "ends_well" in warning) == ("holds", True)

@@ -9,7 +9,7 @@ import pytest
 
 from quorate.checker import check, check_for
 from quorate.checker.pipeline import automatic
-from quorate.checker.strategies.bounds.hints import list_hints
+from quorate.checker.pipeline.reviews.hints import list_hints
 from quorate.checker.strategies.vacuity import histories
 from quorate.invariants import ClientHistory, RecordedClient, linearizable, read_your_writes
 from quorate.models.language import Cluster, action, cluster, durable, fits, invariant, require

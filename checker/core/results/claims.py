@@ -12,11 +12,11 @@ from ..runs import Frontier, Log, Outcome, Scope, Search, Walks, covers, is_with
 from .coverage import ANY, Coverage, NetworkLevel, Parameters, PartialSearch, RunSummary, includes
 from .leading_search import LEADER_CHANGE, main_search
 from .omissions import list_left_out
-from .result import Result, Verdict
+from .search_result import SearchResult, Verdict
 from .vacuity import describe_idle, describe_vacuous, idle_steps
 
 
-def needs_own_network(main: Result, log: Log) -> bool:
+def needs_own_network(main: SearchResult, log: Log) -> bool:
     """Return whether a pass rests in part on the protocol's own network, apart from the random walks."""
     if not main.any_messages or any(outcome.is_refuted for outcome in log.outcomes):
         return True
@@ -87,7 +87,7 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
     )
 
 
-def merge_usage(result: Result, log: Log, scope: Scope) -> Result:
+def merge_usage(result: SearchResult, log: Log, scope: Scope) -> SearchResult:
     """Count a step as taken if any run took it, and a property as exercised if any exhaustive search did.
 
     What only a smaller cluster than the declared one reached keeps its warning.
@@ -99,7 +99,9 @@ def merge_usage(result: Result, log: Log, scope: Scope) -> Result:
     return _merge_witnesses(_merge_steps(result, declared, smaller, scope), declared, smaller, scope)
 
 
-def _merge_steps(result: Result, declared: Sequence[Result], smaller: Sequence[Result], scope: Scope) -> Result:
+def _merge_steps(
+    result: SearchResult, declared: Sequence[SearchResult], smaller: Sequence[SearchResult], scope: Scope
+) -> SearchResult:
     taken = {name: times for run in reversed(declared) for name, times in run.actions.items() if times}
     # a fault may have a budget only in other runs
     counts = {name: 0 for run in (result, *declared) for name in run.actions} | taken
@@ -116,7 +118,9 @@ def _merge_steps(result: Result, declared: Sequence[Result], smaller: Sequence[R
     return replace(result, actions=actions, warnings=warnings)
 
 
-def _merge_witnesses(result: Result, declared: Sequence[Result], smaller: Sequence[Result], scope: Scope) -> Result:
+def _merge_witnesses(
+    result: SearchResult, declared: Sequence[SearchResult], smaller: Sequence[SearchResult], scope: Scope
+) -> SearchResult:
     properties, warnings = dict(result.properties), result.warnings
     for name, verdict in result.properties.items():
         exercising = [run for run in (*declared, *smaller) if run.properties.get(name) is Verdict.HOLDS]
@@ -129,7 +133,7 @@ def _merge_witnesses(result: Result, declared: Sequence[Result], smaller: Sequen
     return replace(result, properties=properties, warnings=warnings)
 
 
-def _describe_smaller(result: Result, scope: Scope) -> str:
+def _describe_smaller(result: SearchResult, scope: Scope) -> str:
     """Return the sizes of the clusters that are smaller than declared, if any."""
     sizes = {name: result.parameters[name] for name in scope.clusters}
     return format_bounds({name: size for name, size in sizes.items() if size < scope.given[name]})
@@ -143,7 +147,7 @@ def highest(bounds: Sequence[Parameters]) -> Parameters:
     }
 
 
-def _frontier(main: Result, log: Log, scope: Scope) -> Frontier:
+def _frontier(main: SearchResult, log: Log, scope: Scope) -> Frontier:
     wanted, rejected = scope.frontier(main, ()).next, []
     for outcome in log.outcomes:
         run = outcome.run
@@ -154,7 +158,7 @@ def _frontier(main: Result, log: Log, scope: Scope) -> Frontier:
     return scope.frontier(main, rejected)
 
 
-def _uncovered(searches: Iterable[Result], main: Sequence[Result], scope: Scope) -> list[Result]:
+def _uncovered(searches: Iterable[SearchResult], main: Sequence[SearchResult], scope: Scope) -> list[SearchResult]:
     """Return the searches that neither the main one nor any other covers."""
     distinct = {(*map(str, other.parameters.values()), other.network_level): other for other in searches}
     kept = []
@@ -166,7 +170,7 @@ def _uncovered(searches: Iterable[Result], main: Sequence[Result], scope: Scope)
     return kept
 
 
-def _relative(search: Result, base: Parameters) -> PartialSearch:
+def _relative(search: SearchResult, base: Parameters) -> PartialSearch:
     changed = {name: value for name, value in search.parameters.items() if value != base[name]}
     return PartialSearch(changed, search.distinct_states, search.depth, search.network_level)
 

@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from ..runs import Outcome, Search, is_within
 from .coverage import Parameters
-from .result import Result, Verdict
+from .search_result import SearchResult, Verdict
 
 LEADER_CHANGE = "change of leader"
 """The purpose of the search that a result prefers even if it had to lower another bound."""
@@ -15,10 +15,10 @@ LEADER_CHANGE = "change of leader"
 
 class _Searched(NamedTuple):
     run: Search
-    result: Result
+    result: SearchResult
 
 
-def main_search(outcomes: Sequence[Outcome]) -> Result | None:
+def main_search(outcomes: Sequence[Outcome]) -> SearchResult | None:
     """Return the `highest_search`, unless the protocol's own network has got further than the trials before it."""
     highest, searches = highest_search(outcomes), _list_searches(outcomes)
     trials = [searched for searched in searches if searched.run.is_trial]
@@ -39,7 +39,7 @@ def main_search(outcomes: Sequence[Outcome]) -> Result | None:
     return max(rivals, key=lambda own: (own.run.may_be_main, own.result.distinct_states)).result
 
 
-def highest_search(outcomes: Iterable[Outcome]) -> Result | None:
+def highest_search(outcomes: Iterable[Outcome]) -> SearchResult | None:
     """Return the exhaustive search that covers most, or else the last one at the initial bounds.
 
     Trials and other searches are not compared: it is of the same kind as the first initial search that finished.
@@ -61,7 +61,7 @@ def _list_searches(outcomes: Iterable[Outcome]) -> list[_Searched]:
     return searches
 
 
-def _choose(initial: Result, later: Sequence[_Searched]) -> Result:
+def _choose(initial: SearchResult, later: Sequence[_Searched]) -> SearchResult:
     highest, passed = initial, [initial]
     for run, result in later:
         if not result.exhaustive or result.verdict is Verdict.INCONCLUSIVE:
@@ -73,7 +73,7 @@ def _choose(initial: Result, later: Sequence[_Searched]) -> Result:
     return _with_most_states(highest, passed)
 
 
-def _with_most_states(highest: Result, passed: Sequence[Result]) -> Result:
+def _with_most_states(highest: SearchResult, passed: Sequence[SearchResult]) -> SearchResult:
     """Return the search with the most states, of those that raise only bounds that have pruned the `highest` one.
 
     Such a search may be lower in the bounds that added no state to that one.
@@ -88,6 +88,6 @@ def _with_most_states(highest: Result, passed: Sequence[Result]) -> Result:
     return max(candidates, key=lambda result: result.distinct_states)
 
 
-def _pruning(search: Result) -> Parameters:
+def _pruning(search: SearchResult) -> Parameters:
     """Return the parameters that have pruned a step of a search."""
     return {name: value for name, value in search.parameters.items() if search.cut.get(name)}

@@ -9,7 +9,7 @@ from typing import Any, Literal
 
 from ....models.language.diagnostics import Diagnostic, as_diagnostics
 from ....traces import Trace
-from .result import Violation
+from .search_result import Violation
 
 ObligationKind = Literal["initiation", "consecution", "implication", "execution"]
 """The kind of an obligation.

@@ -1,4 +1,4 @@
-"""Build a `Result` from the statistics and findings of a search."""
+"""Build a `SearchResult` from the statistics and findings of a search."""
 
 from __future__ import annotations
 
@@ -24,9 +24,9 @@ from ..reduction.send_only import send_only_steps
 from ..statistics import Statistics
 from .coverage import ANY, BranchSamples
 from .fault_model import describe_faults, fault_titles
-from .result import (
+from .search_result import (
     Doubt,
-    Result,
+    SearchResult,
     Usage,
     Verdict,
     Violation,
@@ -72,7 +72,7 @@ class FinishedRun:
     deadlock: bool = False
     warnings: tuple[Diagnostic, ...] = ()
 
-    def result(self) -> Result:
+    def result(self) -> SearchResult:
         """Return the result, with a trace for each finding. An interrupt here loses traces but not the result.
 
         Raises: `ModelFailed` if a finding is a model error; `SelfCheckFailed` if a trace does not replay.
@@ -81,7 +81,7 @@ class FinishedRun:
             return self._result()
         return self._result()
 
-    def _result(self) -> Result:
+    def _result(self) -> SearchResult:
         violations = tuple(self._violation(finding) for finding in self.findings)
         doubts, protocol = list(self._doubts()), self.problem.system.protocol
         levels = self.statistics.course  # read first, so that their times fit within the elapsed time
@@ -89,7 +89,7 @@ class FinishedRun:
         if not (violations or doubts):  # only a pass has to say what it did not exercise
             warnings += self._coverage_warnings()
         warnings += _disk_loss_warnings(self.problem.system, violations)
-        result = Result(
+        result = SearchResult(
             model=type(protocol).__name__,
             parameters=self._parameters(),
             engine=self.engine,

@@ -16,7 +16,7 @@ from ..runs import Log, Outcome, Scope, Search
 from ..statistics import Statistics
 from .claims import build_coverage, merge_usage
 from .omissions import is_unrefuted, list_fallbacks, list_gaps, list_simulated, list_unfinished, list_unraised
-from .result import Doubt, Result, Verdict
+from .search_result import Doubt, SearchResult, Verdict
 
 UNDECIDED = Verdict.INCONCLUSIVE
 """The verdict with which a result is created."""
@@ -25,14 +25,14 @@ NO_EVIDENCE = "no search explored all states"
 
 
 def decide(
-    result: Result,
+    result: SearchResult,
     doubts: Iterable[Doubt] = (),
     log: Log | None = None,
     scope: Scope | None = None,
     expected: str = "",
     *,
     passes_on_sample: bool = False,
-) -> Result:
+) -> SearchResult:
     """Return a result with the verdict that the evidence allows.
 
     With a `log`, the result is that of its main run, and gains the coverage of all runs within their `scope`. A
@@ -54,13 +54,13 @@ def decide(
     return replace(result, verdict=Verdict.HOLDS)
 
 
-def restate(result: Result, doubts: Sequence[Doubt], expected: str = "") -> Result:
+def restate(result: SearchResult, doubts: Sequence[Doubt], expected: str = "") -> SearchResult:
     """Decide again with other doubts in place of the result's own. There must be one, so it cannot lead to a pass."""
     assert doubts
     return decide(replace(result, doubts=()), doubts, expected=expected)
 
 
-def as_sample(result: Result) -> Result:
+def as_sample(result: SearchResult) -> SearchResult:
     """Return the result of a search that only supplied states to another check, which has a verdict of its own.
 
     The search's limit and its vacuity say nothing about that check, and neither does its end.
@@ -68,14 +68,14 @@ def as_sample(result: Result) -> Result:
     return replace(result, verdict=UNDECIDED, violations=(), doubts=(), exhaustive=False)
 
 
-def as_finished(result: Result, searches: Sequence[Statistics]) -> Result:
+def as_finished(result: SearchResult, searches: Sequence[Statistics]) -> SearchResult:
     """Return the merged result of several runs as exhaustive, if there are `searches` among them and all finished."""
     if not searches or not all(search.complete for search in searches):
         return result
     return replace(result, exhaustive=True, stop_reason=StopReason.COMPLETED, doubts=())
 
 
-def _withdraw(result: Result, doubts: tuple[Doubt, ...]) -> Result:
+def _withdraw(result: SearchResult, doubts: tuple[Doubt, ...]) -> SearchResult:
     """Return the inconclusive result, with the first doubt as its reason."""
     result = replace(result, verdict=Verdict.INCONCLUSIVE, reason=str(doubts[0].reason), doubts=doubts)
     if not all(doubt.is_partial for doubt in doubts):
@@ -88,7 +88,7 @@ def _withdraw(result: Result, doubts: tuple[Doubt, ...]) -> Result:
     return replace(result, unconfirmed=next((doubt.trace for doubt in doubts if doubt.trace), None))
 
 
-def _with_log(result: Result, log: Log, scope: Scope, *, has_failed: bool) -> Result:
+def _with_log(result: SearchResult, log: Log, scope: Scope, *, has_failed: bool) -> SearchResult:
     coverage = build_coverage(log, scope)
     warnings = list(list_fallbacks(log))
     if not has_failed:

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from ....models.language import Bag, ModelError
 from ....models.semantics import PropertyFailed, System
-from ...core import ANY, LimitExceeded, Result, StopReason
+from ...core import ANY, LimitExceeded, SearchResult, StopReason
 from ...core.results.diagnosis import Diagnosis
 from ...runtime.supervisor import ForkedWorker, WorkerLost
 from ...strategies.problem import CompiledProblem
@@ -29,7 +29,7 @@ MAX_SECONDS = 1.5
 """The time after which the diagnosis so far is reported. It must end within the watchdog's grace period."""
 
 
-def diagnose(plan: Plan, compiled: CompiledProblem, result: Result) -> Diagnosis | None:
+def diagnose(plan: Plan, compiled: CompiledProblem, result: SearchResult) -> Diagnosis | None:
     """Return the diagnosis if a limit ended the search without a violation, and there is something to report.
 
     It runs in a worker, because a model that is too large to search may also be too slow or too large to sample.
@@ -44,7 +44,7 @@ def diagnose(plan: Plan, compiled: CompiledProblem, result: Result) -> Diagnosis
     return latest if latest and str(latest) else None
 
 
-def _refine(plan: Plan, compiled: CompiledProblem, result: Result) -> Iterator[Diagnosis]:
+def _refine(plan: Plan, compiled: CompiledProblem, result: SearchResult) -> Iterator[Diagnosis]:
     """Yield increasingly complete diagnoses."""
     # Walks go further than the search did. A model error that they meet must not replace the result of the search.
     with suppress(ModelError, PropertyFailed, MemoryError):
@@ -55,7 +55,7 @@ def _refine(plan: Plan, compiled: CompiledProblem, result: Result) -> Iterator[D
             yield replace(counts, disabled=disabled)
 
 
-def _sample_size(plan: Plan, result: Result) -> int:
+def _sample_size(plan: Plan, result: SearchResult) -> int:
     """Return a number of transitions in proportion to the work of the search, so that a short search stays short."""
     work = result.generated_states
     if result.stop_reason in (StopReason.TIME, StopReason.MEMORY) and plan.request.since:
@@ -64,7 +64,7 @@ def _sample_size(plan: Plan, result: Result) -> int:
     return min(work, MAX_TRANSITIONS)
 
 
-def _searched_system(system: System, result: Result) -> System:
+def _searched_system(system: System, result: SearchResult) -> System:
     """Return the system at the bounds of the unfinished search."""
     if system.first is not None:  # the start state belongs to the given bounds
         return system

@@ -12,7 +12,7 @@ from ....models.language.errors import place_of_attribute
 from ....models.language.protocol import source_class
 from ....models.semantics import Outcome, PropertyFailed
 from ... import ir
-from ...core import Result, symmetry_of
+from ...core import SearchResult, symmetry_of
 from ...core.reduction.dead_messages import STUTTER
 from ...core.results.diagnosis import DisabledOptimisation
 from ...ir.callgraph import walk_reachable
@@ -24,12 +24,12 @@ from ..plan import Plan
 from ..request import BoundsMode
 
 
-def find_disabled(plan: Plan, compiled: CompiledProblem, result: Result) -> tuple[DisabledOptimisation, ...]:
+def find_disabled(plan: Plan, compiled: CompiledProblem, result: SearchResult) -> tuple[DisabledOptimisation, ...]:
     """Return the optimisations that were off in the search that gave `result`."""
     return (*_symmetry(plan, compiled, result), *_network_reduction(compiled, result), *_native_engine(plan, result))
 
 
-def wants_symmetry(plan: Plan, result: Result) -> bool:
+def wants_symmetry(plan: Plan, result: SearchResult) -> bool:
     """Return whether the search that gave `result` applied whatever symmetry the model has."""
     return plan.request.symmetry or result.any_messages or plan.main.bounds is BoundsMode.AUTOMATIC
 
@@ -60,14 +60,14 @@ def lost_network_reduction(compiled: CompiledProblem, reason: str) -> DisabledOp
     )
 
 
-def _symmetry(plan: Plan, compiled: CompiledProblem, result: Result) -> Iterator[DisabledOptimisation]:
+def _symmetry(plan: Plan, compiled: CompiledProblem, result: SearchResult) -> Iterator[DisabledOptimisation]:
     yield from lost_symmetry(compiled)
     possible = symmetry_of(compiled.problem.system, compiled.program.asymmetric)
     if possible.names and not wants_symmetry(plan, result):
         yield DisabledOptimisation("symmetry", f"not requested; --symmetry would permute {', '.join(possible.names)}")
 
 
-def _network_reduction(compiled: CompiledProblem, result: Result) -> Iterator[DisabledOptimisation]:
+def _network_reduction(compiled: CompiledProblem, result: SearchResult) -> Iterator[DisabledOptimisation]:
     """Yield the reason for a fallback, or what would cause one if the request had not bounded messages."""
     if result.bounded:
         yield lost_network_reduction(compiled, result.bounded)
@@ -112,7 +112,7 @@ def _locate_network(model: type[Protocol]) -> Place | None:
     return place_of_attribute(owner, "network") if owner is source_class(owner) else None
 
 
-def _native_engine(plan: Plan, result: Result) -> Iterator[DisabledOptimisation]:
+def _native_engine(plan: Plan, result: SearchResult) -> Iterator[DisabledOptimisation]:
     if plan.request.engine == "reference":
         yield DisabledOptimisation("native_engine", "not requested; remove --engine reference")
     for warning in select_warnings(result.warnings, Code.ENGINE_FALLBACK):

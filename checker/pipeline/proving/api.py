@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
-from dataclasses import replace
 
 from ....models.language import Protocol
 from ....models.language.memo import unchanging_models
 from ...core import FinishedRun, Progress, Result
 from ...core.results.proof import Obligation, Proof
 from ...strategies.problem import compile_problem
-from ..caveats import list_literals
+from ..building import build_result
+from ..literals import list_literals
+from ..phases import CheckLog
 from ..real_time import without_impossible
 from .request import ProofRequest
 
@@ -91,4 +92,4 @@ def bmc(
     ended = search.run(depth, time_limit, progress)
     run = FinishedRun("symbolic", problem, search.statistics, search.findings, ended, warnings=warnings)
     result = without_impossible(run.result())
-    return replace(result, literals=list_literals(program, result))
+    return build_result(type(protocol), CheckLog(result, literals=list_literals(program, result)))

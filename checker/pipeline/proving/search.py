@@ -18,7 +18,7 @@ from ...core import (
     Options,
     Parameters,
     Problem,
-    Result,
+    SearchResult,
     StopReason,
     Violation,
     reconstruct_trace,
@@ -250,17 +250,17 @@ class ViolationSearch:
                 return shortest
         return Violation(trace.violated, finding.kind, trace, shortest=False)
 
-    def _explore_once(self) -> Result:
+    def _explore_once(self) -> SearchResult:
         limits = Limits(states=MAX_STATES, seconds=self.seconds).begun()
         query = self._query
         return explore("auto", query.problem_at(self._bounds.given), replace(query.options, limits=limits))
 
-    def _explore_automatically(self, walks_far: bool) -> Result | None:
+    def _explore_automatically(self, walks_far: bool) -> SearchResult | None:
         """Do the required runs of a check with automatic bounds, within the time limit."""
         options, budget = Options(threads=self.threads), Deadline.after(self.seconds)
         any_messages = set(self._bounds.on_messages) <= set(self.free)
 
-        def run(symmetry: bool) -> Result | None:
+        def run(symmetry: bool) -> SearchResult | None:
             query = replace(self._query, symmetry=symmetry, any_messages=any_messages)
             check = AutomaticCheck(query, self._bounds, self.seed, walks_far=walks_far)
             with Scheduler(count_workers(options)) as scheduler:

@@ -6,7 +6,7 @@ import math
 from dataclasses import replace
 
 from ....models.language import MessageSet
-from ...core import Result, StopReason
+from ...core import SearchResult, StopReason
 from ...core.results.coverage import OVERTIME
 from ...core.runs import Outcome, Search
 from ...core.trend import WINDOW_LEVELS, growth, remaining_states
@@ -58,7 +58,7 @@ def may_finish(outcome: Outcome) -> bool:
     return outcome.result is not None and is_too_large(outcome) and not _is_hopeless(outcome.result)
 
 
-def _is_hopeless(result: Result) -> bool:
+def _is_hopeless(result: SearchResult) -> bool:
     sizes = [level.frontier for level in result.levels]
     if len(sizes) < 2 * WINDOW_LEVELS:
         return False

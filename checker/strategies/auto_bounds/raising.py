@@ -8,7 +8,7 @@ from dataclasses import replace
 from itertools import count, cycle
 from random import Random
 
-from ...core import Parameters, Result
+from ...core import Parameters, SearchResult
 from ...core.results.leading_search import highest_search
 from ...core.runs import MAX_MEMBERS, Outcome, Search, Walks, covers, find_plateaus
 from ...ir.roles import ParameterRole
@@ -127,7 +127,7 @@ def raise_bounds(
     return start
 
 
-def _results(outcomes: Sequence[Outcome]) -> list[Result]:
+def _results(outcomes: Sequence[Outcome]) -> list[SearchResult]:
     return [outcome.result for outcome in outcomes if outcome.result is not None]
 
 

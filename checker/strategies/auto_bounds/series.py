@@ -6,7 +6,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import NamedTuple, overload
 
-from ...core import Result, Verdict
+from ...core import SearchResult, Verdict
 from ...core.runs import Outcome, Run, Search, Walks, covers, find_plateaus, is_within
 from ..bounds.choices import Bounds
 from ..network_levels import CAPACITY_FACTOR
@@ -187,7 +187,7 @@ def on_network_of(earlier: Outcome, run: Run) -> Run:
     return replace(run, consumption=consumption or run.consumption, is_trial=done.is_trial, confirmed=confirmed)
 
 
-def _list_exercised(passed: Result) -> frozenset[str]:
+def _list_exercised(passed: SearchResult) -> frozenset[str]:
     taken = (title for title, times in passed.actions.items() if times)
     return frozenset((*taken, *(name for name, verdict in passed.properties.items() if verdict is Verdict.HOLDS)))
 

@@ -13,7 +13,7 @@ from ....models.language.memo import once_per_check
 from ....models.language.parameters import dependent_parameters, source_parameters, without_derived
 from ....models.language.protocol import explicit_parameters, try_parameters
 from ... import ir
-from ...core import ANY, Parameters, Result
+from ...core import ANY, Parameters, SearchResult
 from ...core.runs import Frontier, Scope
 from ...ir.literal_bounds import LiteralBound, literal_bounds
 from ...ir.parameter_uses import IN_STEPS, SILENT, ParameterUses, Use
@@ -314,7 +314,7 @@ class Bounds:
             if self.given[name] == 1 and self._is_single(name):
                 yield name, "a single process"
 
-    def _limiting_literals(self, search: Result) -> tuple[str, ...]:
+    def _limiting_literals(self, search: SearchResult) -> tuple[str, ...]:
         """Return the literal bounds of which a higher value could add states to an exhaustive search."""
         limiting = []
         for literal in self.literals:
@@ -324,7 +324,7 @@ class Bounds:
                 limiting.append(str(literal))
         return tuple(limiting)
 
-    def frontier(self, search: Result, rejected: Collection[str] = ()) -> Frontier:
+    def frontier(self, search: SearchResult, rejected: Collection[str] = ()) -> Frontier:
         """Return the next value of each bound that could add states to an exhaustive search, except the `rejected`."""
         bounds, current = replace(self, any_messages=search.any_messages), self.of_search(search)
         cut = [name for name, times in search.cut.items() if times]
@@ -334,7 +334,7 @@ class Bounds:
         higher = {name: parameters[name] for name, parameters in raised.items() if parameters != current}
         return Frontier(higher, bounds.left_unraised(cut, [*higher, *unlimited]))
 
-    def of_search(self, search: Result) -> Parameters:
+    def of_search(self, search: SearchResult) -> Parameters:
         """Return parameters that repeat a search. A bound that it ignored is the initial one, or 1 if that is 0."""
         ignored = {name: self.given[name] for name, value in search.parameters.items() if value is ANY}
         allowed = {name: 1 for name, value in ignored.items() if not value and name not in self.on_messages}

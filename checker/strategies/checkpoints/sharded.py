@@ -10,7 +10,7 @@ from pathlib import Path
 
 from ....models.language import ModelError
 from ....models.language.diagnostics import Code, Diagnostic
-from ...core import Options, Result, Scale
+from ...core import Options, Scale, SearchResult
 from ...engines.distributed import SHARD_KERNELS, Checkpoints, LocalShardGroup, ShardedExplorer, ShardGroupFactory
 from ...engines.distributed.checkpoints import unusable_folder_error
 from ...engines.distributed.cluster.connection import Placement, require_reachable
@@ -26,7 +26,7 @@ from .upgrade import MIGRATION_WARNING, UPGRADE_WARNING, judge_stored
 
 def explore_sharded(
     scale: Scale, engine: Engine, original: CompiledProblem, options: Options, *, any_messages: bool
-) -> Result:
+) -> SearchResult:
     """Explore a state space in shards. Raises: as `check`."""
     if engine == "reference":
         what = "the reference engine does not support checkpoints, disk storage or clusters"
@@ -35,7 +35,7 @@ def explore_sharded(
     options = replace(options, sharded=True, brief=bool(scale.cluster))
     with _open_checkpoints(scale, original, options, any_messages) as checkpoints:
 
-        def run(compiled: CompiledProblem, options: Options, bounded: str = "") -> Result:
+        def run(compiled: CompiledProblem, options: Options, bounded: str = "") -> SearchResult:
             def native(model: NativeModel, options: Options) -> ShardedExplorer:
                 own = None if options.is_auxiliary else checkpoints
                 if own:

@@ -14,7 +14,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 
 from ....models.language import MessageSet, Protocol
-from ...core import LimitExceeded, Limits, Options, Result, Statistics, StopReason, WalkOptions, run_until_stopped
+from ...core import LimitExceeded, Limits, Options, SearchResult, Statistics, StopReason, WalkOptions, run_until_stopped
 from ...core.runs import Outcome, Run
 from ...engines.external.rounds import Rounds
 from ...engines.external.straight import StraightWalker
@@ -89,7 +89,7 @@ class ExternalQuery:
     needs_progress: bool = True
 
 
-def check_nodes(query: ExternalQuery) -> Result:
+def check_nodes(query: ExternalQuery) -> SearchResult:
     """Run the real code and return the verdict. Raises: `ModelError` for a bad node or model; `ModelFailed`."""
     with closing_nodes():
         return _Check(query).run()
@@ -127,7 +127,7 @@ class _Check:
         )
         self._found: dict[str, Counterexample] = {}
 
-    def run(self) -> Result:
+    def run(self) -> SearchResult:
         evidence, query = self._evidence, self._query
         deadline = self._limits.deadline
         with asking_until(deadline), _collecting_young_objects():

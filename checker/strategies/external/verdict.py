@@ -18,7 +18,7 @@ from ...core import (
     Finding,
     FinishedRun,
     Problem,
-    Result,
+    SearchResult,
     Statistics,
     Stop,
     StopReason,
@@ -176,7 +176,7 @@ class Evidence:
             text += "; check that neither `hidden` nor a message has a counter that grows without end"
         return text
 
-    def result(self, findings: Sequence[Finding], stop: Stop) -> Result:
+    def result(self, findings: Sequence[Finding], stop: Stop) -> SearchResult:
         """Return the result of a check that ended with `stop`. Raises: `ModelFailed` if a finding is a model error."""
         problem, shortfall = self.selection.problem(self.protocol), self._shortfall(stop)
         ended = stop if findings else shortfall
@@ -230,7 +230,7 @@ class Evidence:
             warnings.append(Diagnostic(text, Code.UNFINISHED_SEARCH, "walks"))
         return replace(result, reason=f"explored {result.covered}", warnings=tuple(warnings))
 
-    def _review_sample(self, result: Result, problem: Problem, activity: Activity) -> Result:
+    def _review_sample(self, result: SearchResult, problem: Problem, activity: Activity) -> SearchResult:
         """Add the reason that an unfinished check has tested nothing, since a job may pass on such a result."""
         if self.simulation and not self.has_clocks:
             return result
@@ -269,7 +269,7 @@ class Evidence:
             step = f"step {len(found.steps)} of a run, {found.steps[-1].title}"
             yield Gap(f"{found.name} fails in {step}, which exceeds {found.obstacle}; raise that limit", True)
 
-    def _objection(self, problem: Problem, result: Result, vacuous: Sequence[str]) -> str:
+    def _objection(self, problem: Problem, result: SearchResult, vacuous: Sequence[str]) -> str:
         """Return the reason that finished searches checked too little, if they did."""
         advice = "check the adapter's inputs and fields, or raise the bounds"
         if all(status.statistics.depth < 2 for status in self.statuses.values() if status.is_search and status.is_done):
@@ -283,7 +283,7 @@ class Evidence:
             return f"{ALL_VACUOUS}; {advice}"
         return ""
 
-    def _gaps(self, system: System, activity: Activity, result: Result) -> Iterator[Gap]:
+    def _gaps(self, system: System, activity: Activity, result: SearchResult) -> Iterator[Gap]:
         yield from self._list_unreliable(activity)
         yield from list_unanswered(activity.tally)
         # With exact bounds and a description that expects nothing, the user may have meant the nodes to stay silent.
@@ -298,7 +298,7 @@ class Evidence:
             yield from self._idle_steps_and_fields(system, activity, result)
         yield from list_equal_values(activity)
 
-    def _idle_steps_and_fields(self, system: System, activity: Activity, result: Result) -> Iterator[Gap]:
+    def _idle_steps_and_fields(self, system: System, activity: Activity, result: SearchResult) -> Iterator[Gap]:
         taken = sum((status.statistics.actions for status in self.statuses.values()), Counter[str]())
         excused = {name for cls in descriptions_of(system.shape) for name in cls.idle_inputs} | {"deliver"}
         required = {name for cls in descriptions_of(system.shape) for name in cls.required_effects}

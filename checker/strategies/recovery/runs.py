@@ -15,7 +15,17 @@ from ....models.semantics import PropertyFailed, State, System
 from ....models.semantics.recovery import RecoveryChecker, RecoveryScope, Undecided
 from ....models.semantics.recovery.search import RecoverySearch
 from ....traces import Trace
-from ...core import COMPLETED, LimitExceeded, ModelFailed, Options, Result, Stop, StopReason, Violation, WalkOptions
+from ...core import (
+    COMPLETED,
+    LimitExceeded,
+    ModelFailed,
+    Options,
+    SearchResult,
+    Stop,
+    StopReason,
+    Violation,
+    WalkOptions,
+)
 from ...core.results.omissions import describe_unrefuted
 from ...core.runs import Outcome, Search, Walks
 from ...core.stored_state import StoredState
@@ -141,7 +151,9 @@ class GoalRunner:
             return Outcome(run, result, detail=self._with_ending(run, checked, result, detector, options))
         return self._judge_ending(run, result, checked, detector)
 
-    def _judge_ending(self, run: Search | Walks, result: Result, checked: Checked, detector: StuckDetector) -> Outcome:
+    def _judge_ending(
+        self, run: Search | Walks, result: SearchResult, checked: Checked, detector: StuckDetector
+    ) -> Outcome:
         """Return the outcome of a run that ended at an assertion, at a stuck state, or at an error of the goal."""
         violation, raised = result.violations[0], detector.failure
         failure: Failure = violation
@@ -164,7 +176,7 @@ class GoalRunner:
         return Outcome(run, result, detail=checked)
 
     def _with_ending(
-        self, run: Search | Walks, checked: Checked, result: Result, detector: StuckDetector, options: Options
+        self, run: Search | Walks, checked: Checked, result: SearchResult, detector: StuckDetector, options: Options
     ) -> Checked:
         """Add the reason that a run without a violation ended early, and its first undecided state."""
         has_own_limit = self.schedule is not None and result.stop_reason in (StopReason.STATES, StopReason.WALKS)
@@ -194,7 +206,7 @@ class GoalRunner:
             return True
         return work_done() > run.allowance
 
-    def _explore(self, run: Search | Walks, problem: CompiledProblem, options: Options) -> Result:
+    def _explore(self, run: Search | Walks, problem: CompiledProblem, options: Options) -> SearchResult:
         if isinstance(run, Walks):
             walks = WalkOptions(run.count, run.steps, run.seed)
             runners = partial(Walker, walks=walks), partial(NativeWalker, walks=walks)

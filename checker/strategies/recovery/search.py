@@ -13,7 +13,7 @@ from ...core import (
     COMPLETED,
     Doubt,
     FinishedRun,
-    Result,
+    SearchResult,
     Statistics,
     Stop,
     StopReason,
@@ -55,7 +55,7 @@ class StuckSearch:
         assert isinstance(run, Search | Walks)
         yield self._runner.perform(run)
 
-    def result(self, log: Log, *, follows_violation: bool = False) -> Result:
+    def result(self, log: Log, *, follows_violation: bool = False) -> SearchResult:
         """Return the result of the initial search, with the verdict on the goal.
 
         Raises: `ModelFailed`. If the check `follows_violation`, a step that fails at raised bounds is no news.
@@ -79,7 +79,7 @@ class StuckSearch:
             raise errors[0]
         return self._conclude(initial, outcomes, log)
 
-    def _summarise(self, initial: Result, outcomes: Sequence[Outcome]) -> Result:
+    def _summarise(self, initial: SearchResult, outcomes: Sequence[Outcome]) -> SearchResult:
         """Return the initial result with the coverage of all runs, and no verdict."""
         whole = [outcome for outcome in outcomes if outcome.is_exhaustive and not _checked(outcome).unknown]
         best = whole[-1] if whole else outcomes[0]
@@ -105,7 +105,7 @@ class StuckSearch:
         fallbacks = tuple(select_warnings(initial.warnings, *ENGINE_FALLBACKS))
         return replace(as_sample(initial), warnings=fallbacks, recovery=(report,))
 
-    def _report_stuck(self, initial: Result, outcomes: Sequence[Outcome], found: Outcome) -> Result:
+    def _report_stuck(self, initial: SearchResult, outcomes: Sequence[Outcome], found: Outcome) -> SearchResult:
         name, trace = self._name, verify_and_explain(found.detail.found)
         assert found.result is not None
         is_shortest = found.result.violations[0].shortest
@@ -115,7 +115,7 @@ class StuckSearch:
         result = replace(result, properties={}, stop_reason=StopReason.VIOLATION, interrupted=False)
         return decide(result.with_violations([Violation(name, "stuck", trace, is_shortest)]))
 
-    def find_shorter(self, result: Result) -> Result | None:
+    def find_shorter(self, result: SearchResult) -> SearchResult | None:
         """Return the result with a shorter trace, if a brief search at the bounds of its stuck state finds one."""
         violation = result.violations[0]
         if self._runner.schedule is None or violation.shortest:
@@ -128,7 +128,7 @@ class StuckSearch:
         shorter = Violation(self._name, "stuck", verify_and_explain(found), outcome.result.violations[0].shortest)
         return replace(result, violations=(shorter,), parameters=dict(found.system.protocol.parameters))
 
-    def _conclude(self, initial: Result, outcomes: Sequence[Outcome], log: Log) -> Result:
+    def _conclude(self, initial: SearchResult, outcomes: Sequence[Outcome], log: Log) -> SearchResult:
         name, stop = self._name, _find_stop(outcomes, log)
         result = replace(self._summarise(initial, outcomes), properties={name: Verdict.HOLDS})
         result = replace(result, stop_reason=stop.reason, interrupted=stop.reason is StopReason.INTERRUPTED)
@@ -215,7 +215,7 @@ def is_answer(outcome: Outcome) -> bool:
     return is_violation(outcome) or (is_initial and bool(_checked(outcome).stop))
 
 
-def describe_stuck(result: Result) -> Result:
+def describe_stuck(result: SearchResult) -> SearchResult:
     """Add the certainty of a result's stuck state, which shrinking may have changed, to its recovery report."""
     trace = result.violations[0].trace
     state = trace.moments[-1].state

@@ -14,7 +14,7 @@ from ....models.language.arithmetic import evaluate_bound
 from ....models.semantics import State
 from ....traces import Trace
 from ....traces.network_usage import find_repeats
-from ...core import Options, Result
+from ...core import Options, SearchResult
 from ..exhaustive import Engine, explore
 from ..network_levels import CHEAP_SEARCH
 from ..problem import CompiledProblem
@@ -31,7 +31,7 @@ MAX_PASSED_OVER = 8
 class Explored(NamedTuple):
     """The result of a search, and the start states that it checked."""
 
-    result: Result
+    result: SearchResult
     states: int
     capacity: int | None = None
     """The messages in flight, if it had to leave the unbounded network and more would add states."""
@@ -80,7 +80,7 @@ def _search_own_network(
     return best
 
 
-def _limiting_capacity(problem: CompiledProblem, result: Result) -> int | None:
+def _limiting_capacity(problem: CompiledProblem, result: SearchResult) -> int | None:
     """Return the capacity of the network, if it pruned a step."""
     protocol = problem.problem.system.protocol
     network = type(protocol).network

@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from ....models.language import ModelError
 from ....models.language.diagnostics import Code, Diagnostic
-from ...core import Limits, Parameters, Result, Stop, StopReason, Verdict, decide
+from ...core import Limits, Parameters, SearchResult, Stop, StopReason, Verdict, decide
 from ...core.runs import Outcome, Run, Search
 from ...ir.roles import ParameterRole
 from ...runtime.deadline import Deadline
@@ -25,7 +25,7 @@ LATER_STATES, LEAST_CHARGE = 100_000, 10_000
 FOLLOWED_STATES = 20_000
 """The largest graph at raised bounds in which behaviours that leave the bounds are followed."""
 
-TemporalCheck = Callable[[Parameters, Sequence[str], Limits], Result]
+TemporalCheck = Callable[[Parameters, Sequence[str], Limits], SearchResult]
 """Check the named properties at the given bounds."""
 
 
@@ -44,10 +44,10 @@ class TemporalSearch:
     ) -> None:
         self._check, self._bounds, self._names, self._limits = check, bounds, names, limits
         self._budget, self._keep_going, self._state_limit = budget, keep_going, state_limit
-        self._best: Result | None = None
-        self._adopted: list[Result] = []
+        self._best: SearchResult | None = None
+        self._adopted: list[SearchResult] = []
 
-    def run(self) -> Result:
+    def run(self) -> SearchResult:
         """Return the first violation, or else the result at the highest bounds that decided the properties."""
         bounds = self._bounds
         log = Scheduler(0).finish(Work(self._schedule(), self._perform, lambda _: False, self._budget))
@@ -81,7 +81,7 @@ class TemporalSearch:
                 if highest.parameters[name] != given[name]:
                     yield from self._raise(first.result, [name])
 
-    def _raise(self, last: Result, kept: Collection[str]) -> Schedule:
+    def _raise(self, last: SearchResult, kept: Collection[str]) -> Schedule:
         """Raise each bound in turn except those `kept`, and return the highest exhaustive result."""
         bounds, dropped, raised = self._bounds, set(kept), set[str]()
         states = LATER_STATES if self._budget is None else math.inf
@@ -115,7 +115,7 @@ class TemporalSearch:
             return self._names
         return [name for name in self._names if self._keep_going and best.properties[name] is not Verdict.VIOLATED]
 
-    def _consider(self, result: Result, *, may_be_main: bool) -> None:
+    def _consider(self, result: SearchResult, *, may_be_main: bool) -> None:
         best = self._best
         assert best is not None
         is_suspect = result.temporal is not None and result.temporal.suspect
@@ -150,11 +150,11 @@ def _as_main(outcome: Outcome) -> Outcome:
     return replace(outcome, run=replace(outcome.run, may_be_main=True))
 
 
-def _replaces(result: Result, best: Result) -> bool:
+def _replaces(result: SearchResult, best: SearchResult) -> bool:
     """Return whether a result at higher bounds says more. A suspected violation stands until they show a pass."""
     is_suspect = best.temporal is not None and best.temporal.suspect
     return bool(result) if is_suspect else _count_decided(result) >= _count_decided(best)
 
 
-def _count_decided(result: Result) -> tuple[bool, int]:
+def _count_decided(result: SearchResult) -> tuple[bool, int]:
     return bool(result), sum(verdict is Verdict.HOLDS for verdict in result.properties.values())

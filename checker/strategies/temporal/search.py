@@ -25,7 +25,7 @@ from ...core import (
     LimitExceeded,
     ModelFailed,
     Options,
-    Result,
+    SearchResult,
     Statistics,
     Stop,
     StopSearch,
@@ -55,7 +55,7 @@ from .formulas import FormulaChecker, FormulaVerdict
 
 def check_temporal(
     engine: Engine, compiled: CompiledProblem, names: Sequence[str], options: Options, follows_up_to: int | None = None
-) -> Result:
+) -> SearchResult:
     """Check the named temporal properties. The problem must have no reductions and no other properties.
 
     In a graph of more than `follows_up_to` states, behaviours that leave the bounds are not followed, which is slow,
@@ -82,8 +82,8 @@ def check_temporal(
 
 def _check_natively(
     compiled: CompiledProblem, names: Sequence[str], options: Options, follows_up_to: int | None
-) -> Result:
-    def run(attempt: Attempt) -> Result:
+) -> SearchResult:
+    def run(attempt: Attempt) -> SearchResult:
         search = _TemporalSearch(compiled, names, options, follows_up_to)
         atoms = search.atoms()
         given = compiled.program, compiled.problem, attempt.options, atoms, attempt.slots
@@ -236,7 +236,7 @@ class _TemporalSearch:
         skipped = start.run.length if start else 0
         return verify_and_explain(replace(trace, loop=None if loop is None else loop + skipped))
 
-    def result(self, engine: str, stop: Stop) -> Result:
+    def result(self, engine: str, stop: Stop) -> SearchResult:
         """Return the result of the run."""
         usage = Usage(memory=dict(self.memory.peak) if engine == "native" else {})
         findings, warnings = tuple(self._findings.found), tuple(self.warnings)

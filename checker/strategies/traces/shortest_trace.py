@@ -11,7 +11,17 @@ from ....models.language import ModelError
 from ....models.semantics import PropertyEvaluator, System
 from ....models.semantics.properties import properties
 from ....traces import Header, Recording, Trace
-from ...core import FinishedRun, Limits, NotReducible, NotSymmetric, Options, Problem, Result, TracePrefix, symmetry_of
+from ...core import (
+    FinishedRun,
+    Limits,
+    NotReducible,
+    NotSymmetric,
+    Options,
+    Problem,
+    SearchResult,
+    TracePrefix,
+    symmetry_of,
+)
 from ...engines.reference import ReferenceExplorer
 from ...runtime.meter import measuring
 from ..exhaustive import explore
@@ -126,7 +136,7 @@ def _limits(options: Options, steps: int | None, states: int | None) -> Limits:
     return replace(options.limits, depth=None if steps is None else steps + 1, states=states)
 
 
-def _extract_trace(result: Result, target: TargetViolation, steps: int | None) -> ShortestTraceResult:
+def _extract_trace(result: SearchResult, target: TargetViolation, steps: int | None) -> ShortestTraceResult:
     if result.interrupted:
         raise KeyboardInterrupt
     trace = next((v.found for v in result.violations if v.name == target.violated), None)

@@ -20,7 +20,7 @@ from ...core import (
     Options,
     Parameters,
     Progress,
-    Result,
+    SearchResult,
     Statistics,
     TracePrefix,
     Violation,
@@ -72,7 +72,9 @@ def shrink(
     return _Shrinker(violation, lowest, tuple(without), options, TracePrefix.of(begin), ()).shrink()
 
 
-def shrink_result(result: Result, lowest: Parameters, options: Options, begin: TracePrefix | None = None) -> Result:
+def shrink_result(
+    result: SearchResult, lowest: Parameters, options: Options, begin: TracePrefix | None = None
+) -> SearchResult:
     """Return the result with its counterexamples shrunk and its parameters lowered to match.
 
     With several counterexamples the parameters stay unchanged, so that one command reproduces them all.
@@ -101,7 +103,7 @@ def shrink_result(result: Result, lowest: Parameters, options: Options, begin: T
     )
 
 
-def _list_passed(result: Result, trace: Trace) -> list[Parameters]:
+def _list_passed(result: SearchResult, trace: Trace) -> list[Parameters]:
     """Return the bounds at which the check has ruled out a violation, on a network with all runs of the trace's."""
     model = type(trace.system.protocol)
     has_more_room = model.network != source_class(model).network  # the trace exceeds a literal capacity

@@ -21,7 +21,7 @@ from ...core import (
     NotReducible,
     Options,
     Problem,
-    Result,
+    SearchResult,
     Stop,
     StopReason,
     Verdict,
@@ -39,7 +39,7 @@ SHORT_WALKS, LONG_WALKS = Probe("reference", 500, walks=True), Probe("reference"
 NATIVE_WALKS = Probe("auto", 1_000_000, walks=True, seconds=2.0)
 
 
-def confirm_witnesses(result: Result, compiled: CompiledProblem, options: Options) -> Result:
+def confirm_witnesses(result: SearchResult, compiled: CompiledProblem, options: Options) -> SearchResult:
     """Return an exhaustive result of the unbounded network without the steps and witnesses that `compiled` lacks.
 
     As for a counterexample, the parameters that bound messages may be raised.
@@ -75,7 +75,9 @@ def confirm_witnesses(result: Result, compiled: CompiledProblem, options: Option
     return _without(result, targets, is_certain=is_certain)
 
 
-def confirm_precondition(result: Result, compiled: CompiledProblem, goal: RecoveryGoal, options: Options) -> Result:
+def confirm_precondition(
+    result: SearchResult, compiled: CompiledProblem, goal: RecoveryGoal, options: Options
+) -> SearchResult:
     """Return a goal's result, made inconclusive if only states of the unbounded network met its precondition."""
     # Sampled states come from the protocol's own network.
     is_abstract = result.any_messages and not any(checked.sampled for checked in result.recovery)
@@ -129,7 +131,7 @@ def _raise_bounds(protocol: Protocol, bounds: Sequence[str]) -> tuple[Protocol, 
     return protocol, network.duplicates in free and (network.capacity is None or network.capacity in free)
 
 
-def _without(result: Result, missed: Targets, *, is_certain: bool) -> Result:
+def _without(result: SearchResult, missed: Targets, *, is_certain: bool) -> SearchResult:
     """Withdraw the claims that no probe confirmed."""
     properties = {**result.properties, **dict.fromkeys(missed.witnesses, Verdict.INCONCLUSIVE)}
     result = replace(result, properties=properties, actions={**result.actions, **dict.fromkeys(missed.steps, 0)})
@@ -148,5 +150,5 @@ def _without(result: Result, missed: Targets, *, is_certain: bool) -> Result:
     return result
 
 
-def _stopped(result: Result, stop: Stop) -> Result:
+def _stopped(result: SearchResult, stop: Stop) -> SearchResult:
     return decide(result, [Doubt(f"{stop} before vacuity was ruled out on the protocol's own network", stop.reason)])

@@ -11,7 +11,7 @@ from operator import or_
 from ....models.language.diagnostics import Code, drop_warnings
 from ....models.semantics import Step, System
 from ....models.semantics.state import Locals
-from ...core import Options, Reduction, Result, StopReason, Verdict
+from ...core import Options, Reduction, SearchResult, StopReason, Verdict
 from ...core.results.vacuity import describe_idle
 from ..problem import CompiledProblem
 from .probes import Targets, exhaustive_probes, pursue
@@ -23,7 +23,7 @@ PROBE_SECONDS, BRIEF_SECONDS = 10.0, 0.05
 """The nominal seconds for a probe, and for one after each of the many short searches of a check."""
 
 
-def count_idle_handlers(result: Result, unbounded: CompiledProblem, options: Options) -> Result:
+def count_idle_handlers(result: SearchResult, unbounded: CompiledProblem, options: Options) -> SearchResult:
     """Return a passing result in which a step that runs without an effect counts as taken.
 
     A second search keeps the messages that the steps which were never taken may need, and stops once all of them are.

@@ -24,7 +24,7 @@ from ....models.semantics import Outcome, PropertyFailed, State, System
 from ....models.semantics.walks import advance
 from ....traces.abstract_steps import AbstractView
 from ... import ir
-from ...core import Doubt, Result
+from ...core import Doubt, SearchResult
 from ...core.results.vacuity import describe_vacuous
 from ...ir.callgraph import walk_reachable
 from .search import FIRST_WALKS, MORE_WALKS, Seek, is_decisive, seek_witness
@@ -42,7 +42,7 @@ class MappingSearch:
         self._refinements = [own for name, own in refinements_of(program.cls).items() if name in names]
         self.doubts: list[Doubt] = []
 
-    def warnings(self, seek: Seek, result: Result) -> list[Diagnostic]:
+    def warnings(self, seek: Seek, result: SearchResult) -> list[Diagnostic]:
         """Return the warnings, and add to `doubts` if a mapping never changes. Raises: as `seek_witness`."""
         warnings: list[Diagnostic] = []
         for refinement in self._refinements:
@@ -56,7 +56,7 @@ class MappingSearch:
             warnings += _warn_about_ghosts(self._program, refinement)
         return warnings
 
-    def _observe(self, unseen: _Unseen, result: Result) -> None:
+    def _observe(self, unseen: _Unseen, result: SearchResult) -> None:
         """Look at a few walks, at the steps with which the searches first took each branch, and at more walks."""
         wider = widen(self._program, self._system) if self._is_raised else None
         systems, random = cycle([self._system, wider or self._system]), Random(0)

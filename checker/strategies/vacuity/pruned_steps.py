@@ -9,7 +9,7 @@ from random import Random
 
 from ....models.language.diagnostics import Code, select_warnings
 from ....models.semantics import Cut, Outcome, State, Step, System
-from ...core import ANY, Result
+from ...core import ANY, SearchResult
 from ...core.results.vacuity import describe_idle
 from ..problem import CompiledProblem
 
@@ -19,7 +19,7 @@ MAX_ATTEMPTS = 4_000
 WALK_STEPS = 40
 
 
-def explain_pruned_steps(result: Result, compiled: CompiledProblem) -> Result:
+def explain_pruned_steps(result: SearchResult, compiled: CompiledProblem) -> SearchResult:
     """Return the result with a bound in the warning for each step that was enabled, but never taken.
 
     A search counts pruned steps only by bound, so seeded walks find out which steps they were.

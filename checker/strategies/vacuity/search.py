@@ -18,7 +18,7 @@ from ....models.language.literals import StringLiteral
 from ....models.language.never import NeverInvariant
 from ....models.semantics import Outcome, PropertyFailed, State, Step, System
 from ....traces.show import format_source_path, show
-from ...core import ModelFailed, Result
+from ...core import ModelFailed, SearchResult
 from ...core.results.vacuity import describe_vacuous
 from ...ir import Program
 from .derivation import Assignments, DerivedWitness, Slot, derive_witnesses
@@ -32,19 +32,19 @@ FIRST_WALKS = 4
 MORE_WALKS = 60
 """The further walks for witnesses that a property needs. They usually spare a second search."""
 
-Seek = Callable[[NeverInvariant], Result]
+Seek = Callable[[NeverInvariant], SearchResult]
 """Repeat the searches of the check with this invariant alone."""
 
 
 class OtherViolation(Exception):
     """The search for a witness made an assertion fail."""
 
-    def __init__(self, result: Result) -> None:
+    def __init__(self, result: SearchResult) -> None:
         super().__init__(result.reason)
         self.result = result
 
 
-def seek_witness(seek: Seek, never: NeverInvariant) -> Result | None:
+def seek_witness(seek: Seek, never: NeverInvariant) -> SearchResult | None:
     """Return the result of a search for the witness that `never` denies, or None if that cannot be compiled.
 
     Raises: `OtherViolation`, `ModelFailed`, `KeyboardInterrupt`.
@@ -62,7 +62,7 @@ def seek_witness(seek: Seek, never: NeverInvariant) -> Result | None:
     return result
 
 
-def is_decisive(result: Result) -> bool:
+def is_decisive(result: SearchResult) -> bool:
     """Return whether a search that found no witness has covered as much as a pass does."""
     return result.exhaustive and (result.coverage is None or result.coverage.minimum_met)
 

@@ -15,6 +15,8 @@ from ....models.semantics import PropertyEvaluator, System
 from ....models.semantics.properties import properties
 from ...core import FinishedRun, Options, Problem, Result, Statistics, Stop, StopReason, symmetry_of
 from ...core.results.proof import Proof
+from ...pipeline.building import build_result
+from ...pipeline.phases import CheckLog
 from ...reporting.formats import CaseOutcome, ChangeReview, ReportCase
 from ...runtime.pool import WorkerPool
 from ...runtime.resources import divide_memory
@@ -162,5 +164,5 @@ def _lost_case(task: CheckTask) -> ReportCase:
     system = System(protocol)  # not compiled, since external nodes cannot be
     problem = Problem(system, PropertyEvaluator(system, names), symmetry_of(system, wanted=False))
     stop = Stop("the worker process died; if memory ran out, set a lower memory-limit", StopReason.WORKER_LOST)
-    result = FinishedRun("native", problem, Statistics(), (), stop).result()
+    result = build_result(type(protocol), CheckLog(FinishedRun("native", problem, Statistics(), (), stop).result()))
     return ReportCase(entry.name, entry.command, result.named(str(entry.asked)), 0.0, entry.known)

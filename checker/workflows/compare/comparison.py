@@ -8,7 +8,7 @@ from enum import Enum
 
 from ....models.language.diagnostics import Diagnostic
 from ...core import Result, Verdict
-from ...core.results.result import describe_assumptions
+from ...core.results.search_result import describe_assumptions
 from ...runtime.stop import Stop, StopReason
 from .definitions import DefinitionChange
 from .difference import Difference

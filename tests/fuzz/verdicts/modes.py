@@ -22,9 +22,9 @@ from quorate.checker.engines.native.walks.cells import GRADUAL_FAMILY
 from quorate.checker.engines.native.walks.linking import WALK_KERNELS
 from quorate.checker.engines.native.walks.simulation import NativeWalker
 from quorate.checker.frontend import compile_model
-from quorate.checker.pipeline import execute, goal_check
+from quorate.checker.pipeline import goal_check, reviews, safety_check
 from quorate.checker.pipeline.real_time import without_impossible
-from quorate.checker.pipeline.vacuity import warn_about_vacuity
+from quorate.checker.pipeline.reviews.vacuity import find_vacuous_properties
 from quorate.checker.runtime.meter import STEP_SECONDS
 from quorate.checker.strategies.auto_bounds import initial, overtime
 from quorate.checker.strategies.exhaustive import explore, run_on_engine
@@ -182,7 +182,7 @@ def interned(case, bounds):
 
 def vacuity(case, bounds):
     """Look for derived witnesses. A warning must name only fields and cases that no reachable state has."""
-    with patch.object(execute, "warn_about_vacuity", warn_about_vacuity):
+    with patch.dict(reviews.REVIEWS, {find_vacuous_properties: reviews.Occasion.PASS}):
         result = _check(case, bounds)
     claims_made = [each for each in result.warnings if " is vacuous: it can fail only after " in each]
     if not claims_made:
@@ -209,7 +209,7 @@ def vacuity(case, bounds):
 def shrink(case, bounds):
     """Shrink a counterexample, which other modes do not. It must still be one, also after it is saved and replayed."""
     with (
-        patch.object(execute, "shrink_result", shrinking.shrink_result),
+        patch.object(safety_check, "shrink_result", shrinking.shrink_result),
         patch.object(goal_check, "shrink_result", shrinking.shrink_result),
     ):
         result = _check(case, bounds, any_messages=len(case.source) % 2 == 0)

@@ -3,7 +3,7 @@
 from unittest.mock import patch
 
 from quorate.checker import check_for, replay, shrink
-from quorate.checker.pipeline import execute
+from quorate.checker.pipeline import safety_check
 from quorate.checker.strategies.traces import shortest_trace, shrinking
 from quorate.models.language import ModelError
 from quorate.traces import Replay
@@ -17,7 +17,7 @@ from .oracle.system import ASSERTION, attempt, marked
 def shrink_automatic(case, _):
     """Shrink the counterexample of a default check, and again from higher bounds. Half of the searches stop early."""
     with (
-        patch.object(execute, "shrink_result", shrinking.shrink_result),
+        patch.object(safety_check, "shrink_result", shrinking.shrink_result),
         patch.object(shortest_trace, "MAX_REFERENCE_STATES", 1 + len(case.source) % 40),
         patch.object(shortest_trace, "MAX_NATIVE_STATES", (3, 20, 300_000, 300_000)[len(case.source) % 4]),
     ):

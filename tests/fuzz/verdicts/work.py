@@ -9,7 +9,7 @@ from functools import cache, partial
 import pytest
 
 from quorate.checker.core.runs import WALK_STEPS, Walks
-from quorate.checker.pipeline import execute, goal_check
+from quorate.checker.pipeline import building, execute, goal_check, reviews, safety_check
 from quorate.checker.pipeline.proving import goal as proof_goal
 from quorate.checker.pipeline.proving import search as proof_search
 from quorate.checker.strategies import exhaustive, perform, problem
@@ -77,10 +77,10 @@ def counted_work():
         for module in (exhaustive, perform, probes):
             patch.setattr(module, "run_on_engine", on_reference)
         # Shrinking changes no verdict. For a stuck state it would also change the bounds at which the oracle looks.
-        for module in (execute, goal_check, proof_search):
+        for module in (safety_check, goal_check, proof_search):
             patch.setattr(module, "shrink_result", lambda result, *_: result)
-        patch.setattr(execute, "diagnose", lambda *_: None)
-        patch.setattr(execute, "warn_about_vacuity", lambda result, *_: result)  # it has a mode of its own
+        patch.setattr(building, "diagnose", lambda *_: None)
+        patch.setitem(reviews.REVIEWS, reviews.find_vacuous_properties, reviews.Occasion(0))  # it has a mode of its own
         # For a tiny model, reading its classes again in each mode would take most of the time.
         patch.setattr(typing, "get_type_hints", _remember_hints(typing.get_type_hints))
         for module in (problem, proof_goal):

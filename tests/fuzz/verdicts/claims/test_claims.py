@@ -5,13 +5,13 @@ from dataclasses import replace
 import pytest
 
 from quorate.checker.ir.parameter_uses import ParameterUses
-from quorate.checker.pipeline import execute, plan
+from quorate.checker.pipeline import plan, reviews
+from quorate.checker.pipeline.reviews import progress as dead_candidates
 from quorate.checker.reduction import crashes
 from quorate.checker.reduction.monotonicity import MonotonicityScope
 from quorate.checker.strategies import unbounded_network
 from quorate.checker.strategies.auto_bounds import driver, raising, table
 from quorate.checker.strategies.auto_bounds.required import Required
-from quorate.checker.strategies.vacuity import progress as dead_candidates
 from quorate.models.semantics import lineage
 
 from ..comparison import compare
@@ -62,10 +62,13 @@ def assertions_are_alike(patch):
 
 
 def progress_needs_a_selected_witness(patch):
-    def require_progress(result, protocol, search, expected):
-        return dead_candidates.require_progress(result, protocol, lambda *_: result, expected) if result else result
+    def find_missing_progress(evidence):
+        with pytest.MonkeyPatch.context() as inner:
+            inner.setattr(dead_candidates, "_search", lambda *_: evidence.result)
+            return list(dead_candidates.find_missing_progress(evidence)) if evidence.result else []
 
-    patch.setattr(execute, "require_progress", require_progress)
+    patch.setitem(reviews.REVIEWS, dead_candidates.find_missing_progress, reviews.Occasion(0))
+    patch.setitem(reviews.REVIEWS, find_missing_progress, reviews.Occasion.MAIN_SEARCH)
 
 
 def patches_are_ignored(patch):

@@ -7,23 +7,22 @@ else becomes of its search, the pass stands.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Iterator
 from dataclasses import replace
 
-from ...models.language import AtMost, ModelError, Protocol, Range
-from ...models.semantics import Outcome, PropertyEvaluator, System
-from ...traces import Moment, Trace, explained
-from ...traces.operations import records_operations
-from ..core import Limits, Result, Verdict
-from ..core.results.coverage import PartialSearch
-from ..core.results.result import Violation
-from ..ir import Program
-from ..ir.callgraph import fields_read
-from ..ir.parameter_uses import ParameterUses
-from .commands import follow_up_arguments
-from .phases import PhaseResult
-from .plan import Plan
-from .request import BoundsMode
+from ....models.language import AtMost, ModelError, Protocol, Range
+from ....models.semantics import Outcome, PropertyEvaluator, System
+from ....traces import Moment, Trace, explained
+from ....traces.operations import records_operations
+from ...core import INTERRUPTED, Limits, SearchResult, Verdict
+from ...core.results.coverage import PartialSearch
+from ...core.results.search_result import Violation
+from ...ir import Program
+from ...ir.callgraph import fields_read
+from ...ir.parameter_uses import ParameterUses
+from ..plan import Plan
+from ..request import BoundsMode
+from .evidence import Evidence, Remark
 
 PROPERTY, BOUND = "linearizable", "operations"
 
@@ -33,42 +32,42 @@ MAX_STATES = 500_000
 _HISTORY_PARTS = ("past", "_recorded_", "_record_operations")
 
 
-def check_any_operations(result: Result, main: PhaseResult, search: Callable[[Plan], Result]) -> Result:
-    """Return a pass with what the monitor adds to its coverage, or the violation that it finds."""
-    plan, compiled, coverage = main.phase.searches, main.compiled, result.coverage
-    if result.verdict is not Verdict.HOLDS or result.interrupted or not (plan and compiled and coverage):
-        return result
+def check_any_operations(evidence: Evidence) -> Iterator[Remark]:
+    """Yield the coverage of a pass with what the monitor adds to it, or the violation that the monitor finds."""
+    plan, compiled, coverage = evidence.plan, evidence.compiled, evidence.result.coverage
+    if not (compiled and coverage and evidence.search):
+        return
     request = plan.request
-    if request.is_brief or request.begin or BOUND in request.explicit or PROPERTY not in main.result.properties:
-        return result
+    if request.is_brief or request.begin or BOUND in request.explicit or PROPERTY not in evidence.safety.properties:
+        return
     if not records_operations(compiled.problem.system) or not _suits_a_monitor(compiled.program):
-        return result
+        return
     try:
-        found = search(_plan_search(plan))
+        found = evidence.search(_plan_search(plan))
     except ModelError:  # the guesses do not fit the native engine, or a step fails
         found = None
     if found is not None and found.interrupted:
-        return replace(result, interrupted=True)
-    if found is not None and found.verdict is Verdict.HOLDS and found.exhaustive and BOUND not in found.cut:
+        yield INTERRUPTED
+    elif found is not None and found.verdict is Verdict.HOLDS and found.exhaustive and BOUND not in found.cut:
         parameters = {name: value for name, value in found.parameters.items() if name != BOUND}
         covered = PartialSearch(parameters, found.distinct_states, found.depth, found.network_level)
-        return replace(result, coverage=replace(coverage, any_operations=covered))
-    if found is not None and (trace := _retake(found, plan.protocol)):
+        yield replace(coverage, any_operations=covered)
+    elif found is not None and (trace := _retake(found, plan.protocol)):
         violation = Violation(PROPERTY, "invariant", trace, shortest=False)
         parameters, verdicts = dict(trace.system.protocol.parameters), {PROPERTY: Verdict.VIOLATED}
-        found = replace(found, violations=(violation,), properties=verdicts, parameters=parameters, warnings=())
-        return replace(found, follow_up=follow_up_arguments(plan, found))
-    is_large = found is not None and not found.violations
-    reason = "too large for this check" if is_large else "a monitor cannot follow this model"
-    omission = f"a search for any number of operations ({reason})"
-    return replace(result, coverage=replace(coverage, left_out=(*coverage.left_out, omission)))
+        yield replace(found, violations=(violation,), properties=verdicts, parameters=parameters, warnings=())
+    else:
+        is_large = found is not None and not found.violations
+        reason = "too large for this check" if is_large else "a monitor cannot follow this model"
+        omission = f"a search for any number of operations ({reason})"
+        yield replace(coverage, left_out=(*coverage.left_out, omission))
 
 
 def _suits_a_monitor(program: Program) -> bool:
     """Return whether only the history depends on the number of operations, and the object has no counter or list."""
-    from ...invariants import consistency, orders, recording  # importing the properties would slow every check
-    from ...invariants.monitoring import types_of_monitor
-    from ...models.language.specifications.state import walk_types
+    from ....invariants import consistency, orders, recording  # importing the properties would slow every check
+    from ....invariants.monitoring import types_of_monitor
+    from ....models.language.specifications.state import walk_types
 
     cls: type = program.cls
     is_listed = consistency.linearizable in program.cls.invariants or orders.linearizable in program.cls.invariants
@@ -88,7 +87,7 @@ def _suits_a_monitor(program: Program) -> bool:
 
 
 def _plan_search(plan: Plan) -> Plan:
-    from ...invariants.monitoring import MONITOR, with_monitor  # as above
+    from ....invariants.monitoring import MONITOR, with_monitor  # as above
 
     given = plan.safety or plan.main
     limits = Limits(generated=20 * MAX_STATES, states=MAX_STATES, memory=given.limits.memory)
@@ -98,7 +97,7 @@ def _plan_search(plan: Plan) -> Plan:
     return Plan(variant, (MONITOR,), request, replace(search, scale=None), None)
 
 
-def _retake(found: Result, protocol: Protocol) -> Trace | None:
+def _retake(found: SearchResult, protocol: Protocol) -> Trace | None:
     """Return the monitor's counterexample as a run of the protocol itself, if that violates the property too."""
     monitored = found.violations[0].found if found.violations else None
     if monitored is None or monitored.kind != "invariant":

@@ -2,27 +2,24 @@
 
 from __future__ import annotations
 
-import time
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 
-from ...models.language.diagnostics import Code, Diagnostic, select_warnings
-from ...models.language.never import NEVER_PREFIX, NeverInvariant
-from ...models.language.protocol import as_instance_of, with_never
-from ..core import Result, Verdict
-from ..core.results.verdict import decide
-from ..ir import walk
-from ..ir.changes import changed_functions
-from ..strategies.problem import CompiledProblem
-from ..strategies.vacuity.histories import warn_about_history
-from ..strategies.vacuity.mappings import MappingSearch
-from ..strategies.vacuity.search import OtherViolation, WitnessSearch
-from ..strategies.vacuity.tautologies import list_tautologies
-from ..strategies.vacuity.untaken import LineSearch
-from .commands import follow_up_arguments
-from .phases import PhaseResult
-from .plan import Plan
-from .request import BoundsMode
+from ....models.language.diagnostics import Code, Diagnostic, select_warnings
+from ....models.language.never import NEVER_PREFIX, NeverInvariant
+from ....models.language.protocol import as_instance_of, with_never
+from ...core import INTERRUPTED, Doubt, SearchResult, Verdict
+from ...ir import walk
+from ...ir.changes import changed_functions
+from ...strategies.problem import CompiledProblem
+from ...strategies.vacuity.histories import warn_about_history
+from ...strategies.vacuity.mappings import MappingSearch
+from ...strategies.vacuity.search import OtherViolation, WitnessSearch
+from ...strategies.vacuity.tautologies import list_tautologies
+from ...strategies.vacuity.untaken import LineSearch
+from ..plan import Plan
+from ..request import BoundsMode
+from .evidence import Evidence, Remark
 
 IN_MEMORY_STATES = 10_000_000
 """The generated states after which the repetition of a search on disk or on a cluster gives up."""
@@ -31,40 +28,46 @@ EXTRA_SECONDS = 5.0
 """The most that a search for witnesses adds to the user's time budget."""
 
 
-def warn_about_vacuity(result: Result, main: PhaseResult, search: Callable[[Plan], Result]) -> Result:
-    """Return a pass with its warnings, or the failed assertion that the `search` for a witness came across."""
-    plan, compiled = main.phase.searches, main.compiled
-    if result.verdict is not Verdict.HOLDS or result.interrupted or plan is None or compiled is None:
-        return result
+def find_vacuous_formulas(evidence: Evidence) -> Iterator[Doubt]:
+    """Doubt a pass in which no temporal property was exercised."""
+    result = evidence.result
+    if result.verdict is Verdict.HOLDS and Verdict.HOLDS not in result.properties.values():
+        yield Doubt("every property is vacuous", lacks_progress=True)
+
+
+def find_vacuous_properties(evidence: Evidence) -> Sequence[Remark]:
+    """Return the warnings of a pass, or the failed assertion that the search for a witness came across."""
+    result, plan, compiled, search = evidence.result, evidence.plan, evidence.compiled, evidence.search
+    if result.verdict is not Verdict.HOLDS or result.interrupted or compiled is None or search is None:
+        return []
     if plan.request.begin is not None:  # the steps before the start state may have exercised the property
-        return result
-    started = time.monotonic()
-    names = [name for name in main.result.properties if not name.startswith(NEVER_PREFIX)]
+        return []
+    program, system = compiled.program, compiled.problem.system
+    names = [name for name in evidence.safety.properties if not name.startswith(NEVER_PREFIX)]
     idle = {warning.subject for warning in select_warnings(result.warnings, Code.UNTAKEN_STEP)}
+    doubts: list[Doubt] = []
     try:
-        witnesses = WitnessSearch(compiled.program, compiled.problem.system, names, idle)
         seek = None if plan.request.is_brief else lambda never: search(_plan_search(plan, never))
-        warnings = witnesses.warnings(seek, compiled.problem.samples)
+        warnings = WitnessSearch(program, system, names, idle).warnings(seek, compiled.problem.samples)
         if seek is not None:
             is_raised = plan.main.bounds is BoundsMode.AUTOMATIC
-            warnings += warn_about_history(compiled.program, compiled.problem.system, names, seek, is_raised=is_raised)
-            mappings = MappingSearch(compiled.program, compiled.problem.system, names, is_raised=is_raised)
-            warnings += mappings.warnings(seek, main.result)
-            result = decide(result, mappings.doubts) if mappings.doubts else result
+            warnings += warn_about_history(program, system, names, seek, is_raised=is_raised)
+            mappings = MappingSearch(program, system, names, is_raised=is_raised)
+            warnings += mappings.warnings(seek, evidence.safety)
+            doubts += mappings.doubts
         if not plan.request.is_brief and plan.request.never is None:
-            warnings += _look_at_the_source(compiled, main.result, names, idle, (*result.warnings, *warnings))
+            warnings += _look_at_the_source(compiled, evidence.safety, names, idle, (*result.warnings, *warnings))
     except KeyboardInterrupt:
-        return replace(result, interrupted=True)
+        return [INTERRUPTED]
     except OtherViolation as other:
         verdicts = {violation.name: Verdict.VIOLATED for violation in other.result.violations}
-        return replace(other.result, properties=verdicts, follow_up=follow_up_arguments(plan, other.result))
-    seconds = result.elapsed_seconds + time.monotonic() - started
-    return replace(result, warnings=(*result.warnings, *warnings), elapsed_seconds=seconds)
+        return [replace(other.result, properties=verdicts)]
+    return [*warnings, *doubts]
 
 
 def _look_at_the_source(
     compiled: CompiledProblem,
-    result: Result,
+    result: SearchResult,
     names: Sequence[str],
     idle: Collection[str],
     earlier: Sequence[Diagnostic],

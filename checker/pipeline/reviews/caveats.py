@@ -4,22 +4,24 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ...models.language import Fifo
-from ...models.language.diagnostics import Code, Diagnostic
-from ..core import Result, Verdict
-from ..ir import Program
-from ..ir.literal_bounds import literal_bounds
-from ..ir.roles import ParameterRole, classify_parameters
-from ..strategies.bounds.choices import Bounds
-from .commands import exceeds_capacity
-from .plan import Plan, exact_options, message_parameters, names_message_bounds, storage_options
-from .request import BoundsMode
+from ....models.language import Fifo
+from ....models.language.diagnostics import Code, Diagnostic
+from ...core import SearchResult, Verdict
+from ...frontend.checks.caveats import model_caveats
+from ...ir import Program
+from ...ir.roles import ParameterRole, classify_parameters
+from ...strategies.bounds.choices import Bounds
+from ..commands import exceeds_capacity
+from ..plan import Plan, exact_options, message_parameters, names_message_bounds, storage_options
+from ..request import BoundsMode
+from .evidence import Evidence
 
 COLLISION_THRESHOLD = 1e-3
 
 
-def list_caveats(plan: Plan, program: Program, result: Result, safety: Result) -> Iterator[Diagnostic]:
-    """Yield the warnings for `result`. `safety` is the result of the plan's widest search for safety violations."""
+def list_caveats(evidence: Evidence) -> Iterator[Diagnostic]:
+    """Yield the warnings about the bounds, the network and the fingerprints of a search."""
+    plan, program, result, safety = evidence.plan, evidence.program, evidence.result, evidence.safety
     if exceeds_capacity(plan, result):
         text = "the counterexample has more messages in flight than the network's capacity, which only limits a search"
         yield Diagnostic(text, Code.UNUSUAL_BOUNDS, "capacity")
@@ -36,19 +38,21 @@ def list_caveats(plan: Plan, program: Program, result: Result, safety: Result) -
         yield Diagnostic(text, Code.FINGERPRINT_COLLISION)
 
 
-def list_literals(program: Program, result: Result) -> tuple[str, ...]:
-    """Return the literal bounds that apply to the search or the walks of a result."""
-    has_walks = result.coverage is not None and result.coverage.walked and not result.coverage.is_final
-    listed = []
-    for bound in literal_bounds(program):
-        if not bound.is_ignored(result.network_level):
-            listed.append(str(bound))
-        elif has_walks and bound.keyword != "copies":
-            listed.append(f"{bound} in random walks")
-    return tuple(listed)
+def list_recovery_caveats(evidence: Evidence) -> Iterator[Diagnostic]:
+    """Yield the warnings about the model, and about the timers that recovery ignores."""
+    yield from model_caveats(evidence.program)
+    if evidence.program.timing:
+        text = "recovery ignores durations: timers expire in any order, so it can miss a stall that they cause"
+        yield Diagnostic(text, Code.UNTIMED_RECOVERY)
 
 
-def _implied_bounds(plan: Plan, program: Program, result: Result) -> Iterator[Diagnostic]:
+def list_real_code_caveats(evidence: Evidence) -> Iterator[Diagnostic]:
+    """Warn that one panic of a node cannot be told from another."""
+    if evidence.plan.request.expected == "assertion" and evidence.result.violations:
+        yield Diagnostic("the expected assertion stands for every panic of a node", Code.EXPECTED_PANIC)
+
+
+def _implied_bounds(plan: Plan, program: Program, result: SearchResult) -> Iterator[Diagnostic]:
     """Warn about default bounds that apply only as a side effect of an option, or of calling `check()`."""
     request = plan.request
     if plan.main.bounds is BoundsMode.AUTOMATIC or request.exactly or request.preset:
@@ -75,7 +79,7 @@ def _implied_bounds(plan: Plan, program: Program, result: Result) -> Iterator[Di
             yield Diagnostic(text, Code.BOUNDED_MESSAGES)
 
 
-def _network_fallback(plan: Plan, program: Program, safety: Result) -> Iterator[Diagnostic]:
+def _network_fallback(plan: Plan, program: Program, safety: SearchResult) -> Iterator[Diagnostic]:
     if plan.safety and plan.safety.optional and not (safety.exhaustive or safety.has_queues):
         text = f"the search on an unbounded network did not finish ({safety.reason})"
         yield Diagnostic(f"{text}; quorate check -p has no time limit", Code.UNFINISHED_SEARCH, "unbounded")
@@ -90,7 +94,7 @@ def _network_fallback(plan: Plan, program: Program, safety: Result) -> Iterator[
         yield Diagnostic(text, Code.BOUNDED_MESSAGES)
 
 
-def _describe(program: Program, result: Result, names: Iterable[str]) -> str:
+def _describe(program: Program, result: SearchResult, names: Iterable[str]) -> str:
     """Return bounds as text: `no crashes, at most 2 messages in flight, terms=2`."""
     role = classify_parameters(program)
 

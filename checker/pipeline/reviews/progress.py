@@ -2,34 +2,43 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 
 from ....models.language import ModelError, Protocol
 from ....models.language.diagnostics import Code, Diagnostic
 from ....models.semantics import System
 from ....models.semantics.lineage import baselines, is_bundled_protocol
 from ....models.semantics.properties import properties
+from ...core import Limits, Options
 from ...core.failures import ModelFailed
-from ...core.results.result import Doubt, Result, Verdict
-from ...core.results.verdict import decide
+from ...core.results.search_result import Doubt, SearchResult, Verdict
+from ...strategies.problem import compile_problem
+from ..plan import Plan
+from ..single_search import explore_fixed_bounds
+from .evidence import Evidence, Remark
 
-BoundedSearch = Callable[[Protocol, Sequence[str], int], Result]
+BoundedSearch = Callable[[Protocol, Sequence[str], int], SearchResult]
 """Check the named properties at the protocol's own parameters, visiting at most the given number of states."""
 
 MAX_STATES = 300_000
 """State limit of an auxiliary search. The baseline gets more if the candidate change has many states."""
 
 
-def require_progress(result: Result, protocol: Protocol, search: BoundedSearch, expected: str = "") -> Result:
-    """Turn *holds* into *inconclusive* if a required property is vacuous and the bounds do not explain it."""
+def find_missing_progress(evidence: Evidence) -> Iterator[Remark]:
+    """Doubt a pass if a required property is vacuous and the bounds do not explain it."""
+    result, plan = evidence.result, evidence.plan
+    if plan.request.never is not None:
+        return
+    protocol, search = plan.protocol, partial(_search, plan, result.any_messages)
     model = type(protocol)
-    has_failed = any(violation.name != expected for violation in result.violations)
+    has_failed = any(violation.name != plan.ignored for violation in result.violations)
     is_open = has_failed or not result.exhaustive or not all(doubt.is_vacuity for doubt in result.doubts)
     # A bundled protocol is its own baseline, which explains whatever it leaves vacuous.
     if is_open or result.beginning or result.without or is_bundled_protocol(model):
-        return result
+        return
     baseline = _baseline(protocol)
     required = _required(protocol, is_candidate=baseline is not None)
     vacuous = _vacuous(result, required)
@@ -37,23 +46,30 @@ def require_progress(result: Result, protocol: Protocol, search: BoundedSearch, 
         vacuous, unknown = _probe(_at_explored_bounds(protocol, result), unselected, search)
         if unknown:
             text = f"progress is not confirmed: the search for a state that exercises {', '.join(unknown)} gave up"
-            warning = Diagnostic(text, Code.UNCONFIRMED_PROGRESS, ",".join(unknown))
-            result = replace(result, warnings=(*result.warnings, warning))
+            yield Diagnostic(text, Code.UNCONFIRMED_PROGRESS, ",".join(unknown))
     if baseline is None:
         # Bounds below the model's defaults may be meant to isolate one phase, such as elections.
         if vacuous != required and _is_scaled_down(protocol):
-            return result
+            return
     elif shared := [declared.name for declared in properties(System(baseline).shape) if declared.name in vacuous]:
         with suppress(ModelError):  # A baseline that fails at run time explains nothing.
             excused = _vacuous(search(baseline, shared, max(MAX_STATES, 4 * result.distinct_states)), shared)
             vacuous = [name for name in vacuous if name not in excused]
     if not vacuous:
-        return result
+        return
     reason = (
         f"the protocol makes no progress: no reachable state exercises {', '.join(vacuous)}; "
         "look for a guard that is never true, or raise the bounds"
     )
-    return decide(result, [Doubt(reason, lacks_progress=True)], expected=expected)
+    yield Doubt(reason, lacks_progress=True)
+
+
+def _search(plan: Plan, unbounded: bool, protocol: Protocol, names: Sequence[str], max_states: int) -> SearchResult:
+    """Run a small auxiliary search with the plan's resources."""
+    limits = Limits(states=max_states, memory=plan.main.limits.memory)
+    options = Options(limits, go_on=True, threads=plan.request.threads, cached=not plan.request.no_cache)
+    search = replace(plan.main, unbounded_network=unbounded, scale=None)
+    return explore_fixed_bounds(search, compile_problem(protocol, names), options)
 
 
 def _probe(protocol: Protocol, names: Sequence[str], search: BoundedSearch) -> tuple[list[str], list[str]]:
@@ -83,7 +99,7 @@ def _required(protocol: Protocol, *, is_candidate: bool) -> list[str]:
     return marked or [declared.name for declared in witnessed if is_candidate]
 
 
-def _vacuous(result: Result, names: Sequence[str]) -> list[str]:
+def _vacuous(result: SearchResult, names: Sequence[str]) -> list[str]:
     if result.interrupted and result.verdict is not Verdict.HOLDS:
         raise KeyboardInterrupt
     if not result.exhaustive:
@@ -95,7 +111,7 @@ def _vacuous(result: Result, names: Sequence[str]) -> list[str]:
     return [name for name in names if name in broken or result.properties.get(name) is Verdict.INCONCLUSIVE]
 
 
-def _at_explored_bounds(protocol: Protocol, result: Result) -> Protocol:
+def _at_explored_bounds(protocol: Protocol, result: SearchResult) -> Protocol:
     raised = {name: value for name, value in result.parameters.items() if isinstance(value, int)}
     return protocol.with_parameters(**raised)
 

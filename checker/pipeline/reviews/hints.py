@@ -5,9 +5,19 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ....models.language.diagnostics import Code, Diagnostic
+from ....models.language.external import is_external
 from ...core import Parameters
+from ...frontend import compile_model
 from ...ir.durations import TimeRole, classify_time_parameters
-from .choices import Bounds
+from ...strategies.bounds.choices import Bounds
+from .evidence import Evidence
+
+
+def find_unusual_bounds(evidence: Evidence) -> Iterator[Diagnostic]:
+    """Yield the hints about the bounds that quorate chose for a violation."""
+    found, protocol = evidence.result.parameters, evidence.protocol or evidence.plan.protocol
+    if found != protocol.parameters and not evidence.plan.request.walks and not is_external(protocol):
+        yield from list_hints(Bounds.of(compile_model(protocol), protocol), found)
 
 
 def list_hints(bounds: Bounds, found: Parameters) -> Iterator[Diagnostic]:

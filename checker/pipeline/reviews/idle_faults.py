@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import suppress
-from dataclasses import replace
 from itertools import islice
 
 from ....models.language import Byzantine, ModelError, Protocol, RestoredDisk
@@ -16,26 +15,27 @@ from ....models.language.diagnostics import Code, Diagnostic, select_warnings
 from ....models.language.faults import Fault, byzantine_parameters
 from ....models.language.protocol import explicit_parameters
 from ....models.semantics import Kind, Outcome, PropertyFailed, State, Step, System
-from ...core import Result, Verdict
+from ...core import SearchResult, Verdict
 from ...core.results.fault_model import is_allowed
 from ...core.results.vacuity import describe_idle
 from ...ir import Program
-from ..bounds.choices import Bounds
-from .pruned_steps import attempts_on_walks
+from ...strategies.bounds.choices import Bounds
+from ...strategies.vacuity.pruned_steps import attempts_on_walks
+from .evidence import Evidence
 
 MAX_ATTEMPTS = 20_000
 """The number of steps to try at each set of bounds."""
 
 
-def warn_about_idle_faults(result: Result, program: Program, protocol: Protocol) -> Result:
-    """Return a passing result with a warning for each such fault that the check did not exercise."""
-    if result.verdict is not Verdict.HOLDS or result.beginning:
-        return result
-    warnings = *_never_raised(result, protocol), *_never_seen(result, program, protocol)
-    return replace(result, warnings=(*result.warnings, *warnings))
+def find_idle_faults(evidence: Evidence) -> Iterator[Diagnostic]:
+    """Yield a warning for each such fault that a pass did not exercise."""
+    result, protocol = evidence.result, evidence.plan.protocol
+    if result.verdict is Verdict.HOLDS and not result.beginning:
+        yield from _never_raised(result, protocol)
+        yield from _never_seen(result, evidence.program, protocol)
 
 
-def _never_raised(result: Result, protocol: Protocol) -> Iterator[Diagnostic]:
+def _never_raised(result: SearchResult, protocol: Protocol) -> Iterator[Diagnostic]:
     """Yield a warning for each Byzantine fault whose default of no faulty process automatic bounds could not raise."""
     if result.coverage is None or byzantine_parameters(type(protocol)) & explicit_parameters(protocol):
         return
@@ -50,7 +50,7 @@ def _never_raised(result: Result, protocol: Protocol) -> Iterator[Diagnostic]:
             yield Diagnostic(text, Code.NO_BYZANTINE_PROCESS, str(fault.at_most))
 
 
-def _never_seen(result: Result, program: Program, protocol: Protocol) -> list[Diagnostic]:
+def _never_seen(result: SearchResult, program: Program, protocol: Protocol) -> list[Diagnostic]:
     """Return a warning for each fault that has a budget, but that no walk shows."""
     faults = program.faults
     titles = [fault.title for fault in faults]

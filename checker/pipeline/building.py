@@ -1,0 +1,37 @@
+"""The public `Result`, from the log of a check. No other code creates one."""
+
+from __future__ import annotations
+
+from dataclasses import fields
+from typing import Any
+
+from ...models.language import Protocol
+from ...models.language.recovery import recovery_goals
+from ..core import Result, SearchResult
+from .diagnosis.explosion import diagnose
+from .fallbacks import explain_bounded_network, list_fallbacks, merge_fallback_warnings
+from .phases import CheckLog, PhaseKind
+from .warning_lines import add_line
+
+
+def build_result(model: type[Protocol], log: CheckLog) -> Result:
+    """Return the result of a check of a model."""
+    found, deciding, guarantees = log.result, log.deciding, log.guarantees
+    parts: dict[str, Any] = {field.name: getattr(found, field.name) for field in fields(SearchResult)}
+    if log.ran:
+        first, checked = log.ran[0].phase, {report.goal for report in found.recovery}
+        parts["waived"] = first.request.waive if first.kind is PhaseKind.SAFETY else ()
+        parts["unchecked_goals"] = tuple(goal.name for goal in recovery_goals(model) if goal.name not in checked)
+        parts["fallbacks"] = list_fallbacks(found, log.ran)
+        parts["warnings"] = merge_fallback_warnings(found, log.ran)
+        parts["bounded"] = explain_bounded_network(found, log.ran)
+    parts["warnings"] = tuple(add_line(warning, model) for warning in parts["warnings"])
+    if guarantees is not None:
+        own_log = CheckLog(guarantees.result, commands=guarantees.commands, literals=guarantees.literals)
+        parts["guarantees"] = build_result(model, own_log)
+    if deciding is not None and deciding.compiled is not None and not found.interrupted:
+        try:
+            parts["diagnosis"] = diagnose(deciding.plan, deciding.compiled, deciding.result)
+        except KeyboardInterrupt:
+            parts["interrupted"] = True
+    return Result(**parts, follow_up=log.commands.follow_up, passing=log.commands.passing, literals=log.literals)
