@@ -7,6 +7,8 @@ import pytest
 from quorate.checker.core.runs import Search
 from quorate.checker.frontend import compile as front_end
 from quorate.checker.pipeline import execute, goal_check
+from quorate.checker.pipeline.phases import PhaseResult
+from quorate.checker.pipeline.plan import plan_searches
 from quorate.checker.pipeline.request import CheckRequest
 from quorate.models.language import Cluster, always_eventually, cluster, invariant, require
 
@@ -75,7 +77,8 @@ def test_a_failure_that_does_not_end_the_check_hides_no_deeper_one(monkeypatch, 
 def test_an_early_failure_that_its_phase_does_not_repeat_is_no_pass(endless_higher_bounds, monkeypatch, seconds):
     holds = execute.run_check(mirror.Mirroring(), CheckRequest(exactly=True, recovery=True, engine="reference"))
     assert holds.verdict == "holds"
-    monkeypatch.setattr(goal_check.GoalCheck, "finish", lambda self, follows_violation: holds)
+    finished = PhaseResult(None, holds, plan_searches(mirror.Mirroring(), CheckRequest()))
+    monkeypatch.setattr(goal_check.GoalCheck, "finish", lambda self, follows_violation: finished)
     assert execute.run_check(mirror.Lossy(), CheckRequest(seconds=seconds)).verdict == "inconclusive"
 
 

@@ -1,11 +1,7 @@
 """Reviews add to a result and take nothing from it, and one function builds what users get."""
 
-import re
-from pathlib import Path
-
 import pytest
 
-from quorate import checker
 from quorate.checker import Result, check
 from quorate.checker.core import INTERRUPTED, Doubt
 from quorate.checker.pipeline import reviews
@@ -58,9 +54,3 @@ def test_only_a_model_with_timers_has_a_phase_with_exact_time():
     timed, untimed = (list_phases(protocol, CheckRequest()) for protocol in (LeaseLock(), TwoPhaseCommit()))
     assert timed[-1].kind is PhaseKind.EXACT_TIME
     assert PhaseKind.EXACT_TIME not in [phase.kind for phase in (*timed[:-1], *untimed)]
-
-
-def test_one_function_builds_the_result():
-    root = Path(checker.__file__).parent
-    building = [file for file in root.rglob("*.py") if re.search(r"(?<!class )(?<!case )\bResult\(", file.read_text())]
-    assert building == [root / "pipeline/building.py"]

@@ -168,7 +168,7 @@ def test_result_does_not_depend_on_the_number_of_threads(process):
 
 @pytest.mark.parametrize("number", [signal.SIGKILL, signal.SIGTERM])
 def test_lost_sampling_worker_is_inconclusive(number, monkeypatch):
-    monkeypatch.setattr(runs, "run_on_engine", lambda *arguments, walks: signal.raise_signal(number))
+    monkeypatch.setattr(runs, "run_on_engine", lambda *arguments, kernels: signal.raise_signal(number))
     result = check_for(Mirroring(), properties=["catches_up"])
     assert (result.verdict, result.stop_reason, result.interrupted) == ("inconclusive", "worker_lost", False)
 

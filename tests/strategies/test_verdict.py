@@ -27,18 +27,21 @@ def calls():
 
 
 def test_no_other_file_sets_a_verdict_or_builds_coverage():
-    verdicts, results, coverage = set(), set(), set()
+    verdicts, searches, results, coverage = set(), set(), set(), set()
     for file, name, call in calls():
         given = {each.arg: ast.unparse(each.value) for each in call.keywords}
         if given.get("verdict", "UNDECIDED") != "UNDECIDED":
             verdicts.add(file)
+        if name == "SearchResult":
+            searches.add(file)
         if name == "Result":
             results.add(file)
         if name == "Coverage":
             coverage.add(file)
-    assert (verdicts, results, coverage) == (
+    assert (verdicts, searches, results, coverage) == (
         {"core/results/verdict.py"},
         {"core/results/report.py"},
+        {"pipeline/building.py"},
         {"core/results/claims.py"},
     )
 

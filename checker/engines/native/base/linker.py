@@ -168,7 +168,7 @@ def _engine_source(code: CodeText, search: SearchKernels) -> ProgramSource:
     constants = {**_constants(search), **worker_offsets(code), **sizes(code), **keys}
     exports = dict.fromkeys(label for label, _ in entry_points(code, search).values() if label not in _FROM_MODEL)
     prefixed = {_PREFIX + name: value for name, value in constants.items()}
-    return ProgramSource(_prefixed_text(search), prefixed, {}, tuple(exports))
+    return ProgramSource(_add_prefix(source_of(*search.kernels), search), prefixed, {}, tuple(exports))
 
 
 def _model_source(code: CodeText, search: SearchKernels) -> ProgramSource:
@@ -216,10 +216,9 @@ def _constants(search: SearchKernels) -> dict[str, int]:
 
 
 @cache
-def _prefixed_text(search: SearchKernels) -> str:
+def _add_prefix(text: str, search: SearchKernels) -> str:
     names = {*_constants(search), *(kernel.__name__ for kernel in search.kernels)}
-    parts = re.split(r"(\w+)", source_of(*search.kernels))
-    return "".join(_PREFIX + part if part in names else part for part in parts)
+    return "".join(_PREFIX + part if part in names else part for part in re.split(r"(\w+)", text))
 
 
 def worker_offsets(code: CodeText) -> dict[str, int]:
