@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 from dataclasses import replace
 
 from ..models.language import ModelError
@@ -19,7 +19,6 @@ from .recovery import explain_stuck, recovery_checker
 from .why import explain, explain_failure
 from .why.refinement import explain_refinement, make_reason
 
-Run = Sequence[tuple[Step, State]]
 """Steps paired with their resulting states, in order."""
 
 

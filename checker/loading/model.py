@@ -62,11 +62,6 @@ class ModelSpec:
         return WITH.join((self.model, *self.candidates))
 
     @property
-    def names_bounds(self) -> bool:
-        """Whether any bound is specified."""
-        return bool(self.parameters or self.names_all_bounds)
-
-    @property
     def names_all_bounds(self) -> bool:
         """Whether all bounds are specified, by a named size or by a mutant's own parameters."""
         return bool(self.size or self.model.startswith(bundled.MUTANT_PREFIX))

@@ -35,9 +35,6 @@ class Arrow(NamedTuple):
     label: Box
 
 
-Point = tuple[float, float]
-
-
 @dataclass
 class LayoutItem:
     """A node, label or edge bend in a layer. Bends have an empty `box`.

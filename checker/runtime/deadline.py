@@ -44,11 +44,6 @@ class Deadline:
         """Whether no time is left."""
         return self.remaining <= 0
 
-    @property
-    def end(self) -> float:
-        """The `time.monotonic` value at which the budget runs out, for a worker that does not share the clock."""
-        return time.monotonic() + self.remaining
-
     def extended(self, seconds: float) -> Deadline:
         """Return this budget with more time."""
         return replace(self, seconds=self.seconds + seconds)

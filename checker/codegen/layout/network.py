@@ -8,7 +8,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from itertools import groupby
-from typing import Any, ClassVar
+from typing import Any
 
 from ....models.language import Bag, Fifo, MessageSet
 from ....models.semantics import Envelope, System
@@ -45,8 +45,6 @@ class EnvelopeStore(ABC):
     envelopes: EnvelopeCodec
     base: int
 
-    kind: ClassVar[str]
-
     @property
     def cells(self) -> int:
         """Number of cells."""
@@ -71,8 +69,6 @@ class EnvelopeStore(ABC):
 @dataclass(frozen=True)
 class BitStore(EnvelopeStore):
     """Bit set of envelopes. Envelope `i` is bit `i % 63` of cell `base + i // 63`."""
-
-    kind = "bits"
 
     @property
     def universe(self) -> int:
@@ -115,8 +111,6 @@ class SlotStore(EnvelopeStore):
 
     slots: int
 
-    kind = "slots"
-
     def __post_init__(self) -> None:
         self.envelopes.require_codes()
 
@@ -151,11 +145,6 @@ class NetworkLayout(ABC):
     base: int
 
     @property
-    @abstractmethod
-    def kind(self) -> str:
-        """Storage scheme: "bits" or "slots" for a `MessageSet`, otherwise "bag" or "fifo"."""
-
-    @property
     def cells(self) -> int:
         """Number of cells."""
         return len(self.cell_ranges())
@@ -180,10 +169,6 @@ class NetworkLayout(ABC):
 class NoNetwork(NetworkLayout):
     """The layout for code whose caller keeps the messages."""
 
-    @property
-    def kind(self) -> str:
-        return "none"
-
     def cell_ranges(self) -> list[CellRange]:
         return []
 
@@ -203,10 +188,6 @@ class SetLayout(NetworkLayout):
 
     posted: BitStore | SlotStore
     system: System
-
-    @property
-    def kind(self) -> str:
-        return self.posted.kind
 
     def cell_ranges(self) -> list[CellRange]:
         return self.posted.cell_ranges()
@@ -228,10 +209,6 @@ class BagLayout(NetworkLayout):
     duplicates: int
     posted: SlotStore
     system: System
-
-    @property
-    def kind(self) -> str:
-        return "bag"
 
     @property
     def left(self) -> int:
@@ -283,10 +260,6 @@ class FifoLayout(NetworkLayout):
     def __post_init__(self) -> None:
         self.envelopes.require_codes()
 
-    @property
-    def kind(self) -> str:
-        return "fifo"
-
     @cached_property
     def channels(self) -> tuple[ChannelLayout, ...]:
         """Channels that can carry a message, sorted by sender and receiver."""
@@ -317,10 +290,6 @@ class PooledFifoLayout(NetworkLayout):
     """Layout of a `Fifo` network in one slot array, channel by channel and oldest first. Only walks can use it."""
 
     pool: SlotStore
-
-    @property
-    def kind(self) -> str:
-        return "fifo"
 
     @property
     def span(self) -> int:

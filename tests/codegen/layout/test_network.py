@@ -189,7 +189,7 @@ def test_small_message_set_uses_a_bit_set() -> None:
     network = layout_of(Talk()).network
     assert isinstance(network, SetLayout)
     assert isinstance(network.posted, BitStore)
-    assert (network.kind, network.cells, str(network)) == ("bits", 1, "bit set of 34")
+    assert (network.cells, str(network)) == (1, "bit set of 34")
     held = (TELL, ASK, NOTE)
     cells = network.flatten(held)
     assert cells == [sum(1 << network.envelopes.place(e) for e in held)]
@@ -201,12 +201,7 @@ def test_large_message_set_uses_sorted_slots() -> None:
     network = layout.network
     assert isinstance(network, SetLayout)
     assert isinstance(network.posted, SlotStore)
-    assert (network.kind, network.cells, network.posted.count, network.posted.first) == (
-        "slots",
-        5,
-        network.base,
-        network.base + 1,
-    )
+    assert (network.cells, network.posted.count, network.posted.first) == (5, network.base, network.base + 1)
     cells = network.flatten((NOTE, TELL, ASK))
     code = network.envelopes.code
     assert cells == [3, code(TELL), code(ASK), code(NOTE), 0]
@@ -220,12 +215,7 @@ def test_bag_stores_copies_and_duplication_budget() -> None:
     layout = layout_of(TalkInBag(top=3))
     network = layout.network
     assert isinstance(network, BagLayout)
-    assert (network.kind, network.left, network.posted.count, network.posted.slots) == (
-        "bag",
-        network.base,
-        network.base + 1,
-        3,
-    )
+    assert (network.left, network.posted.count, network.posted.slots) == (network.base, network.base + 1, 3)
     code = network.envelopes.code
     cells = network.flatten((1, (ASK, ASK)))
     assert cells == [1, 2, code(ASK), code(ASK), 0]
