@@ -37,7 +37,7 @@ def _convert(hint: Any, value: str, scope: GeneratedScope, depth: int) -> Conver
     origin, arguments = typing.get_origin(hint), typing.get_args(hint)
     if origin is Annotated:
         plain = _convert(without_bounds(hint), value, scope, depth)
-        return plain._replace(frozen_type=Annotated.__class_getitem__((plain.frozen_type, *arguments[1:])))
+        return plain._replace(frozen_type=Annotated[plain.frozen_type, *arguments[1:]])
     if origin is set:
         return Conversion(GenericAlias(frozenset, arguments), f"frozenset({value})", f"set({value})")
     if origin is tuple and Ellipsis not in arguments:
