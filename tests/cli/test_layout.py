@@ -72,3 +72,8 @@ def test_oversized_field_suggests_the_reference_engine(quorate: Quorate) -> None
     result = quorate("layout", "voting", "-p", "ballots=2049")
     assert result.exit_code == 2
     assert mentions(result.stderr, "voting.py:", "error[no-layout]", "votes", 4098, 4096, "--engine reference")
+
+
+def test_layout_describes_the_queues_of_a_fifo(quorate: Quorate) -> None:
+    [network] = [section for section in read(quorate, "zab")["sections"] if section["name"] == "network"]
+    assert network["kept"].startswith("9 queues of 16 slots")

@@ -283,6 +283,7 @@ def test_a_model_with_only_a_recovery_goal_skips_the_short_search(tmp_path):
     result = mutate(load(str(tmp_path / "lamp.py")).model())
     assert [each.caught_by for each in result.with_fate(Fate.CAUGHT)] == [("shines",)]
     assert result
+    assert str(result) == f"{result.model}: {result.summary}"
 
 
 @pytest.mark.parametrize("restriction", [("-p", "top=1"), ("--property", "is_bool")])
