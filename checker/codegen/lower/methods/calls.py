@@ -69,13 +69,11 @@ def inline_function(
     inner = InlineFrame(
         f.kernel, owner, function, dict(zip(names, arguments, strict=True)), reassigned=find_reassigned(function)
     )
-    for name in inner.reassigned & set(names):
-        assign_target(inner, ir.ToLocal(function.place, _type(function, name), name), inner.locals.pop(name))
+    for parameter in function.parameters:
+        if parameter.name in inner.reassigned:
+            target = ir.ToLocal(function.place, parameter.type, parameter.name)
+            assign_target(inner, target, inner.locals.pop(parameter.name))
     return lower_tail(inner, function.body)
-
-
-def _type(function: ir.Function, name: str) -> ir.Type:
-    return next(p.type for p in function.parameters if p.name == name)
 
 
 def _returns(*stmts: ir.Stmt) -> bool:
