@@ -12,7 +12,7 @@ import pytest
 from quorate.checker import Result, SelfCheckFailed
 from quorate.checker.reporting.formats import CaseOutcome, ReportCase
 from quorate.checker.workflows.ci.configuration import load_configuration
-from quorate.checker.workflows.ci.scheduler import allocate_threads, run_configured_checks
+from quorate.checker.workflows.ci.scheduler import _strictest, allocate_threads, run_configured_checks
 from quorate.checker.workflows.ci.task import CheckTask, ResourceShare
 
 
@@ -57,3 +57,15 @@ def test_internal_error_aborts_the_run(monkeypatch: pytest.MonkeyPatch, tmp_path
 
     with pytest.raises(SelfCheckFailed, match="two parts disagree"):
         run_with_fault(disagree, monkeypatch, tmp_path)
+
+
+@pytest.mark.parametrize("order", [1, -1])
+def test_a_shared_replay_accepts_what_every_strict_check_accepts(order, tmp_path):
+    lists = ('["untaken-step", "vacuous-property"]', '["untaken-step:managers.abort"]')[::order]
+    checks = [
+        f'[[check]]\nname = "check{number}"\nmodel = "two_phase_commit"\nstrict = true\naccept = {accepted}\n'
+        for number, accepted in enumerate(lists)
+    ]
+    (tmp_path / "quorate.toml").write_text("".join(checks))
+    accepted = _strictest(load_configuration(tmp_path).entries).accepted
+    assert list(map(str, accepted)) == ["untaken-step:managers.abort"]

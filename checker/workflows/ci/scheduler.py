@@ -54,10 +54,10 @@ def run_configured_checks(
 
 def _strictest(group: Sequence[ConfiguredCheck]) -> ConfiguredCheck:
     """Return the last check, with only those acceptances that every strict one has."""
-    accepted = group[-1].accepted
-    for entry in group:
-        if entry.is_strict:
-            accepted = tuple(kept for kept in accepted if any(own.covers(kept) for own in entry.accepted))
+    strict = [entry for entry in group if entry.is_strict]
+    accepted = tuple(dict.fromkeys(own for entry in (group[-1], *strict) for own in entry.accepted))
+    for entry in strict:
+        accepted = tuple(kept for kept in accepted if any(own.covers(kept) for own in entry.accepted))
     return group[-1] if accepted == group[-1].accepted else replace(group[-1], accepted=accepted)
 
 
