@@ -44,7 +44,7 @@ PARTS = {
     "engines/external": [],
     "inference": ["engines/symbolic"],
 }
-"""What each folder may import from the code generator and the engines."""
+"""The permitted imports of each folder from the code generator and the engines."""
 
 
 def package_of(file):

@@ -38,6 +38,7 @@ PARTITION = 3
 HEAL = 4
 
 
+# The functions that raise `NotImplementedError` only declare signatures. Each model's generated code defines them.
 def isolated_step(s: Words, m: Words, out: Words, me: Word, move: Word, code: Word) -> Word:
     """Run a move of process `me` on an empty network, without history, and return its tag.
 

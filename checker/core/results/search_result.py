@@ -1,4 +1,4 @@
-"""What a search has found: verdict, coverage, statistics and counterexamples."""
+"""The result of a search: verdict, coverage, statistics and counterexamples."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a review reads, and what it may yield."""
+"""The input and output types of reviews."""
 
 from __future__ import annotations
 
@@ -22,12 +22,12 @@ class Occasion(Flag):
     """The results that get a review."""
 
     FIRST_SEARCH = auto()
-    """That of a search on the unbounded network, which the plan's main search follows."""
+    """The result of a search on the unbounded network, which the plan's main search follows."""
     MAIN_SEARCH = auto()
     REAL_CODE = auto()
     GOAL = auto()
     LONE_TEMPORAL = auto()
-    """That of the temporal phase, if no other phase ran."""
+    """The result of the temporal phase, if no other phase ran."""
     PASS = auto()
     """The combined result of all phases, if it holds."""
     VIOLATION = auto()

@@ -1,1 +1,1 @@
-"""What the searches share: memory, threads, the fingerprint table, the linker and the cross-checks."""
+"""Shared parts of the searches: memory, threads, the fingerprint table, the linker and the cross-checks."""

@@ -28,7 +28,7 @@ class SearchKernels:
     entry_points: Mapping[str, Kernel]
     """The kernel for each field of `NativeProgram` that the search calls."""
     unbounded_entry_points: Mapping[str, Kernel] = field(default_factory=dict)
-    """Those that take their place on an unbounded network."""
+    """The entry points that differ on an unbounded network."""
     layouts: tuple[ModuleType, ...] = ()
     """The modules whose upper-case names are constants of the kernels, besides `cells` and `packed_steps`."""
     model_calls: tuple[Kernel, ...] = ()
@@ -172,8 +172,10 @@ def _engine_source(code: CodeText, search: SearchKernels) -> ProgramSource:
 
 
 def _model_source(code: CodeText, search: SearchKernels) -> ProgramSource:
-    """Return the model's code, with a no-op for each function that it lacks."""
+    """Return the model's code, with a no-op for each optional function that it lacks."""
     called = dict.fromkeys((*_OPTIONAL, *search.model_calls))
+    for required in (step, state_verdict):  # a no-op would look like a model without steps or violations
+        called.pop(required, None)
     absent = [function for function in called if f"def {function.__name__}(" not in code.text]
     stubs = [f"{_header(function)}\n    return 0\n" for function in absent]
     exports = dict.fromkeys((*_FROM_MODEL, *(interned_steps.EXPORTS if code.isolation else ())))
