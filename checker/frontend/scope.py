@@ -10,7 +10,7 @@ from typing import Protocol, TypeVar
 
 from ...models.language import ModelError, Place
 from .. import ir
-from .aliasing.origins import Change, Operation, Origins
+from .aliasing.origins import Meaning, Origins
 from .declarations.source import place_of
 from .declarations.symbols import SymbolTable
 from .declarations.types import Annotations
@@ -187,7 +187,7 @@ class LocalScope:
         """Record which Python object a value represents, for the alias analysis. See `Origins`."""
         return self.compiler.origins.mark(value, origin)
 
-    def explain(self, node: N, meaning: Operation | Change) -> N:
+    def explain(self, node: N, meaning: Meaning) -> N:
         """Record which Python operation a node stands for, for the alias analysis."""
         return self.compiler.origins.explain(node, meaning)
 

@@ -25,9 +25,10 @@ from ..expressions.evaluation import deferred_parts, free_variables, with_callee
 from ..iteration_order.loops import assigned_locals, current_key, pattern_names
 from . import objects as ob
 from . import operations as op
+from .field_copies import move_to_copy
 from .holders import LOOP, OPERAND, OUTBOX, Frame, Holder, Holders, shared_error
 from .objects import ITEMS, NOTHING, PLAIN, Object, Value
-from .origins import Change, Operation, Origins
+from .origins import Change, FieldCopy, Operation, Origins
 
 _OUTBOX: Holder = (None, OUTBOX)
 _HISTORY: Holder = (None, "a message in the network")
@@ -336,6 +337,9 @@ class AliasAnalysis:
         match node:
             case _ if isinstance(meaning := self._origins.meaning(node), Operation):
                 value = self._attempt(op.derived, meaning.name, self._evaluate(frame, meaning.operands))
+            case _ if isinstance(meaning, FieldCopy):
+                original, copy = (self._value(frame, operand) for operand in (meaning.original, meaning.copy))
+                value = move_to_copy(state, frame, meaning, original, copy)
             case ir.Literal() if origin == "an Enum class":
                 value = ob.create(origin, PLAIN)
             case ir.Literal():

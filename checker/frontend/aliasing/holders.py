@@ -6,6 +6,7 @@ from collections.abc import Callable, Collection, Sequence
 from typing import TypeVar
 
 from ....models.language import ModelError
+from ....models.language.errors import JOINER
 from ... import ir
 from ..errors import make_error, unsupported
 from . import objects as ob
@@ -95,6 +96,7 @@ class Frame:
 
     `exits` collects the environments at `return`, `break` and `continue`. `loops` has the holder of each running loop
     by the variable with its current key or index. `is_foreign` means that `self` may be the state before the step.
+    `copied` has the fields of a specification that the function has copied.
     """
 
     def __init__(self, function: ir.Function, is_foreign: bool) -> None:
@@ -102,6 +104,7 @@ class Frame:
         self.is_foreign = is_foreign
         self.exits: dict[type, list[Environment]] = {ir.Return: []}
         self.loops: dict[str, Holder] = {}
+        self.copied: set[str] = set()
 
 
 def _sharing(environment: Environment) -> set[frozenset[tuple[Holder, ob.Path, str]]]:
@@ -127,7 +130,7 @@ def _explain(mark: Object, holder: Holder, place: ir.Place) -> ModelError:
     if isinstance(holder[0], type):
         name, (reason, advice) = f"self.{name}", _SHARED_WITH_FIELD
     else:
-        if name.startswith("_t_"):
+        if name.startswith(("_t_", f"result{JOINER}")):
             name = OPERAND
         reason, advice = _SHARED.get(name, _SHARED_WITH_VARIABLE)
     return shared_error(mark.identity, reason.format(name), advice.format(name))

@@ -118,6 +118,13 @@ def walk(value: Value, path: Path = ()) -> Iterator[tuple[Path, Object]]:
         yield from walk(inner, (*path, step))
 
 
+def pairs(one: Value, other: Value) -> Iterator[tuple[Value, Value]]:
+    """Yield two values, and their parts at each path."""
+    yield one, other
+    for step in dict.fromkeys((*one.parts, *other.parts)):
+        yield from pairs(part(one, step), part(other, step))
+
+
 def identities(value: Value) -> set[object]:
     """Return the identities of the mutable objects in a value."""
     return {found.identity for _, found in walk(value) if found.kind in MUTABLE}

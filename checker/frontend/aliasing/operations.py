@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 
 from ....models.language import ModelError
 from ... import ir
@@ -150,6 +150,8 @@ def derived(name: str, operands: Operands) -> Value:
             return PLAIN
         case "constant":
             return _with_constant_mark(first, True)
+        case "outcome":  # the caller takes it apart, so what its parts share is not repeated
+            return ob.frozen({0: first, 1: rest[0]})
         case "same":
             return first
         case "deep copy":  # it preserves the sharing within the value
@@ -322,14 +324,8 @@ def _families(value: Value) -> set[str]:
     return distinct | ({"plain"} if value.kinds & {"plain", "tuple", "set", "keys", "Map"} else set())
 
 
-def _pairs(one: Value, other: Value) -> Iterator[tuple[Value, Value]]:
-    yield one, other
-    for step in dict.fromkeys((*one.parts, *other.parts)):
-        yield from _pairs(ob.part(one, step), ob.part(other, step))
-
-
 def _check_alike(left: ir.Expr, one: Value, right: ir.Expr, other: Value) -> None:
-    for a, b in _pairs(one, other):
+    for a, b in ob.pairs(one, other):
         families = _families(a) | _families(b)
         if _families(a) and _families(b) and (len(families) > 1 or "values" in families):
             kind = min(families - {"plain"})
@@ -338,7 +334,7 @@ def _check_alike(left: ir.Expr, one: Value, right: ir.Expr, other: Value) -> Non
 
 def check_stored(operand: ir.Expr, value: Value, wanted: Value, name: str) -> None:
     """Raise `ModelError` unless a value has the Python types of a declaration. A set may stand for a frozenset."""
-    for actual, expected in _pairs(value, wanted):
+    for actual, expected in ob.pairs(value, wanted):
         required = expected.kinds & ob.UNHASHABLE
         if required and (actual.kinds & {*ob.MUTABLE, "plain"}) - required:
             (kind,) = required

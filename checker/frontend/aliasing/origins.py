@@ -43,6 +43,17 @@ class Change(NamedTuple):
     example: str = ""
 
 
+class FieldCopy(NamedTuple):
+    """The copy of a field that a generated function of a specification changes. `original` is an item of a tuple."""
+
+    field: str
+    original: ir.Expr
+    copy: ir.Expr
+
+
+Meaning = Operation | Change | FieldCopy
+
+
 class Origins:
     """The marks on nodes.
 
@@ -54,7 +65,7 @@ class Origins:
 
     def __init__(self) -> None:
         self._marks: dict[int, tuple[ir.Place, str]] = {}
-        self._meanings: dict[tuple[int, type], tuple[ir.Place, Operation | Change]] = {}
+        self._meanings: dict[tuple[int, type], tuple[ir.Place, Meaning]] = {}
 
     def mark(self, node: N, origin: str) -> N:
         """Record the origin of a node and return the node."""
@@ -65,12 +76,12 @@ class Origins:
         """Return the origin of a node, or an empty string."""
         return self._marks.get(id(node.place), (None, ""))[1]
 
-    def explain(self, node: N, meaning: Operation | Change) -> N:
+    def explain(self, node: N, meaning: Meaning) -> N:
         """Return a copy of a node that is known to stand for a Python operation."""
         own = node.replaced(place=ir.Place(**vars(node.place)))
         self._meanings[id(own.place), type(own)] = own.place, meaning
         return own
 
-    def meaning(self, node: ir.Node) -> Operation | Change | None:
+    def meaning(self, node: ir.Node) -> Meaning | None:
         """Return the Python operation that a node stands for, if it is not evident."""
         return self._meanings.get((id(node.place), type(node)), (None, None))[1]

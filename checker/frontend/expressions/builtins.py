@@ -14,10 +14,11 @@ from types import MappingProxyType
 from ....models.language import Map, Process, has_lost_writes, heard, is_down, is_faulty, only, present, rank
 from ....models.language.aliases import resolve_keywords
 from ....models.language.records import is_named_tuple
+from ....models.language.specifications.markers import copy_field, pair_outcome
 from ....models.language.timers import Timer, outlasts
 from ... import ir
 from .. import build
-from ..aliasing.origins import Operation
+from ..aliasing.origins import FieldCopy, Operation
 from ..declarations.static import MISSING, resolve_static, unsupported_error
 from ..declarations.types import dict_type
 from ..rewriting.closures import lower_next
@@ -429,6 +430,18 @@ def _deepcopy(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.Exp
     return copy_of(scope, node, value, "deep copy")
 
 
+def _copy_field(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
+    field, original, copied = node.args
+    value = scope.expr(copied, hint)
+    return scope.explain(value, FieldCopy(ast.literal_eval(field), scope.expr(original), value))
+
+
+def _pair_outcome(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
+    pair = scope.expr(node.args[0], hint)
+    assert isinstance(pair, ir.MakeTuple)
+    return scope.explain(pair, Operation("outcome", pair.items))
+
+
 def _isinstance(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> ir.Expr:
     check_arguments(scope, node, 2, 2)
     return lower_isinstance(scope, node)
@@ -467,6 +480,8 @@ BUILTINS: MappingProxyType[object, Builtin] = MappingProxyType(
         next: _next,
         divmod: _divmod,
         copy.deepcopy: _deepcopy,
+        copy_field: _copy_field,
+        pair_outcome: _pair_outcome,
         list: _list,
         sorted: _sorted,
         reversed: _reversed,

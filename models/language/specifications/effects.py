@@ -3,8 +3,8 @@
     seats = self.waiting[room]      # another name for a part of `waiting`
     seats.append(guest)             # so this changes that field
 
-Counting a field that is not changed only costs a copy. A change that is missed reaches the caller's state, and the
-alias analysis of the front end rejects that.
+Counting a field that is not changed only costs a copy. The alias analysis of the front end rejects a change that is
+missed, since it reaches the caller's state, and a second name that would not see the change of a copy.
 """
 
 from __future__ import annotations
@@ -58,8 +58,6 @@ class Aliases:
         self._definition, self._roots = definition, roots
         self._depths = {name: {name: depth} for name, depth in roots.items()}
         """For each variable and root, how many more accesses may still give a mutable part of that root."""
-        self.bindings: dict[str, ast.expr] = {}
-        """The first expression from which each other name got such a part."""
         bindings = list(self._list_bindings())
         for _ in bindings:  # a loop may bind them in any order
             for target, value, accesses in bindings:
@@ -76,6 +74,10 @@ class Aliases:
                     yield target, value, 0
                 case ast.For(target=target, iter=iterable):
                     yield target, iterable, 1
+                case ast.Match(subject=subject, cases=cases):
+                    for case in cases:
+                        if isinstance(case.pattern, ast.MatchAs) and case.pattern.name:
+                            yield ast.Name(case.pattern.name), subject, 0
 
     def _bind(self, target: ast.expr, value: ast.expr, accesses: int) -> None:
         variables = target.elts if isinstance(target, ast.Tuple | ast.List) else [target]
@@ -87,7 +89,6 @@ class Aliases:
             for root, depth in self._follow(value, accesses):
                 known = self._depths.setdefault(variable.id, {})
                 known[root] = max(depth, known.get(root, 0))
-                self.bindings.setdefault(variable.id, value)
 
     def _follow(self, node: ast.expr, accesses: int) -> Iterator[tuple[str, int]]:
         """Yield the roots of which a value may be a mutable part, after some more accesses of items or attributes."""
@@ -105,6 +106,8 @@ class Aliases:
             case ast.Call(func=ast.Name(id=name), args=operands) if name in _ITERATORS and accesses:
                 for operand in operands:
                     yield from self._follow(operand, accesses)
+            case ast.NamedExpr(value=value):
+                yield from self._follow(value, accesses)
             case ast.IfExp(body=first, orelse=second):
                 yield from self._follow(first, accesses)
                 yield from self._follow(second, accesses)

@@ -20,7 +20,7 @@ from .effects import Aliases, Effects, changes_arguments
 from .references import Lower, Lowered, References, variable_of
 from .scope import evaluate_hints, expression_at, locate, read_definition, statements_at
 from .state import Specification, is_collection, mutable_depth
-from .statements import Block, StatePassing, sharing_error
+from .statements import Block, StatePassing
 
 MODEL = f"model{JOINER}"
 """The first parameter of a generated function. The model supplies parameters and domains."""
@@ -57,7 +57,6 @@ class Draft:
         self.writes = [(self._own_field(variable, node), node) for variable, node in (*assigned, *changed)]
         own = Effects(self._fields_in(assigned), self._fields_in(changed))
         self.effects = self._rewriter.effects = own.join(self._rewriter.effects_of(definition))
-        self._reject_stale_aliases()
 
     def _fields_in(self, writes: list[tuple[str, ast.expr]]) -> frozenset[str]:
         return frozenset(self._owners[variable][1] for variable, _ in writes)
@@ -85,28 +84,6 @@ class Draft:
             if is_nested and isinstance(node, ast.Name) and node in ast.walk(inner):
                 raise self.references.error(node, f"a nested function writes {variable}", "make it a method")
         return field
-
-    def _reject_stale_aliases(self) -> None:
-        """Reject a variable for a collection that is used after a helper has changed its own copy of it."""
-        names = [node for node in ast.walk(self.definition) if isinstance(node, ast.Name)]
-        for call, callee in self.references.callees.items():
-            assert isinstance(call, ast.Call)
-            stale = callee.effects.changed | (callee.effects.written & self.effects.changed)
-            for use in names:
-                binding = self._aliases.bindings.get(use.id)
-                if binding is None or use.id in self._owners or not isinstance(use.ctx, ast.Load):
-                    continue
-                for root in sorted(self._aliases.roots_of(use)):
-                    if self._owners[root][1] in stale and self._may_come_between(binding, call, use):
-                        raise sharing_error(self.references, use, root)
-
-    def _may_come_between(self, binding: ast.expr, call: ast.Call, use: ast.Name) -> bool:
-        if _start(binding) > _start(call):
-            return False
-        if _start(use) > _start(call):
-            return True
-        loops = [loop for loop in ast.walk(self.definition) if isinstance(loop, ast.For | ast.While)]
-        return any({call, use} <= set(ast.walk(loop)) and binding not in ast.walk(loop) for loop in loops)
 
     def list_shared(self) -> Iterator[tuple[set[str], ModelError]]:
         """Yield the pairs of fields that still share a collection at the end, each with the error for that."""
@@ -223,10 +200,6 @@ def _mangle_private_names(function: FunctionType, definition: ast.FunctionDef) -
     for node in ast.walk(definition):
         if isinstance(node, ast.Attribute) and node.attr.startswith("__") and not node.attr.endswith("__"):
             node.attr = f"_{owner}{node.attr}"
-
-
-def _start(node: ast.expr) -> tuple[int, int]:
-    return node.lineno, node.col_offset
 
 
 def _admits_none(hint: Any) -> bool:

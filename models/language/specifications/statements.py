@@ -1,9 +1,9 @@
 """Rewrite the guards, returns and calls of a method, so that it passes a state on instead of changing one.
 
     require(self·is_open)       if not self·is_open: return None
-    self·take(count)            result = Pool·take(model, (self·used, self[1]), count)
-                                if result is None: return None
-                                self·used = result[0]
+    self·take(count)            outcome = Pool·take(model, (self·used, self[1]), count)
+                                if outcome is None: return None
+                                self·used = outcome[0]
 
 A call with effects inside an expression moves to such statements before it. So do the operands that Python evaluates
 earlier, if the call writes a field that they read.
@@ -18,9 +18,10 @@ from itertools import count
 from typing import Any, get_origin
 
 from ..decorators import present, require
-from ..errors import JOINER, ModelError
+from ..errors import JOINER
 from ..values import every
 from .effects import Aliases, Effects
+from .markers import OUTCOME, copy_field, pair_outcome
 from .references import References, variable_of
 from .scope import at, expression_at, locate, statements_at
 from .state import Specification, list_parts, walk_types, without_bounds
@@ -75,7 +76,7 @@ class StatePassing:
     def declare(self, receiver: str, field: str, value: str) -> str:
         """Return the statement that gives the variable of a field its type and a value."""
         if receiver == self._receiver and field in self.effects.changed:
-            value = self._spec.write_copy(field, value)
+            value = f"{self._spec.scope.name_of(copy_field)}({field!r}, {value}, {self._spec.write_copy(field, value)})"
         return f"{variable_of(receiver, field)}: {self._spec.scope.name_of(self._spec.fields[field].hint)} = {value}"
 
     def is_plain_guard(self, node: ast.stmt) -> bool:
@@ -164,7 +165,8 @@ class StatePassing:
         # The state is read last, since evaluating the result may change a field, as `pop` does.
         name = self._new_variable()
         out.append(at(ast.Assign([ast.Name(name, ast.Store())], result), node))
-        out.append(at(ast.Return(expression_at(f"({self.pack()}, {name})", result)), node))
+        outcome = f"{self._spec.scope.name_of(pair_outcome)}(({self.pack()}, {name}))"
+        out.append(at(ast.Return(expression_at(outcome, result)), node))
 
     def _typed(self, node: ast.stmt) -> ast.stmt:
         """Give an assignment to a field the type of that field, which a variable would otherwise take from it."""
@@ -250,24 +252,18 @@ class StatePassing:
         return expression_at(name, node)
 
     def _hoist_call(self, node: ast.expr, out: Block) -> ast.expr:
-        callee, name = self._references.callees[node], self._new_variable()
-        assert isinstance(node, ast.Call)
-        for argument in (*node.args, *(keyword.value for keyword in node.keywords)):
-            self._reject_shared(argument, callee.effects.changed)
-        out.append(at(ast.Assign([ast.Name(name, ast.Store())], node), node))
-        state = f"{name}[0]" if callee.has_result else name
-        lines = [f"if {name} is None: return None"]
+        callee, outcome = self._references.callees[node], f"{OUTCOME}{next(self._numbers)}"
+        out.append(at(ast.Assign([ast.Name(outcome, ast.Store())], node), node))
+        lines = [f"if {outcome} is None: return None"]
+        state, result = outcome, "None"
+        if callee.has_result:
+            state, result = f"{outcome}[0]", self._new_variable()
+            lines.append(f"{result} = {outcome}[1]")
         for position, field in enumerate(self._spec.fields):
             if field in callee.effects.written:
                 lines.append(self.declare(self._receiver, field, f"{state}[{position}]"))
         out += statements_at("\n".join(lines), node)
-        return expression_at(f"{name}[1]" if callee.has_result else "None", node)
-
-    def _reject_shared(self, node: ast.expr, fields: frozenset[str]) -> None:
-        """Reject another name for a collection that a helper changes, since the helper gets a copy."""
-        for root in sorted(self._aliases.roots_of(node)):
-            if self._fields.get(root) in fields:
-                raise sharing_error(self._references, node, root)
+        return expression_at(result, node)
 
     def _hoist_operands(self, node: ast.AST, out: Block) -> None:
         slots = list(_list_operands(node))
@@ -277,7 +273,6 @@ class StatePassing:
             later = self.effects_of(*(other for _, other in slots[number + 1 :])).written
             rest = self._hoist(operand, out)
             if self._reads(rest, later) and not _is_name(rest, self._receiver):
-                self._reject_shared(rest, later)
                 name = self._new_variable()
                 out.append(at(ast.Assign([ast.Name(name, ast.Store())], rest), operand))
                 rest = expression_at(name, operand)
@@ -297,12 +292,6 @@ class StatePassing:
                 for parent, operand in list(_list_operands(call)):
                     if _is_name(operand, self._receiver):
                         _replace_child(parent, operand, expression_at(self.pack(), operand))
-
-
-def sharing_error(references: References, node: ast.expr, variable: str) -> ModelError:
-    """Return the error for a second name of a collection that a helper changes."""
-    what = f"this is another name for a part of {variable}, which a helper writes while it is in use"
-    return references.error(node, what, "take a .copy(), or read the field again after the call")
 
 
 def _is_name(node: ast.AST, name: str) -> bool:
