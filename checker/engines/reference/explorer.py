@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import gc
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import replace
 
+from ....models.language.garbage import gc_disabled
 from ....models.semantics import Cut, Outcome, PropertyFailed, State, Step, StepFailed, Tried
 from ...core import (
     Finding,
@@ -56,7 +56,8 @@ class ReferenceExplorer:
 
     def run(self) -> Stop:
         """Explore the state space and return the reason for stopping."""
-        with _gc_disabled():
+        # States are acyclic and never freed, and scanning them for garbage takes longer than generating them.
+        with gc_disabled():
             return run_until_stopped(self._explore)
 
     def _explore(self) -> None:
@@ -184,15 +185,3 @@ class ReferenceExplorer:
 
 def _is_sampled(count: int) -> bool:
     return count <= 64 or not count & (count - 1)
-
-
-@contextmanager
-def _gc_disabled() -> Iterator[None]:
-    # States are acyclic and never freed, and scanning them for garbage takes longer than generating them.
-    was_on = gc.isenabled()
-    gc.disable()
-    try:
-        yield
-    finally:
-        if was_on:
-            gc.enable()
