@@ -37,6 +37,7 @@ from quorate.models.language import (
 )
 from quorate.models.semantics import System
 
+from ..codegen.lower.harness import load
 from ..programs import compile_once
 
 Round = Annotated[int, Range(0, 1)]
@@ -173,6 +174,54 @@ def test_a_guard_is_refused_beyond_its_limits(parameters, wanted):
     System(Voting(heavy=1, voters=3))
     with pytest.raises(ModelError, match=f"heard-limit.*{wanted}"):
         System(Voting(**parameters))
+
+
+LOOKUP = """
+from typing import Annotated
+from quorate.models.language import *
+
+POWERS = (3, 1, 1)
+SHARES = Map({{0: 3, 1: 1}})
+NOTHING: tuple[int, ...] = ()
+
+@message
+class Vote:
+    pass
+
+class Voter(Process):
+    round: Annotated[int, Range(0, 3)] = durable(0)
+    offset: Annotated[int, Range(-1, 1)] = durable(0)
+
+    def index(self) -> int:
+        return self.round % 3
+
+    @action
+    def count(self) -> None:
+        require(len(heard(self, Vote)) > 1 or {} > 0)
+
+class Model(Protocol):
+    voters: Cluster[Voter] = cluster(2)
+    network = MessageSet()
+"""
+
+
+@pytest.mark.parametrize(
+    ("total", "partial"),
+    [
+        ("POWERS[self.round % 3]", "POWERS[self.round % 4]"),
+        ("POWERS[self.round % len(POWERS)]", "POWERS[self.round % len((*POWERS, 0))]"),
+        ("POWERS[self.index()]", "SHARES[self.index()]"),
+        ("SHARES[self.round % 2]", "SHARES[self.round % 3]"),
+        ("6 // len(POWERS)", "6 // len(NOTHING)"),
+        ("6 // (self.round + 1)", "6 // (self.offset + 1)"),
+        ("6 // (1 + self.offset % 2)", "6 // (1 + self.round % -2)"),
+        ("6 // (1 + min(self.round, 1))", "6 // (1 + min(self.offset, 1))"),
+    ],
+)
+def test_an_operand_that_more_messages_skip_must_not_raise(total, partial, tmp_path):
+    assert compile_model(load(tmp_path, LOOKUP.format(total)).Model).hears
+    with pytest.raises(ModelError, match="heard-may-fail"):
+        compile_model(load(tmp_path, LOOKUP.format(partial)).Model)
 
 
 class Weighted(Process):

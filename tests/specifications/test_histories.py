@@ -178,6 +178,16 @@ WITH_SET = (
     *("self.value = m.value\n        return", "self.values = {m.value}\n        return"),
     *("return Reply(self.value)", "return Reply(only(self.values, default=None))"),
 )
+WITH_LIST = (
+    *("value: Value | None = None", "values: Annotated[list[Value], AtMost(1)] = []"),
+    *("self.value = m.value\n        return", "self.values = [m.value]\n        return"),
+    *("return Reply(self.value)", "return Reply(self.values[0] if self.values else None)"),
+)
+WITH_MAP = (
+    *("value: Value | None = None", "values: Map[bool, set[Value]] = every(set())"),
+    *("self.value = m.value\n        return", "self.values[True] = {m.value}\n        return"),
+    *("return Reply(self.value)", "return Reply(only(self.values[True], default=None))"),
+)
 TIRES = (
     *(WRITES, "        if self.puts < 17:\n            self.puts += 1\n            self.value = m.value\n"
       "        self.send(sender, Reply(None))"),
@@ -310,7 +320,7 @@ def test_an_object_can_keep_its_value_in_collections(edits, server, verdict, tmp
     assert check_store((*edits, *server), tmp_path).verdict is verdict
 
 
-@pytest.mark.parametrize("edits", [WITH_DICT, WITH_SET], ids=["dict", "set"])
+@pytest.mark.parametrize("edits", [WITH_DICT, WITH_SET, WITH_LIST, WITH_MAP], ids=["dict", "set", "list", "map"])
 @pytest.mark.parametrize(("server", "verdict"), [((), Verdict.HOLDS), (REFUSES_LATE, Verdict.VIOLATED)])
 def test_the_monitor_follows_an_object_with_a_mutable_field(edits, server, verdict, tmp_path):
     model = with_monitor(load(tmp_path, edited(STORE, *edits, *server)).Store)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from quorate.checker import Answer, prove
+from quorate.checker import Answer, check, prove
 from quorate.models.language import ModelError
 
 from ..ir.test_expressions import load
@@ -97,3 +97,74 @@ def test_construct_that_needs_a_fixed_size_is_refused(change, tmp_path):
     with pytest.raises(ModelError) as raised:
         proof(tmp_path, **change)
     assert raised.value.code == "no-symbolic-meaning"
+
+
+STARTED = """
+from __future__ import annotations
+
+from typing import Annotated
+
+from quorate.models.language import *
+
+
+class Node(Process):
+    value: {annotation} = durable({default})
+    is_done: bool = durable(False)
+
+    @action
+    def finish(self) -> None:
+        self.is_done = True
+
+
+class Started(Protocol):
+    nodes: Cluster[Node] = cluster(2)
+    length: int = 2
+
+    @initial
+    def start(self) -> None:
+        for node in self.nodes:
+            node.value = {value}
+
+    @invariant
+    def claim(self) -> bool:
+        return all(({claim}) == (one.id == other.id) for one in self.nodes for other in self.nodes)
+"""
+MEMBERS = "frozenset[Ref[Node]]", "frozenset()"
+
+
+@pytest.mark.parametrize(
+    ("annotation", "default", "right", "wrong", "claim"),
+    [
+        (*MEMBERS, "frozenset({node.id})", "frozenset()", "other.id in one.value"),
+        (*MEMBERS, "node.peers", "node.members(Node)", "other.id not in one.value"),
+        (
+            *MEMBERS,
+            "frozenset(each.id for each in self.nodes if each.id == node.id)",
+            "frozenset(each.id for each in self.nodes)",
+            "any(member == other.id for member in one.value)",
+        ),
+        ('Annotated[tuple[Ref[Node], ...], AtMost("length")]', "()", "(node.id,)", "()", "other.id in one.value"),
+        (
+            "Map[Ref[Node], bool]",
+            "every(False)",
+            "Map({each: each == node.id for each in node.members(Node)})",
+            "Map({each: True for each in node.members(Node)})",
+            "one.value[other.id]",
+        ),
+        (
+            "Map[bool, Ref[Node] | None]",
+            "every(None)",
+            "Map({False: None, True: node.id})",
+            "Map({False: node.id, True: None})",
+            "one.value[True] == other.id",
+        ),
+    ],
+    ids=["display", "peers", "comprehension", "sequence", "map-by-process", "map-by-bool"],
+)
+def test_each_process_starts_with_its_own_value(annotation, default, right, wrong, claim, tmp_path):
+    for value in (right, wrong):
+        text = STARTED.format(annotation=annotation, default=default, value=value, claim=claim)
+        protocol = load(tmp_path, text).Started()
+        assert bool(check(protocol, engine="reference").violations) == (value == wrong)
+        found = prove(protocol, ["claim"], any=["nodes"], infer=False, jobs=1)
+        assert (found.answer is Answer.PROVED) == (value == right)

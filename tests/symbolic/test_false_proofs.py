@@ -102,6 +102,52 @@ def test_a_guard_without_effects_is_omitted(build):
     assert len(induction.encode_move(induction.kinds[0]).weakened) == 1
 
 
+RAISING = """
+class Key(Symbol, size="keys"):
+    pass
+
+class Model(Protocol):
+    top: int = 1
+    keys: int = 1
+    seen: frozenset[Count] = shared(frozenset())
+    n: Count = shared(0)
+    maybe: Count | None = shared(None)
+    log: Annotated[tuple[Count, ...], AtMost(2)] = shared(())
+    by_key: Map[Key, Map[Key, Count]] = shared(every(every(0)))
+    by_count: Map[Count, Count] = shared(every(0))
+
+    @action
+    def go(self, key: Key) -> None:
+        require(len(self.seen) > self.n + {})
+"""
+
+
+@pytest.mark.parametrize(
+    ("term", "can_raise"),
+    [
+        ("self.n // 2", False),
+        ("self.by_key[key][key]", False),
+        ("max(self.log, default=0)", False),
+        ("len(range(0, 4, 2))", False),
+        ("2 // self.n", True),
+        ("self.log[0]", True),
+        ("present(self.maybe)", True),
+        ("max(self.log)", True),
+        ("self.by_count[self.n + 1]", True),
+        ("self.by_key[key][Key.nth(1)]", True),
+        ("Map({key: 0})[Key.nth(0)]", True),
+        ("len(range(0, 4, self.n))", True),
+    ],
+)
+def test_an_omitted_guard_that_can_raise_counts_as_a_failure(term, can_raise, tmp_path):
+    protocol = load(tmp_path, HEAD + RAISING.format(term)).Model()
+    context = EncodingContext(compile_model(protocol), dict(protocol.parameters), frozenset({"top"}), failures=True)
+    induction = Induction(context, ())
+    transition = induction.kinds[0].take(induction.hypothesis().states[0], "")
+    assert transition.weakened
+    assert (transition.failed is True) == can_raise
+
+
 def test_a_lazy_map_does_not_see_a_later_assignment_through_an_argument(build):
     text = """
     class Key(Symbol, size="keys"):

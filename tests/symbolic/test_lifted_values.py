@@ -150,6 +150,13 @@ BODIES = [
     "bump_if(self, self.flag)",
     "require(self.bump())",
     "self.pages |= {Page(self.n, self.bits[self.shelf : self.n])}",
+    "self.loads = Map({self.n: 0}) | self.loads",
+    "self.flag = (self.loads | self.loads)[self.shelf] == 0",
+    "merged = {self.n: 1} | {self.shelf: 0}\nself.flag = merged[self.n] == 1",
+    "self.flag = any(k > 1 for k in {self.n: 1, self.shelf: 0})",
+    "wide: frozenset[int | None] = self.seen\nself.flag = self.shelf in wide and None not in wide",
+    "wide: Map[int, int | None] = self.marks\nself.flag = wide[self.n] == 0",
+    "pair = (self.n, self.flag)\nwide: tuple[int | None, bool] = pair\nself.flag = wide == (1, True)",
 ]
 REFUSED = [
     "self.flag = len(self.loads) > self.n",
@@ -157,6 +164,7 @@ REFUSED = [
     "self.flag = self.loads == self.marks",
     "self.flag = (self.loads, 0) == (self.marks, 0)",
     "self.flag = len(self.notes) > 1",
+    "self.notes = {self.shelf: self.n} | self.notes",
     "self.flag = sorted(self.loads)[0] == 0",
     "for k in self.loads:\n    self.seen |= {k}",
     "require(self.bump() or len(self.seen) > self.n)",

@@ -156,6 +156,25 @@ class ByLastWrite(Failover):
             self.nodes[first].primary = node.id
 
 
+class Appointing(Node):
+    def appoint(self, deputy: Node) -> None:
+        for peer in self.peers:
+            if not deputy.backups:
+                self.backups.add(peer)
+
+
+class ByOwnLoop(Protocol):
+    """The deputy may be the process itself, and then the first iteration ends the loop's work."""
+
+    nodes: Cluster[Appointing] = cluster(3)
+    terms: int = 1
+    network = MessageSet()
+
+    @initial
+    def start(self, first: Ref[Appointing], deputy: Ref[Appointing]) -> None:
+        self.nodes[first].appoint(self.nodes[deputy])
+
+
 @pytest.mark.parametrize("model", [ByRank, ByBreak, ByEarlierIteration, ByLastWrite])
 def test_a_choice_by_position_turns_symmetry_off(model):
     assert compile_model(model).asymmetric == {"nodes"}
@@ -215,6 +234,7 @@ class Sharing(Failover):
         (Sending, "initial-effect"),
         (SendingItself, "outside-subset"),
         (Sharing, "outside-subset"),
+        (ByOwnLoop, "order-dependent"),
     ],
 )
 def test_other_changes_of_a_process_are_errors(model, code):
