@@ -6,9 +6,27 @@ import pytest
 
 from quorate.checker import Verdict, check, with_node
 from quorate.checker.engines.external import node_table
+from quorate.checker.strategies.external.check import _Check
 from quorate.models.language import ModelError
 
 from .nodes import ALWAYS_YES, ELECTION, RETURN, Election, command, function
+
+SEARCH, WALKS, ROUNDS = -1, 0, 1
+
+
+@pytest.fixture(autouse=True)
+def first_run(request, monkeypatch):
+    """Start each run after the one before, so that the clock does not decide which of them gets a rare reply.
+
+    Straight walks ask for only a few replies again, and may miss it.
+    """
+    position = getattr(request, "param", SEARCH)
+
+    def queue(self, runs):
+        first = runs[position]
+        return [[first, *(run for run in runs if run is not first)]]
+
+    monkeypatch.setattr(_Check, "_queue", queue)
 
 
 def sometimes(rare, *edits):
@@ -22,6 +40,7 @@ def sometimes(rare, *edits):
     return with_node(Election, reply)()
 
 
+@pytest.mark.parametrize("first_run", [SEARCH, WALKS, ROUNDS], ids=["search", "walks", "rounds"], indirect=True)
 @pytest.mark.parametrize("numbers", [{0}, {0, 1}, {2}, {5}])
 def test_a_rare_reply_is_shown_and_never_passes_once_it_is_seen(numbers):
     result = check(sometimes(numbers.__contains__), threads=1)
