@@ -56,5 +56,5 @@ class MachineCode:
         prototype = ctypes.CFUNCTYPE(ctypes.c_int64, *[ctypes.c_void_p] * n_args)
         function = prototype(self.address(name))
         # Keep the code mapped for the lifetime of the function.
-        function.code = self._engine  # type: ignore[attr-defined]
+        function.code = self._engine  # type: ignore[attr-defined]  # ctypes allows new attributes, but its stubs do not
         return function
