@@ -13,6 +13,8 @@ from quorate.models.language.refinement import refinements_of
 from quorate.models.semantics import System
 
 from ..codegen.lower.harness import load
+from ..compare.pairs import edited
+from .test_histories import STORE, TWO_LISTS
 
 SOURCE = """\
 from __future__ import annotations
@@ -157,6 +159,76 @@ def test_a_name_that_cannot_see_the_change_is_accepted(name, tmp_path):
     in_python, generated = run_both(module)
     assert in_python == generated
     compile_model(module.Model)
+
+
+OTHER_TYPES = """\
+from __future__ import annotations
+from typing import Annotated
+from quorate.models.language import *
+
+Row = Annotated[list[bool], AtMost(1)]
+
+@record
+class Box:
+    row: Row
+
+class Spec(Protocol):
+    is_seen: bool = shared(False)
+    held: {annotation} = shared({default})
+
+    def change(self) -> None:
+        {change}
+
+    @action
+    def go(self) -> None:
+        old = self.held
+        {first}
+        {second}
+
+class Model(Protocol):
+    is_done: bool = shared(False)
+
+    @action
+    def go(self) -> None:
+        self.is_done = True
+
+    @refines(Spec)
+    def is_spec(self, spec: Spec) -> None:
+        spec.is_seen = self.is_done
+        spec.held = {default}
+"""
+
+
+@pytest.mark.parametrize(
+    ("annotation", "default", "change", "read"),
+    [
+        ("set[bool]", "set()", "self.held.add(True)", "True in old"),
+        ("dict[bool, bool]", "{}", "self.held[True] = True", "True in old"),
+        ("Map[bool, bool]", "every(False)", "self.held[True] = True", "old[True]"),
+        ("Map[bool, set[bool]]", "every(set())", "self.held[True].add(True)", "True in old[True]"),
+        ("Row | None", "[]", "if self.held is not None: self.held.append(True)", "bool(old)"),
+        ("tuple[Row, bool]", "([], False)", "self.held[0].append(True)", "bool(old[0])"),
+        ("Box", "Box([])", "self.held.row.append(True)", "bool(old.row)"),
+    ],
+    ids=["set", "dict", "map", "map-of-sets", "optional", "tuple", "record"],
+)
+def test_a_second_name_of_any_type_can_be_read_only_before_the_change(annotation, default, change, read, tmp_path):
+    def compile_with(first, second):
+        source = OTHER_TYPES.format(annotation=annotation, default=default, change=change, first=first, second=second)
+        compile_model(load(tmp_path, source).Model)
+
+    compile_with(f"self.is_seen = {read}", "self.change()")
+    with pytest.raises(ModelError, match="in-place change of a shared"):
+        compile_with("self.change()", f"self.is_seen = {read}")
+
+
+@pytest.mark.parametrize("engine", ["reference", "native"])
+def test_a_sequential_object_has_the_same_rule(engine, tmp_path):
+    helper = "    def keep(self, value: Value) -> None:\n        self.new.append(value)\n\n    def get("
+    stale = "pair = self.new, 0\n        self.keep(m.value)\n        self.old = pair[0].copy()"
+    source = edited(STORE, *TWO_LISTS, "pass  # put", stale, "    def get(", helper)
+    with pytest.raises(ModelError, match="in-place change of a shared"):
+        check(load(tmp_path, source).Store(), engine=engine)
 
 
 STATEMENTS = [
