@@ -27,12 +27,13 @@ from ..core.runs import SLOW_ANALYSIS, TOO_MANY_STATES, Outcome, Run, Search, Wa
 from ..engines.native.walks.linking import WALK_KERNELS
 from ..engines.native.walks.simulation import NativeWalker
 from ..engines.reference import Walker
+from ..ir.features import constant_invariants
 from ..runtime.deadline import Deadline
 from ..runtime.meter import measuring
 from .bounds.choices import Bounds
 from .bounds.failures import Dismissal, FailureJudge, replay_on_declared_clusters
 from .bounds.remainders import list_remainders
-from .exhaustive import explore, run_on_engine
+from .exhaustive import Engine, explore, run_on_engine
 from .network_levels import FIRST_TRIAL_SECONDS, TRACING_FACTOR
 from .problem import CompiledProblem
 from .query import SearchQuery
@@ -199,10 +200,12 @@ def _walk(run: Run, problem: CompiledProblem, options: Options) -> tuple[SearchR
     def reference(given: Problem, options: Options) -> Runner:
         if run.needs_native:
             raise _NeedsReference
+        given.evaluator.assume_constant(constant_invariants(problem.program))
         return Walker(given, options, walks)
 
+    engine: Engine = "reference" if run.on_reference else "auto"
     finished = run_on_engine(
-        "auto", problem, options, reference, partial(NativeWalker, walks=walks), kernels=WALK_KERNELS
+        engine, problem, options, reference, partial(NativeWalker, walks=walks), kernels=WALK_KERNELS
     )
     result = finished.result()
     if options.limits.is_out_of_work or result.violations:

@@ -274,7 +274,20 @@ def test_long_walks_take_fewer_rounds_if_a_message_is_too_wide_and_say_so(monkey
     at_most_walks(monkeypatch, 64)
     result = check_for(Certified())
     assert (result.verdict, result.coverage.widest["rounds"], result.fallbacks) == ("holds", 7, ())
-    assert "walks above voters=3 rounds=6" in " ".join(result.coverage.left_out)
+    assert "most walks above voters=3 rounds=6" in " ".join(result.coverage.left_out)
+
+
+class CertifiedEarly(Certified):
+    @invariant
+    def is_counted(self) -> bool:
+        return all(each.round < 13 for each in self.voters)
+
+
+def test_a_wide_message_does_not_hide_a_bug_in_a_high_round(monkeypatch):
+    keep_only(monkeypatch, lambda run: False, walks_far=True)
+    at_most_walks(monkeypatch, 64)
+    result = check_for(CertifiedEarly())
+    assert (result.verdict, result.violations[0].name) == ("violated", "is_counted")
 
 
 def test_only_an_invariant_that_reads_no_state_counts_as_constant():

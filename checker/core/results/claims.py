@@ -35,6 +35,7 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
     ran = [(outcome.run, outcome.result) for outcome in log.outcomes if outcome.result is not None]
     searches = [result for run, result in ran if isinstance(run, Search)]
     walks = [(run, result) for run, result in ran if isinstance(run, Walks) and result.distinct_states]
+    walks = [(run, result) for run, result in walks if not run.on_reference]  # too few to count as coverage
     explored = [search for search in searches if search.exhaustive and not search.violations]
     stopped = {
         str(search.parameters): search for search in searches if not search.exhaustive and search.distinct_states

@@ -211,7 +211,7 @@ def _list_reduced_runs(log: Log) -> Iterator[str]:
         run, result = outcome.run, outcome.result
         if result is None or not run.is_required:
             continue
-        if isinstance(run, Walks) and not result.violations:
+        if isinstance(run, Walks) and not result.violations and not run.on_reference:
             planned += run.count * run.steps
             taken += run.count * run.steps * outcome.share
             is_slow |= result.engine == "reference"

@@ -111,7 +111,7 @@ def _is_extra(outcome: Outcome) -> bool:
     """Return whether a run was beyond the budget, or has to leave its allowance to the protocol's own network."""
     run = outcome.run
     if not isinstance(run, Search):
-        return isinstance(run, Walks) and run.waits_for is not None
+        return isinstance(run, Walks) and (run.waits_for is not None or run.on_reference)
     if run.is_trial:
         return run.is_initial
     return run.is_overtime or (run.consumption is not None and not outcome.is_exhaustive)
@@ -119,6 +119,8 @@ def _is_extra(outcome: Outcome) -> bool:
 
 def _allow(run: Run, left: float) -> Run:
     if isinstance(run, Search) and (run.is_decisive or not run.limit):  # the latter is limited by the user's time
+        return run
+    if isinstance(run, Walks) and run.on_reference:
         return run
     usual = usual_allowance(run)
     least = LEAST_WALKS_SHARE * usual if isinstance(run, Walks) else 0
