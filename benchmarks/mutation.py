@@ -54,10 +54,10 @@ LONGER = 10
 REQUEST = CheckRequest(waive_rules=True, is_brief=True)
 
 
-def shuffled_edits(name: str) -> list[Edit]:
+def shuffled_edits(model: type[Protocol], seed: int = 0) -> list[Edit]:
     """Return the edits that need a check, in a fixed random order, so that the first few are a fair sample."""
-    edits = [edit for edit in list_edits(compile_model(CASES[name]())) if not edit.lacks_fault]
-    Random(0).shuffle(edits)
+    edits = [edit for edit in list_edits(compile_model(model())) if not edit.lacks_fault]
+    Random(seed).shuffle(edits)
     return edits
 
 
@@ -126,7 +126,7 @@ def main() -> None:
     rows = [json.loads(line) for line in path.read_text().splitlines()]
     done = {(row["case"], row["edit"]) for row in rows}
     names = arguments.case or list(CASES)
-    for turn in zip_longest(*(shuffled_edits(name)[: arguments.edits] for name in names)):
+    for turn in zip_longest(*(shuffled_edits(CASES[name])[: arguments.edits] for name in names)):
         for name, edit in zip(names, turn, strict=True):
             if edit is None or (name, describe(edit)) in done:
                 continue

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import os
+import signal
 import subprocess
 import tempfile
+import threading
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -27,18 +29,26 @@ class MeasuredProcess:
     memory: int
 
 
-def run(command: Sequence[str], folder: Path, environment: Mapping[str, str] | None = None) -> MeasuredProcess:
-    """Run and measure a command. Raises: `OSError` if it cannot start."""
+def run(
+    command: Sequence[str], folder: Path, environment: Mapping[str, str] | None = None, limit: float | None = None
+) -> MeasuredProcess:
+    """Run and measure a command, which is killed after `limit` seconds. Raises: `OSError` if it cannot start."""
     with tempfile.TemporaryFile("w+") as output, tempfile.TemporaryFile("w+") as errors:
         start = time.perf_counter()
         process = subprocess.Popen(
             command, cwd=folder, env=environment, stdin=subprocess.DEVNULL, stdout=output, stderr=errors
         )
+        # Popen.kill could reap the process, and so take its status from wait4.
+        killer = threading.Timer(limit or 0, os.kill, (process.pid, signal.SIGKILL))
+        if limit is not None:
+            killer.start()
         try:
             _, status, usage = os.wait4(process.pid, 0)
         except BaseException:
             process.kill()
             raise
+        finally:
+            killer.cancel()
         seconds = time.perf_counter() - start
         process.returncode = os.waitstatus_to_exitcode(status)  # wait4 has already reaped it
         output.seek(0)

@@ -19,9 +19,8 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import NamedTuple
 
+from quorate.benchmarks.builds import QUORATE, ROOT, environment_for, export
 from quorate.checker.loading.bundled import everything
-
-ROOT = Path(__file__).parents[2]
 
 SEARCHES = {
     "packed": "check raft --exactly -p servers=2 --symmetry --format json",
@@ -84,12 +83,10 @@ def without_measurements(output):
 
 
 def run(tree, command, folder):
-    environment = {"PYTHONPATH": str(tree / "tests/clone"), "QUORATE_CACHE_DIR": str(folder / "cache")}
-    start = "from quorate.checker.__main__ import main; main()"
     done = subprocess.run(
-        [sys.executable, "-c", start, *shlex.split(command)],
+        [*QUORATE, *shlex.split(command)],
         cwd=folder,
-        env=os.environ | environment,
+        env=environment_for(tree, folder / "cache"),
         capture_output=True,
         text=True,
     )
@@ -140,29 +137,23 @@ def compare(before, after, case, kept):
     return list(difflib.unified_diff(expected, actual, "before", "after", lineterm="", n=2))
 
 
-def export(revision):
-    """Return a folder in `build` for the revision, with its files in `tree`."""
-    commit = subprocess.check_output(["git", "rev-parse", "--short", revision], cwd=ROOT, text=True).strip()
-    kept = ROOT / "build/equivalence" / commit
-    if not (kept / "tree").exists():
-        (kept / "tree").mkdir(parents=True)
-        archive = subprocess.check_output(["git", "archive", commit], cwd=ROOT)
-        subprocess.run(["tar", "-x", "-C", kept / "tree"], input=archive, check=True)
-    return kept
-
-
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("revision")
     parser.add_argument("--only", default="", help="a regular expression for the names of the cases")
     arguments = parser.parse_args()
-    kept = export(arguments.revision)
+    try:
+        tree = export(arguments.revision)
+    except ValueError as error:
+        parser.error(str(error))
+    kept = ROOT / "build/equivalence" / tree.name
+    kept.mkdir(parents=True, exist_ok=True)
     cases = [case for case in list_cases() if re.search(arguments.only, case.name)]
     if not cases:
         parser.error(f"no case matches {arguments.only}")
     different = 0
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        compared = pool.map(lambda case: compare(kept / "tree", ROOT, case, kept), cases)
+        compared = pool.map(lambda case: compare(tree, ROOT, case, kept), cases)
         for case, differences in zip(cases, compared, strict=True):
             print(f"{case.name}: {'DIFFERENT' if differences else 'equal'}", *differences[:40], sep="\n", flush=True)
             different += bool(differences)

@@ -43,6 +43,8 @@ class Edit:
     """Whether it can matter only after a crash, which the check does not have for this process."""
     ways: Sequence[Callable[[], None]] = field(default=(), compare=False, repr=False)
     """Each changes the loaded model for good, so only a worker may call it. The first that compiles is the edit."""
+    mistake: Mistake | None = field(default=None, compare=False, repr=False)
+    """The change to the syntax tree, unless the edit is that of a field."""
 
 
 def list_edits(program: ir.Program, bounds: Parameters | None = None) -> list[Edit]:
@@ -175,7 +177,7 @@ def _edit(function: FunctionType, definition: ast.FunctionDef, mistake: Mistake)
     node = mistake.node
     ways = [partial(_rewrite, function, definition, node, replacement) for replacement in mistake.replacements]
     place = Place(function.__code__.co_filename, node.lineno, node.col_offset + 1)
-    return Edit(mistake.kind, place, mistake.description, ways=ways)
+    return Edit(mistake.kind, place, mistake.description, ways=ways, mistake=mistake)
 
 
 def _lines_of(node: ast.expr | ast.stmt) -> range:

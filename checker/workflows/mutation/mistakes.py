@@ -273,7 +273,7 @@ def _fill(template: str, **parts: ast.expr) -> ast.expr:
     return filled
 
 
-def substitute(definition: ast.FunctionDef, old: ast.expr | ast.stmt, new: ast.AST) -> None:
+def substitute(definition: ast.FunctionDef | ast.Module, old: ast.expr | ast.stmt, new: ast.AST) -> None:
     """Put `new` in the place of the node that has the class and location of `old`."""
 
     def locate(node: ast.AST) -> tuple[object, ...]:

@@ -1,0 +1,1 @@
+"""The comparison of two builds' verdicts, which shows the bugs that a release would lose."""
