@@ -25,6 +25,9 @@ from .budgets import (  # noqa: F401
 )
 from .caching import monkeypatch, unchanging  # noqa: F401
 from .cpu_times import CpuTimes
+from .tiers import pytest_pycollect_makeitem  # noqa: F401
+
+pytest.register_assert_rewrite(f"{__package__}.support")
 
 settings.register_profile("thorough", derandomize=True, deadline=None, suppress_health_check=list(HealthCheck))
 settings.register_profile("usual", settings.get_profile("thorough"), max_examples=30)

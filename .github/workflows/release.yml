@@ -15,7 +15,7 @@ jobs:
           python-version: "3.12"
       - name: The changelog has a date for this version
         run: grep -E "^## ${GITHUB_REF_NAME#v} \([0-9]{4}-[0-9]{2}-[0-9]{2}\)$" CHANGELOG.md
-      - run: .ci/run dist
+      - run: .ci/run --all dist
       - name: The built files have this version
         run: ls "dist/quorate-${GITHUB_REF_NAME#v}.tar.gz" "dist/quorate-${GITHUB_REF_NAME#v}-py3-none-any.whl"
       - uses: actions/upload-artifact@v6
