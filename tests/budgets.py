@@ -1,5 +1,6 @@
 """Fixtures that keep the checker's time limits, and so the machine's load, out of test outcomes."""
 
+import time
 from contextlib import suppress
 from dataclasses import replace
 from types import SimpleNamespace
@@ -7,7 +8,9 @@ from types import SimpleNamespace
 import pytest
 
 from quorate.checker.cli import watchdog
-from quorate.checker.pipeline import automatic, budget, recovery
+from quorate.checker.engines.symbolic.solving import minimize, obligations, queries
+from quorate.checker.nodes import program
+from quorate.checker.pipeline import automatic, budget, plan, recovery
 from quorate.checker.pipeline.diagnosis import explosion
 from quorate.checker.pipeline.recovery import is_checked_by_default
 from quorate.checker.runtime.deadline import Deadline
@@ -20,14 +23,29 @@ AMPLE = 600.0
 """Seconds that no passing test uses up."""
 
 
+def wait_until(condition):
+    """Wait for an event of another process."""
+    deadline = Deadline.after(AMPLE)
+    while not condition():
+        assert not deadline.is_over, "the event never came"
+        time.sleep(0.005)
+
+
 @pytest.fixture(autouse=True, scope="session")
 def ample_time():
-    """Let the given bounds and shrinking finish, and keep the watchdog from aborting them."""
+    """Raise the limits in wall time that could change a result. A test of one of them lowers it again."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(scheduler, "RUN_SECONDS", AMPLE)
         patch.setattr(shrinking, "SHRINK_SECONDS", AMPLE)
         patch.setattr(budget, "REPORT_SECONDS", AMPLE)
         patch.setattr(explosion, "MAX_SECONDS", AMPLE)
+        patch.setattr(scheduler, "INITIAL_WAIT_SECONDS", AMPLE)
+        patch.setattr(plan, "OPTIONAL_SECONDS", AMPLE)
+        patch.setattr(program, "START_SECONDS", AMPLE)
+        patch.setattr(program, "REPLY_SECONDS", AMPLE)
+        patch.setattr(minimize, "MINIMIZE_SECONDS", AMPLE)
+        patch.setattr(obligations, "INSTANCE_SECONDS", AMPLE)
+        patch.setattr(queries, "CORE_SECONDS", AMPLE)
         yield
 
 

@@ -7,27 +7,32 @@ import sys
 from pathlib import Path
 
 CONFTEST = """
+from types import SimpleNamespace
+
 from . import cpu_times
 
-cpu_times.SLOW_SECONDS = 0.9
+TIMES = SimpleNamespace(user=5, system=5, children_user=5, children_system=5, elapsed=5)
+cpu_times.os = SimpleNamespace(times=lambda: TIMES)
 
 def pytest_configure(config):
     config.pluginmanager.register(cpu_times.CpuTimes())
 """
 BUSY = """
-import subprocess, sys
+from tests.conftest import TIMES
 
 def test_child():
-    subprocess.run([sys.executable, "-c", "import time\\nwhile time.process_time() < 1: pass"], check=True)
+    TIMES.children_user += 8
+    TIMES.children_system += 4
 """
 IDLE = """
-import time
+from tests.conftest import TIMES
 
 def test_sleep():
-    time.sleep(1)
+    TIMES.elapsed += 60
 
-def test_nothing():
-    pass
+def test_brief():
+    TIMES.user += 2
+    TIMES.system += 1
 """
 
 
@@ -40,8 +45,8 @@ def test_folders_and_slow_cases_are_reported_from_a_worker(tmp_path):
     command = [sys.executable, "-m", "pytest", "-n", "1", "tests"]
     output = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=True).stdout
     assert [row.split() for row in re.findall(r"^ +\d+ s .*", output, re.MULTILINE)] == [
-        ["1", "s", "1", "busy/"],
-        ["0", "s", "2", "top", "level"],
-        ["1", "s", "3", "total"],
-        ["1", "s", "tests/busy/test_busy.py::test_child"],
+        ["12", "s", "1", "busy/"],
+        ["3", "s", "2", "top", "level"],
+        ["15", "s", "3", "total"],
+        ["12", "s", "tests/busy/test_busy.py::test_child"],
     ]

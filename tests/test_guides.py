@@ -7,10 +7,6 @@ from pathlib import Path
 
 import pytest
 
-from quorate.checker.engines.symbolic.solving import minimize
-from quorate.checker.strategies import scheduler
-
-from .budgets import AMPLE
 from .manual import FILES, ROOT, assert_console_examples, blocks, list_saved_files, quoted, read, rows, run, save
 
 GUIDES = [
@@ -39,8 +35,6 @@ GUIDES = [
 
 @pytest.fixture(autouse=True)
 def folder(tmp_path, monkeypatch):
-    monkeypatch.setattr(minimize, "MINIMIZE_SECONDS", AMPLE)
-    monkeypatch.setattr(scheduler, "INITIAL_WAIT_SECONDS", AMPLE)
     monkeypatch.chdir(tmp_path)
     save(*FILES)
     Path("tests").symlink_to(ROOT / "tests")

@@ -1,6 +1,7 @@
 """The import rules of ARCHITECTURE.md. Deferred and type-only imports count."""
 
 import ast
+import re
 from pathlib import Path
 
 import networkx
@@ -118,3 +119,14 @@ def test_every_search_has_a_rule_and_its_own_kernels_and_tests():
 def test_the_package_imports_itself_relatively(imports):
     # under a second name, a module would be loaded twice when the tree is run from another folder
     assert imports.graph["absolute"] == []
+
+
+def test_tests_share_code_only_through_helper_modules():
+    """A test file that another imports cannot change its models without breaking that one. Use `tests/support`."""
+    imported = []
+    for file in (ROOT / "tests").rglob("*.py"):
+        for dots, module, names in re.findall(r"^ *from (\.+)([\w.]*) import (.*)", file.read_text(), re.MULTILINE):
+            is_foreign_conftest = module.endswith("conftest") and (dots, module) != (".", "conftest")
+            if is_foreign_conftest or re.search(r"\btest_", f"{module} {names}"):
+                imported.append((file.name, module))
+    assert imported == []

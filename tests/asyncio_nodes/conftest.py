@@ -13,9 +13,9 @@ import pytest
 
 import quorate.asyncio_node
 
-from ..cli.conftest import folder, spawn  # noqa: F401  # fixtures
-from ..cli.conftest import quorate as run_quorate  # noqa: F401  # fixtures
-from ..external.conftest import few_walks, no_program_is_left  # noqa: F401  # fixtures
+from ..support.command_line import folder, spawn  # noqa: F401  # fixtures
+from ..support.command_line import quorate as run_quorate  # noqa: F401  # fixtures
+from ..support.external_nodes import few_walks, no_program_is_left  # noqa: F401  # fixtures
 
 PYTHON = os.environ.get("QUORATE_NODE_PYTHON", sys.executable)
 

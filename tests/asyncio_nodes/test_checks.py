@@ -18,8 +18,8 @@ from quorate.models.black_box.election import Election
 from quorate.models.black_box.register import Register
 from quorate.testing import assert_holds
 
-from ..external.conftest import is_running
 from ..manual import FILES, assert_matches, blocks, commands, save
+from ..support.external_nodes import is_running
 from .conftest import write_adapter
 
 PAGE = "docs/asyncio.md"

@@ -13,8 +13,8 @@ from quorate.checker.workflows.explorer.server import HttpReply
 from quorate.models.language import invariant
 from quorate.models.raft import Raft
 
-from ..explorer.conftest import serve
 from ..explorer.toys import Game
+from ..support.explorer import serve
 from .conftest import NARROW, WIDE, expect, find_accessibility_issues
 
 if TYPE_CHECKING:

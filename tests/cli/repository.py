@@ -3,8 +3,8 @@
 from pathlib import Path
 
 from ..compare.pairs import edited
-from .conftest import mentions
-from .test_compare import git
+from ..support.command_line import mentions
+from ..support.commands import git
 
 CHECK = """\
 [[check]]

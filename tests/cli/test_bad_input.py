@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from click.testing import Result
 
-from .conftest import Quorate, mentions
+from ..support.command_line import Quorate, mentions
 
 
 def usage_error(result: Result) -> str:

@@ -18,7 +18,7 @@ from quorate.checker.core.results import report
 from quorate.checker.engines.native.packed.search import BreadthFirstSearch
 from quorate.checker.runtime.stop import Stop
 
-from .conftest import Quorate, mentions
+from ..support.command_line import Quorate, mentions
 
 STOPS = [LimitExceeded(Stop.at_memory(80 << 20)), KeyboardInterrupt()]
 REASONS = ["80 MiB", "interrupted"]

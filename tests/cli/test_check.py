@@ -14,7 +14,7 @@ from jsonschema import Draft202012Validator
 
 from quorate.checker import Verdict
 
-from .conftest import Quorate, mentions
+from ..support.command_line import Quorate, mentions
 
 VERDICT = {"enum": [v.value for v in Verdict]}
 COUNTS = {"type": "object", "additionalProperties": {"type": "integer", "minimum": 0}}

@@ -13,7 +13,7 @@ import pytest
 from click.testing import Result
 
 from .. import budgets
-from .conftest import Quorate, Spawn, mentions
+from ..support.command_line import Quorate, Spawn, mentions
 
 COUNTER = '[[check]]\nname = "counter"\nmodel = "counter.py"\nparameters = { limit = 6 }\n'
 JUGS = '[[check]]\nname = "jugs"\nmodel = "die-hard"\nexactly = true\n'

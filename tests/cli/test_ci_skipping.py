@@ -7,7 +7,7 @@ import pytest
 from quorate.checker.workflows.ci.changes import changed_since
 from quorate.checker.workflows.ci.configuration import load_configuration
 
-from .test_compare import git
+from ..support.commands import git
 
 
 def configure(folder, name="counter", model="counter.py"):

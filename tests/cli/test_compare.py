@@ -11,7 +11,8 @@ from pathlib import Path
 
 import pytest
 
-from .conftest import Quorate, Spawn, mentions
+from ..support.command_line import Quorate, Spawn, mentions
+from ..support.commands import git
 
 COUNTING = """\
 from __future__ import annotations
@@ -66,11 +67,6 @@ class DeafNode(Node):
         require(self.heard)
         self.at = m.number
 """
-
-
-def git(folder: Path, *words: str) -> None:
-    identity = ["-c", "user.name=somebody", "-c", "user.email=somebody@example.org", "-c", "commit.gpgsign=false"]
-    subprocess.run(["git", "-C", str(folder), *identity, *words], check=True, capture_output=True)
 
 
 @pytest.fixture

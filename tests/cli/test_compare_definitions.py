@@ -8,7 +8,7 @@ from quorate.checker.loading.model import load
 from quorate.models.raft import Raft, Server
 
 from ..compare.pairs import changes
-from .test_compare import git
+from ..support.commands import git
 
 SOURCE = """\
 from __future__ import annotations

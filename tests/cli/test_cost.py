@@ -8,7 +8,7 @@ from xml.etree import ElementTree
 
 import pytest
 
-from .conftest import Quorate
+from ..support.command_line import Quorate
 
 
 def test_json_plot_and_traces_are_written(quorate: Quorate) -> None:

@@ -15,7 +15,7 @@ from quorate.models.language.proofs import proof_classes
 from quorate.models.two_phase_commit import TwoPhaseCommit
 
 from ..pipeline import proof_models
-from .conftest import Quorate, mentions
+from ..support.command_line import Quorate, mentions
 
 FAST = ("--jobs", "1", "--no-infer", "--time-limit", "10m")
 

@@ -11,7 +11,7 @@ from urllib.request import urlopen
 
 import pytest
 
-from .conftest import Quorate, Spawn, mentions
+from ..support.command_line import Quorate, Spawn, mentions
 
 
 @pytest.fixture

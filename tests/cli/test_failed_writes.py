@@ -7,7 +7,7 @@ import pytest
 
 from quorate.checker.reporting import output
 
-from .conftest import mentions
+from ..support.command_line import mentions
 
 VIOLATED = ("check", "votes.py", "--exactly", "--engine", "reference")
 HOLDS = ("check", "peterson", "--exactly", "--engine", "reference")

@@ -10,7 +10,7 @@ from quorate.checker import SelfCheckFailed
 from quorate.checker.cli import check as command
 from quorate.traces import DoesNotReplay
 
-from .conftest import Quorate, mentions
+from ..support.command_line import Quorate, mentions
 
 
 def failing_with(monkeypatch: pytest.MonkeyPatch, failure: BaseException) -> None:

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from ..compare.sources import FORGETS, PRINTER
+from ..support.commands import git
 from .repository import CHECK, GATE, accept, begin, commit, configure, edit, expect, save_and_fix
-from .test_compare import git
 
 QUICK = *GATE, "--only-kept"
 LAST = "recovery = true\n"

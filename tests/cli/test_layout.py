@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 from jsonschema import Draft202012Validator
 
-from .conftest import Quorate, mentions
+from ..support.command_line import Quorate, mentions
 
 NATURAL = {"type": "integer", "minimum": 0}
 FIELD: dict[str, Any] = {"name": {"type": "string"}, "bits": NATURAL, "cells": NATURAL, "kept": {"type": "string"}}

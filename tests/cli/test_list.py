@@ -17,7 +17,7 @@ from quorate.models.language import Protocol
 from quorate.models.language.external import is_external
 from quorate.models.mutants import MUTANTS
 
-from .conftest import Quorate, mentions
+from ..support.command_line import Quorate, mentions
 
 
 def bundled() -> set[type[Protocol]]:

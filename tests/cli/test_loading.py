@@ -9,7 +9,7 @@ from pathlib import Path
 from quorate.checker.loading.model import load
 from quorate.models.raft import raft
 
-from .conftest import Quorate
+from ..support.command_line import Quorate
 
 
 def test_loads_a_file(folder: Path) -> None:

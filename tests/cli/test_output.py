@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from .conftest import Quorate, mentions
+from ..support.command_line import Quorate, mentions
 
 
 def test_the_result_goes_to_the_file_and_the_text_to_the_terminal(quorate: Quorate, folder: Path) -> None:

@@ -9,7 +9,7 @@ import pytest
 from quorate.checker.pipeline.proving import driver
 
 from ..fuzz.verdicts.logs.generator import write_model
-from .conftest import mentions
+from ..support.command_line import mentions
 
 MODELS = Path(__file__).parents[2] / "benchmarks" / "unproved"
 UNHURRIED = ("--time-limit", "1h", "--jobs", "1")

@@ -13,7 +13,7 @@ from quorate.checker.cli import progress_plot
 from quorate.checker.cli.progress_plot import ProgressPlotter
 from quorate.checker.core import Statistics
 
-from .conftest import Quorate, mentions
+from ..support.command_line import Quorate, mentions
 
 
 @pytest.mark.parametrize(("name", "begins"), [("jugs.svg", "<svg"), ("jugs.DOT", "digraph"), ("a.graphml", "<?xml")])

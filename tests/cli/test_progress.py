@@ -13,7 +13,7 @@ from quorate.checker.cli.progress import LiveMeter, PlainMeter, ProgressMeter, f
 from quorate.checker.core import Statistics
 from quorate.checker.reporting.console import is_interactive, wants_colour
 
-from .conftest import mentions
+from ..support.command_line import mentions
 
 
 class Terminal(io.StringIO):

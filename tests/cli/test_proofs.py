@@ -24,7 +24,7 @@ from quorate.models.semantics import Outcome as Taken
 from quorate.models.semantics import System
 from quorate.traces import ASSUMED, Moment, Trace, explained
 
-from .conftest import Quorate, mentions
+from ..support.command_line import Quorate, mentions
 
 Engine = Callable[..., Any]
 

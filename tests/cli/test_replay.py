@@ -11,7 +11,7 @@ import networkx
 import pytest
 from click.testing import Result
 
-from .conftest import Quorate, mentions
+from ..support.command_line import Quorate, mentions
 
 
 @pytest.fixture

@@ -9,7 +9,7 @@ import pytest
 
 from quorate.checker.reporting.formats import REPORTS
 
-from .conftest import Quorate, mentions
+from ..support.command_line import Quorate, mentions
 
 
 @pytest.fixture(autouse=True)

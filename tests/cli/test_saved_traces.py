@@ -17,7 +17,7 @@ from quorate.checker.reporting.output import write_into
 from quorate.models.classic.die_hard import DieHard
 from quorate.traces import Header, Replayed, name_of, open_recording
 
-from .conftest import Quorate, mentions
+from ..support.command_line import Quorate, mentions
 
 VOTES = ("check", "votes.py", "--engine", "reference", "--keep")
 COUNTER = ("check", "counter.py", "-p", "limit=6", "--engine", "reference", "--keep")

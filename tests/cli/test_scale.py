@@ -19,8 +19,8 @@ from quorate.checker.core import ShardUsage, Statistics
 from quorate.checker.engines.distributed.cluster import connection
 
 from ..manual import FILES, assert_matches, blocks, commands
+from ..support.command_line import Quorate, Spawn, mentions
 from ..tools import require_package
-from .conftest import Quorate, Spawn, mentions
 from .machines import Machines, machines
 
 PAGE = "docs/large-models.md"

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from .conftest import Quorate, mentions
+from ..support.command_line import Quorate, mentions
 
 
 @pytest.fixture

@@ -8,7 +8,7 @@ import pytest
 
 from quorate.checker.cli import main
 
-from .conftest import mentions
+from ..support.command_line import mentions
 
 MODEL = """\
 from __future__ import annotations
@@ -160,8 +160,8 @@ BRIEF = {
     "check": (*SMALL, "--exactly", "--engine", "reference", "--max-depth", 2, "--allow-inconclusive"),
     "simulate": (*SMALL, "--walks", 2, "--steps", 5, "--engine", "reference"),
     "compare": (*SMALL, "--exactly"),
-    "mutate": (*SMALL, "--time", 1),
-    "prove": (*SMALL, "--time-limit", 1),
+    "mutate": ("-p", "servers=1", "-p", "terms=1", "-p", "entries=1", "--property", "log_terms"),
+    "prove": (*SMALL, "--invariant", "leader_votes_for_itself", "--jobs", 1, "--time-limit", "1h"),
     "bmc": (*SMALL, "--depth", 1),
     "layout": SMALL,
     "ir": (),
@@ -176,7 +176,8 @@ def test_every_command_takes_the_files_of_init(quorate, spawn):
     assert with_model - {*BRIEF} == {"explore", "watch"}
     for name, options in BRIEF.items():
         result = quorate(name, "raft", "--with", "protocol/cautious.py", *options)
-        assert result.exit_code in (0, 3), f"{name}: {result.output}"
+        status = 3 if name in ("simulate", "bmc") else 0  # those two search only a part
+        assert result.exit_code == status, f"{name}: {result.output}"
     server = spawn("explore", "raft", "--with", "protocol/cautious.py")
     assert "http://" in server.stdout.readline()
     server.kill()

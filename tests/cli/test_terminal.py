@@ -15,7 +15,7 @@ from typing import Any
 
 import pytest
 
-from .conftest import mentions
+from ..support.command_line import mentions
 
 Spawn = Callable[..., "subprocess.Popen[str]"]
 
@@ -85,7 +85,7 @@ def test_solver_can_be_interrupted(spawn: Spawn, command: tuple[str, ...], how: 
 def test_solver_respects_the_time_limit(quorate):
     result = quorate("bmc", "pigeons.py", "--depth", "1", "--time-limit", "0.5")
     assert result.exit_code == 3
-    assert mentions(result.stdout, "time limit", "0.5 s", 0)
+    assert mentions(result.stdout, "time limit", "0.5 s")
 
 
 def test_interrupt_writes_a_partial_json_result(spawn: Spawn, folder: Path) -> None:

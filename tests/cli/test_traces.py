@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from .conftest import Quorate, mentions
+from ..support.command_line import Quorate, mentions
 
 Change = Callable[..., None]
 

@@ -6,9 +6,6 @@ from typing import Annotated
 
 import pytest
 
-from quorate.checker.core import Limits
-from quorate.checker.workflows.compare.difference import Difference, differences
-from quorate.checker.workflows.compare.lockstep import Lockstep
 from quorate.models.language import (
     Bag,
     Cluster,
@@ -28,7 +25,8 @@ from quorate.models.language import (
     shared,
     volatile,
 )
-from quorate.models.semantics import System
+
+from ..support.differences import find_differences, summarise
 
 
 class Climb(Protocol):
@@ -76,18 +74,6 @@ class Asserting(Climb):
     def go(self, by: Annotated[int, Range(1, "top")]) -> None:
         assert self.at < 2
         self.at += by
-
-
-def find_differences(base: Protocol, candidate: Protocol) -> list[Difference]:
-    lockstep = Lockstep(System(base), System(candidate), (), Limits(), lambda statistics: None)
-    assert lockstep.run() == ""
-    return differences(lockstep, ("base", "candidate"))
-
-
-def summarise(base: Protocol, candidate: Protocol) -> list[tuple[str, int, str, str]]:
-    found = find_differences(base, candidate)
-    refused = ((each.base.refused.split(": ")[0], each.candidate.refused.split(": ")[0]) for each in found)
-    return [(each.title, each.length, *why) for each, why in zip(found, refused, strict=True)]
 
 
 def test_guard_equal_to_a_bound_is_not_a_difference() -> None:

@@ -8,7 +8,7 @@ from quorate.checker.loading.importing import import_file
 from quorate.models.language import ModelError
 from quorate.traces import Replay
 
-from .test_digests import default_digest
+from ..support.digests import default_digest
 
 HEADER = """
 from __future__ import annotations

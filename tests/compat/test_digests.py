@@ -6,10 +6,10 @@ import pytest
 
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir.digest import semantic_digest
-from quorate.checker.strategies.checkpoints.equivalents import as_released
 
 from ..codegen.lower.harness import load
-from ..frontend.test_everyday import source_of
+from ..support.digests import default_digest
+from ..support.everyday import source_of
 
 RELEASED = {
     "ballot = (ballot if flag else None) or Ballot(0, 0)": "5b04e0b0ed67b248d06f541f7dbdeff8",
@@ -78,12 +78,6 @@ BUNDLED = {
     "zab.coarse:ZabCoarse": "8ab7cc2b1e3c6ad86270b900b527096a",
     "zab.sync:ZabSync": "001d5e0280e844925cdbc178924e1557",
 }
-
-
-def default_digest(program):
-    """Return the semantic digest of a program with the properties of a default check."""
-    checked = [each.name for each in (*program.invariants, *program.step_invariants)]
-    return semantic_digest(as_released(program), checked)
 
 
 @pytest.mark.parametrize("model", BUNDLED)

@@ -3,7 +3,7 @@
 import pytest
 
 from ..compare.pairs import weakenings
-from .test_weakening import models
+from ..support.edited_models import models
 
 CONSTANTS = """\
 from __future__ import annotations

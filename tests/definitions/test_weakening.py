@@ -10,9 +10,9 @@ from quorate.checker.workflows.compare.definitions import list_weaker_definition
 from quorate.checker.workflows.compare.pair import Pair, Side
 from quorate.checker.workflows.compare.version import Version
 
-from ..codegen.lower.harness import load
 from ..compare.pairs import edited, review, weakenings
 from ..compare.sources import ANSWERS_ONCE, CACHE, FORGETS, GUESSES, PRINTER, REPRINTS
+from ..support.edited_models import models
 from ..traces.faulty_toys import AtomicVoter, CarefulVoter, Votes
 
 COUNTER = """\
@@ -47,14 +47,6 @@ class Model(Protocol):
 
 ASSUMPTION = "    @assume\n    def is_low(self) -> bool:\n        return self.top < 9\n\n    @invariant"
 CRASH = "crash of nodes[0], which restarts"
-
-
-def models(folder, *sources):
-    modules = [load(folder, source) for source in sources]
-    return [
-        next(getattr(module, name) for name in ("Model", "Office", "Cache") if hasattr(module, name))()
-        for module in modules
-    ]
 
 
 @pytest.mark.parametrize(

@@ -2,27 +2,15 @@
 
 from __future__ import annotations
 
-import threading
 from collections.abc import Iterator
-from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
 
-from quorate.checker.workflows.explorer import ExplorerServer, ExplorerService, SearchLauncher
-from quorate.models.language import Protocol
+from quorate.checker.workflows.explorer import ExplorerServer
 
+from ..support.explorer import serve
 from . import toys
-
-
-@contextmanager
-def serve(protocol: Protocol, model: str) -> Iterator[ExplorerServer]:
-    """Run an explorer server in a thread. `model` is the command-line name."""
-    desk = ExplorerService(protocol, model)
-    with ExplorerServer(desk, SearchLauncher(desk, [model]), f"quorate explore {model}") as server:
-        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
-        yield server
-        server.shutdown()
 
 
 @pytest.fixture

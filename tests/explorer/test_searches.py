@@ -15,8 +15,7 @@ from quorate.checker.workflows.explorer import ExplorerServer, ExplorerService, 
 from quorate.checker.workflows.explorer.server import HttpReply
 from quorate.models.classic.die_hard import DieHard
 
-from .conftest import serve
-from .test_server import ask
+from ..support.explorer import ask, serve
 from .toys import Crowd
 
 

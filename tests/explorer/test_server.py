@@ -2,31 +2,12 @@
 
 from __future__ import annotations
 
-import json
-from http.client import HTTPConnection, HTTPResponse
-from typing import Any
-from urllib.parse import urlencode
-
 import pytest
 
 from quorate.checker.workflows.explorer import ExplorerServer
 from quorate.traces import read_header
 
-
-def get(server: ExplorerServer, path: str, **headers: str) -> tuple[HTTPResponse, str]:
-    """Send a GET request and return the response and its body."""
-    connection = HTTPConnection("127.0.0.1", server.server_port, timeout=60)
-    connection.request("GET", path, headers=headers)
-    response = connection.getresponse()
-    return response, response.read().decode()
-
-
-def ask(server: ExplorerServer, what: str, **asked: str) -> dict[str, Any]:
-    """Call a route and return its JSON."""
-    response, text = get(server, f"/{server.token}/{what}?{urlencode(asked)}")
-    assert response.status == 200
-    found: dict[str, Any] = json.loads(text)
-    return found
+from ..support.explorer import ask, get
 
 
 @pytest.mark.parametrize(

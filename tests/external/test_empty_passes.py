@@ -24,8 +24,8 @@ from quorate.models.language import (
 from quorate.models.raft.external import ExternalRaft
 from quorate.traces import Replay
 
+from ..support.external_nodes import BOOTSTRAPS
 from .nodes import ALWAYS_YES, RAFT, RAFT_BUGS, VERSION_1, Election, Voter, election, function
-from .test_verdicts import BOOTSTRAPS
 
 ANY_LOG = RAFT_BUGS["votes-for-any-log"]
 MUTE = '"sent": server.outbox', '"sent": []'

@@ -17,7 +17,7 @@ from quorate.models.language import ModelError
 from quorate.models.raft.external import ExternalRaft
 from quorate.models.semantics.node_protocol import BadReply, parse_offer, parse_reply
 
-from .conftest import is_running
+from ..support.external_nodes import is_running
 from .nodes import ALWAYS_YES, ELECTION, RAFT, RETURN, VERSION_1, Election, command, election, function
 
 START = '[{"input":"start","node":0,"nodes":2}]'
@@ -264,8 +264,7 @@ def test_blank_lines_a_byte_order_mark_and_whole_floats_are_accepted(tmp_path):
 
 @pytest.mark.parametrize("threads", [1, 2])
 @pytest.mark.parametrize("delay", ["sys.stdin.read()", "while True: print(flush=True)"])
-def test_the_time_limit_holds_while_a_reply_is_awaited(tmp_path, monkeypatch, threads, delay):
-    monkeypatch.setattr(program, "REPLY_SECONDS", 600)
+def test_the_time_limit_holds_while_a_reply_is_awaited(tmp_path, threads, delay):
     result = check(program_of(tmp_path, on_ask(delay)), limits=Limits(seconds=1), threads=threads)
     assert (result.verdict, result.stop_reason) == (Verdict.INCONCLUSIVE, StopReason.TIME)
 

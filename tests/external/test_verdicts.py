@@ -31,6 +31,7 @@ from quorate.models.raft.external import ExternalRaft
 from quorate.models.raft.external_fifo import ExternalFifoRaft
 from quorate.models.semantics import System
 
+from ..support.external_nodes import BOOTSTRAPS
 from .nodes import ALWAYS_YES, ELECTION, FORGETS, RAFT, RAFT_BUGS, RETURN, Election, Voter, election, function
 
 
@@ -323,14 +324,6 @@ def test_a_node_is_needed_and_needs_an_external_process():
     with pytest.raises(ModelError) as raised:
         with_node(Raft, "./node")
     assert raised.value.code == "not-external"
-
-
-BOOTSTRAPS = [
-    ("self.term = 0", "self.term = 1"),
-    ("self.log: list[Json] = []", 'self.log = [{"term": 1, "value": "members"}] * 2'),
-    ("self.commit = 0", "self.commit = 2"),
-    ("[0] * self.size", "[2] * self.size"),
-]
 
 
 def test_bounds_leave_room_for_what_a_node_starts_with():

@@ -13,7 +13,7 @@ from quorate.models.semantics.domains import OutOfDomainError
 
 from ..codegen.lower.harness import load
 from ..fuzz.differential import compare
-from .test_everyday import source_of
+from ..support.everyday import source_of
 
 
 def read_cases(topic):

@@ -9,22 +9,10 @@ from quorate.checker.frontend import ModelErrors, compile_model
 
 from ..codegen.lower.harness import load
 from ..fuzz.differential import compare
-from . import test_everyday
+from ..support.idioms import source_of
 
 _, *_PARTS = re.split(r"^=== (.*)\n", Path(__file__).with_name("idioms.txt").read_text(), flags=re.M)
 CASES = dict(zip(_PARTS[::2], _PARTS[1::2], strict=True))
-
-IMPORTS = """\
-import collections, enum, itertools
-from collections import Counter, deque
-from itertools import combinations, pairwise, permutations
-from operator import attrgetter, itemgetter
-from typing import ClassVar, NewType
-"""
-
-
-def source_of(case):
-    return test_everyday.source_of(case).replace("import copy\n", f"import copy\n{IMPORTS}")
 
 
 @pytest.mark.parametrize("name", [name for name, case in CASES.items() if "#!" not in case])

@@ -6,7 +6,7 @@ from quorate.checker import ModelFailed, check
 from quorate.checker.frontend import compile_model
 
 from ..codegen.lower.harness import load
-from .test_idioms import source_of
+from ..support.idioms import source_of
 
 ENGINES = ["reference", "native"]
 RAISING = """\

@@ -15,7 +15,7 @@ from quorate.models.semantics import StepFailed, System
 from quorate.traces.values import decode, encode
 
 from ..codegen.lower.harness import load
-from .test_everyday import source_of
+from ..support.everyday import source_of
 
 GOSSIP = """\
 require(len(log) < 2)

@@ -7,8 +7,8 @@ import pytest
 from quorate.checker.frontend import ModelErrors, compile_model
 from quorate.models.raft import Raft
 
-from ..ir.test_expressions import load
-from .test_python_semantics import source_of
+from ..support.expression_models import load
+from ..support.python_semantics import source_of
 
 HEADER = "from quorate.models.language import *\nfrom quorate.models.raft import *\n"
 

@@ -1,9 +1,5 @@
 """Constructs whose translation once differed from Python: each is translated exactly, or rejected at its line."""
 
-import re
-import textwrap
-from pathlib import Path
-
 import pytest
 
 from quorate.checker.frontend import compile_model
@@ -11,16 +7,8 @@ from quorate.models.language import ModelError
 from quorate.models.semantics import Outcome, StepFailed
 
 from ..codegen.lower.harness import load
-from ..ir.test_evaluate import DifferentialHarness
-
-_TEMPLATE, *_PARTS = re.split(r"^=== (.*)\n", Path(__file__).with_name("python_semantics.txt").read_text(), flags=re.M)
-CASES = dict(zip(_PARTS[::2], _PARTS[1::2], strict=True))
-
-
-def source_of(case):
-    step, *rest = re.split(r"^--- (.*)\n", case, flags=re.M)
-    sections = {"step": step, **dict(zip(rest[::2], rest[1::2], strict=True))}
-    return re.sub(r"^( *)<(\w+)>$", lambda m: textwrap.indent(sections.get(m[2], ""), m[1]), _TEMPLATE, flags=re.M)
+from ..support.evaluation import DifferentialHarness
+from ..support.python_semantics import CASES, source_of
 
 
 @pytest.mark.parametrize("name", [name for name, case in CASES.items() if "#!" not in case])

@@ -12,10 +12,10 @@ from quorate.checker.codegen.lower.kernel import cells
 from quorate.checker.codegen.lower.methods import expressions
 from quorate.checker.engines.symbolic.code import scalars
 
+from ..support.step_sources import action, model
 from . import campaign
 from .differential import ENGINES, compare
 from .generator import programs
-from .test_regressions import action, model
 
 
 @pytest.mark.parametrize(("seed", "count"), [(0, 30), (1, 80)])

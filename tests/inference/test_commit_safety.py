@@ -17,7 +17,7 @@ from quorate.models.language import only
 from quorate.models.language.proofs import with_lemmas
 
 from ..fuzz.verdicts.logs.generator import write_model
-from ..ir.test_expressions import load
+from ..support.expression_models import load
 
 AMPLE = 600
 

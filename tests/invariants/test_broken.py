@@ -10,7 +10,7 @@ from quorate.invariants import sequentially_consistent, serializable, strictly_l
 from quorate.models.language import Protocol
 from quorate.models.mutants import MUTANTS
 
-from .test_recording import Anything
+from ..support.recorded_clients import Anything
 from .toys import DecreasingTerms, Disagreement, FutureTerms, NoDecision, UnproposedChoice, UnstableDecision
 
 

@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 from quorate.invariants import consistency, linearizable, monotonic_reads, read_your_writes
 
 from ..examples import examples
-from .test_linearizability import History, is_legal_register_history, orders
+from ..support.histories import History, is_legal_register_history, orders
 
 
 @dataclass(frozen=True)

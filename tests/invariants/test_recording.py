@@ -4,60 +4,16 @@ from __future__ import annotations
 
 import json
 import pickle
-from typing import Annotated, Literal
 
 import pytest
 
 from quorate.checker import check
 from quorate.checker.frontend import compile_model
-from quorate.invariants import (
-    ClientHistory,
-    RecordedClient,
-    linearizable,
-    linearizable_register,
-    monotonic_reads,
-    read_your_writes,
-)
-from quorate.models.language import Cluster, ModelError, Protocol, Range, action, cluster, durable, require
+from quorate.invariants import ClientHistory, RecordedClient, linearizable, linearizable_register
+from quorate.models.language import Cluster, ModelError, Protocol, action, cluster
 from quorate.models.semantics import System
 
-Value = Annotated[int, Range(1, 2)]
-Key = Literal["x", "y"]
-
-
-class Caller(RecordedClient[Value, Key]):
-    """A client that may do anything, so that every history occurs."""
-
-    is_waiting: bool = durable(False)
-
-    @action
-    def write(self, value: Value) -> None:
-        self.invoke("write", value, "x")
-        self.is_waiting = True
-
-    @action
-    def answer(self, value: Value | None) -> None:
-        require(self.is_waiting)
-        self.respond(value)
-        self.is_waiting = False
-
-    @action
-    def read_at_once(self, key: Key, value: Value | None) -> None:
-        self.invoke("read", key=key)
-        self.respond(value)
-        self.is_waiting = False
-
-    @action
-    def answer_and_read(self) -> None:
-        require(self.is_waiting)
-        self.respond()
-        self.invoke("read", key="x")
-
-
-class Anything(ClientHistory[Caller]):
-    callers: Cluster[Caller] = cluster(2)
-    operations: int = 3
-    invariants = (linearizable, read_your_writes, monotonic_reads)
+from ..support.recorded_clients import Anything, Caller, Key, Value
 
 
 def history_after(*calls):

@@ -14,13 +14,10 @@ from quorate.checker.ir.verify import IllegalProgram, verify
 from quorate.models.language import Place, Process
 from quorate.models.toys import ToyPaxos
 
+from ..support.ir_nodes import kinds
 from . import evaluator
 
 HERE = Place("nowhere", 1)
-
-
-def kinds(base: type[ir.Node]) -> set[type[ir.Node]]:
-    return {k for k in vars(ir).values() if isinstance(k, type) and issubclass(k, base) and k is not base}
 
 
 def test_each_expression_is_printed_and_evaluated() -> None:

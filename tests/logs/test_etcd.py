@@ -15,31 +15,13 @@ from quorate.logs import Verdict, follow
 from quorate.models.language import ModelError
 from quorate.models.raft.etcd import EtcdRaft
 
-LOGS = Path(__file__).parent / "etcd"
-
-VALID = ("steady", "crashes", "unsaved", "snapshots", "members")
-
-BUGS = {
-    "votes-for-any-log": 126,  # at line 159 two servers have applied different entries
-    "votes-twice": 53,  # at line 541
-    "truncates-always": 229,  # etcd panics after line 285
-    "heartbeat-commits-all": 155,  # after line 1,027
-    "changes-at-once": 234,  # after line 467
-    "commits-old-terms": 579,
-    "confirms-whole-log": 101,
-    "discards-after-snapshot": 486,
-}
-"""The rejected line for each planted bug. Comments give the line where the bug causes visible damage."""
+from ..support.etcd_logs import BUGS, LOGS, VALID, path
 
 UNSUPPORTED = {
     "confchange_disable_validation": 25,  # leaves a joint configuration before it is applied, with validation disabled
     "snapshot_succeed_via_app_resp_behind": 65,  # the test itself sends a snapshot, which is not traced
 }
 """The rejected line for each of etcd's own test scenarios that the model does not cover."""
-
-
-def path(name: str) -> str:
-    return str(LOGS / f"{name}.ndjson.gz")
 
 
 def test_valid_logs_are_accepted_and_cover_every_step() -> None:

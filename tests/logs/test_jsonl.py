@@ -20,8 +20,8 @@ from quorate.models.semantics.domains import NamedDomain
 from quorate.traces import TraceError
 from quorate.traces.values import encode, get_record_fields
 
+from ..support.logged_models import MODELS
 from .generation import random_walk, safe_prefix, walk_events
-from .test_walks import MODELS
 from .toys import FIRST, SPEAKER, Talk, Tell
 
 SCHEMA = Path(quorate.logs.__file__).parent / "schema" / "log-1.json"

@@ -11,16 +11,16 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from quorate.logs import Begins, Crashes, Looks, Receives, Saves, Takes, messages, network, validator, witness
+from quorate.logs import Begins, Crashes, Looks, Receives, Saves, Takes, follow, messages, network, validator, witness
 from quorate.logs.messages import Packet
 from quorate.logs.steps import LogStep
 from quorate.logs.validator import LogValidator
 from quorate.models.language import Bag, Fifo, MessageSet, invariant
 from quorate.models.raft.etcd import EtcdRaft
 
+from ..support.etcd_logs import BUGS, VALID, path
+from ..support.log_oracle import NETWORKS, oracle, random_log, reference
 from .helpers import first_rejected, outcome, validate
-from .test_differential import NETWORKS, oracle, random_log, reference
-from .test_etcd import BUGS, VALID, follow, path
 from .toys import FIRST, SECOND, SPEAKER, Talk, Tell
 
 TELL = Takes(SPEAKER, "tell", {"to": FIRST})

@@ -11,19 +11,15 @@ from typing import Any
 
 import pytest
 
-from quorate.checker.loading import bundled
 from quorate.logs import Looks, Observation, Receives, Sent, Takes
 from quorate.logs.merge import LogMerger
 from quorate.logs.validator import LogValidator
-from quorate.models.language import Clocks
 from quorate.models.semantics import Domain, System
 from quorate.traces.values import get_record_fields
 
+from ..support.logged_models import MODELS
 from .generation import random_walk, safe_prefix, walk_events
 from .helpers import first_rejected, split
-
-MODELS = [each for each in bundled.everything() if each.model._clusters and Clocks not in map(type, each.model.faults)]
-"""Trace validation rejects a model with timers."""
 
 each_model = pytest.mark.parametrize("system", [pytest.param(each, id=each.name) for each in MODELS], indirect=True)
 

@@ -20,7 +20,7 @@ from quorate.models.language import ModelError, Protocol, Range, action, shared
 from quorate.models.toys import ToyPaxos
 from quorate.models.two_phase_commit import TwoPhaseCommit
 
-from ..reference.test_search import Penned
+from ..support.penned import Penned
 from ..zoo.properties import Broken, Stumbling
 
 

@@ -3,7 +3,6 @@
 import json
 import os
 import re
-import shlex
 import shutil
 import subprocess
 import sys
@@ -12,15 +11,14 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from click.testing import CliRunner
 
 from quorate.checker import Limits, check, check_for, simulate
-from quorate.checker.cli import main
 from quorate.checker.loading.model import load
 from quorate.checker.pipeline import safety_check, single_search
 from quorate.checker.strategies.auto_bounds import driver
 from quorate.testing import assert_holds
 
+from ..support.commands import failing, quorate
 from .ballot import Election
 
 BUGS = {
@@ -39,10 +37,6 @@ def project(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
 
 
-def quorate(command):
-    return CliRunner().invoke(main, shlex.split(command), prog_name="quorate")
-
-
 def arguments(model, change, parameters):
     return f"{model} --with {change}" + "".join(f" -p {name}={value}" for name, value in parameters.items())
 
@@ -51,12 +45,6 @@ def configure(model, change, parameters, extra=""):
     table = ", ".join(f"{name} = {value}" for name, value in parameters.items())
     text = f'[[check]]\nname = "it"\nmodel = "{model}"\nwith = "{change}"\nparameters = {{ {table} }}\n{extra}'
     Path("quorate.toml").write_text(text)
-
-
-def failing(command):
-    outcome = quorate(command)
-    assert outcome.exit_code == 1, outcome.output
-    return outcome.stdout
 
 
 def cli(*bug):

@@ -3,22 +3,17 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from functools import partial
 from typing import Annotated
 
 import pytest
 
 from quorate.checker import check, check_for
-from quorate.checker.core import Limits, ModelFailed, Options, Stop, StopReason, WalkOptions
+from quorate.checker.core import Limits, ModelFailed, Stop, StopReason
 from quorate.checker.core.focus import Focus
 from quorate.checker.core.runs import Outcome
-from quorate.checker.engines.native.walks.linking import WALK_KERNELS
-from quorate.checker.engines.native.walks.simulation import NativeWalker
 from quorate.checker.frontend import compile_model
 from quorate.checker.reporting import brief, text
 from quorate.checker.strategies.changes import Change
-from quorate.checker.strategies.exhaustive import run_on_engine
-from quorate.checker.strategies.problem import compile_problem
 from quorate.models.language import (
     Cluster,
     Map,
@@ -39,6 +34,7 @@ from quorate.models.language.diagnostics import Code, select_warnings
 from quorate.models.raft import AppendReply, Raft, Role, Server
 
 from ..strategies.plans import at_most_walks, intercept, keep_only
+from ..support.walks import walk
 
 
 @pytest.fixture
@@ -264,14 +260,6 @@ def test_an_error_names_the_unchecked_rule_that_broke_before_it():
 class FailingRule(Harms):
     def stays_low(self) -> bool:
         return (True, True)[self.count]
-
-
-def walk(protocol, names, focus, walks=64, steps=60):
-    walker = partial(NativeWalker, walks=WalkOptions(walks, steps))
-    options = Options(threads=1, brief=True, focus=focus)
-    return run_on_engine(
-        "native", compile_problem(protocol, names), options, None, walker, kernels=WALK_KERNELS
-    ).result()
 
 
 def test_a_guide_is_noted_and_never_reported():

@@ -12,8 +12,8 @@ from quorate.checker.pipeline.request import CheckRequest
 from quorate.models.language import action, invariant
 
 from ..recovery import mirror
+from ..support.commands import quorate
 from .staged import PHASES, STOPS, Stage, violated_name
-from .test_entry_points import quorate
 
 TABLES = Path(__file__).with_name("phase_outcomes")
 

@@ -5,36 +5,18 @@ from __future__ import annotations
 import json
 import re
 from pathlib import Path
-from typing import Annotated
 
 import pytest
 
 from quorate.checker import Limits, check, check_for
-from quorate.models.language import ModelError, Protocol, Range, action, design_rule, invariant, shared
+from quorate.models.language import ModelError, Protocol, action, design_rule, invariant, shared
 from quorate.models.raft import Raft
 from quorate.models.semantics import System
 from quorate.models.semantics.properties import properties
 from quorate.testing import assert_holds
 
-from .test_entry_points import failing, quorate
-
-
-class Counter(Protocol):
-    most: int = 3
-    count: Annotated[int, Range(0, "most")] = shared(0)
-
-    @action
-    def add(self) -> None:
-        self.count += 1
-
-    @design_rule
-    @invariant
-    def stays_low(self) -> bool:
-        return self.count < 2
-
-    @invariant
-    def is_natural(self) -> bool:
-        return self.count >= 0
+from ..support.commands import failing, quorate
+from ..support.ruled_counter import Counter
 
 
 class Overflows(Counter):

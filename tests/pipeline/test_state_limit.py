@@ -21,7 +21,7 @@ from quorate.models.language import (
     shared,
 )
 
-from .test_entry_points import quorate
+from ..support.commands import quorate
 
 ELECTION = f"{Path(__file__).with_name('ballot.py')}:Election"
 

@@ -40,6 +40,7 @@ from quorate.models.language import (
 from quorate.models.semantics import System
 from quorate.models.two_phase_sites import TwoPhaseSites
 
+from ..support.recovery_warnings import own_warnings
 from . import mirror
 from .mirror import Mirroring
 
@@ -233,11 +234,6 @@ def test_running_out_of_a_bound_is_not_being_stuck(model, named):
     result = recover(model)
     assert result.verdict == "holds"
     assert [f"headroom=('{named}',)" in warning for warning in own_warnings(result)] == ([True] if named else [])
-
-
-def own_warnings(result):
-    """Return the warnings without those about the changes that a module keeps for other tests."""
-    return [each for each in result.warnings if "is in no cluster" not in each]
 
 
 def test_declared_headroom_needs_no_warning():

@@ -21,10 +21,10 @@ from quorate.testing import assert_holds
 from quorate.traces import EXPORTERS
 
 from ..compare.pairs import changes
-from ..pipeline.test_entry_points import failing, quorate
+from ..support.commands import failing, quorate
+from ..support.recovery_warnings import own_warnings
 from . import mirror
 from .mirror import Mirroring
-from .test_scope import own_warnings
 
 PAUSING = "mirror.py:Mirroring --with mirror.py:Pausing"
 

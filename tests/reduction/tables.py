@@ -12,7 +12,7 @@ from random import Random
 
 from quorate.models.language import Protocol
 
-from ..ir.test_expressions import load
+from ..support.expression_models import load
 
 HEAD = '''"""A generated protocol."""
 

@@ -20,7 +20,7 @@ from quorate.checker.strategies.unbounded_network import on_network
 from quorate.models.semantics import PropertyEvaluator, System
 
 from ..examples import examples
-from ..ir.test_expressions import load
+from ..support.expression_models import load
 from .searching import control_states, run_search
 from .tables import tables
 

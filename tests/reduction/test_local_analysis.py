@@ -9,11 +9,9 @@ from typing import Annotated
 import pytest
 
 from quorate.checker.codegen.interfaces.packed_steps import LOCAL_DISABLED
-from quorate.checker.core import NotReducible, Options, Problem, Reduction, SelfCheckFailed, symmetry_of
+from quorate.checker.core import NotReducible, SelfCheckFailed
 from quorate.checker.engines.native.tables import analysis, local_tables
-from quorate.checker.engines.native.tables.tabulation import tabulate
 from quorate.checker.loading.model import load
-from quorate.checker.reduction.builder import build_reduction
 from quorate.models.language import (
     AtMost,
     Cluster,
@@ -30,23 +28,14 @@ from quorate.models.language import (
     restart,
     volatile,
 )
-from quorate.models.semantics import PropertyEvaluator, System
 
-from ..programs import compile_once
-from .test_subsumption import tables
+from ..support.reductions import reduction_of
+from .tables import tables
 
 
 @pytest.fixture(autouse=True)
 def _pause_often(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(analysis, "MOVES_PER_CALL", 7)
-
-
-def reduction_of(protocol: Protocol, *, natively: bool) -> Reduction:
-    protocol = type(protocol).with_network(MessageSet())(**protocol.parameters)
-    program, system = compile_once(protocol), System(protocol)
-    problem = Problem(system, PropertyEvaluator(system), symmetry_of(system, program.asymmetric))
-    accelerator = partial(tabulate, program, problem, Options()) if natively else lambda: None
-    return build_reduction(program, system, problem.evaluator, accelerator=accelerator, accelerates_first=True)
 
 
 @message

@@ -12,8 +12,8 @@ from quorate.models.language import Process
 from quorate.models.semantics import State, System
 
 from ..ir.random_expressions import draw
-from ..ir.test_expressions import HEAD, REFS, drawn_fields, load
 from ..programs import compile_once
+from ..support.expression_models import HEAD, REFS, drawn_fields, load
 
 QUESTIONS = 80
 STATES = 30

@@ -28,9 +28,9 @@ from quorate.models.language import (
     require,
 )
 
+from ..support.reductions import reduction_of
 from .sampling import poor_samples
 from .tables import tables
-from .test_local_analysis import reduction_of
 
 Digit = Annotated[int, Range(0, 9)]
 

@@ -34,26 +34,9 @@ from quorate.models.language import (
 from quorate.models.mutants import MUTANTS
 
 from ..examples import examples
+from ..support.reductions import SMALL
 from .searching import control_states, problem_of, run_search, run_unreduced
 from .tables import tables
-
-SMALL = {
-    "paxos": {"ballots": 1, "values": 1},
-    "paxos-crash": {"acceptors": 2, "ballots": 1, "values": 1, "acceptor_crashes": 1},
-    "paxos-ballots": {"acceptors": 2, "ballots": 2, "values": 1},
-    "flexible_paxos": {"ballots": 1},
-    "fast_paxos": {"ballots": 1},
-    "multi_paxos": {"ballots": 1},
-    "raft": {"servers": 2, "terms": 1, "entries": 1, "requests": 1},
-    "raft-crash": {"servers": 2, "terms": 1, "entries": 1, "requests": 1, "crashes": 1},
-    "raft.disk": {"terms": 1},
-    "raft.lease": {"terms": 1},
-    "raft.pre_vote": {"terms": 1},
-    "two_phase_commit": {},
-    "viewstamped": {"views": 0, "crashes": 0},
-    "abd": {"clients": 2, "servers": 2, "operations": 1},
-    "abd-twice": {"clients": 1, "servers": 2, "operations": 2},
-}
 
 
 @pytest.mark.parametrize("symmetry", [False, True], ids=["plain", "symmetric"])

@@ -2,39 +2,16 @@
 
 from __future__ import annotations
 
-import importlib.util
-import itertools
-import sys
 import tempfile
-from pathlib import Path
 
 from hypothesis import assume, given
 
 from quorate.checker import Verdict
-from quorate.models.language import Protocol
 
 from ..examples import examples
+from ..support.generated_protocols import protocol_of
 from ..zoo.agreement import check
 from .family import Drawn, Naive, TooMany, protocols, unviolated
-from .orders import Drawing
-from .wide import Wide
-
-NUMBERS = itertools.count()
-
-
-def protocol_of(drawn: Drawn | Wide | Drawing, folder: str) -> Protocol:
-    name = f"drawn_{next(NUMBERS)}"
-    path = Path(folder) / f"{name}.py"
-    path.write_text(drawn.source())
-    spec = importlib.util.spec_from_file_location(name, path)
-    assert spec
-    assert spec.loader
-    module = importlib.util.module_from_spec(spec)
-    sys.modules[name] = module
-    spec.loader.exec_module(module)
-    protocol = module.Drawn()
-    assert isinstance(protocol, Protocol)
-    return protocol
 
 
 def explored(drawn: Drawn) -> Naive:

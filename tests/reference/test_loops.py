@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
+from ..support.iteration_orders import classify
 from .orders import KINDS, OF_SETS, Drawing
-from .test_orders import classify
 
 MORE = """
     pairs: frozenset[tuple[ITEM, ITEM]] = shared(frozenset())

@@ -11,29 +11,13 @@ import pytest
 
 from quorate.checker import Limits, ModelFailed, Result, Verdict, bmc, simulate
 from quorate.checker import check as check_by
-from quorate.models.language import (
-    Protocol,
-    action,
-    constraint,
-    initial,
-    invariant,
-    require,
-    shared,
-    vacuous_unless,
-)
+from quorate.models.language import Protocol, action, constraint, initial, invariant, require, shared, vacuous_unless
 from quorate.models.semantics import State, System
 
 from ..language.errors import mentions, raises_code
+from ..support.penned import Penned
 from ..zoo.agreement import check
 from ..zoo.properties import EDGES, Broken, Claim, Counter, Fenced, Small, Stumbling, Walk
-
-
-class Penned(Walk):
-    """Every step leads out of the constraint."""
-
-    @constraint
-    def home(self) -> bool:
-        return self.at == 0
 
 
 class FencedOff(Walk):

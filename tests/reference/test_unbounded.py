@@ -8,61 +8,10 @@ from quorate.checker import Limits, Verdict, check
 from quorate.checker.cli.progress import format_progress
 from quorate.checker.core import Statistics
 from quorate.checker.strategies.exhaustive import Engine
-from quorate.models.language import (
-    Bag,
-    Cluster,
-    Fifo,
-    MessageSet,
-    Network,
-    Process,
-    Protocol,
-    action,
-    cluster,
-    constraint,
-    durable,
-    invariant,
-    message,
-    receive,
-    require,
-)
+from quorate.models.language import Bag, Fifo, MessageSet, Network, Protocol, constraint
 
 from ..language.errors import mentions
-
-
-@message
-class Ask:
-    pass
-
-
-class Client(Process):
-    """Sends repeatedly once it is awake."""
-
-    awake: bool = durable(False)
-
-    @action
-    def wake(self) -> None:
-        require(not self.awake)
-        self.awake = True
-
-    @action
-    def ask(self) -> None:
-        require(self.awake)
-        self.broadcast(Ask())
-
-    @receive
-    def on_ask(self, m: Ask) -> None:
-        pass
-
-
-class Asking(Protocol):
-    """Two clients, on a network without a bound."""
-
-    clients: Cluster[Client] = cluster(2)
-    network: Network = Bag()
-
-    @invariant
-    def two(self) -> bool:
-        return len(self.clients) == 2
+from ..support.asking import Ask, Asking
 
 
 class Awake(Asking):

@@ -7,9 +7,9 @@ import tempfile
 from hypothesis import assume, given
 
 from ..examples import examples
+from ..support.generated_protocols import protocol_of
 from ..zoo.agreement import check
 from .family import TooMany, unviolated
-from .test_generated import protocol_of
 from .wide import NaiveWide, Wide, wide_protocols
 
 

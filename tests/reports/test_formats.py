@@ -21,7 +21,7 @@ from quorate.checker.reporting.formats.truncation import elide_middle
 from quorate.checker.reporting.result_json import as_data
 from quorate.traces import Trace
 
-from ..traces.test_explanations import Seats
+from ..support.seats import Seats
 from ..traces.toys import Ticks, walk
 from .cases import MODEL_ERROR, all_cases, case, holds, hostile, inconclusive, mutant, replayed, violated
 

@@ -5,15 +5,19 @@ import select
 import signal
 import subprocess
 import sys
-import time
+from pathlib import Path
 
 from quorate.checker.runtime.pool import run_forked
+
+from ..budgets import wait_until
 
 PARENT = """
 import os, time
 from quorate.checker.runtime.pool import run_forked
 
 def tick():
+    with open("workers", "w") as file:
+        print(os.getpid(), os.getppid(), file=file)
     while True:
         os.write(1, b".")
         time.sleep(0.002)
@@ -28,15 +32,22 @@ def is_written_to(pipe, seconds):
     return bool(select.select([pipe], [], [], seconds)[0] and os.read(pipe.fileno(), 2**16))
 
 
+def is_stopped(pid):
+    if sys.platform == "linux":  # a container may lack ps
+        return Path(f"/proc/{pid}/stat").read_text().rpartition(") ")[2].startswith("T")
+    return subprocess.check_output(["ps", "-o", "stat=", "-p", pid], text=True).strip().startswith("T")
+
+
 def test_workers_of_workers_stop_and_continue_with_the_program(tmp_path):
     pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
     with subprocess.Popen([sys.executable, "-c", PARENT], cwd=tmp_path, process_group=0, **pipes) as parent:
         try:
             assert is_written_to(parent.stderr, 60)
+            workers = (tmp_path / "workers").read_text().split()
             for _ in range(2):
                 os.killpg(parent.pid, signal.SIGTSTP)
                 assert os.WIFSTOPPED(os.waitpid(parent.pid, os.WUNTRACED)[1])
-                time.sleep(0.01)
+                wait_until(lambda: all(map(is_stopped, workers)))
                 is_written_to(parent.stdout, 0)
                 assert not is_written_to(parent.stdout, 0.05)
                 os.killpg(parent.pid, signal.SIGCONT)

@@ -19,19 +19,19 @@ from quorate.checker.engines.native.base import linker
 from quorate.checker.loading.model import load
 from quorate.models.language import ModelError, Protocol, invariant
 from quorate.models.language.diagnostics import Code
-from quorate.models.paxos import Paxos
 from quorate.models.raft import Raft
 from quorate.models.two_phase_commit import TwoPhaseCommit
 
 from ..examples import examples
 from ..models.catalog import model
-from ..native.tables.test_covering import Alone, Archive, Crowd, Outside
 from ..reduction.searching import problem_of, run_search
 from ..reduction.tables import tables
-from ..reduction.test_network_properties import Rally, Ring
-from ..reduction.test_subsumption import SMALL
-from ..reference.test_generated import protocol_of
 from ..reference.wide import Wide, wide_protocols
+from ..support.covering import Alone, Archive, Crowd, Outside
+from ..support.generated_protocols import protocol_of
+from ..support.network_readers import Rally, Ring
+from ..support.reductions import SMALL
+from ..support.sharded_models import LARGER
 from ..zoo.agreement import comparable, comparable_fields, summarise_check
 from .helpers import shrink_budget, spilled
 
@@ -108,17 +108,6 @@ def test_engines_agree_on_unbounded_generated_protocols(seed: int) -> None:
         protocol = tables(seed).protocol(Path(folder))
         assume(run_search(problem_of(protocol), states=100).statistics.complete)
         assert summarise_unbounded(protocol, scale=Scale(shards=2)) == summarise_unbounded(protocol, engine="reference")
-
-
-LARGER: dict[str, tuple[Protocol, dict[str, Any]]] = {
-    "bounded": (TwoPhaseCommit(managers=5), {}),
-    "any": (Raft(), {"any_messages": True}),
-    "paxos": (Paxos(ballots=2), {"any_messages": True}),
-    "violated": (
-        Raft(),
-        {"any_messages": True, "never": "all(s.term == 2 and s.commit > 0 for s in self.servers)"},
-    ),
-}
 
 
 @pytest.mark.parametrize("name", LARGER)

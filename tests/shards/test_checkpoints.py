@@ -20,12 +20,12 @@ from quorate.models.language import ModelError, Protocol
 from quorate.models.two_phase_commit import TwoPhaseCommit
 
 from ..models.catalog import model
-from ..reduction.test_network_properties import Ring
-from ..reference.test_unbounded import Asking
 from ..strategies.models import Once
+from ..support.asking import Asking
+from ..support.network_readers import Ring
+from ..support.sharded_models import LARGER
 from ..zoo.agreement import comparable_fields, summarise_check
 from .helpers import shrink_budget, spilled
-from .test_agreement import LARGER
 
 COMMIT = TwoPhaseCommit(managers=5)
 WRONG = model("mutant:two-phase-commit-by-majority")

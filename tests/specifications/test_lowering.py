@@ -1,26 +1,18 @@
 """Generated functions do what the user's methods do in CPython, and a refinement has a naive search's verdict."""
 
-from itertools import islice, product
+from itertools import product
 
 import pytest
 
 from quorate.checker import check
 from quorate.models.language.decorators import Disabled
 from quorate.models.language.refinement import refinements_of
-from quorate.models.semantics import Outcome, System
-from quorate.models.semantics.traversal import BreadthFirst
+from quorate.models.semantics import System
 
+from ..support.reachability import reachable, successors
 from .generated import load_source, write_source
 
 FIELDS = ("count", "holder", "items", "groups", "marks")
-
-
-def successors(system, state):
-    return [tried.state for _, tried in system.attempts(state) if isinstance(tried, Outcome)]
-
-
-def reachable(system, most=None):
-    return list(islice(BreadthFirst(successors(system, None), lambda state: successors(system, state)), most))
 
 
 def fields_of(protocol):

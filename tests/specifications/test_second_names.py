@@ -14,7 +14,7 @@ from quorate.models.semantics import System
 
 from ..codegen.lower.harness import load
 from ..compare.pairs import edited
-from .test_histories import STORE, TWO_LISTS
+from ..support.history_sources import STORE, TWO_LISTS
 
 SOURCE = """\
 from __future__ import annotations

@@ -12,7 +12,7 @@ from quorate.models.language.refinement import refinements_of
 from quorate.models.semantics import System
 
 from ..codegen.lower.harness import load
-from .test_lowering import reachable
+from ..support.reachability import reachable
 
 HEAD = """\
 from __future__ import annotations

@@ -32,9 +32,9 @@ from quorate.models.language import (
 )
 from quorate.traces import Replay
 
-from ..pipeline.test_long_walks import walk
+from ..support.realm import Baron, Realm
+from ..support.walks import walk
 from .plans import bounds_of, ended, keep_only, runs_of
-from .test_series import Baron, Realm
 
 
 def at(limit=10_000, **parameters):

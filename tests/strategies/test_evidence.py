@@ -16,8 +16,8 @@ from quorate.checker.strategies.auto_bounds.series import Known
 from quorate.checker.strategies.perform import perform
 
 from ..codegen.lower.harness import load
-from ..fuzz.plans.test_plans import source_of
 from ..fuzz.verdicts.work import counted_work
+from ..support.plan_sources import source_of
 from .plans import bounds_of, ended, intercept, keep_only, plan, query_of, runs_of
 
 HEADER = "from __future__ import annotations\nfrom typing import Annotated\nfrom quorate.models.language import *\n"

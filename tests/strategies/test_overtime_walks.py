@@ -22,7 +22,7 @@ from quorate.checker.strategies.scheduler import Scheduler, Work, alone
 from quorate.models.language import invariant
 
 from ..budgets import nothing
-from .test_budget import Grid
+from ..support.grid import Grid
 
 LIMIT = 4000
 SEARCH = Search({}, "overtime", is_initial=True, is_overtime=True, limit=LIMIT)

@@ -3,6 +3,7 @@
 import os
 import signal
 import time
+from multiprocessing import RawValue
 from types import SimpleNamespace
 
 import pytest
@@ -13,6 +14,8 @@ from quorate.checker.runtime import pulse
 from quorate.checker.runtime.deadline import Deadline
 from quorate.checker.strategies import scheduler
 from quorate.checker.strategies.scheduler import Scheduler, Work, alone
+
+from ..budgets import wait_until
 
 VIOLATED = SimpleNamespace(violations=[SimpleNamespace(name="safe")], stop_reason=StopReason.VIOLATION)
 
@@ -32,13 +35,18 @@ def finish(schedule, perform, workers=2, **options):
 
 
 @pytest.mark.parametrize("workers", [0, 1, 3])
-def test_log_has_the_order_of_the_schedule(workers):
+def test_log_has_the_order_of_the_schedule(workers, tmp_path):
+    def fast():
+        yield Run({}, "fast")
+        (tmp_path / "logged").touch()
+
     def schedule():
-        outcomes = yield [named("slow", "after slow"), named("fast")]
+        outcomes = yield [named("slow", "after slow"), fast()]
         yield Run({}, f"after {len(outcomes)}")
 
     def perform(run):
-        time.sleep(0.1 * (run.purpose == "slow"))
+        if run.purpose == "slow" and workers > 1:
+            wait_until((tmp_path / "logged").exists)
         return Outcome(run)
 
     log = finish(schedule(), perform, workers)
@@ -56,16 +64,20 @@ def test_a_violation_ends_the_plan_and_leaves_the_rest_unfinished():
 def test_a_violation_waits_for_the_initial_search(tmp_path):
     def perform(run):
         if isinstance(run, Search):
-            while not (tmp_path / "found").exists():
-                time.sleep(0.01)
-            time.sleep(0.2)
-        (tmp_path / "found").touch()
+            wait_until((tmp_path / "ended").exists)
         return Outcome(run, VIOLATED)
 
     def schedule():
         yield [alone(Search({}, "initial", is_initial=True)), alone(Walks({}, "walks"))]
 
-    assert [each.result is not None for each in finish(schedule(), perform).outcomes] == [True, True]
+    def heartbeat(running):
+        if work.is_ended:
+            (tmp_path / "ended").touch()
+
+    work = Work(schedule(), lambda run, end: [perform(run)])
+    with Scheduler(2) as own:
+        log = own.finish(work, heartbeat)
+    assert [each.result is not None for each in log.outcomes] == [True, True]
 
 
 @pytest.mark.parametrize(("deaths", "reason"), [(1, "completed"), (2, "worker_lost")])
@@ -97,8 +109,7 @@ def test_another_plan_uses_an_idle_worker_and_keeps_its_error_until_it_is_awaite
         raise ValueError("later")
 
     def wait(run, end):
-        while not (tmp_path / "started").exists():
-            time.sleep(0.01)
+        wait_until((tmp_path / "started").exists)
         yield Outcome(run)
 
     with Scheduler(2) as own:
@@ -176,14 +187,23 @@ def test_a_reused_worker_reports_a_violation_and_an_error():
 
 
 def test_a_slow_run_goes_on_while_it_makes_progress(monkeypatch):
+    # The worker moves the clock by a second for each state, and waits until the scheduler has read it.
+    now, seen = RawValue("i"), RawValue("i")
+
+    def read_clock():
+        seen.value = now.value
+        return seen.value
+
     def perform(run):
-        for generated in range(1, 16):
-            time.sleep(0.1)
+        for generated in range(1, 7):
             Limits().check_counts(generated)
+            now.value += 1
+            wait_until(lambda: seen.value == now.value)
         return Outcome(run)
 
+    monkeypatch.setattr(pulse, "time", SimpleNamespace(monotonic=read_clock))
     monkeypatch.setattr(scheduler, "GRACE_SECONDS", 0.0)
-    monkeypatch.setattr(scheduler, "RUN_SECONDS", 1.0)
+    monkeypatch.setattr(scheduler, "RUN_SECONDS", 2.0)
     assert finish(named("slow"), perform).shortfall == ""
 
 

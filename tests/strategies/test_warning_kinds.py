@@ -11,7 +11,7 @@ from quorate.checker.core.runs import Log, Outcome, Search
 from quorate.checker.runtime.serialisation import serialise
 from quorate.models.language.diagnostics import Code, Diagnostic, select_warnings
 
-from ..pipeline.test_rules import Counter
+from ..support.ruled_counter import Counter
 from .plans import bounds_of
 
 

@@ -9,7 +9,7 @@ from typing import Any
 
 from quorate.models.language import Map, Protocol
 
-from ..ir.test_expressions import load
+from ..support.expression_models import load
 
 HEAD = '''"""Generated from the expression corpus."""
 

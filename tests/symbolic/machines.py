@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 
 from quorate.models.language import Protocol
 
-from ..ir.test_expressions import load
+from ..support.expression_models import load
 
 State = tuple[int, int]
 Step = tuple[State, State]

@@ -15,7 +15,7 @@ from hypothesis import strategies as st
 from quorate.models.language import Protocol
 from quorate.models.semantics import Outcome, State, System
 
-from ..ir.test_expressions import load
+from ..support.expression_models import load
 
 Config = tuple[int, ...]
 Reached = Mapping[Config, Mapping[str, None]]

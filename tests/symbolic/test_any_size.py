@@ -7,7 +7,7 @@ import pytest
 from quorate.checker import Answer, check, prove
 from quorate.models.language import ModelError
 
-from ..ir.test_expressions import load
+from ..support.expression_models import load
 
 SOURCE = """
 from __future__ import annotations

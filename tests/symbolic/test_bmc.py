@@ -17,7 +17,7 @@ from quorate.traces import verify
 
 from ..examples import examples
 from ..reference.family import Drawn, protocols
-from ..reference.test_generated import protocol_of
+from ..support.generated_protocols import protocol_of
 from ..zoo.properties import BadProperty, Broken
 
 QUICK = (

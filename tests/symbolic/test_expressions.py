@@ -16,9 +16,9 @@ from quorate.checker.frontend import compile_model
 from quorate.models.language import Protocol
 
 from ..examples import examples
-from ..ir.test_expressions import REFS, drawn_probes, load, source
-from ..ir.test_expressions import drawn_fields as drawn_node
-from ..ir.test_nodes import kinds
+from ..support.expression_models import REFS, drawn_probes, load, source
+from ..support.expression_models import drawn_fields as drawn_node
+from ..support.ir_nodes import kinds
 from .corpus import ACTIONS, PREDICATES, protocol_of, random_fields
 from .function_oracle import Plain, run_concrete, run_symbolic
 

@@ -17,7 +17,7 @@ from quorate.checker.frontend import compile_model
 from quorate.models.language import ModelError
 from quorate.models.language.proofs import with_lemmas
 
-from ..ir.test_expressions import load
+from ..support.expression_models import load
 
 HEAD = """
 from __future__ import annotations

@@ -18,9 +18,9 @@ from quorate.checker.frontend import compile_model
 from quorate.models.semantics import Outcome, System
 
 from ..examples import examples
-from ..ir.test_cuts import Store
-from ..ir.test_expressions import load
-from ..semantics.test_quorum_receive import Voting
+from ..support.cut_store import Store
+from ..support.expression_models import load
+from ..support.signed_votes import Voting
 from .faulty_protocols import sources
 from .successors import EnginePair, solver_of
 

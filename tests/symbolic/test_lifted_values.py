@@ -19,7 +19,7 @@ from quorate.checker.frontend import compile_model
 from quorate.models.language import ModelError
 from quorate.models.semantics import Outcome, StepFailed, System
 
-from ..ir.test_expressions import load
+from ..support.expression_models import load
 from .successors import solver_of
 
 SOURCE = """

@@ -12,8 +12,8 @@ from quorate.models.semantics import Outcome
 
 from ..examples import examples
 from ..reference.family import Drawn, protocols
-from ..reference.test_generated import protocol_of
 from ..reference.wide import Wide, wide_protocols
+from ..support.generated_protocols import protocol_of
 from ..zoo.faults import Gone
 from ..zoo.values import Mistaken
 from .successors import EnginePair

@@ -21,7 +21,7 @@ from quorate.checker.frontend import compile_model
 from quorate.models.semantics import Outcome, PropertyEvaluator, System
 
 from ..examples import examples
-from ..ir.test_expressions import load
+from ..support.expression_models import load
 
 SOURCE = """
 from __future__ import annotations

@@ -18,8 +18,8 @@ from quorate.models.mutants.raft_timed_lease import RestartForgetsPromise, Resum
 from quorate.models.raft.lease import LeaseRaft
 from quorate.models.raft.timed_lease import TimedLeaseRaft, TimedLeaseServer
 
-from ..pipeline.test_long_walks import walk
 from ..strategies.plans import bounds_of, ended, query_of, runs_of
+from ..support.walks import walk
 
 
 def handovers(model, *earlier):

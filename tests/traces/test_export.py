@@ -8,7 +8,6 @@ import keyword
 import re
 from base64 import b64decode
 from dataclasses import replace
-from pathlib import Path
 from typing import Any
 from xml.etree import ElementTree
 
@@ -16,7 +15,6 @@ import networkx as nx
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
-from jsonschema import Draft202012Validator
 
 from quorate.models.language import ModelError, Protocol
 from quorate.models.semantics import Outcome
@@ -27,10 +25,10 @@ from quorate.traces.export.itf import sanitise_names
 from quorate.traces.export.mermaid import escape
 from quorate.traces.moments import Moment
 
+from ..support.trace_files import ITF
 from .toys import Callers, Faulty, Noted, Odd, Pings, Queued, Ticks, TwoLeaders, find, walk
 
 PROTOCOLS: list[type[Protocol]] = [Faulty, Queued, Noted, Ticks, Odd]
-ITF = Draft202012Validator(json.loads((Path(__file__).parent / "itf-schema.json").read_text()))
 
 
 @pytest.fixture(scope="module")

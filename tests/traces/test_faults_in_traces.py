@@ -40,6 +40,7 @@ from quorate.traces import (
 )
 from quorate.traces.export.viewer_data import build_viewer_data
 
+from ..support.trace_files import replay_on
 from .faulty_toys import (
     A,
     Ask,
@@ -76,10 +77,6 @@ EXAMPLES = [equivocation, two_votes, restored_vote, torn_tail, cut_at_end]
 
 def lines(trace):
     return [" ".join(line.split()) for line in str(trace).splitlines()]
-
-
-def replay_on(trace, protocol):
-    return replay(write(trace), System(protocol))
 
 
 @pytest.mark.parametrize("example", EXAMPLES)

@@ -20,22 +20,11 @@ from quorate.models.paxos.paxos_sets import Accept, Acceptor, PaxosSets, Vote
 from quorate.models.paxos.paxos_sets import Value as Proposal
 from quorate.models.raft import Raft
 from quorate.models.semantics import Envelope, Outcome, State, System
-from quorate.traces import (
-    EXPORTERS,
-    DoesNotReplay,
-    Replay,
-    Trace,
-    TraceError,
-    read,
-    read_header,
-    replay,
-    verify,
-    write,
-)
+from quorate.traces import EXPORTERS, DoesNotReplay, Replay, Trace, TraceError, read, read_header, replay, verify, write
 
+from ..support.changed_toys import Humble, Watched
+from ..support.trace_files import ITF
 from .random_states import walk_from_random_state
-from .test_export import ITF
-from .test_replay import Humble, Watched
 from .toys import (
     Ask,
     Election,

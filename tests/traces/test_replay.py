@@ -25,11 +25,11 @@ from quorate.models.language import (
     receive,
     require,
     restart,
-    volatile,
 )
 from quorate.models.semantics import System
 from quorate.traces import Replay, Replayed, TraceError, replay, verify, write
 
+from ..support.changed_toys import Humble, Watched
 from . import louder
 from .toys import (
     Ask,
@@ -37,7 +37,6 @@ from .toys import (
     Election,
     Faulty,
     Generous,
-    Grant,
     LongPings,
     MutePings,
     Pings,
@@ -78,15 +77,6 @@ def test_unchanged_model_reproduces_the_violation(recorded: str, snapshot) -> No
     verify(replayed.trace)
 
 
-class Watched(Generous):
-    asked: Annotated[int, Range(0, 9)] = volatile(0)
-
-    @receive
-    def on_ask(self, m: Ask, sender: Ref[Voter]) -> None:
-        self.asked += 1
-        super().on_ask(m, sender)
-
-
 class WithCounter(TwoLeaders):
     servers: Cluster[Watched] = cluster(3)
 
@@ -111,12 +101,6 @@ def test_an_earlier_violation_ends_the_replay(recorded: str) -> None:
     replayed = replay_on(recorded, Candidate())
     assert (replayed.outcome, replayed.step, replayed.differs_from) == (Replay.REPRODUCED, 2, 1)
     assert replayed.action == "servers[1] stand(value=Value[0])"
-
-
-class Humble(Generous):
-    @receive
-    def on_grant(self, m: Grant, sender: Ref[Voter]) -> None:
-        self.votes |= {sender}
 
 
 class NoLeaders(TwoLeaders):

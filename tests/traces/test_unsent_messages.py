@@ -35,8 +35,8 @@ from quorate.models.language import (
 )
 from quorate.traces import Replay
 
+from ..support.trace_files import replay_on
 from ..zoo import agreement
-from .test_faults_in_traces import replay_on
 
 Count = Annotated[int, Range(0, 2)]
 SOURCE, SINK = Ref("sources", 0), Ref("sinks", 0)

@@ -35,7 +35,7 @@ from quorate.models.language import (
 from quorate.models.semantics import System
 from quorate.traces import Replay, replay, write
 
-from ..compare.test_differences import summarise
+from ..support.differences import summarise
 
 
 @message

@@ -14,7 +14,7 @@ from quorate.checker.ir.cuts import with_cut_steps
 from quorate.models.language import Bag, Fifo, MessageSet, Network, Protocol
 
 from ..codegen.ceilings import check_neighbours
-from ..ir.test_nodes import kinds
+from ..support.ir_nodes import kinds
 from . import ZOO
 from .agreement import check
 from .engines import check_all_engines, check_temporal_graph

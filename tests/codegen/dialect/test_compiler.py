@@ -6,8 +6,10 @@ import os
 import signal
 import subprocess
 import sys
+import time
 from pathlib import Path
 from select import select
+from types import SimpleNamespace
 
 import pytest
 
@@ -19,10 +21,12 @@ from quorate.checker.codegen.dialect.compiler import CompilerProcess, borrow_com
 from quorate.checker.codegen.dialect.llvm import compile_ir
 from quorate.checker.codegen.dialect.machine import MachineCode
 from quorate.checker.codegen.dialect.module import lower
-from quorate.checker.core import Limits, Statistics, StopReason
+from quorate.checker.core import Limits, Statistics, StopReason, limits
 from quorate.checker.runtime.supervisor import ForkedWorker, SpawnedWorker
 from quorate.models.classic.die_hard import DieHard
 from quorate.models.language import ModelError
+
+from ...budgets import AMPLE
 
 FOUR = "define i64 @four() {\n  ret i64 4\n}\n"
 FATAL = """
@@ -114,8 +118,10 @@ def test_progress_is_reported_during_compilation(slow: list[int]) -> None:
     assert set(told) == {0}
 
 
-def test_time_limit_cancels_compilation(slow: list[int]) -> None:
-    found = check(DieHard(), cached=False, limits=Limits(seconds=0.1))
+def test_time_limit_cancels_compilation(slow: list[int], monkeypatch: pytest.MonkeyPatch) -> None:
+    # The time runs out at the moment when the compiler has started.
+    monkeypatch.setattr(limits, "time", SimpleNamespace(monotonic=lambda: time.monotonic() + AMPLE * len(slow)))
+    found = check(DieHard(), cached=False, limits=Limits(seconds=AMPLE))
     assert (found.verdict, found.distinct_states) == (Verdict.INCONCLUSIVE, 0)
     assert found.stop_reason is StopReason.TIME
     assert len(slow) == 1

@@ -15,8 +15,8 @@ from quorate.checker.codegen.layout import Packing
 
 from ...examples import examples
 from ...reference.family import Drawn, protocols
-from ...reference.test_generated import protocol_of
 from ...reference.wide import Wide, wide_protocols
+from ...support.generated_protocols import protocol_of
 from .checks import assert_round_trip
 from .samples import first_states, layout_and_states, layout_of, models
 

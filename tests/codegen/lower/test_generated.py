@@ -8,8 +8,8 @@ from hypothesis import given
 
 from ...examples import examples
 from ...reference.family import Drawn, protocols
-from ...reference.test_generated import protocol_of
 from ...reference.wide import Wide, wide_protocols
+from ...support.generated_protocols import protocol_of
 from .harness import check_lowering
 
 

@@ -12,8 +12,8 @@ from quorate.checker.core import Ceiling
 from quorate.models.semantics import System
 
 from ...examples import examples
-from ...ir.test_cuts import Store
 from ...programs import compile_once
+from ...support.cut_store import Store
 from .harness import LoweringHarness, RoomyHarness, load
 from .quorum_models import LyingBag, LyingQueues, LyingSet, Operated, Reporting, Storage, Voting, Whispering, Wiped
 from .quorum_sources import sources

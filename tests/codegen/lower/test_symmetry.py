@@ -45,8 +45,8 @@ from quorate.models.two_phase_commit import TwoPhaseCommit
 
 from ...examples import examples
 from ...reference.family import Drawn, protocols
-from ...reference.test_generated import protocol_of
 from ...reference.wide import Wide, wide_protocols
+from ...support.generated_protocols import protocol_of
 from ..layout.samples import first_states, models
 from .symmetric import Canon, assert_canonical
 

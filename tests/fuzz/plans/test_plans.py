@@ -4,14 +4,10 @@ from functools import cache
 
 import pytest
 
+from ...support.plan_sources import source_of
 from . import checking
 from .campaign import compare
 from .checking import Check, Checked
-from .generator import TRAPS, generate
-
-
-def source_of(trap):
-    return generate([each.__name__ for each in TRAPS].index(trap))
 
 
 @pytest.mark.parametrize(

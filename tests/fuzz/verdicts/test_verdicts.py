@@ -2,7 +2,6 @@
 
 from collections import Counter
 from dataclasses import replace
-from textwrap import dedent
 from types import SimpleNamespace
 
 import pytest
@@ -16,37 +15,12 @@ from quorate.checker.strategies.traces.local_search import LocalSearch
 from quorate.models.semantics import System
 
 from ...budgets import AMPLE
+from ...support.verdict_samples import CORRECT, COUNTER, assert_mostly_decided
 from . import campaign, modes
 from .case import Case
-from .comparison import DECIDED, choose_modes, compare
+from .comparison import choose_modes, compare
 from .models.generator import generate
 from .variants import VARIANTS
-
-COUNTER = dedent("""\
-    from __future__ import annotations
-    from typing import Annotated
-    from quorate.models.language import *
-
-    class Model(Protocol):
-        top: int = 1
-        level: Annotated[int, Range(0, "top")] = shared(0)
-        spare: bool = shared(False)
-
-        @action
-        def advance(self) -> None:
-            self.level += 1
-
-        @action
-        def idle(self) -> None:
-            self.spare = False
-
-        @invariant
-        def low(self) -> bool:
-            return self.level < 2
-    """)
-"""A model that holds at its declared bound, and not above it."""
-
-CORRECT = COUNTER.replace("self.level < 2", "self.level >= 0")
 
 
 def with_goal(condition):
@@ -66,12 +40,6 @@ def run_seeds(seeds, choose, folder):
             pytest.fail(f"seed {seed}, {failure.kind}\n{failure.details}\n{failure.source}")
         counts += comparison.counts
     return counts
-
-
-def assert_mostly_decided(counts, mode, share):
-    # A rejected or inconclusive run cannot be wrong, so the test means something only if most are neither.
-    runs = sum(count for name, count in counts.items() if name.startswith(f"{mode}: "))
-    assert sum(counts[f"{mode}: {outcome}"] for outcome in DECIDED) >= max(1, share * runs), counts
 
 
 @pytest.mark.parametrize("mode", ["exactly", "unbounded", "recovery", "recovery-native"])

@@ -7,7 +7,7 @@ from quorate.checker.core import LimitExceeded, Stop
 from quorate.checker.engines.native.cycles.search import CycleSearch
 from quorate.checker.runtime.stop import StopReason
 
-from .test_predicate_fallback import Growing
+from ...support.growing import Growing
 
 
 @pytest.mark.parametrize("engine", ["reference", "native"])

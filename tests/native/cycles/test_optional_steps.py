@@ -5,7 +5,7 @@ import pytest
 from quorate.checker import Verdict, check
 from quorate.models.language import Crash, Partition, WeakFairness, eventually, is_down
 
-from ...semantics.test_byzantine_progress import Army, Voting
+from ...support.byzantine_progress import Army, Voting
 
 
 class Split(Voting):

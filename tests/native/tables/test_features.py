@@ -46,9 +46,9 @@ from quorate.models.language import (
 from ...examples import examples
 from ...reduction.features import featured
 from ...reduction.searching import control_states, problem_of, run_search, run_unreduced
+from ...support.calls import Calls
+from ...support.covering import require_agreement
 from .links import interpreted_model, mutated_kernels
-from .test_covering import require_agreement
-from .test_search import Calls
 
 Small = Annotated[int, Range(0, 3)]
 Bit = Annotated[int, Range(0, 1)]

@@ -29,7 +29,6 @@ from quorate.models.language import (
     Process,
     Protocol,
     Range,
-    Ref,
     action,
     cluster,
     constraint,
@@ -37,7 +36,6 @@ from quorate.models.language import (
     ghost,
     history,
     invariant,
-    message,
     receive,
     require,
     step_invariant,
@@ -48,15 +46,9 @@ from quorate.models.language import (
 from ...examples import examples
 from ...reduction.mixtures import mixture
 from ...reduction.searching import problem_of, run_search
+from ...support.calls import Calls, Note, Small
+from ...support.covering import explorer_of, require_agreement
 from .links import compiled_model, interpreted_model, mutated_kernels
-from .test_covering import explorer_of, require_agreement
-
-Small = Annotated[int, Range(0, 3)]
-
-
-@message
-class Note:
-    number: Small
 
 
 class Seller(Process):
@@ -208,29 +200,6 @@ class Ticking(Pacing):
     @history
     def tick(self, before: Ticking) -> None:
         self.ticks = min(3, self.ticks + 1)
-
-
-class Caller(Process):
-    """Calls one peer, which counts the call only if it has not made one."""
-
-    x: Small = durable(0)
-    peer: Ref[Caller] | None = durable(None)
-
-    @action
-    def call(self, to: Ref[Caller]) -> None:
-        require(self.x == 0 and to != self.id)
-        self.x = 1
-        self.send(to, Note(0))
-
-    @receive
-    def on_note(self, note: Note, sender: Ref[Caller]) -> None:
-        require(self.x == 0)
-        self.x, self.peer = 2, sender
-
-
-class Calls(Protocol):
-    callers: Cluster[Caller] = cluster(3)
-    network = MessageSet()
 
 
 class Answered(Calls):

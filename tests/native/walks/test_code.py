@@ -33,7 +33,7 @@ from quorate.models.raft import Raft
 from quorate.models.zab import Zab
 
 from ...codegen.lower.harness import LoweringHarness
-from ...codegen.lower.test_steps import FAULTS, NETWORKS, QUEUE_QUERIES, build_protocol
+from ...support.network_models import FAULTS, NETWORKS, QUEUE_QUERIES, build_protocol
 from ...zoo import ZOO
 from ...zoo.registry import ZooEntry
 

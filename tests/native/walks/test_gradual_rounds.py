@@ -15,9 +15,9 @@ from quorate.models.raft import Raft
 
 from ...codegen.lower.harness import load
 from ...models.guarantees import benchmark
-from ...pipeline.test_long_walks import walk
 from ...strategies.plans import bounds_of, ended, query_of, runs_of
-from .test_rounds import BY_ROUNDS, Call, Number, Pupil, RollCall, Teacher
+from ...support.roll_call import BY_ROUNDS, Call, Number, Pupil, RollCall, Teacher
+from ...support.walks import walk
 
 GRADUAL = replace(BY_ROUNDS, is_gradual=True, counters=("calls",))
 

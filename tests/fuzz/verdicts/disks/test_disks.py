@@ -6,8 +6,8 @@ import pytest
 
 from quorate.models.semantics.shape import ProcessShape
 
+from ....support.verdict_samples import assert_mostly_decided
 from ..comparison import compare
-from ..test_verdicts import assert_mostly_decided
 from .generator import generate
 from .system import SplitCase, SplitSystem
 

@@ -7,10 +7,10 @@ import pytest
 from quorate.checker.engines.symbolic.solving import houdini
 from quorate.checker.pipeline.proving import induction
 
+from ....budgets import AMPLE
 from .. import modes
 from ..comparison import compare
 from ..models.generator import generate as generate_general
-from ..test_verdicts import AMPLE
 from .generator import generate
 
 LATE_BUG = """

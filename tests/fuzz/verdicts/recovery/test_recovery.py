@@ -4,8 +4,8 @@ from collections import Counter
 
 import pytest
 
+from ....support.verdict_samples import assert_mostly_decided
 from ..comparison import compare
-from ..test_verdicts import assert_mostly_decided
 from .generator import generate
 
 KINDS = {

@@ -13,10 +13,10 @@ from quorate.checker.frontend import compile_model
 from quorate.models.language import ModelError
 from quorate.models.semantics import Outcome
 
+from ....support.verdict_samples import assert_mostly_decided
 from ....symbolic.successors import EnginePair, solver_of
 from ..case import Case
 from ..comparison import compare
-from ..test_verdicts import assert_mostly_decided
 from .generator import generate
 
 

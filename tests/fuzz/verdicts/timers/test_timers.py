@@ -9,8 +9,8 @@ from quorate.models.semantics.temporal import TemporalSpecification
 from quorate.models.semantics.timers import source
 
 from ....examples import examples
+from ....support.verdict_samples import assert_mostly_decided
 from ..comparison import compare
-from ..test_verdicts import assert_mostly_decided
 from .case import TimedCase
 from .generator import generate, generate_steps
 from .progress import compare_progress

@@ -5,12 +5,12 @@ from collections import Counter
 
 import pytest
 
+from ....support.verdict_samples import CORRECT, COUNTER
 from ...differential import MismatchError
 from .. import campaign, command
 from ..case import Case
 from ..comparison import compare
 from ..quorums.system import InboxCase
-from ..test_verdicts import CORRECT, COUNTER
 from ..variants import TWINS, Twin
 
 SAMPLES = {

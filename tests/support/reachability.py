@@ -1,0 +1,14 @@
+"""A naive search for all reachable states."""
+
+from itertools import islice
+
+from quorate.models.semantics import Outcome
+from quorate.models.semantics.traversal import BreadthFirst
+
+
+def successors(system, state):
+    return [tried.state for _, tried in system.attempts(state) if isinstance(tried, Outcome)]
+
+
+def reachable(system, most=None):
+    return list(islice(BreadthFirst(successors(system, None), lambda state: successors(system, state)), most))
