@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from .manual import FILES, ROOT, assert_console_examples, blocks, list_saved_files, quoted, read, rows, run, save
+from .tiers import thin
 
 GUIDES = [
     "README.md",
@@ -48,6 +49,7 @@ def test_no_two_files_have_one_name():
     assert [name for name, count in counts.items() if count > 1] == []
 
 
+@thin("README.md", "docs/how-it-works.md", "docs/quick-reference.md", "docs/counterexamples.md")
 @pytest.mark.parametrize("page", GUIDES)
 def test_commands_print_the_documented_output(page):
     assert_console_examples(page)

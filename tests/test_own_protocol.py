@@ -45,6 +45,7 @@ def test_change_is_a_bundled_mutant(files, file, mutant):
     assert shown[shown.index("\nclass ") :] == bundled[bundled.index("\nclass ") :]
 
 
+@pytest.mark.slow
 def test_commands_print_the_documented_output():
     assert_console_examples(PAGE)
 

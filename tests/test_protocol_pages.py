@@ -26,6 +26,7 @@ from quorate.traces import Moment, Trace
 
 from .models.counterexamples import label_successors, label_trace, read, write
 from .models.goals import GOALS
+from .tiers import thin
 
 PAGES = sorted((Path(__file__).parent.parent / "docs" / "protocols").glob("[a-z]*.md"))
 STEPS = Path(__file__).with_name("diagram_steps.txt")
@@ -72,6 +73,7 @@ def render_diagram(kind: str, name: str, labels: list[str]) -> str:
     return replace(trace, why=why, model=f"mutant:{name}").export("svg")
 
 
+@thin(sample=4)
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.stem)
 def test_diagrams_are_current(page: Path) -> None:
     stored = read(STEPS)

@@ -7,6 +7,7 @@ import sys
 import pytest
 
 from ..budgets import AMPLE
+from ..tiers import thin
 
 COMMAND = f"""
 from quorate.checker.__main__ import main
@@ -50,6 +51,7 @@ def quorate(tmp_path):
     return run
 
 
+@thin("votes-twice")
 @pytest.mark.parametrize("bug", BUGS)
 def test_planted_bug_is_found_and_its_trace_guards_the_library(bug, etcd_node, quorate):
     effort = FINDERS.get(bug, SHORT)
@@ -65,11 +67,13 @@ def test_etcd_holds_at_the_smallest_bounds(etcd_node, quorate):
     assert (status, result["verdict"]) == (0, "holds")
 
 
+@pytest.mark.slow
 def test_etcd_holds(etcd_node, quorate):
     status, result = quorate("check", "raft.external", "--node", etcd_node(), effort=SHORT)
     assert (status, result["verdict"]) == (0, "holds")
 
 
+@pytest.mark.slow
 def test_raft_crate_holds(rust_node, quorate):
     status, result = quorate("check", "raft.external", "--node", rust_node, effort=SHORT)
     assert (status, result["verdict"]) == (0, "holds")

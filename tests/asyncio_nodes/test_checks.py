@@ -20,6 +20,7 @@ from quorate.testing import assert_holds
 
 from ..manual import FILES, assert_matches, blocks, commands, save
 from ..support.external_nodes import is_running
+from ..tiers import thin
 from .conftest import write_adapter
 
 PAGE = "docs/asyncio.md"
@@ -49,6 +50,7 @@ def with_this_python(arguments):
     return [argument.replace("python ", f"{shlex.quote(sys.executable)} ") for argument in arguments]
 
 
+@pytest.mark.slow
 def test_the_guide_leads_from_the_bug_to_the_fix(run_quorate, monkeypatch):
     save("leased_store.py", "leased_node.py")
     (((_, *arguments), expected),) = commands(f"{PAGE}#Find a bug")
@@ -187,6 +189,7 @@ def test_code_that_does_not_repeat_itself_is_named(run_quorate):
     assert "the messages of program.py:12" in done.stderr
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("model", "program", "steps"),
     [(Register, "tcp_register.py SavesLater", 14), (Election, "calls_election.py ForgetsVote", 14)],

@@ -11,6 +11,7 @@ from quorate.checker import check
 from quorate.checker.frontend import compile_model
 
 from ..models.counterexamples import CANDIDATES, load_candidate
+from ..tiers import thin
 
 ROOT = Path(__file__).parent.parent.parent
 
@@ -27,11 +28,13 @@ def test_each_file_is_in_the_table() -> None:
     assert [each.file for each in CANDIDATES] == files
 
 
+@thin(sample=4)
 @pytest.mark.parametrize("candidate", parameters())
 def test_compiles(candidate: Any) -> None:
     assert compile_model(load_candidate(candidate))
 
 
+@thin(sample=3)
 @pytest.mark.parametrize("candidate", parameters(*LONG))
 def test_result_matches_the_recorded_violation(candidate: Any) -> None:
     result = check(load_candidate(candidate), symmetry=True)

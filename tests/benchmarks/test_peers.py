@@ -35,6 +35,7 @@ def rows(tmp_path_factory: pytest.TempPathFactory) -> list[dict[str, Any]]:
     return found
 
 
+@pytest.mark.slow
 def test_state_counts_match_the_recorded_ones(rows: list[dict[str, Any]]) -> None:
     ours = {row["case"]: row["distinct"] for row in rows if row["tool"] == "quorate"}
     bounded = {"Paxos": 3_921, "Paxos, symmetry": 443, "two-phase commit": 288, "Raft, small": 837}

@@ -60,6 +60,7 @@ def run(folder: Path, *arguments: str) -> tuple[int, list[dict[str, Any]]]:
     return status, json.loads((folder / "table.json").read_text())["rows"]
 
 
+@pytest.mark.slow
 def test_a_proof_is_measured_with_each_seed(tmp_path: Path) -> None:
     status, (row,) = run(tmp_path, "--only", "Paxos, 3", "--seeds", "2")
     assert (status, row["as_expected"], row["failed"]) == (0, 2, None)

@@ -11,6 +11,8 @@ from quorate.checker import prove
 from quorate.checker.cli import main
 from quorate.models.lease_lock import LeaseLock
 
+from ..tiers import thin
+
 with pytest.MonkeyPatch.context() as patch:
     patch.syspath_prepend(str(Path(__file__).parents[2]))
     timers = importlib.import_module("benchmarks.timers")
@@ -18,6 +20,7 @@ with pytest.MonkeyPatch.context() as patch:
 CASES = [each for each in (*timers.BUGS, *timers.DESIGNS) if " -p " in each and not each.startswith("raft")]
 
 
+@thin("lease_lock -p validity=*", "watchdog*")
 @pytest.mark.parametrize("case", CASES)
 def test_steps_and_states_are_as_recorded(case, monkeypatch):
     monkeypatch.chdir(timers.MODELS)
@@ -28,6 +31,7 @@ def test_steps_and_states_are_as_recorded(case, monkeypatch):
         assert (result["verdict"], result["distinct_states"]) == ("holds", timers.DESIGNS[case])
 
 
+@pytest.mark.slow
 def test_lock_is_proved_only_within_its_drift():
     proof = prove(LeaseLock(), infer=False)
     assert proof

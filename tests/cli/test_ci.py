@@ -241,6 +241,7 @@ def test_init_respects_configuration_in_pyproject(quorate: Quorate, folder: Path
     assert not (folder / "quorate.toml").exists()
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("given_bounds")
 def test_generated_project_passes_and_catches_a_bug(quorate: Quorate, folder: Path) -> None:
     quorate("init")

@@ -4,6 +4,8 @@ import json
 import subprocess
 import sys
 
+import pytest
+
 FIGURE_8 = """
 from quorate.models.raft import Index, Server
 
@@ -20,6 +22,7 @@ def check(folder, *words):
     return done.returncode, json.loads(done.stdout)
 
 
+@pytest.mark.slow
 def test_raft_holds_for_three_terms_two_entries_and_any_crashes(tmp_path):
     status, result = check(tmp_path, "raft")
     assert (status, result["verdict"], result["warnings"], result["any_messages"]) == (0, "holds", [], True)

@@ -326,6 +326,7 @@ def test_a_check_that_fails_because_nothing_happens_catches_the_edit(tmp_path, r
     assert result
 
 
+@pytest.mark.usefixtures("a_few_bounds")
 def test_an_edit_that_disables_a_step_of_the_change_is_caught(quorate):
     Path("vote.py").write_text(MODEL)
     Path("rested.py").write_text(ADDED_STEP)

@@ -10,6 +10,7 @@ from quorate.checker.pipeline.proving import driver
 
 from ..fuzz.verdicts.logs.generator import write_model
 from ..support.command_line import mentions
+from ..tiers import thin
 
 MODELS = Path(__file__).parents[2] / "benchmarks" / "unproved"
 UNHURRIED = ("--time-limit", "1h", "--jobs", "1")
@@ -60,6 +61,7 @@ def run(quorate):
     return lambda command, *options: json.loads(quorate(command, "own.py", *options, "--format", "json").stdout)
 
 
+@thin("vote_once")
 @pytest.mark.parametrize("name", BUGS)
 def test_saved_lemmas_prove_a_protocol_but_not_its_broken_twin(name, folder, run):
     file = folder / "own.py"
@@ -72,6 +74,7 @@ def test_saved_lemmas_prove_a_protocol_but_not_its_broken_twin(name, folder, run
     assert (broken["outcome"], broken["lemmas"], broken["warnings"]) == ("violated", found["lemmas"], [])
 
 
+@pytest.mark.slow
 def test_ci_uses_saved_lemmas_and_check_keeps_its_counts(folder, run, quorate, monkeypatch):
     (folder / "own.py").write_text((MODELS / "vote_once.py").read_text())
     before = run("check", "--exactly")["distinct_states"]
@@ -82,6 +85,7 @@ def test_ci_uses_saved_lemmas_and_check_keeps_its_counts(folder, run, quorate, m
     assert quorate("ci").exit_code == 0
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     "content",
     [
@@ -238,6 +242,7 @@ def test_saving_for_another_invariant_keeps_the_proof_of_the_first(folder, run):
         assert run("prove", "--invariant", name, "--no-infer")["outcome"] == "proved"
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("edit", "warning"),
     [
@@ -277,6 +282,7 @@ def test_dropping_a_saved_lemma_hides_no_bug(saved, run):
     assert run("prove", *UNHURRIED)["outcome"] == "violated"
 
 
+@pytest.mark.slow
 def test_a_saved_argument_for_commit_safety_is_replaced_after_a_rename(quorate, tmp_path):
     path = tmp_path / "replicated.py"
     path.write_text(write_model(seed=0))

@@ -15,6 +15,7 @@ from quorate.models.language import ModelError
 from ..codegen.lower.harness import load
 from ..compare.pairs import edited, weakenings
 from ..compare.sources import ANSWERS_ONCE, CACHE, DROPS_WRITES, FORGETS, PRINTER, REPRINTS
+from ..tiers import thin
 from .repository import GATE, save_and_fix
 
 GHOSTS = "printed", "has_reprinted", "highest"
@@ -76,6 +77,7 @@ def test_each_edit_is_a_weakening_even_beside_a_fix(tmp_path, source, name, coun
     assert [description for description, texts in found.items() if not texts] == []
 
 
+@thin("crash")
 @pytest.mark.parametrize(
     ("source", "bug"),
     [(PRINTER, FORGETS), (PRINTER, REPRINTS), (PRINTER, ANSWERS_ONCE), (CACHE, DROPS_WRITES)],

@@ -20,6 +20,7 @@ from quorate.checker.engines.distributed.cluster import connection
 
 from ..manual import FILES, assert_matches, blocks, commands
 from ..support.command_line import Quorate, Spawn, mentions
+from ..tiers import thin
 from ..tools import require_package
 from .machines import Machines, machines
 
@@ -43,9 +44,10 @@ def suspend_after_checkpoint(process: subprocess.Popen[str], checkpoint: Path) -
     process.send_signal(signal.SIGSTOP)
 
 
+@thin("SIGINT")
 @pytest.mark.parametrize("name", ["SIGINT", "SIGTERM", "SIGKILL"])
 def test_killed_search_resumes_with_the_same_result(name: str, quorate: Quorate, spawn: Spawn, folder: Path) -> None:
-    arguments = (*GRID, "-p", "side=1000")
+    arguments = (*GRID, "-p", "side=300")
     process = spawn(*arguments, "--checkpoint", "run")
     suspend_after_checkpoint(process, folder / "run")
     assert mentions(quorate(*arguments, "--checkpoint", "run", "--resume").stderr, "error[", process.pid)
@@ -58,6 +60,7 @@ def test_killed_search_resumes_with_the_same_result(name: str, quorate: Quorate,
         assert (process.returncode, json.loads(first)["checkpoint_depth"]) == (130, json.loads(again)["resumed_depth"])
 
 
+@pytest.mark.slow
 def test_documented_commands_print_the_documented_output(spawn: Spawn, tmp_path_factory, monkeypatch) -> None:
     require_package("ray")
     monkeypatch.setenv("HOME", str(tmp_path_factory.mktemp("home")))  # a user who has no token yet
@@ -151,6 +154,7 @@ def cluster() -> Iterator[Machines]:
         yield started
 
 
+@pytest.mark.slow
 def test_result_is_independent_of_shard_count_and_address_kind(quorate: Quorate, cluster: Machines) -> None:
     arguments = ("check", "paxos", "-p", "ballots=2", "--format", "json")
     expected = comparable(quorate(*arguments, "--disk", "here").stdout)
@@ -160,6 +164,7 @@ def test_result_is_independent_of_shard_count_and_address_kind(quorate: Quorate,
         assert (comparable(result.stdout), len(json.loads(result.stdout)["shards"])) == (expected, shards)
 
 
+@pytest.mark.slow
 def test_search_survives_losing_the_driver_and_a_worker(
     quorate: Quorate, spawn: Spawn, folder: Path, cluster: Machines
 ) -> None:
@@ -191,6 +196,7 @@ __main__.main()
 """
 
 
+@pytest.mark.slow
 def test_cluster_walks_find_a_bug_in_a_local_file(folder: Path, cluster: Machines) -> None:
     (folder / "mine").mkdir()
     (folder / "mine/eager.py").write_text(FILES["eager.py"])
@@ -222,6 +228,7 @@ def test_model_error_on_a_cluster_points_to_the_user_file(folder: Path, cluster:
     assert (done.returncode, "\nfailing.py:" in f"\n{done.stderr}") == (2, True), done.stderr
 
 
+@pytest.mark.slow
 def test_wrong_token_is_rejected(quorate: Quorate, cluster: Machines, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("RAY_AUTH_TOKEN", "guessed")
     result = quorate(*GRID, "--cluster", cluster.address)

@@ -170,6 +170,7 @@ BRIEF = {
 }
 
 
+@pytest.mark.slow
 def test_every_command_takes_the_files_of_init(quorate, spawn):
     expect(quorate("init"), 0)
     with_model = {name for name in main.list_commands(None) if "MODEL" in quorate(name, "--help").output.split("\n")[0]}

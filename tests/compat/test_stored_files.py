@@ -97,12 +97,20 @@ def documents(text):
         return [json.loads(line) for line in text.splitlines()]
 
 
+@pytest.fixture(scope="module")
+def outputs():
+    """The current output of each command that has run, which is compared with that of every release."""
+    return {}
+
+
 @stored("*/output-*")
-def test_json_output_keeps_its_keys_and_types(file, work):
+def test_json_output_keeps_its_keys_and_types(file, work, outputs):
     shutil.copy(LOCK, work)
     shutil.copy(RELEASES / "trace-2/trace-faults.json", work)
     command = OUTPUTS[file.stem.removeprefix("output-")]
-    current = documents(output_of(command, run(command)))
+    if command not in outputs:
+        outputs[command] = output_of(command, run(command))
+    current = documents(outputs[command])
     assert set(typed_paths(documents(file.read_text()))) - set(typed_paths(current)) == set()
 
 

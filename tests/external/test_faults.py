@@ -9,6 +9,7 @@ from quorate.models.raft.external import ExternalRaft
 from quorate.models.raft.external_fifo import ExternalFifoRaft
 from quorate.traces import EXPORTERS
 
+from ..tiers import thin
 from .nodes import RAFT, RAFT_BUGS, Election, command, function
 
 ROUND_STEPS = amounts.ROUND_STEPS
@@ -80,6 +81,7 @@ def test_both_ends_learn_of_every_loss_before_they_use_the_new_connection():
         assert check(node, without=["crash"], threads=1).violation.kind == "assertion"
 
 
+@thin("ExternalRaft")
 @pytest.mark.parametrize("model", [ExternalRaft, ExternalFifoRaft])
 def test_rounds_find_figure_8_through_a_guarantee(model, monkeypatch):
     monkeypatch.setattr(amounts, "ROUND_STEPS", ROUND_STEPS)

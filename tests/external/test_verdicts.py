@@ -32,6 +32,7 @@ from quorate.models.raft.external_fifo import ExternalFifoRaft
 from quorate.models.semantics import System
 
 from ..support.external_nodes import BOOTSTRAPS
+from ..tiers import thin
 from .nodes import ALWAYS_YES, ELECTION, FORGETS, RAFT, RAFT_BUGS, RETURN, Election, Voter, election, function
 
 
@@ -340,6 +341,7 @@ def test_the_tutorial_server_holds(model):
     assert set(result.properties.values()) == {Verdict.HOLDS}
 
 
+@thin(sample=3)
 @pytest.mark.parametrize("bug", RAFT_BUGS)
 def test_walks_find_each_bug_in_the_tutorial_server(bug):
     result = simulate(with_node(ExternalRaft, function(RAFT, RAFT_BUGS[bug]))(), walks=20_000, wider=True, threads=1)

@@ -25,6 +25,7 @@ from quorate.models.language import ModelError, Protocol, Range
 
 from ..codegen.lower import harness
 from ..strategies.plans import query_of
+from ..tiers import thin
 from . import campaign
 from .verdicts.case import Case
 from .verdicts.models.generator import generate
@@ -61,6 +62,7 @@ def load_model(folder, source):
     return next(each for each in vars(module).values() if isinstance(each, type) and Protocol in each.__bases__)
 
 
+@thin("0-10")
 @pytest.mark.parametrize(("seed", "count"), [(0, 10), (1, 150)])
 def test_cached_ir_equals_a_new_translation(seed, count, tmp_path):
     random, hits = Random(seed), 0
@@ -80,6 +82,7 @@ def test_cached_ir_equals_a_new_translation(seed, count, tmp_path):
     assert hits >= count / 2
 
 
+@thin("range(28, 31)")
 @pytest.mark.parametrize("seeds", [range(28, 31), range(100, 130)], ids=str)
 def test_a_file_that_is_rewritten_and_restored_keeps_its_verdicts(seeds, tmp_path):
     decided = 0
@@ -118,6 +121,7 @@ def test_walks_on_cached_units_equal_those_of_one_module(seeds, tmp_path):
     assert compared >= len(seeds) / 2
 
 
+@thin("117")
 @pytest.mark.parametrize("seed", [117, 126])
 def test_reused_workers_do_the_same_runs_as_new_ones(seed, tmp_path, monkeypatch):
     logs, result = [], driver.AutomaticCheck.result

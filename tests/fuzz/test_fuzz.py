@@ -13,11 +13,13 @@ from quorate.checker.codegen.lower.methods import expressions
 from quorate.checker.engines.symbolic.code import scalars
 
 from ..support.step_sources import action, model
+from ..tiers import thin
 from . import campaign
 from .differential import ENGINES, compare
 from .generator import programs
 
 
+@thin("0-30")
 @pytest.mark.parametrize(("seed", "count"), [(0, 30), (1, 80)])
 def test_engines_match_cpython_on_generated_models(seed, count, tmp_path):
     counts = Counter()

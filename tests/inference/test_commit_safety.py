@@ -18,6 +18,7 @@ from quorate.models.language.proofs import with_lemmas
 
 from ..fuzz.verdicts.logs.generator import write_model
 from ..support.expression_models import load
+from ..tiers import thin
 
 AMPLE = 600
 
@@ -37,6 +38,7 @@ def derive(protocol):
     return CommitArgument.derive(model, invariants, [bound.name for bound in model.program.parameters], seed=0)
 
 
+@thin(sample=2)
 @pytest.mark.parametrize(
     ("model", "role", "meaning"),
     [
@@ -65,6 +67,7 @@ def test_log_matching_is_left_to_the_search():
     assert derive(textbook.Textbook()) is None
 
 
+@pytest.mark.slow
 def test_a_proof_takes_no_name_of_the_model_and_its_source_proves_again(argument_alone, tmp_path):
     source = write_model(seed=0) + "\n    def round_log(self) -> int:\n        return 0\n\n    logs_follow: int = 0\n"
     source = source.replace("\nRound = ", "\nlog = []\nonly = 3\nRound = ")

@@ -21,6 +21,7 @@ from quorate.models.language.protocol import model_globals
 from quorate.models.raft import Raft
 
 from ..programs import compile_once
+from ..tiers import thin
 
 
 def subjects_of(protocol):
@@ -34,6 +35,7 @@ def whole_clause(template):
     return Clause(template.loops, tuple((each, True) for each in template.atoms), template.title)
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("protocol", "unbounded", "lemma"),
     [

@@ -314,11 +314,13 @@ class KeepsProgress(Server):
 ELECTIONS = ["terms", "requests", "messages", "crashes", "duplicates"]
 
 
+@pytest.mark.slow
 def test_raft_elections_need_no_given_lemmas():
     found = infer(Raft(entries=1, values=1, batch=1), "single_leader_per_epoch", unbounded=ELECTIONS)
     assert proves(found, "single_leader_per_epoch", ELECTIONS)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("model", "broken", "kept"),
     [
@@ -335,6 +337,7 @@ def test_the_election_proof_is_repaired_after_a_harmless_change(model, broken, k
     assert proves(found, "single_leader_per_epoch", unbounded)
 
 
+@pytest.mark.slow
 def test_paxos_agreement_needs_no_given_lemmas():
     unbounded = ["ballots", "proposer_crashes", "acceptor_crashes", "learner_crashes"]
     found = infer(Paxos(values=2), "agreement", unbounded=unbounded)

@@ -13,6 +13,8 @@ from quorate.models.raft import Raft, Server
 from quorate.models.semantics import Kind, Outcome, PropertyEvaluator, System
 from quorate.models.semantics.properties import properties
 
+from ..tiers import thin
+
 MODELS = {
     each.name: each.model
     for each in everything()
@@ -55,6 +57,7 @@ def broken_rules(model, fault):
     return {each.name for seed in range(20) for each in violations(system, evaluator, Random(seed))}
 
 
+@thin(sample=10)
 @pytest.mark.parametrize("fault", FAULTS)
 @pytest.mark.parametrize("name", MODELS)
 def test_no_rule_breaks_if_the_process_stays_silent(name, fault):

@@ -7,6 +7,8 @@ import pytest
 from quorate.checker import check
 from quorate.models.mutants import MUTANTS
 
+from ..tiers import thin
+
 CASES = [
     ("paxos-rounds-down", "agreement", {"value": "Value[0]", "another": "Value[1]"}),
     ("paxos-proposes-own", "proposals_safe", {"proposal": "Vote(ballot=1, value=Value[1])", "ballot": "0"}),
@@ -16,6 +18,7 @@ CASES = [
 ]
 
 
+@thin(sample=2)
 @pytest.mark.parametrize(("mutant", "name", "bindings"), CASES, ids=[name for _, name, _ in CASES])
 def test_violation_names_the_offending_values(mutant: str, name: str, bindings: dict[str, str]) -> None:
     result = check(MUTANTS[mutant].instance(), properties=[name], symmetry=True)

@@ -8,6 +8,7 @@ from quorate.models.language import Protocol
 from quorate.models.semantics import Outcome
 
 from ..support.evaluation import LENGTH, WALKS, DifferentialHarness
+from ..tiers import thin
 from ..zoo import ZOO
 from ..zoo.faults import Office
 from .bundled import bundled, some_mutants, title
@@ -22,6 +23,7 @@ SMALL = [
 MODELS = [*bundled(), *dict.fromkeys(mutant.protocol for mutant in some_mutants().values()), *SMALL]
 
 
+@thin(sample=24)
 @pytest.mark.parametrize("model", MODELS, ids=title)
 def test_the_evaluator_agrees_with_python(model: type[Protocol]) -> None:
     twin, chooser = DifferentialHarness(model()), random.Random(title(model))

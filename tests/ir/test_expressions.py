@@ -12,6 +12,7 @@ from quorate.models.language import ModelError
 from quorate.models.semantics import State, System
 
 from ..support.expression_models import REFS, drawn_fields, drawn_probes, load, source
+from ..tiers import thin
 from .evaluator import EvaluatorState, run
 
 
@@ -34,6 +35,7 @@ def by_evaluator(program: Program, system: System, state: State, name: str) -> A
         return ModelError
 
 
+@thin(sample=20)
 @pytest.mark.parametrize("seed", range(60))
 def test_python_and_the_evaluator_give_the_same_value(seed: int, tmp_path: Path) -> None:
     chooser = Random(seed)

@@ -21,6 +21,7 @@ from quorate.traces import TraceError
 from quorate.traces.values import encode, get_record_fields
 
 from ..support.logged_models import MODELS
+from ..tiers import thin
 from .generation import random_walk, safe_prefix, walk_events
 from .toys import FIRST, SPEAKER, Talk, Tell
 
@@ -76,6 +77,7 @@ def test_size_can_replace_a_sequence() -> None:
     assert event.fields == {"log": Size(4000)}
 
 
+@thin(sample=8)
 @pytest.mark.parametrize("name", [each.name for each in MODELS])
 def test_random_walk_round_trips(name: str) -> None:
     found = next(each for each in bundled.everything() if each.name == name)

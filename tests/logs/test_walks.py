@@ -18,6 +18,7 @@ from quorate.models.semantics import Domain, System
 from quorate.traces.values import get_record_fields
 
 from ..support.logged_models import MODELS
+from ..tiers import thin
 from .generation import random_walk, safe_prefix, walk_events
 from .helpers import first_rejected, split
 
@@ -50,17 +51,20 @@ def is_accepted(system: System, events: list[Observation]) -> bool:
     return first_rejected(system.protocol, events) is None
 
 
+@thin(sample=8)
 @each_model
 def test_complete_log_is_accepted(system: System) -> None:
     assert all(is_accepted(system, events) for _, events in logs(system))
 
 
+@thin(sample=8)
 @each_model
 def test_partial_log_is_accepted(system: System) -> None:
     for rng, events in logs(system):
         assert is_accepted(system, list(omit_details(events, rng)))
 
 
+@thin(sample=8)
 @each_model
 def test_per_process_logs_are_accepted(system: System) -> None:
     for rng, events in logs(system):
@@ -70,6 +74,7 @@ def test_per_process_logs_are_accepted(system: System) -> None:
             assert all(validator.validate(event) for _, event in merger) or merger.guessed
 
 
+@thin(sample=8)
 @each_model
 def test_most_mutated_logs_are_rejected(system: System) -> None:
     tried = [mutate(system, events, rng) for rng, events in logs(system, 3)]

@@ -11,6 +11,7 @@ from quorate.traces import replay as replay_trace
 from quorate.traces.format import open_recording, write
 from quorate.traces.violations import explained, find_property
 
+from ..tiers import thin
 from . import divergences
 from .counterexamples import BUGS, label_successors, read, replay
 
@@ -54,6 +55,7 @@ def test_the_same_steps_do_not_break_the_original(name):
     assert replay(mutant.original(**mutant.parameters), STORED[name], mutant.breaks) is None
 
 
+@thin(sample=30)
 @pytest.mark.parametrize("name", [name for name in BUGS if name in MUTANTS])
 def test_detours_never_undo_a_true_fix(name):
     """A trace is stale only if its own steps use what the original lacks, such as an action that the mutant adds."""

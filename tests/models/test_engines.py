@@ -22,6 +22,7 @@ from ..codegen.lower.harness import check_with_walks
 from ..ir.bundled import bundled, some_mutants
 from ..programs import compile_once
 from ..symbolic.successors import EnginePair
+from ..tiers import thin
 from ..zoo.agreement import check, check_interned, check_sharded, comparable_fields, summarise_check
 from .catalog import BUGS, MODELS, model
 
@@ -33,6 +34,12 @@ NATIVE_STATES = 50_000
 
 INTERNED = ("abd", "multi_paxos", "raft", "viewstamped", "zab")
 """Some protocols whose states can be interned, so that a silent return to packed states fails their test."""
+
+FAMILIES = (
+    *("abd", "epaxos", "kafka", "lease_lock", "paxos", "pbft", "peterson", "raft"),
+    *("refinements.two_phase_commit", "toys:ToyRaft", "two_phase_commit", "two_phase_sites", "viewstamped", "zab"),
+)
+"""One protocol of each family. The comparisons of the others are slow."""
 
 ALL_MUTANTS = {**MUTANTS, **STUCK_MUTANTS}
 
@@ -106,6 +113,7 @@ def check_searches(name, symmetry):
     return expected, {"symmetry": symmetry, "limits": limits}
 
 
+@thin(*FAMILIES)
 @pytest.mark.parametrize("name", MODELS)
 def test_engines_agree_on_protocol(name, one_diagnosis):
     cls = MODELS[name].model
@@ -126,6 +134,7 @@ def test_engines_agree_on_protocol(name, one_diagnosis):
     symbolic.agree(symbolic.sample(Random(name), 60, 3))
 
 
+@thin(sample=16)
 @pytest.mark.parametrize("name", ALL_MUTANTS)
 def test_engines_agree_on_mutant(name):
     mutant = ALL_MUTANTS[name]
@@ -148,6 +157,11 @@ def test_engines_agree_on_mutant(name):
 @pytest.mark.parametrize("name", SHALLOW[:4])
 def test_engines_agree_when_continuing_after_violations(name):
     check(MUTANTS[name].instance(), go_on=True, limits=Limits(depth=8))
+
+
+def test_every_family_is_compared_before_a_landing():
+    families = {name: bundled.model.__module__.split(".")[2] for name, bundled in MODELS.items()}
+    assert {families[name] for name in FAMILIES} == set(families.values())
 
 
 def test_every_bundled_model_has_a_name_of_its_own():

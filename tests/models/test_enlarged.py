@@ -11,6 +11,8 @@ from quorate.checker.loading import bundled
 from quorate.models.language import ModelError, Protocol
 from quorate.models.semantics import Outcome, PropertyEvaluator, System
 
+from ..tiers import thin
+
 MODELS = tuple(bundled.everything())
 EXCLUDED_MODELS = ("toys:ToyPaxos", "toys:ToyRaft", "die_hard")
 """Models that are incorrect by design."""
@@ -49,6 +51,7 @@ def test_enlarged_protocol_has_valid_initial_states(model: bundled.BundledModel)
         assert not initial_violations(protocol), protocol.parameters
 
 
+@thin(sample=6)
 @pytest.mark.parametrize("model", CLUSTERS, ids=lambda m: m.name)
 def test_simulation_with_larger_clusters_finds_no_violation(model: bundled.BundledModel) -> None:
     protocol = model.model()

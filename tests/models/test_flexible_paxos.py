@@ -11,6 +11,8 @@ from quorate.models.language import ModelError
 from quorate.models.paxos import Paxos
 from quorate.models.paxos.flexible_paxos import FlexiblePaxos
 
+from ..tiers import thin
+
 
 class UncheckedFlexiblePaxos(FlexiblePaxos):
     """Flexible Paxos without the parameter constraint on quorum intersection."""
@@ -42,6 +44,7 @@ def test_majority_quorums_give_the_state_counts_of_paxos() -> None:
     assert (flexible.distinct_states, flexible.generated_states) == (paxos.distinct_states, paxos.generated_states)
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(("one", "two"), [(3, 1), (3, 2), (1, 3), (2, 3), (3, 3)])
 def test_holds_with_intersecting_quorums(one: int, two: int) -> None:
     assert check(FlexiblePaxos(acceptors=3, quorum_one=one, quorum_two=two), symmetry=True).verdict is Verdict.HOLDS

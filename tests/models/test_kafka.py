@@ -6,6 +6,7 @@ from quorate.checker import Verdict, check
 from quorate.models.kafka import Broker, Fetch, Kafka
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "bounds", [{"epochs": 4, "records": 2}, {"brokers": 3, "epochs": 4}], ids=["epochs", "brokers"]
 )
@@ -20,6 +21,7 @@ class RejoinsAtWatermark(Broker):
         return m.offset >= self.high_watermark
 
 
+@pytest.mark.slow
 def test_rejoining_at_the_high_watermark_loses_data():
     result = check(Kafka.with_process(RejoinsAtWatermark)(brokers=3, epochs=4), any_messages=True)
     assert result.violation.name == "no_data_loss"

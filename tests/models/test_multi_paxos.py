@@ -31,6 +31,7 @@ def taken(result: Result) -> set[str]:
     return {name for name, times in result.actions.items() if times}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("protocol", [MultiPaxos, MultiPaxosTrimming])
 def test_state_counts_match_the_recorded_size(protocol: type[Protocol]) -> None:
     result = check_size(protocol, "small", symmetry=False)
@@ -64,6 +65,7 @@ def test_single_replica_decides_immediately() -> None:
     assert result.distinct_states == 4
 
 
+@pytest.mark.slow
 def test_one_leader_owns_every_ballot() -> None:
     one, two = (check(MultiPaxos(leaders=leaders, messages=8)) for leaders in (1, 2))
     assert one.verdict is two.verdict is Verdict.HOLDS

@@ -10,6 +10,8 @@ from quorate.models.language import Protocol
 from quorate.models.mutants import MUTANTS, Mutant
 from quorate.models.semantics import PropertyEvaluator, System
 
+from ..tiers import thin
+
 BREAKING = [m for m in MUTANTS.values() if m.breaks]
 CONTROLS = [m for m in MUTANTS.values() if not m.breaks]
 
@@ -50,6 +52,7 @@ SAME_STATE_COUNT = {
 }
 
 
+@thin(sample=3)
 @pytest.mark.parametrize("mutant", parameters(CONTROLS))
 def test_negative_control_holds_and_changes_the_state_space(mutant: Mutant) -> None:
     unchanged = check(mutant.original(**mutant.parameters), symmetry=True)
@@ -70,6 +73,7 @@ SMALL = [
 ]
 
 
+@thin(sample=3)
 @pytest.mark.parametrize("name", SMALL)
 def test_symmetry_changes_neither_verdict_nor_length(name: str) -> None:
     mutant = MUTANTS[name]

@@ -11,6 +11,8 @@ from quorate.models.mutants.paxos_proposers import AdoptsGreatest, CountsEachPro
 from quorate.models.paxos import Acceptor, Ballot, Paxos, Proposer, Value, Vote
 from quorate.models.paxos.paxos_sets import PaxosSets
 
+from ..tiers import thin
+
 STEPS = {
     "proposers.prepare",
     "proposers.on_promise",
@@ -49,6 +51,7 @@ class IndependentPaxos(Paxos):
     network: Network = Bag(copies=1)
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(("ballots", "states", "depth"), [(2, 4761, 19), (3, 328_509, 28)])
 def test_state_counts_match_an_independent_explorer(ballots: int, states: int, depth: int) -> None:
     # The counts come from a separate C++ program, without symmetry reduction.
@@ -88,6 +91,7 @@ def test_recovery_properties_are_vacuous_with_one_ballot() -> None:
     assert vacuous == ["proposals_safe", "votes_safe", "quorums_intersect"]
 
 
+@pytest.mark.slow
 def test_holds_when_every_role_can_crash() -> None:
     result = check(Paxos(ballots=1, values=1, proposer_crashes=1, acceptor_crashes=1, learner_crashes=1), symmetry=True)
     assert result.verdict is Verdict.HOLDS
@@ -99,6 +103,7 @@ def test_holds_with_two_learners() -> None:
     assert result.verdict is Verdict.HOLDS
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("acceptors", [1, 2, 4])
 def test_holds_with_other_acceptor_counts(acceptors: int) -> None:
     assert check(Paxos(acceptors=acceptors), symmetry=True).verdict is Verdict.HOLDS
@@ -112,6 +117,7 @@ class BoundedDuplicatesPaxos(Paxos):
     network: Network = Bag(copies=1, duplicates="duplicates")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("duplicates", "steps"), [(1, 13), (2, 12)])
 def test_double_counted_promise_depth_depends_on_duplicates(duplicates: int, steps: int) -> None:
     result = check(BoundedDuplicatesPaxos(duplicates=duplicates), properties=["agreement"], symmetry=True)
@@ -134,6 +140,7 @@ class StaleProposer(CountsOldPromises):
         super().prepare(ballot, value)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("candidate", "steps"), [(ConsumingPaxos, 14), (Paxos.with_process(StaleProposer), 15)])
 def test_stale_promise_depth_depends_on_network_and_clients(candidate: type[Paxos], steps: int) -> None:
     result = check(candidate(ballots=3), properties=["agreement"], symmetry=True)

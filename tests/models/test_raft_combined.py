@@ -12,6 +12,7 @@ from quorate.models.raft.lease import LeaseRaft, LeaseServer
 from quorate.models.raft.reads import Confirmed, Number, Read, ReadIndexRaft, ReadIndexServer
 from quorate.models.raft.steady import SteadyRaft, SteadyServer
 
+from ..tiers import thin
 from ..zoo.agreement import check
 
 
@@ -31,6 +32,7 @@ class LeaseTransferRaft(LeaseRaft):
     servers: Cluster[LeaseTransferServer] = cluster(2)
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("protocol", [SteadyLeaseRaft, LeaseTransferRaft])
 def test_extensions_combine_by_inheritance_and_every_step_is_taken(protocol: type[Protocol]) -> None:
     result = check(protocol(), exactly=True)
@@ -38,6 +40,7 @@ def test_extensions_combine_by_inheritance_and_every_step_is_taken(protocol: typ
     assert not result.warnings
 
 
+@pytest.mark.slow
 def test_lease_kept_during_transfer_allows_a_stale_read() -> None:
     """A leader has to give up its lease before it hands over, and this one does not."""
     result = check_by(

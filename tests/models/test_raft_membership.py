@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from quorate.checker import Result, Verdict, check
 from quorate.models.language import Protocol
 from quorate.models.raft.joint import JointRaft
@@ -23,6 +25,7 @@ def test_two_servers_cover_every_action() -> None:
         assert set(result.cut) >= {"entries", "messages", "terms"}
 
 
+@pytest.mark.slow
 def test_founders_disable_server_symmetry() -> None:
     result = holds(LearnersRaft())
     assert result.symmetry == ()

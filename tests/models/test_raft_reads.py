@@ -47,6 +47,7 @@ class TwoLeasesByDrift(TwoLeases):
         return True
 
 
+@pytest.mark.slow
 def test_clock_assumption_prevents_overlapping_leases() -> None:
     assert steps_to(TwoLeases(servers=3, messages=2)) is None
     assert steps_to(TwoLeasesByDrift(servers=3, messages=2)) is not None

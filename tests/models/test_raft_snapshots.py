@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from quorate.checker import Verdict, check
 from quorate.models.language import Cluster, cluster
 from quorate.models.raft.compaction import RaftCompaction
@@ -24,6 +26,7 @@ class JointSnapshotRaft(SnapshotRaft):
     servers: Cluster[JointSnapshotServer] = cluster(3)
 
 
+@pytest.mark.slow
 def test_snapshots_combine_with_joint_consensus() -> None:
     result = check(JointSnapshotRaft(entries=2, requests=2), symmetry=True, exactly=True)
     assert result.verdict is Verdict.HOLDS

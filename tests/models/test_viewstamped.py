@@ -10,6 +10,7 @@ from quorate.models.viewstamped.viewstamped import ViewstampedReplication
 from quorate.models.viewstamped.viewstamped_stable_view import ViewstampedStableView
 from quorate.models.viewstamped.viewstamped_transfer import ViewstampedTransfer
 
+from ..tiers import thin
 from .explored import check_size
 
 PROTOCOLS = [ViewstampedReplication, ViewstampedTransfer, ViewstampedStableView]
@@ -34,6 +35,7 @@ def state_counts(result: Result) -> tuple[int, int, int]:
     return result.distinct_states, result.generated_states, result.depth
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("protocol", PROTOCOLS)
 def test_state_counts_match_the_recorded_size(protocol: type[Protocol]) -> None:
     result = check_size(protocol, "small", symmetry=False)
@@ -48,6 +50,7 @@ def test_every_action_is_covered() -> None:
     assert {name for name, times in result.actions.items() if times} == STEPS
 
 
+@pytest.mark.slow
 def test_large_message_bound_prunes_only_views_and_operations() -> None:
     result = check(ViewstampedReplication(messages=20))
     assert result.verdict is Verdict.HOLDS
@@ -60,6 +63,7 @@ def test_two_crashes_break_the_protocol_of_the_paper() -> None:
     assert violation.length == 17
 
 
+@pytest.mark.slow
 def test_two_crashes_are_safe_with_the_view_on_disk() -> None:
     result = check(ViewstampedStableView(messages=8, crashes=2))
     assert result.verdict is Verdict.HOLDS

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from quorate.checker import Verdict, check
 from quorate.models.mutants import MUTANTS
 from quorate.models.zab import Zab
@@ -37,6 +39,7 @@ def test_every_bound_is_hit_and_no_other() -> None:
     assert set(result.cut) == {"epochs", "transactions", "timeouts"}
 
 
+@pytest.mark.slow
 def test_connections_stay_open_without_crashes_or_timeouts() -> None:
     result = check(Zab(epochs=3, transactions=2), symmetry=True)
     assert result.verdict is Verdict.HOLDS
@@ -61,6 +64,7 @@ def test_election_by_zxid_is_safe_with_one_transaction() -> None:
     assert result.verdict is Verdict.HOLDS
 
 
+@pytest.mark.slow
 def test_two_promises_of_an_epoch_lose_no_data() -> None:
     mutant = MUTANTS["zab-promises-twice"]
     data = ["leader_completeness", "prefix_consistency", "committed_is_durable"]

@@ -22,6 +22,7 @@ def test_every_step_but_failures_is_taken() -> None:
     assert {name for name, times in result.actions.items() if not times} == {"crash", "time_out", "lose_leader"}
 
 
+@pytest.mark.slow
 def test_state_counts_match_under_symmetry() -> None:
     result = check_size(ZabSync, "small", symmetry=True)
     assert result.verdict is Verdict.HOLDS
@@ -29,6 +30,7 @@ def test_state_counts_match_under_symmetry() -> None:
     assert (result.distinct_states, result.generated_states, result.depth) == ZabSync.size_named("small").symmetric
 
 
+@pytest.mark.slow
 def test_follower_behind_the_cache_never_receives_a_diff() -> None:
     kept = zab_sync_diff(epochs=2, transactions=2, timeouts=1, remembered=1)
     assert check(kept, symmetry=True).verdict is Verdict.HOLDS

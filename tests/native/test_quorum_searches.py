@@ -16,6 +16,7 @@ from ..codegen.lower.quorum_models import (
     Whispering,
     Wiped,
 )
+from ..tiers import thin
 from ..zoo.agreement import check
 from .interned.forcing import tuned
 
@@ -28,6 +29,7 @@ MODELS = {
 }
 
 
+@thin(sample=5)
 @pytest.mark.parametrize("symmetry", [False, True], ids=["plain", "symmetric"])
 @pytest.mark.parametrize("name", MODELS)
 def test_engines_agree(name, symmetry):

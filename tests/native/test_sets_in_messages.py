@@ -32,6 +32,7 @@ from quorate.models.language import (
 from quorate.models.semantics import Envelope, Outcome
 
 from ..codegen.lower.symmetric import Canon
+from ..tiers import thin
 from ..zoo.agreement import check, comparable_fields
 from ..zoo.networks import Poll
 
@@ -243,6 +244,7 @@ every_model = pytest.mark.parametrize("model", MODELS)
 every_network = pytest.mark.parametrize("network", NETWORKS)
 
 
+@thin("*-bag-symmetric", "identities-*-plain")
 @pytest.mark.parametrize("symmetry", [False, True], ids=["plain", "symmetric"])
 @every_network
 @every_model
@@ -251,6 +253,7 @@ def test_both_engines_explore_the_same_states(model: str, network: str, symmetry
     assert result.distinct_states > 5
 
 
+@thin(sample=5)
 @every_network
 @every_model
 def test_messages_are_delivered_in_the_same_order(model: str, network: str) -> None:
@@ -258,6 +261,7 @@ def test_messages_are_delivered_in_the_same_order(model: str, network: str) -> N
         check(with_network(model, network), threads=[1], limits=Limits(states=states))
 
 
+@thin(sample=3)
 @every_network
 @every_model
 def test_walks_are_the_same_on_any_number_of_threads(model: str, network: str) -> None:

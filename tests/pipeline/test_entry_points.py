@@ -19,6 +19,7 @@ from quorate.checker.strategies.auto_bounds import driver
 from quorate.testing import assert_holds
 
 from ..support.commands import failing, quorate
+from ..tiers import thin
 from .ballot import Election
 
 BUGS = {
@@ -85,6 +86,7 @@ def python(model, change, parameters):
     return str(check_for(load(model, [change]).model(**parameters)))
 
 
+@thin("crash-*", "*-cli", "*-deadlock", "*-compare", "*-ci", "*-assertion", "*-python")
 @pytest.mark.parametrize("entry_point", [cli, deadlock, compare, ci, plugin, assertion, python])
 @pytest.mark.parametrize("bug", BUGS)
 def test_every_entry_point_finds_the_bug_and_its_command_reproduces_it(bug, entry_point):

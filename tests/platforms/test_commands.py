@@ -5,6 +5,8 @@ import sys
 
 import pytest
 
+from ..tiers import thin
+
 STATUS = {
     "check relay.py --progress live": 1,
     "check relay.py -p top=1 --exactly --checkpoint run": 0,
@@ -15,6 +17,7 @@ STATUS = {
 }
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("command", STATUS)
 def test_exit_status(model, command):
     done = subprocess.run([sys.executable, "-m", "quorate.checker", *command.split()], capture_output=True, text=True)

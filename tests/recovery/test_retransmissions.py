@@ -154,6 +154,7 @@ def test_a_trace_with_a_bundled_retransmission_can_be_continued():
     assert explore(protocol, begin=trace).verdict is Verdict.HOLDS
 
 
+@pytest.mark.slow
 def test_the_bundled_protocols_hold_with_their_retransmissions():
     models = [load(each.name).model for each in bundled.everything()]
     resending = [model for model in models if declared_retransmissions(model)]

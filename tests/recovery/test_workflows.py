@@ -23,6 +23,7 @@ from quorate.traces import EXPORTERS
 from ..compare.pairs import changes
 from ..support.commands import failing, quorate
 from ..support.recovery_warnings import own_warnings
+from ..tiers import thin
 from . import mirror
 from .mirror import Mirroring
 
@@ -112,6 +113,7 @@ def test_shrinking_removes_steps_and_lowers_bounds():
     assert (long.length, short.length, short.takes) == (3, 1, {})
 
 
+@thin("hotstuff-two-phases", "raft-sends-entries-once", "two-phase-commit-blocks", "zab-refuses-to-start")
 @pytest.mark.parametrize("name", STUCK_MUTANTS)
 def test_stuck_mutant_is_safe_and_gets_stuck(name):
     report = json.loads(failing(f"check mutant:{name} --symmetry --format json"))
@@ -119,6 +121,7 @@ def test_stuck_mutant_is_safe_and_gets_stuck(name):
     assert (report["violation"]["property"], report["violation"]["length"]) == (known.breaks, known.length)
 
 
+@thin("paxos", "pbft", "raft", "zab")
 @pytest.mark.parametrize(
     "bundled", [each for each in everything() if recovery_goals(each.model)], ids=lambda each: each.name
 )
@@ -156,6 +159,7 @@ def test_broken_design_rule_does_not_hide_a_stuck_state(with_recovery):
     ]
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("process", [mirror.Resuming, mirror.PausesAtTwo])
 def test_result_does_not_depend_on_the_number_of_threads(process):
     model = Mirroring.with_process(process)()

@@ -30,6 +30,7 @@ from quorate.models.language import (
 )
 
 from ..support.reductions import reduction_of
+from ..tiers import thin
 from .tables import tables
 
 
@@ -86,6 +87,7 @@ def test_overflowing_moves_and_crashes_give_the_same_reduction(monkeypatch: pyte
     assert any(native.dead[2].values())
 
 
+@thin(sample=3)
 @pytest.mark.parametrize(
     "name", ["raft", "paxos", "viewstamped", "abd", "multi_paxos", "raft.reads", "raft.membership"]
 )

@@ -35,10 +35,12 @@ from quorate.models.mutants import MUTANTS
 
 from ..examples import examples
 from ..support.reductions import SMALL
+from ..tiers import thin
 from .searching import control_states, problem_of, run_search, run_unreduced
 from .tables import tables
 
 
+@thin(sample=12)
 @pytest.mark.parametrize("symmetry", [False, True], ids=["plain", "symmetric"])
 @pytest.mark.parametrize("name", SMALL)
 def test_reduction_preserves_control_states(name: str, symmetry: bool) -> None:
@@ -119,6 +121,7 @@ def test_unpredicted_message_fails_the_self_check() -> None:
         run_search(replace(problem, reduction=fewer))
 
 
+@thin(sample=3)
 @pytest.mark.parametrize(
     "name",
     [

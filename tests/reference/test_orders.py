@@ -9,12 +9,14 @@ from pathlib import Path
 import pytest
 
 from ..support.iteration_orders import classify
+from ..tiers import thin
 from .orders import drawings
 
 COUNT = 80
 """The number of protocols per seed."""
 
 
+@thin("0")
 @pytest.mark.parametrize("seed", range(2))
 def test_order_analysis_is_sound(seed: int, tmp_path: Path) -> None:
     said = Counter(classify(drawn, str(tmp_path)) for drawn in itertools.islice(drawings(seed), COUNT))

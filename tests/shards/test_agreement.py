@@ -32,6 +32,7 @@ from ..support.generated_protocols import protocol_of
 from ..support.network_readers import Rally, Ring
 from ..support.reductions import SMALL
 from ..support.sharded_models import LARGER
+from ..tiers import thin
 from ..zoo.agreement import comparable, comparable_fields, summarise_check
 from .helpers import shrink_budget, spilled
 
@@ -93,6 +94,7 @@ def test_engines_agree_on_unbounded_edge_cases(protocol: type[Protocol]) -> None
     assert summarise_unbounded(protocol(), scale=Scale(shards=3)) == summarise_unbounded(protocol(), engine="reference")
 
 
+@thin(sample=2)
 @pytest.mark.parametrize("name", ["paxos-crash", "multi_paxos", "raft-crash", "viewstamped", "abd"])
 def test_engines_agree_on_unbounded_bundled_protocols(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(search, "MANY_STATES", 1)
@@ -110,6 +112,7 @@ def test_engines_agree_on_unbounded_generated_protocols(seed: int) -> None:
         assert summarise_unbounded(protocol, scale=Scale(shards=2)) == summarise_unbounded(protocol, engine="reference")
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("name", LARGER)
 def test_result_is_independent_of_shards_threads_and_memory(
     name: str, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
@@ -142,6 +145,7 @@ BROKEN = {
 }
 
 
+@thin(sample=2)
 @pytest.mark.parametrize("rule", BROKEN)
 def test_kernel_mutation_is_detected(rule: str, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     expected, (right, wrong) = summarise_unbounded(Raft()), BROKEN[rule]

@@ -24,6 +24,7 @@ from ..strategies.models import Once
 from ..support.asking import Asking
 from ..support.network_readers import Ring
 from ..support.sharded_models import LARGER
+from ..tiers import thin
 from ..zoo.agreement import comparable_fields, summarise_check
 from .helpers import shrink_budget, spilled
 
@@ -59,6 +60,7 @@ def checkpoint_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tmp_path
 
 
+@thin(sample=2)
 @pytest.mark.parametrize("name", LARGER)
 def test_repeated_resume_with_different_shard_counts(
     name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch

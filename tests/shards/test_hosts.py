@@ -36,6 +36,7 @@ def two_phase_commit(managers):
     return ("two-phase-commit", "-p", f"managers={managers}"), 6**managers + 4**managers + 2**managers
 
 
+@pytest.mark.slow
 def test_counts_and_recovery(cluster, folder):
     arguments, states = two_phase_commit(6)
     bounded = json.loads(cluster.output("head", *CHECK, *arguments, "--exactly"))

@@ -14,6 +14,8 @@ from quorate.models.refinements.two_phase_commit import RefinedTwoPhaseCommit
 from quorate.models.refinements.voting import RefinedVoting
 from quorate.models.refinements.zab import RefinedZab
 
+from ..tiers import thin
+
 
 @pytest.mark.parametrize(
     ("model", "counts"),
@@ -25,6 +27,7 @@ def test_the_counts_are_those_that_tlc_publishes(model, counts):
     assert (result.distinct_states, result.generated_states, result.depth) == counts
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("refined", "parameters"),
     [(RefinedPaxos, {}), (RefinedPaxosSets, {}), (RefinedRaft, {"crashes": 1}), (RefinedZab, {"crashes": 1})],
@@ -36,6 +39,7 @@ def test_a_refinement_holds_with_the_states_and_the_symmetry_of_the_original(ref
     assert (result.distinct_states, result.symmetry) == (plain.distinct_states, plain.symmetry)
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("refined", "name", "guard"),
     [

@@ -17,6 +17,7 @@ from ..codegen.lower.harness import load
 from ..compare.pairs import edited, weakenings
 from ..manual import run
 from ..support.history_sources import STORE, TWO_LISTS
+from ..tiers import thin
 
 SPECIFIED = Path(__file__).parents[2] / "benchmarks" / "specified"
 
@@ -117,6 +118,7 @@ def write_store(edits, folder):
     return str(file)
 
 
+@thin(sample=3)
 @pytest.mark.parametrize(
     ("model", "options", "status", "text"),
     [
@@ -224,6 +226,7 @@ def test_a_comparison_follows_the_operations_of_the_clients(tmp_path):
     assert "Refusal()" in output
 
 
+@thin(sample=2)
 @pytest.mark.parametrize(
     "edits", [WITH_ROWS, (*TWO_LISTS, "pass  # put", "self.old, self.new = self.new, []")], ids=["nested", "moved"]
 )

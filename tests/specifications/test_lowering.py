@@ -10,6 +10,7 @@ from quorate.models.language.refinement import refinements_of
 from quorate.models.semantics import System
 
 from ..support.reachability import reachable, successors
+from ..tiers import thin
 from .generated import load_source, write_source
 
 FIELDS = ("count", "holder", "items", "groups", "marks")
@@ -49,6 +50,7 @@ def refines_naively(module):
     return all(set(successors(model, state)) <= {state, *successors(spec, state)} for state in reachable(model))
 
 
+@thin(sample=2)
 @pytest.mark.parametrize("seed", range(6))
 def test_machine_code_has_the_verdict_of_a_naive_search(seed, tmp_path):
     module = load_source(write_source(seed), tmp_path / "generated.py")

@@ -259,6 +259,7 @@ class Pruned(Cells):
         return orders.has_order(self, orders.Order.STRICT) == orders.has_order(self, orders.Order.PER_CLIENT)
 
 
+@pytest.mark.slow
 def test_machine_code_has_the_same_verdict_in_every_state():
     reference, native = (check(Pruned(), engine=name, symmetry=True) for name in ("reference", "native"))
     assert (native.distinct_states, native.cut) == (reference.distinct_states, reference.cut)

@@ -8,9 +8,11 @@ from quorate.models.mutants import MUTANTS
 from quorate.models.semantics import System
 from quorate.models.semantics.properties import properties
 
+from ..tiers import thin
 from .plans import keep_only
 
 
+@thin("raft-loses-old-entries", "raft-membership-changes-at-once")
 @pytest.mark.parametrize(
     "name",
     [

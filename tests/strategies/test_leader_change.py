@@ -27,6 +27,7 @@ from quorate.models.language import (
 from quorate.models.raft.membership import MembershipRaft
 from quorate.models.zab.election import Election
 
+from ..tiers import thin
 from .plans import NO_MEMORY, ended, intercept, keep_only, plan, runs_of
 
 Era = Annotated[int, Range(0, "eras")]
@@ -156,6 +157,7 @@ def test_too_many_states_are_simulated_and_reported(monkeypatch):
 CONSENSUS = [each for each in everything() if any(name in each.name for name in ("raft", "paxos", "zab"))]
 
 
+@thin("paxos", "raft", "zab")
 @pytest.mark.parametrize("bundled", CONSENSUS, ids=lambda each: each.name)
 def test_bundled_protocols_get_three_servers_and_a_second_round(bundled):
     protocol = bundled.model()
@@ -165,6 +167,7 @@ def test_bundled_protocols_get_three_servers_and_a_second_round(bundled):
         assert next(parameters[name] for name in rounds if name in parameters) >= 2
 
 
+@thin("multi_paxos", "raft", "zab")
 @pytest.mark.parametrize(
     "bundled",
     [each for each in CONSENSUS if hasattr(each.model, "leaders_ever") and each.model is not Election],

@@ -8,6 +8,7 @@ from quorate.checker import Answer, check, prove
 from quorate.models.language import ModelError
 
 from ..support.expression_models import load
+from ..tiers import thin
 
 SOURCE = """
 from __future__ import annotations
@@ -61,6 +62,7 @@ def proof(folder, leads="self.is_quorum(self.votes)", network="MessageSet()", fa
     return prove(load(folder, text).Election(), ["one_leader"], **options)
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     "leads",
     [

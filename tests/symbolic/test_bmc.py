@@ -18,6 +18,7 @@ from quorate.traces import verify
 from ..examples import examples
 from ..reference.family import Drawn, protocols
 from ..support.generated_protocols import protocol_of
+from ..tiers import thin
 from ..zoo.properties import BadProperty, Broken
 
 QUICK = (
@@ -53,6 +54,7 @@ def reference_length(protocol: Protocol, depth: int, properties: list[str] | Non
     return next((v.length for v in result.violations if v.length <= depth), None)
 
 
+@thin(sample=4)
 @pytest.mark.parametrize("name", QUICK)
 def test_mutant_is_found_at_its_shortest_length(name: str) -> None:
     mutant = MUTANTS[name]

@@ -30,6 +30,7 @@ from quorate.models.semantics import PropertyEvaluator, System
 from quorate.models.zab import Zab
 
 from ..models.counterexamples import label_successors, read
+from ..tiers import thin
 
 UNHURRIED = {"time_limit": 3600, "infer": False}  # the default limit could expire on a busy machine
 
@@ -38,6 +39,7 @@ def with_all_proofs(model):
     return reduce(with_proof, proof_classes(model), model)
 
 
+@thin("Paxos")
 @pytest.mark.parametrize("model", [Paxos, Raft, Zab])
 def test_default_proof_bounds_only_the_clusters(model):
     found = prove(model(), jobs=2 if model is Paxos else 1, **UNHURRIED)  # each job encodes the model again
@@ -46,6 +48,7 @@ def test_default_proof_bounds_only_the_clusters(model):
     assert (found.disabled, found.dropped, found.weakened) == ((), {}, ())
 
 
+@pytest.mark.slow
 def test_tendermint_is_proved_for_any_rounds_and_values():
     found = prove(Tendermint(), jobs=1, **UNHURRIED)
     assert (found.answer, found.invariants) == (Answer.PROVED, ("agreement",))
@@ -56,6 +59,7 @@ def test_tendermint_is_proved_for_any_rounds_and_values():
     assert (found.disabled, found.dropped, found.weakened) == ((), {}, ())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("model", "invariant", "cluster"), [(Paxos, "agreement", "acceptors"), (Raft, "single_leader_per_epoch", "servers")]
 )
@@ -73,6 +77,7 @@ def test_hints_name_lemmas(model):
     assert hinted <= {*own, *(each.__name__ for each in model.lemmas)}
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("model", "parameters"),
     [
@@ -143,6 +148,7 @@ def breaks_default_proof(mutant):
     return declared is not None and mutant.breaks in declared.invariants
 
 
+@thin(sample=2)
 @pytest.mark.parametrize("name", [name for name, mutant in MUTANTS.items() if breaks_default_proof(mutant)])
 def test_step_of_a_mutant_is_a_counterexample_to_induction(name):
     """The step starts in a state that satisfies the whole hypothesis, so Z3 must find it there."""

@@ -19,6 +19,7 @@ from ..examples import examples
 from ..support.expression_models import REFS, drawn_probes, load, source
 from ..support.expression_models import drawn_fields as drawn_node
 from ..support.ir_nodes import kinds
+from ..tiers import thin
 from .corpus import ACTIONS, PREDICATES, protocol_of, random_fields
 from .function_oracle import Plain, run_concrete, run_symbolic
 
@@ -46,6 +47,7 @@ def context(request: pytest.FixtureRequest, corpus: Protocol) -> EncodingContext
     return EncodingContext(compile_model(corpus), dict(corpus.parameters), frozenset(request.param))
 
 
+@thin("bounded-0", "top+most-1")
 @pytest.mark.parametrize("seed", range(2))
 def test_corpus_matches_the_evaluator_on_symbolic_fields(context: EncodingContext, corpus: Protocol, seed: int) -> None:
     asked = {name: symbolic for name in FUNCTIONS if (symbolic := run_symbolic(context, name, None))}

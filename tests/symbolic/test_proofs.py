@@ -28,6 +28,7 @@ from quorate.models.semantics import Outcome, PropertyEvaluator, System
 from quorate.models.two_phase_commit import TwoPhaseCommit
 from quorate.traces import Replay, Trace, replay, verify, write
 
+from ..tiers import thin
 from ..traces import random_states
 from ..zoo.faults import Crashing
 from ..zoo.properties import Counter
@@ -84,6 +85,7 @@ SHIPPED: list[tuple[Protocol, str, dict[str, Any]]] = [
 ]
 
 
+@thin("protocol0-*", "protocol3-*")
 @pytest.mark.parametrize(("protocol", "invariant", "options"), SHIPPED)
 def test_bundled_protocols_are_proved(protocol: Protocol, invariant: str, options: dict[str, Any]) -> None:
     # The default time limit could expire on a busy machine.
@@ -92,11 +94,13 @@ def test_bundled_protocols_are_proved(protocol: Protocol, invariant: str, option
     assert found.lemmas
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", [1, 2, 3])
 def test_paxos_is_proved_with_other_seeds(seed: int) -> None:
     assert proof(PaxosSets(), "agreement", lemmas=None, seed=seed, **PAXOS).answer is PROVED
 
 
+@pytest.mark.slow
 def test_paxos_agreement_is_not_inductive_without_lemmas() -> None:
     found = proof(PaxosSets(), "agreement", **PAXOS)
     assert failures(found) == [Obligation("consecution", "agreement", "phase2b")]
@@ -114,6 +118,7 @@ RAFT_MUTANTS = [MUTANTS["raft-forgets-own-vote"], MUTANTS["raft-clears-vote"]]
 """One bounded proof and one unbounded. `test_bundled_proofs.py` refutes the induction of the other mutants."""
 
 
+@thin("paxos-sets-proposes-twice", "two-phase-*", "raft-clears-vote")
 @pytest.mark.parametrize(
     ("mutant", "invariant", "options"),
     [

@@ -14,6 +14,7 @@ SAFETY = ["single_leader_per_epoch"]
 INDICES = "indices_stay_in_the_log"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "protocol",
     [Raft(servers=2, entries=2, crashes=1), PreVoteRaft(), ReadIndexRaft(), SessionRaft(entries=1)],
@@ -30,6 +31,7 @@ class OtherIndices(Raft):
         return all(server.last_index() == 0 for server in self.servers)
 
 
+@pytest.mark.slow
 def test_optional_lemma_is_dropped_unless_it_is_named():
     protocol = OtherIndices(servers=1, terms=1)
     found = prove(protocol, SAFETY, jobs=1)

@@ -22,6 +22,7 @@ from quorate.models.semantics import Outcome, PropertyEvaluator, System
 
 from ..examples import examples
 from ..support.expression_models import load
+from ..tiers import thin
 
 SOURCE = """
 from __future__ import annotations
@@ -148,6 +149,7 @@ def describes(lemmas, state, false):
     return [f for name, each in encoded.items() for f in (iff(each.holds, name not in false), *each.facts)]
 
 
+@thin(sample=2)
 @pytest.mark.parametrize("case", CASES)
 @given(seed=st.integers(0, 1000))
 @examples(7, phases=[Phase.generate])

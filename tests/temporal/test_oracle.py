@@ -19,6 +19,7 @@ from quorate.checker.strategies.temporal.search import check_temporal
 from quorate.models.semantics import PropertyEvaluator, System
 
 from ..examples import examples
+from ..tiers import thin
 
 SIZE = 6
 """States are 0 to SIZE - 1. A step to SIZE is pruned by a bound."""
@@ -218,8 +219,10 @@ def test_the_reference_engine_agrees_with_the_oracle(model, folder):
     compare_with_oracle(model, folder)
 
 
-def test_the_reference_engine_agrees_with_the_oracle_on_many_models(folder):
-    for seed in range(400):
+@thin("40")
+@pytest.mark.parametrize("count", [40, 400])
+def test_the_reference_engine_agrees_with_the_oracle_on_many_models(count, folder):
+    for seed in range(count):
         compare_with_oracle(generate(seed), folder)
 
 

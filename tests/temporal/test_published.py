@@ -5,6 +5,7 @@ import pytest
 from quorate.checker import Verdict, check
 from quorate.models.language import WeakFairness
 
+from ..tiers import thin
 from . import published
 
 HOLDS = {
@@ -27,6 +28,7 @@ def with_fairness(model, *fairness):
     return type(model.__name__, (model,), {"fairness": fairness, "__module__": model.__module__})
 
 
+@thin(sample=5)
 @engines
 @pytest.mark.parametrize("model", HOLDS, ids=name)
 def test_published_successes(model, engine):

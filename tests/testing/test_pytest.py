@@ -6,6 +6,8 @@ import doctest
 import re
 from pathlib import Path
 
+import pytest
+
 from ..manual import FILES, blocks, commands
 from .conftest import Pytest
 
@@ -43,6 +45,7 @@ automatic.search_with_automatic_bounds = record
 """A `conftest.py` that records the budget with which the search runs."""
 
 
+@pytest.mark.slow
 def test_documented_examples_match_real_output(run_pytest: Pytest, tmp_path: Path) -> None:
     model = FILES["file_lock.py"]
     ((command, shown),) = commands(PAGE)

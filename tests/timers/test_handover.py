@@ -20,6 +20,7 @@ from quorate.models.raft.timed_lease import TimedLeaseRaft, TimedLeaseServer
 
 from ..strategies.plans import bounds_of, ended, query_of, runs_of
 from ..support.walks import walk
+from ..tiers import thin
 
 
 def handovers(model, *earlier):
@@ -51,6 +52,7 @@ def test_only_a_search_that_covers_them_replaces_them(servers, exhaustive, any_m
     assert {run.parameters["crashes"] for run in runs_of(handovers(TimedLeaseRaft, earlier), Outcome)} == crashes
 
 
+@thin("RestartForgetsPromise")
 @pytest.mark.parametrize("changed", [RestartForgetsPromise, ResumesAfterTransfer])
 def test_they_find_the_stale_read_of_a_published_bug(changed, monkeypatch):
     model = TimedLeaseRaft.with_process(changed)

@@ -9,6 +9,7 @@ import pytest
 from click.testing import CliRunner
 
 from ..manual import FILES, main, run
+from ..tiers import thin
 
 CACHE, LATE = FILES["cache.py"], FILES["late.py"]
 BUG = "cache.py", "--with", "late.py"
@@ -61,6 +62,7 @@ def test_replay_respects_durations(saved):
         assert (status, "another timer must expire first" in output) == (0, True)
 
 
+@thin("prove *", "simulate *")
 @pytest.mark.parametrize(
     ("command", "status"),
     [

@@ -118,6 +118,7 @@ class PaxosLease(Protocol):
         return sum(each.lease is not None for each in self.proposers) <= 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("change", "expected"), [({}, "holds"), ({"pause": 6999}, "violated"), ({"drift": 1}, "violated")]
 )

@@ -26,6 +26,7 @@ from quorate.traces.export.mermaid import escape
 from quorate.traces.moments import Moment
 
 from ..support.trace_files import ITF
+from ..tiers import thin
 from .toys import Callers, Faulty, Noted, Odd, Pings, Queued, Ticks, TwoLeaders, find, walk
 
 PROTOCOLS: list[type[Protocol]] = [Faulty, Queued, Noted, Ticks, Odd]
@@ -101,6 +102,7 @@ def test_text_describes_faults() -> None:
     assert "and a copy stays in flight" in text
 
 
+@thin(sample=5)
 @pytest.mark.parametrize("protocol", PROTOCOLS)
 @pytest.mark.parametrize("seed", range(3))
 def test_itf_matches_its_schema(protocol: type[Protocol], seed: int) -> None:

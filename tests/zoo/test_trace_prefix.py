@@ -21,6 +21,7 @@ from quorate.traces import ASSUMED, Moment, Replay, Trace, TraceError, open_reco
 
 from ..language.errors import raises_code
 from ..strategies.models import Climb, Ladders
+from ..tiers import thin
 from .agreement import check
 from .faults import Checked, Reboots, Replaced
 from .networks import Breaking, HeardAgain
@@ -57,6 +58,7 @@ def distances(model: Protocol, first: State | None, *without: str) -> dict[State
     return {state: steps for state, steps in found.items() if state}
 
 
+@thin(sample=6)
 @pytest.mark.parametrize("steps", [1, 4])
 @pytest.mark.parametrize("model", MODELS, ids=lambda model: type(model).__name__)
 def test_both_engines_explore_the_states_reachable_from_a_prefix(model: Protocol, steps: int) -> None:

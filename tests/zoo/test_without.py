@@ -14,6 +14,7 @@ from quorate.models.semantics import Outcome, State, System
 from quorate.traces import Replay, replay, write
 
 from ..language.errors import raises_code
+from ..tiers import thin
 from .agreement import check
 from .faults import Reboots, Replaced
 from .networks import Breaking, HeardAgain
@@ -35,6 +36,7 @@ def reached(model: Protocol, but: str) -> set[State]:
     return found
 
 
+@thin(sample=10)
 @pytest.mark.parametrize(("model", "name"), LEFT_OUT, ids=[f"{type(m).__name__}-{name}" for m, name in LEFT_OUT])
 def test_both_engines_exclude_a_step(model: Protocol, name: str) -> None:
     result = check(model, without=[name], go_on=True)

@@ -15,6 +15,7 @@ from quorate.models.language import Bag, Fifo, MessageSet, Network, Protocol
 
 from ..codegen.ceilings import check_neighbours
 from ..support.ir_nodes import kinds
+from ..tiers import thin
 from . import ZOO
 from .agreement import check
 from .engines import check_all_engines, check_temporal_graph
@@ -28,7 +29,15 @@ from .values import Keepers
 SENDING = (Annexed, Backups, Crashing, Gone, InSet, Keepers, Painters, Parted, Poll)
 NETWORKS = (MessageSet(), Bag(capacity=2, duplicates=1), Bag(copies=1, capacity=2), Fifo(capacity=1, loses=True))
 
+LANDING = (
+    *("Asserting", "BadAssumption", "BadStart", "Behind", "Breaking", "CutBag", "Dangles", "Hurried", "InBag", "InSet"),
+    *("Loops", "Lossy", "Misled", "NoKey", "Numbers", "Painters", "Questions", "Reboots", "Remembered", "Replaced"),
+    *("StillKnown", "Strayed", "Trays", "TwoOfThem", "Waiting"),
+)
+"""The models that are not slow. Together they have every IR construct, and each network and fault of the zoo."""
 
+
+@thin(*LANDING)
 @pytest.mark.parametrize("shown", ZOO.values(), ids=ZOO)
 def test_all_engines_give_the_expected_result(shown: ZooEntry) -> None:
     # A wildcard must not hide that the symbolic engine gave up.
@@ -39,6 +48,7 @@ def test_all_engines_give_the_expected_result(shown: ZooEntry) -> None:
     check_temporal_graph(shown.model)
 
 
+@thin(sample=12)
 @pytest.mark.parametrize("network", NETWORKS, ids=repr)
 @pytest.mark.parametrize("model", SENDING, ids=lambda model: model.__name__)
 def test_engines_agree_on_other_networks(model: type[Protocol], network: Network) -> None:
@@ -48,13 +58,20 @@ def test_engines_agree_on_other_networks(model: type[Protocol], network: Network
 
 
 def test_zoo_covers_every_ir_construct() -> None:
-    programs = [compile_model(shown.model) for shown in ZOO.values()]
+    programs = [compile_model(ZOO[name].model) for name in LANDING]
     nodes = [node for program in programs for node in walk(*program.functions.values(), *_fields(program))]
     nodes += [node for program in programs for node in walk(*with_cut_steps(program)[0].functions.values())]
     assert kinds(Expr) | kinds(Stmt) <= set(map(type, nodes))
     operators = {node.op for node in nodes if hasattr(node, "op")}
     families: set[type[Enum]] = {type(op) for op in operators}
     assert operators == {op for family in families for op in family}
+
+
+def test_a_landing_has_every_kind_of_network_and_fault() -> None:
+    def kinds_in(names):
+        return {type(part) for name in names for part in (ZOO[name].model.network, *ZOO[name].model.faults)}
+
+    assert kinds_in(LANDING) == kinds_in(ZOO)
 
 
 def _fields(program: Program) -> list[Field]:

@@ -6,6 +6,7 @@ from random import Random
 import pytest
 
 from ...ir.random_expressions import draw
+from ...tiers import thin
 from .harness import check_probes
 
 OUT = {"int": "whole", "bool": "flag", "set": "known", "seq": "items", "map": "wide", "optional": "vote"}
@@ -59,6 +60,7 @@ def with_invariants(rng: Random, count: int) -> str:
     return model
 
 
+@thin(sample=20)
 @pytest.mark.parametrize("seed", range(40))
 def test_random_expressions_match_reference(seed: int, tmp_path: Path) -> None:
     rng = Random(seed)

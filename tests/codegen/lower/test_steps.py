@@ -5,9 +5,11 @@ from pathlib import Path
 import pytest
 
 from ...support.network_models import FAULTS, MESSAGE_QUERIES, NETWORKS, build_protocol
+from ...tiers import thin
 from .harness import HEAD, check_lowering, check_with_walks, load
 
 
+@thin("*-under way", sample=5)
 @pytest.mark.parametrize("asked", MESSAGE_QUERIES)
 @pytest.mark.parametrize("network", NETWORKS)
 def test_networks_match_reference(network: str, asked: str, tmp_path: Path) -> None:
@@ -15,6 +17,7 @@ def test_networks_match_reference(network: str, asked: str, tmp_path: Path) -> N
     assert harness.compared > len(harness.asked)  # a state that overflows the message slots falls back
 
 
+@thin(sample=9)
 @pytest.mark.parametrize("faults", FAULTS)
 @pytest.mark.parametrize("network", ["MessageSet()", "Bag(capacity=3)", "Fifo(capacity=2)"])
 def test_faults_match_reference(faults: str, network: str, tmp_path: Path) -> None:
@@ -22,6 +25,7 @@ def test_faults_match_reference(faults: str, network: str, tmp_path: Path) -> No
     assert harness.compared > len(harness.asked)  # a state that overflows the message slots falls back
 
 
+@thin(sample=4)
 @pytest.mark.parametrize("faults", [faults for faults in FAULTS if "Crash" in faults])
 @pytest.mark.parametrize("network", ["MessageSet()", "Bag(capacity=3)", "Fifo(capacity=2)"])
 def test_restarts_match_reference(faults: str, network: str, tmp_path: Path) -> None:
@@ -30,6 +34,7 @@ def test_restarts_match_reference(faults: str, network: str, tmp_path: Path) -> 
     assert harness.compared > len(harness.asked)  # a state that overflows the message slots falls back
 
 
+@thin(sample=3)
 @pytest.mark.parametrize("asked", MESSAGE_QUERIES)
 @pytest.mark.parametrize("network", ["MessageSet()", "Fifo()"])
 def test_message_domains_too_large_for_a_bit_set_match_reference(network: str, asked: str, tmp_path: Path) -> None:

@@ -47,6 +47,7 @@ from ...examples import examples
 from ...reference.family import Drawn, protocols
 from ...reference.wide import Wide, wide_protocols
 from ...support.generated_protocols import protocol_of
+from ...tiers import thin
 from ..layout.samples import first_states, models
 from .symmetric import Canon, assert_canonical
 
@@ -238,12 +239,14 @@ def canon_of_kinds(number: int) -> Canon:
     return Canon(KINDS[number], slots=128)
 
 
+@thin("*'nodes': 3,*")
 @pytest.mark.parametrize("number", range(len(KINDS)), ids=lambda n: f"{type(KINDS[n]).__name__}{KINDS[n].parameters}")
 def test_representatives_match_reference_for_every_value_type(number: int) -> None:
     canon, rng = canon_of_kinds(number), random.Random(7)
     assert_canonical(canon, [randomise_fields(canon, s, rng) for s in random_walk(canon, 120, rng)], rng)
 
 
+@thin("*'nodes': 3,*")
 @pytest.mark.parametrize("kept", [("network", "faults", "sent"), ("faults", "sent"), ("sent",)], ids=" ".join)
 @pytest.mark.parametrize("number", range(len(KINDS)), ids=lambda n: f"{type(KINDS[n]).__name__}{KINDS[n].parameters}")
 def test_network_faults_and_history_break_ties(number: int, kept: tuple[str, ...]) -> None:

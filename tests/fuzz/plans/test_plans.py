@@ -5,11 +5,13 @@ from functools import cache
 import pytest
 
 from ...support.plan_sources import source_of
+from ...tiers import thin
 from . import checking
 from .campaign import compare
 from .checking import Check, Checked
 
 
+@thin("rounds-*", "queue-*")
 @pytest.mark.parametrize(
     ("trap", "expected"),
     [

@@ -48,6 +48,7 @@ from ...reduction.searching import problem_of, run_search
 from ...reduction.tables import tables
 from ...support.covering import Alone, Archive, Crowd, Outside, Reader, Scribe, explorer_of, require_agreement
 from ...support.reductions import SMALL as BUNDLED
+from ...tiers import thin
 from .links import compiled_model, interpreted_model
 
 
@@ -67,6 +68,7 @@ def test_engines_agree_on_generated_protocols(seed: int) -> None:
         require_agreement(problem, threads=1 + seed % 3)
 
 
+@thin(sample=5)
 @pytest.mark.parametrize("name", BUNDLED)
 def test_engines_agree_on_bundled_protocols(name: str) -> None:
     problem = problem_of(load(name.partition("-")[0]).model(**BUNDLED[name]), symmetry=True)

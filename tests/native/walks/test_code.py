@@ -34,6 +34,7 @@ from quorate.models.zab import Zab
 
 from ...codegen.lower.harness import LoweringHarness
 from ...support.network_models import FAULTS, NETWORKS, QUEUE_QUERIES, build_protocol
+from ...tiers import thin
 from ...zoo import ZOO
 from ...zoo.registry import ZooEntry
 
@@ -45,6 +46,7 @@ def compare_steps(protocol: Protocol, length: int) -> None:
     assert harness.compared
 
 
+@thin(sample=30)
 @pytest.mark.parametrize("shown", ZOO.values(), ids=ZOO)
 def test_moves_give_the_reference_steps_in_the_zoo(shown: ZooEntry) -> None:
     compare_steps(shown.model(), 10)

@@ -15,6 +15,7 @@ from quorate.checker.strategies.auto_bounds.required import Required
 from quorate.models.semantics import lineage
 
 from ....support.verdict_samples import assert_mostly_decided
+from ....tiers import thin
 from ..comparison import compare
 from .generator import TRAPS, generate
 
@@ -26,10 +27,12 @@ def seeds_of(trap, count):
     return range(first, first + count * len(TRAPS), len(TRAPS))
 
 
+@thin("*-1")
+@pytest.mark.parametrize("models", [1, 3])
 @pytest.mark.parametrize("trap", [each.__name__ for each in TRAPS])
-def test_every_claim_matches_the_oracle(trap, tmp_path):
+def test_every_claim_matches_the_oracle(trap, models, tmp_path):
     modes = [*MODES, *{"constant_rule": ["native"], "tight_capacity": ["unbounded"]}.get(trap, [])]
-    comparisons = [compare(generate(seed), seed, modes, tmp_path) for seed in seeds_of(trap, 3)]
+    comparisons = [compare(generate(seed), seed, modes, tmp_path) for seed in seeds_of(trap, models)]
     assert not [failure for each in comparisons for failure in each.failures]
     counts = sum((each.counts for each in comparisons[1:]), comparisons[0].counts)
     assert_mostly_decided(counts, "subclass", 0.3)

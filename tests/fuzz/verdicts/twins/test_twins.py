@@ -45,6 +45,7 @@ def test_list_in_a_message_goes_through_the_whole_command(tmp_path):
     assert (counts["command: violated"], counts["lists: same verdict"]) == (2, 1)
 
 
+@pytest.mark.slow
 def test_half_of_the_models_have_a_violation():
     violated = []
     for seed in range(6):
