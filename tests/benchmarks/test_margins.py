@@ -12,12 +12,14 @@ from quorate.checker.frontend import compile_model
 from quorate.checker.runtime.meter import Cost
 
 from ..models.guarantees import benchmark as bounds
+from ..tiers import thin
 
 margins = import_module("benchmarks.margins")
 
 BUGS = {case.name: case for case in margins.list_bugs()}
 
 
+@thin(sample=6)
 @pytest.mark.parametrize("file", bounds.STANDALONE, ids=lambda file: file.stem)
 def test_each_standalone_model_compiles_and_is_a_bug_unless_it_is_fixed(file):
     assert compile_model(bounds.load_protocol(bounds.BoundsCase(file.stem, "", [str(file)])))

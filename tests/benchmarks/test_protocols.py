@@ -19,6 +19,7 @@ from quorate.models.two_phase_commit import TwoPhaseCommit
 ROOT = Path(__file__).parent.parent.parent
 
 
+@pytest.mark.slow
 def test_measures_a_mutant_and_its_original(tmp_path: Path) -> None:
     command = [
         sys.executable,

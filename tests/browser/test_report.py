@@ -11,6 +11,7 @@ import pytest
 from quorate.traces import Reason, Trace, explained, replay, write
 from quorate.traces.export.text import export_tests
 
+from ..tiers import thin
 from ..traces.toys import Faulty, TwoLeaders, find, walk
 from .conftest import NARROW, WIDE, find_accessibility_issues, show
 
@@ -113,6 +114,7 @@ def test_model_text_is_escaped(page: Page, violation: Trace, tmp_path: Path) -> 
     assert page.locator("script").count() == 2
 
 
+@thin(sample=2)
 @pytest.mark.parametrize("width", [WIDE, NARROW])
 @pytest.mark.parametrize("scheme", ["light", "dark"])
 def test_page_is_accessible(shown: Page, width: int, scheme: str) -> None:

@@ -18,6 +18,7 @@ from quorate.checker.workflows.mutation.mistakes import MistakeFinder
 from quorate.checker.workflows.mutation.trial import Trial, judge, try_edit
 
 from ..manual import blocks
+from ..tiers import thin
 
 MODEL = """\
 from __future__ import annotations
@@ -286,6 +287,7 @@ def test_a_model_with_only_a_recovery_goal_skips_the_short_search(tmp_path):
     assert str(result) == f"{result.model}: {result.summary}"
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("restriction", [("-p", "top=1"), ("--property", "is_bool")])
 def test_a_goal_that_the_options_leave_out_is_named_and_can_be_checked(quorate, restriction):
     Path("lamp.py").write_text(LAMP + FLICKER + INVARIANT)

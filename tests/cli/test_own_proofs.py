@@ -113,6 +113,7 @@ def test_a_name_that_the_encoding_lacks_is_reported(folder, quorate):
     assert (folder / "own.py").read_bytes() == content
 
 
+@pytest.mark.slow
 def test_saving_again_comments_out_a_lemma_that_has_become_false(folder, run):
     file = folder / "own.py"
     file.write_text(RELAY)

@@ -1,10 +1,13 @@
 """The benchmark of external nodes, at a trivial size."""
 
+import pytest
+
 from quorate.benchmarks.external import main
 
 from .nodes import RAFT, command
 
 
+@pytest.mark.slow
 def test_the_benchmark_prints_a_row_for_each_node(tmp_path, capsys):
     panics = command(tmp_path / "node.py", RAFT, ("self.votes = sorted({*self.votes, sender})", "1 / 0"))
     main(["--speed", panics, "--check", panics, "--seconds", "600"])

@@ -5,6 +5,8 @@ import shlex
 import sys
 from pathlib import Path
 
+import pytest
+
 from quorate.checker import Verdict, check, with_node
 from quorate.checker.loading.model import load
 from quorate.checker.strategies.external import check as amounts
@@ -16,6 +18,7 @@ from .nodes import RAFT, RAFT_BUGS, edited, function
 PAGE = "docs/implementation.md"
 
 
+@pytest.mark.slow
 def test_the_first_check_matches(quorate, monkeypatch):
     monkeypatch.setattr(amounts, "WALK_STEPS", 10**6)
     _, old, new, _ = shlex.split(blocks(PAGE, "sh")[0])[1].split("/")

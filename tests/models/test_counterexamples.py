@@ -41,6 +41,7 @@ def stored_trace(name):
     return Trace(system, tuple(moments), kind, BUGS[name].breaks)
 
 
+@thin(sample=30)
 @pytest.mark.parametrize("name", {bug.breaks: name for name, bug in BUGS.items()}.values())
 def test_each_property_explains_its_violation(name):
     sentences = [reason.sentence for reason in explained(stored_trace(name)).why]

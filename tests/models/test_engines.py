@@ -154,6 +154,7 @@ def test_engines_agree_on_mutant(name):
         check_sharded(mutant.instance(), comparable_fields(result), **options)
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("name", SHALLOW[:4])
 def test_engines_agree_when_continuing_after_violations(name):
     check(MUTANTS[name].instance(), go_on=True, limits=Limits(depth=8))

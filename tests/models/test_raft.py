@@ -59,6 +59,7 @@ def test_single_server_leads_and_commits_immediately() -> None:
     }
 
 
+@pytest.mark.slow
 def test_holds_with_a_crash_and_a_duplicate() -> None:
     result = check(Raft(servers=2, crashes=1, duplicates=1), symmetry=True)
     assert result.verdict is Verdict.HOLDS

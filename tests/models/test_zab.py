@@ -29,6 +29,7 @@ STEPS = {
 }
 
 
+@pytest.mark.slow
 def test_every_action_is_covered() -> None:
     result = check_size(Zab, "small", symmetry=True)
     assert {name for name, times in result.actions.items() if times} == STEPS

@@ -17,7 +17,7 @@ STATUS = {
 }
 
 
-@thin(sample=1)
+@thin("check *", "graph *", "list *")
 @pytest.mark.parametrize("command", STATUS)
 def test_exit_status(model, command):
     done = subprocess.run([sys.executable, "-m", "quorate.checker", *command.split()], capture_output=True, text=True)

@@ -432,6 +432,7 @@ def searched(result, level):
     return [run.parameters for run in runs if run.network_level == level]
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("no_walks")
 def test_a_trial_that_is_too_large_costs_the_queues_nothing(monkeypatch):
     before = check_for(Delivery(), any_messages=False)

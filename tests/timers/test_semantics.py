@@ -13,6 +13,7 @@ from quorate.traces import read
 from quorate.traces.partial_replay import PartialReplayer
 
 from ..codegen.lower.harness import load
+from ..tiers import thin
 
 MODEL = """\
 from __future__ import annotations
@@ -115,6 +116,7 @@ def test_invalid_duration_is_an_error(duration, engine, build):
     assert (raised.value.code, raised.value.place.line) == ("timer-duration", 12)
 
 
+@thin(sample=1)
 @ENGINES
 def test_class_in_two_clusters(engine, build):
     protocol = """
