@@ -22,9 +22,11 @@ LIMIT_FACTOR, LIMIT_MARGIN_SECONDS = 2.5, 60.0
 VERDICTS = {0: "holds", 1: "violated", 3: "inconclusive"}
 
 
-def expected_verdict(kind: str) -> str:
-    """Return the verdict that the newer build must give if the older one does."""
-    return "holds" if kind == Kind.CORRECT else "violated"
+def is_expected(kind: str, verdict: str) -> bool:
+    """Return whether a verdict passes a correct model, or reports a bug in another."""
+    if kind == Kind.CORRECT:
+        return verdict == "holds"
+    return verdict in ("violated", "model error")
 
 
 def compare(older: Path, newer: Path, model: Model, folder: Path) -> Row:
@@ -37,7 +39,7 @@ def compare(older: Path, newer: Path, model: Model, folder: Path) -> Row:
         if row["edit"] is None:
             return row
     row["older"] = run_check(older, arguments, LIMIT_SECONDS)
-    if row["older"]["verdict"] == expected_verdict(model.kind):
+    if is_expected(model.kind, row["older"]["verdict"]):
         row["newer"] = run_check(newer, arguments, LIMIT_FACTOR * row["older"]["seconds"] + LIMIT_MARGIN_SECONDS)
     return row
 
@@ -57,5 +59,8 @@ def read_verdict(process: MeasuredProcess, limit: float) -> Row:
         return {"verdict": verdict, "line": line[0]}
     if process.seconds >= limit:
         return {"verdict": "stopped", "line": f"no verdict within {limit:.0f} s"}
-    error = re.search("^error.*", process.errors, re.MULTILINE)
+    error = re.search(r"error\[.*", process.errors)
+    # A step that raises is a bug that the search has found. A model that does not load is none.
+    if error and process.status == 2 and re.search("^model error in ", process.errors, re.MULTILINE):
+        return {"verdict": "model error", "line": error[0]}
     return {"verdict": "failed", "line": error[0] if error else last_line(process.errors)}

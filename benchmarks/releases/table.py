@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from enum import Enum
 
 from ..bounds import Row
-from .measure import expected_verdict
+from .measure import is_expected
 from .models import Kind, Model
 
 SLOWER = 2
@@ -26,7 +26,7 @@ def find_regression(row: Row) -> Regression | None:
     older, newer = row["older"], row["newer"]
     if newer is None:
         return None
-    is_right = newer["verdict"] == expected_verdict(row["kind"])
+    is_right = is_expected(row["kind"], newer["verdict"])
     if row["kind"] == Kind.CORRECT:
         return None if is_right else Regression.REJECTED
     if not is_right:

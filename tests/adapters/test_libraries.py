@@ -11,9 +11,10 @@ from ..tiers import thin
 
 COMMAND = f"""
 from quorate.checker.__main__ import main
+from quorate.checker.nodes import program
 from quorate.checker.strategies import scheduler
 from quorate.checker.strategies.external import check
-scheduler.RUN_SECONDS = {AMPLE}
+scheduler.RUN_SECONDS = program.START_SECONDS = program.REPLY_SECONDS = {AMPLE}
 {{effort}}
 main()
 """

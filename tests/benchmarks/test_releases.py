@@ -84,6 +84,7 @@ def test_bad_arguments_are_a_usage_error(compare, words):
     [
         ("bug", "violated", 19.9, None),
         ("bug", "violated", 20.0, Regression.SLOWER),
+        ("edit", "model error", 1.0, None),
         ("edit", "inconclusive", 1.0, Regression.LOST),
         ("stall", "stopped", 1.0, Regression.LOST),
         ("correct", "holds", 50.0, None),
@@ -95,8 +96,14 @@ def test_a_bug_must_be_reported_in_less_than_twice_the_time(kind, verdict, cpu, 
     assert find_regression(row) is expected
 
 
-def test_the_verdict_of_this_build_is_understood():
-    assert measure.run_check(builds.ROOT, ["die_hard"], AMPLE)["verdict"] == "violated"
+@pytest.mark.parametrize(
+    ("edit", "verdict"),
+    [((">= 0", "== 0"), "violated"), (("+= 2", "-= 2"), "model error"), (("self.high", "self.unknown"), "failed")],
+)
+def test_the_verdict_of_this_build_is_understood(tmp_path, edit, verdict):
+    (tmp_path / "model.py").write_text(COUNTER.replace(*edit))
+    arguments = [str(tmp_path / "model.py"), "--engine", "reference"]
+    assert measure.run_check(builds.ROOT, arguments, AMPLE)["verdict"] == verdict
 
 
 def test_an_endless_check_is_stopped(tmp_path):

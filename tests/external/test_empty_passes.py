@@ -17,6 +17,7 @@ from quorate.models.language import (
     Range,
     action,
     cluster,
+    constraint,
     durable,
     invariant,
     require,
@@ -355,3 +356,15 @@ def test_a_field_that_only_the_bug_sets_is_a_warning():
     trace = check(election(ALWAYS_YES, cheats, model=model), threads=1).violation.trace.export("json")
     replayed = replay(trace, type(election(reports, model=model)))
     assert (replayed.outcome, replayed.warnings) == (Replay.FIXED, ("the field cheated never changes",))
+
+
+def test_nodes_that_start_outside_a_constraint_show_no_fix():
+    class Decided(Election):
+        @constraint
+        def has_winner(self) -> bool:
+            return any(voter.won for voter in self.voters)
+
+    trace = check(election(ALWAYS_YES), threads=1).violation.trace
+    replayed = replay(trace, type(election(model=Decided)))
+    assert replayed.outcome is Replay.STALE
+    assert "the nodes start in a state" in replayed.reason

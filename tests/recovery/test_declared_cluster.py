@@ -2,7 +2,7 @@
 
 import pytest
 
-from quorate.checker import check_for
+from quorate.checker import ModelFailed, check_for
 
 from ..codegen.lower.harness import load
 
@@ -66,3 +66,10 @@ def test_a_stuck_state_of_two_voters_is_shown_on_three(tmp_path):
     source = SOURCE.format(asks="self.sessions == 0", down=1, needed=1, extra=False)
     result = check_for(load(tmp_path, source).Model())
     assert (result.violation.kind, result.parameters) == ("stuck", {"jurors": 3, "sessions": 1})
+
+
+def test_a_step_that_fails_only_at_raised_bounds_is_an_error(tmp_path):
+    """No invariant is checked, so only the search for stuck states gets to the step."""
+    source = SOURCE.format(asks="6 // (1 - self.sessions) > 0", down=0, needed=0, extra=False)
+    with pytest.raises(ModelFailed, match="ZeroDivisionError"):
+        check_for(load(tmp_path, source).Model(), properties=["decides"])

@@ -14,14 +14,17 @@ import pytest
 
 from quorate.checker import Limits, ModelFailed, Result, Verdict, check, check_for, simulate
 from quorate.checker.core import NotSymmetric, Statistics
-from quorate.checker.core.runs import Outcome, Walks
+from quorate.checker.core.runs import Outcome, Search, Walks
 from quorate.checker.strategies.auto_bounds import driver
+from quorate.checker.strategies.auto_bounds.required import Required
+from quorate.checker.strategies.bounds.choices import Bounds, Frontier
 from quorate.checker.strategies.perform import perform
 from quorate.models.classic.peterson import Peterson
 from quorate.models.language import Protocol
 
+from ..budgets import nothing
 from .models import Climb, Counting, Dividing, Endless, Forgetful, Ladders, Masked, Shaky, Strict
-from .plans import NO_MEMORY, intercept, keep_only
+from .plans import NO_MEMORY, bounds_of, ended, intercept, keep_only, query_of, runs_of
 
 AMPLE_SECONDS = 600.0
 """A budget that no test uses up."""
@@ -188,3 +191,15 @@ def test_simulation_without_violation_reports_its_coverage() -> None:
 def test_model_error_names_the_raised_bounds() -> None:
     with pytest.raises(ModelFailed, match=r"\(with height="):
         check_for(Dividing(), AMPLE_SECONDS)
+
+
+def test_only_other_cluster_sizes_are_searched_if_no_bound_can_add_a_state(monkeypatch) -> None:
+    protocol = Forgetful()
+    initial = Search(protocol.parameters, "initial", is_initial=True)
+    higher = Search({**protocol.parameters, "crashes": 1}, "higher")
+    resized = Search({**protocol.parameters, "voters": 1}, "resized")
+    monkeypatch.setattr(Bounds, "frontier", lambda *_: Frontier({}, ()))
+    monkeypatch.setattr(driver, "search_by_cost", nothing)
+    automatic = driver.AutomaticCheck(query_of(protocol), bounds_of(protocol), 0)
+    series = automatic._search_above(ended(initial), Required((), (), [[higher], [resized]]))
+    assert [run.purpose for run in runs_of(series, ended)] == ["resized"]
