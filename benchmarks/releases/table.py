@@ -54,7 +54,8 @@ def markdown(rows: Sequence[Row], models: Sequence[Model]) -> str:
 def _is_gap(row: Row) -> bool:
     if row["older"] is None or row["newer"] is not None:
         return False
-    return row["kind"] != Kind.EDIT or row["older"]["verdict"] != "holds"  # many edits are harmless
+    is_harmless = row["kind"] == Kind.EDIT and row["older"]["verdict"] == "holds"
+    return not is_harmless
 
 
 def _section(heading: str, rows: Sequence[Row]) -> Iterator[str]:

@@ -7,6 +7,7 @@ from typing import Annotated
 from quorate.models.language import (
     Bag,
     Cluster,
+    Network,
     Process,
     Protocol,
     Range,
@@ -64,7 +65,7 @@ class Link(Protocol):
     senders: Cluster[Sender] = cluster(1)
     receivers: Cluster[Receiver] = cluster(1)
     window: int = 2
-    network = Bag(loses=True)
+    network: Network = Bag(loses=True)
 
     @initial
     def start(self) -> None:

@@ -23,8 +23,6 @@ from quorate.models.language import (
 )
 from quorate.models.raft import Raft, RequestVote, Server
 
-from ..tiers import thin
-
 
 class LeaseServer(Server):
     lease: bool = volatile(False)
@@ -80,7 +78,6 @@ class Quiet(Raft):
         return not any(server.leads() for server in self.servers)
 
 
-@thin(sample=2)
 @pytest.mark.parametrize("candidate", [Lease, OverTcp, OverMessages, Lossy, PartitionedRaft])
 def test_a_candidate_with_another_field_network_or_fault_holds(candidate: type[Protocol]) -> None:
     result = check(candidate(servers=2, terms=1, entries=1), symmetry=True)

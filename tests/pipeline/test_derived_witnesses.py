@@ -158,6 +158,25 @@ def test_an_error_flag_needs_a_statement_that_can_set_it():
     assert '"broken" or has_failed changes, but no step makes that assignment' in warning
 
 
+def test_an_error_flag_may_be_read_by_a_step():
+    class Halting(Protocol):
+        is_open: bool = shared(False)
+        is_shut: bool = shared(True)
+        has_failed: bool = shared(False)
+
+        @action
+        def turn(self) -> None:
+            require(not self.has_failed)
+            self.is_open, self.is_shut = self.is_shut, self.is_open
+            self.has_failed = self.is_open and self.is_shut
+
+        @invariant
+        def never_fails(self) -> bool:
+            return not self.has_failed
+
+    assert warnings_of(Halting()) == []
+
+
 def test_an_unreached_case_names_the_line_that_sets_it():
     (warning,) = warnings_of(Shut())
     line = int(warning.rpartition(":")[2])

@@ -73,3 +73,27 @@ class Drawn(Protocol):
 def test_process_classes_may_share_a_name(tmp_path: Path) -> None:
     other = load(tmp_path, HEAD + OTHER)
     check_lowering(load(tmp_path, f"{HEAD}import {other.__name__} as other\n{NAMESAKE}").Drawn())
+
+
+COPIES = """
+@message
+class Ping:
+    pass
+
+class Node(Process):
+    @action
+    def ping(self) -> None:
+        self.send(self.id, Ping())
+
+    @receive
+    def on_ping(self, m: Ping) -> None:
+        pass
+
+class Drawn(Protocol):
+    nodes: Cluster[Node] = cluster(2)
+    network = Bag(capacity=3, loses=True)
+"""
+
+
+def test_equal_copies_of_a_message_give_one_step_that_loses_it(tmp_path: Path) -> None:
+    check_lowering(load(tmp_path, HEAD + COPIES).Drawn())

@@ -39,7 +39,7 @@ UNSUPPORTED = {
     "literal": "self.out = self.a * 2305843009213693952",
     "keys": "self.out = len({self.a: 1, self.b: 2})",
     "set": "self.out = len(frozenset((n, m, k, self.great) for n in self.path for m in self.path for k in self.path))",
-    "compared": "self.out = int(tuple(Map({n: n}) for n in range(self.great)) == (Map({self.a: 1}),))",
+    "compared": "self.out = int([{self.a} for n in range(self.great)] == [{self.a + 8000000}])",
     "local": "rows = ();|for n in self.path:;|    rows = (*rows, Map({n: n}));|self.out = len(rows)",
 }
 
