@@ -18,6 +18,7 @@ from quorate.checker.workflows.mutation.mistakes import MistakeFinder
 from quorate.checker.workflows.mutation.trial import Trial, judge, try_edit
 
 from ..manual import blocks
+from ..strategies.plans import keep_only
 from ..tiers import thin
 
 MODEL = """\
@@ -328,8 +329,8 @@ def test_a_check_that_fails_because_nothing_happens_catches_the_edit(tmp_path, r
     assert result
 
 
-@pytest.mark.usefixtures("a_few_bounds")
-def test_an_edit_that_disables_a_step_of_the_change_is_caught(quorate):
+def test_an_edit_that_disables_a_step_of_the_change_is_caught(quorate, monkeypatch):
+    keep_only(monkeypatch, lambda run: False, walks_far=True)
     Path("vote.py").write_text(MODEL)
     Path("rested.py").write_text(ADDED_STEP)
     done = quorate("mutate", "vote.py", "--with", "rested.py", "--property", "one_leader", "--format", "json")

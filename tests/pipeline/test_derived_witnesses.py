@@ -168,7 +168,8 @@ def test_an_error_flag_may_be_read_by_a_step():
         def turn(self) -> None:
             require(not self.has_failed)
             self.is_open, self.is_shut = self.is_shut, self.is_open
-            self.has_failed = self.is_open and self.is_shut
+            if self.is_open and self.is_shut:
+                self.has_failed = self.is_open
 
         @invariant
         def never_fails(self) -> bool:

@@ -14,9 +14,8 @@ from quorate.checker.strategies.auto_bounds import driver, raising, table
 from quorate.checker.strategies.auto_bounds.required import Required
 from quorate.models.semantics import lineage
 
-from ....support.verdict_samples import assert_mostly_decided
-from ....tiers import thin
 from ..comparison import compare
+from ..test_verdicts import assert_mostly_decided
 from .generator import TRAPS, generate
 
 MODES = ["automatic", "subclass", "patched", "waive", "expect"]
@@ -27,12 +26,10 @@ def seeds_of(trap, count):
     return range(first, first + count * len(TRAPS), len(TRAPS))
 
 
-@thin("*-1")
-@pytest.mark.parametrize("models", [1, 3])
 @pytest.mark.parametrize("trap", [each.__name__ for each in TRAPS])
-def test_every_claim_matches_the_oracle(trap, models, tmp_path):
+def test_every_claim_matches_the_oracle(trap, tmp_path):
     modes = [*MODES, *{"constant_rule": ["native"], "tight_capacity": ["unbounded"]}.get(trap, [])]
-    comparisons = [compare(generate(seed), seed, modes, tmp_path) for seed in seeds_of(trap, models)]
+    comparisons = [compare(generate(seed), seed, modes, tmp_path) for seed in seeds_of(trap, 3)]
     assert not [failure for each in comparisons for failure in each.failures]
     counts = sum((each.counts for each in comparisons[1:]), comparisons[0].counts)
     assert_mostly_decided(counts, "subclass", 0.3)
