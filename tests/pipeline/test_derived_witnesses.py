@@ -9,13 +9,13 @@ from typing import Annotated, Literal
 
 import pytest
 
-from quorate.checker import ModelFailed, check
+from quorate.checker import ModelFailed, check, ir
 from quorate.checker.frontend import compile_model
 from quorate.checker.pipeline import execute
 from quorate.checker.strategies.vacuity import search
-from quorate.checker.strategies.vacuity.derivation import DerivedWitness, cases_of
+from quorate.checker.strategies.vacuity.derivation import DerivedWitness, cases_of, derive_witnesses
 from quorate.checker.strategies.vacuity.expressions import never_any
-from quorate.checker.strategies.vacuity.relevance import draw_value
+from quorate.checker.strategies.vacuity.relevance import Relevance, draw_value
 from quorate.models.language import (
     AtMost,
     Cluster,
@@ -176,6 +176,13 @@ def test_an_error_flag_may_be_read_by_a_step():
             return not self.has_failed
 
     assert warnings_of(Halting()) == []
+    program, system = compile_model(Halting), System(Halting())
+    [declared] = program.invariants
+    relevance = Relevance(program, system, declared, derive_witnesses(program, system, declared))
+    reached = [(step, outcome.state) for step, outcome in system.initial()]
+    assignments = [node for node in ir.walk(*program.functions.values()) if isinstance(node, ir.Assign)]
+    forbidden = [node.place.source().strip() for node in assignments if relevance.forbids_statement(node, reached)]
+    assert forbidden == ["self.has_failed = self.is_open"]
 
 
 def test_an_unreached_case_names_the_line_that_sets_it():
