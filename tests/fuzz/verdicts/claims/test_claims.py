@@ -14,8 +14,8 @@ from quorate.checker.strategies.auto_bounds import driver, raising, table
 from quorate.checker.strategies.auto_bounds.required import Required
 from quorate.models.semantics import lineage
 
+from ....support.verdict_samples import assert_mostly_decided
 from ..comparison import compare
-from ..test_verdicts import assert_mostly_decided
 from .generator import TRAPS, generate
 
 MODES = ["automatic", "subclass", "patched", "waive", "expect"]
