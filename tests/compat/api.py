@@ -83,8 +83,9 @@ def still_works(key, old):
         if "." not in key.partition(":")[2]:
             value = resolve(key)
             return accepts(old, parameters(value)) if old or inspect.isfunction(value) else True
-        path, _, name = key.rpartition(".")
-        owner = resolve(path)
+        module, _, qualified = key.partition(":")
+        cls, _, name = qualified.partition(".")  # the name of a refinement's invariant has a dot of its own
+        owner = resolve(f"{module}:{cls}")
         if not old:
             return hasattr(owner, name) or name in members(owner.__mro__)
         member = getattr(owner, name)

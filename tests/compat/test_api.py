@@ -38,4 +38,5 @@ def test_signature_changes_are_classified(new, compatible):
 
 def test_removed_members_and_changed_overridable_methods_are_noticed():
     assert not still_works("quorate.models.raft:Server.gone", [])
+    assert not still_works("quorate.models.refinements.paxos:RefinedPaxos.is_voting.gone", [])
     assert not still_works("quorate.models.raft:Server.merge", ["self"])
