@@ -30,7 +30,7 @@ def is_expected(kind: str, verdict: str) -> bool:
 
 
 def compare(older: Path, newer: Path, model: Model, folder: Path) -> Row:
-    """Save a model in a folder, and return its row. The newer build runs if the older one has a verdict to lose."""
+    """Save a model in a folder, and return its row. Skip the newer build unless the older one is right."""
     shutil.rmtree(folder, ignore_errors=True)  # an interrupted run may have edited it
     arguments = copy_files(model.arguments, folder)
     row: Row = {"name": model.name, "kind": model.kind, "arguments": arguments, "older": None, "newer": None}

@@ -25,7 +25,7 @@ STALLS = sorted((Path(__file__).parents[1] / "stalls").glob("[a-z]*.py"))
 
 
 class Kind(StrEnum):
-    """What is known of a model. An edit may be a bug or harmless, so the older build decides."""
+    """The category of a model. An edit counts as a bug only if the older build reports one in it."""
 
     STALL = "stall"
     BUG = "bug"
