@@ -73,7 +73,7 @@ def render_diagram(kind: str, name: str, labels: list[str]) -> str:
     return replace(trace, why=why, model=f"mutant:{name}").export("svg")
 
 
-@thin(sample=4)
+@thin(sample=1)
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.stem)
 def test_diagrams_are_current(page: Path) -> None:
     stored = read(STEPS)

@@ -7,7 +7,6 @@ import sys
 import pytest
 
 from ..budgets import AMPLE
-from ..tiers import thin
 
 COMMAND = f"""
 from quorate.checker.__main__ import main
@@ -52,7 +51,7 @@ def quorate(tmp_path):
     return run
 
 
-@thin("votes-twice")
+@pytest.mark.slow
 @pytest.mark.parametrize("bug", BUGS)
 def test_planted_bug_is_found_and_its_trace_guards_the_library(bug, etcd_node, quorate):
     effort = FINDERS.get(bug, SHORT)

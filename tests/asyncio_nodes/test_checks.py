@@ -84,6 +84,7 @@ def test_the_configuration_of_the_guide_passes_only_nodes_that_work(run_quorate)
     assert run_quorate("ci").exit_code == 3
 
 
+@thin(sample=2)
 @pytest.mark.parametrize(
     ("edit", "reason"),
     [
@@ -103,6 +104,7 @@ def test_a_check_without_answers_is_vacuous(run_quorate, edit, reason):
     assert f"the check is vacuous: {reason}" in done.stdout
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("statement", "circumstance"),
     [
@@ -118,6 +120,7 @@ def test_a_part_of_the_system_that_never_answers_is_a_warning(monkeypatch, state
     assert [text for text in result.warnings if f"operations {circumstance} completed" in text]
 
 
+@pytest.mark.slow
 def test_a_write_may_return_something_and_a_wrong_number_is_a_violation():
     source = SERVER.replace('await self.call(self.hosts[0], "put"', 'return await self.call(self.hosts[0], "put"')
     assert not check_for(with_node(Register, write_adapter(source))(), threads=1).violations
@@ -153,6 +156,7 @@ def test_nodes_that_elect_nobody_do_not_pass(run_quorate):
     assert (done.exit_code, "no node became leader" in done.stdout) == (3, True)
 
 
+@pytest.mark.slow
 def test_a_result_says_what_ran(run_quorate):
     arguments = "check", "black_box.register", "--node", write_adapter(SERVER), "--format=json"
     done = run_quorate(*arguments, "--allow-inconclusive", "--strict")
@@ -189,7 +193,7 @@ def test_code_that_does_not_repeat_itself_is_named(run_quorate):
     assert "the messages of program.py:12" in done.stderr
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("model", "program", "steps"),
     [(Register, "tcp_register.py SavesLater", 14), (Election, "calls_election.py ForgetsVote", 14)],
@@ -213,6 +217,7 @@ def list_processes(folder):
     return found
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGKILL])
 def test_no_process_or_folder_is_left_after_a_signal(spawn, folder, monkeypatch, number):
     scratch = folder / "scratch"

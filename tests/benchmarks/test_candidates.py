@@ -34,7 +34,7 @@ def test_compiles(candidate: Any) -> None:
     assert compile_model(load_candidate(candidate))
 
 
-@thin(sample=3)
+@thin(sample=1)
 @pytest.mark.parametrize("candidate", parameters(*LONG))
 def test_result_matches_the_recorded_violation(candidate: Any) -> None:
     result = check(load_candidate(candidate), symmetry=True)

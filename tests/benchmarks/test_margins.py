@@ -19,7 +19,7 @@ margins = import_module("benchmarks.margins")
 BUGS = {case.name: case for case in margins.list_bugs()}
 
 
-@thin(sample=6)
+@thin(sample=2)
 @pytest.mark.parametrize("file", bounds.STANDALONE, ids=lambda file: file.stem)
 def test_each_standalone_model_compiles_and_is_a_bug_unless_it_is_fixed(file):
     assert compile_model(bounds.load_protocol(bounds.BoundsCase(file.stem, "", [str(file)])))
@@ -31,6 +31,7 @@ def test_a_bug_that_a_search_finds_needs_no_seeds(tmp_path):
     assert row == {"search": "initial bounds", "seeds": []}
 
 
+@pytest.mark.slow
 def test_a_deep_bug_gets_a_share_for_each_seed(tmp_path):
     row = margins.complete(str(tmp_path), 2, (BUGS["lone_commit"], {"search": None, "seeds": []}))
     assert [0 < found["share"] < 1 and found["seconds"] > 0 for found in row["seeds"]] == [True, True]

@@ -38,6 +38,7 @@ def test_measures_a_mutant_and_its_original(tmp_path: Path) -> None:
     assert "| abd-takes-half | linearizable_register | 14 |" in (tmp_path / "table.md").read_text()
 
 
+@pytest.mark.slow
 def test_measures_a_named_size() -> None:
     row = protocols.measure("size", "raft", "small", True, 60, 1)
     assert (row["verdict"], row["differs"]) == ("holds", False)

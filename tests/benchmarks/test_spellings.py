@@ -9,6 +9,7 @@ from quorate.models.language import Protocol
 from ..codegen.lower.harness import load
 from ..models.guarantees import benchmark
 from ..strategies.plans import plan
+from ..tiers import thin
 
 SOURCES = {file.stem: file.read_text() for file in benchmark.DEEP}
 respell = benchmark.respell
@@ -19,6 +20,7 @@ def model(folder, source):
     return next(cls for cls in classes if isinstance(cls, type) and Protocol in cls.__bases__)
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("bug", "rewrite", "needed"),
     [

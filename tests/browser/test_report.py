@@ -114,7 +114,7 @@ def test_model_text_is_escaped(page: Page, violation: Trace, tmp_path: Path) -> 
     assert page.locator("script").count() == 2
 
 
-@thin(sample=2)
+@thin(sample=1)
 @pytest.mark.parametrize("width", [WIDE, NARROW])
 @pytest.mark.parametrize("scheme", ["light", "dark"])
 def test_page_is_accessible(shown: Page, width: int, scheme: str) -> None:
@@ -133,6 +133,7 @@ def test_fault_steps_are_marked(page: Page, tmp_path: Path) -> None:
     assert page.locator(".fault").count() == sum(step["kind"] in faults for step in trace.steps)
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("seed", range(2))
 def test_five_processes_fit_a_window_of_1400_pixels(page, tmp_path, seed):
     show(page, tmp_path / "five.html", walk(Faulty(servers=5), seed, 40).export("html"))

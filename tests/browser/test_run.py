@@ -11,6 +11,7 @@ from quorate.checker.reporting.formats import REPORTS
 from quorate.traces.show import printable
 
 from ..reports.cases import all_cases, holds, hostile
+from ..tiers import thin
 from .conftest import NARROW, WIDE, find_accessibility_issues, show
 
 if TYPE_CHECKING:
@@ -36,6 +37,7 @@ def test_passing_run_has_no_viewer(page: Page, tmp_path: Path) -> None:
     assert page.locator("#stage").count() == 0
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("width", [WIDE, NARROW])
 def test_page_is_accessible(page: Page, tmp_path: Path, width: int) -> None:
     page.set_viewport_size({"width": width, "height": 800})
@@ -44,6 +46,7 @@ def test_page_is_accessible(page: Page, tmp_path: Path, width: int) -> None:
     assert page.evaluate("document.documentElement.scrollWidth") <= width
 
 
+@pytest.mark.slow
 def test_case_names_are_escaped(page: Page, tmp_path: Path) -> None:
     cases = hostile()
     show(page, tmp_path / "run.html", REPORTS["html"](cases))

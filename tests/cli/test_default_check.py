@@ -32,6 +32,7 @@ def test_raft_holds_for_three_terms_two_entries_and_any_crashes(tmp_path):
     assert {each["goal"] for each in result["recovery"]} == {"commits_again", "catches_up_when_idle"}
 
 
+@pytest.mark.slow
 def test_figure_8_is_reported_as_the_loss_of_an_entry(tmp_path):
     (tmp_path / "counting.py").write_text(FIGURE_8)
     status, result = check(tmp_path, "raft", "--with", "counting.py")

@@ -58,6 +58,7 @@ def test_remaining_bounds_and_disabled_faults_are_printed(quorate: Quorate, quie
     assert mentions(result.stdout, "PROVED", "stores=1", "leases=unbounded", "no crash (crashes=0)")
 
 
+@pytest.mark.slow
 def test_inferred_lemmas_can_be_pasted_into_a_proof_class(quorate: Quorate, folder: Path) -> None:
     result = quorate("prove", "fencing.py:Fencing", "--jobs", "1", "--time-limit", "10m", "--format", "json")
     found = json.loads(result.stdout)

@@ -215,6 +215,7 @@ def test_a_condition_is_ignored_in_each_direction_that_lets_code_run(body, value
     assert [each.description for each in mistakes] == [f"`a` is always {value}" for value in values]
 
 
+@thin(sample=4)
 @pytest.mark.parametrize(
     "is_enough",
     [
@@ -288,7 +289,7 @@ def test_a_model_with_only_a_recovery_goal_skips_the_short_search(tmp_path):
     assert str(result) == f"{result.model}: {result.summary}"
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize("restriction", [("-p", "top=1"), ("--property", "is_bool")])
 def test_a_goal_that_the_options_leave_out_is_named_and_can_be_checked(quorate, restriction):
     Path("lamp.py").write_text(LAMP + FLICKER + INVARIANT)
@@ -318,6 +319,7 @@ DEAD_ENDS = {
 }
 
 
+@thin(sample=2)
 @pytest.mark.parametrize(
     ("reason", "source"), [*DEAD_ENDS.items(), ("every property is vacuous", TEMPORAL)], ids=[*DEAD_ENDS, "temporal"]
 )
@@ -329,6 +331,7 @@ def test_a_check_that_fails_because_nothing_happens_catches_the_edit(tmp_path, r
     assert result
 
 
+@pytest.mark.slow
 def test_an_edit_that_disables_a_step_of_the_change_is_caught(quorate, monkeypatch):
     keep_only(monkeypatch, lambda run: False, walks_far=True)
     Path("vote.py").write_text(MODEL)

@@ -148,6 +148,7 @@ def test_an_internal_error_costs_one_edit(quorate, monkeypatch):
     assert (fate, "internal error" in reason) == ("undecided", True)
 
 
+@pytest.mark.slow
 def test_a_stall_is_lost_progress_and_a_crash_needs_a_budget(quorate):
     found = fates(quorate)
     assert found["`self.\u03bc_busy = False` is omitted"] == (

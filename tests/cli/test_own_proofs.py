@@ -85,7 +85,7 @@ def test_ci_uses_saved_lemmas_and_check_keeps_its_counts(folder, run, quorate, m
     assert quorate("ci").exit_code == 0
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "content",
     [
@@ -160,6 +160,7 @@ EVEN = """
 """
 
 
+@pytest.mark.slow
 def test_a_failure_lists_the_proved_invariants_and_shows_where_inference_stopped(folder, quorate, run):
     (folder / "own.py").write_text(RELAY.replace("+= 1", "+= 2") + EVEN)
     found = run("prove", *UNHURRIED)
@@ -203,6 +204,7 @@ NESTED = NESTED.replace("colour: bool = shared(False)", "phase: Phase = shared(P
 NESTED = NESTED.replace("self.received = self.shipped", "self.received = 1 if self.phase is Relay.Phase.ON else 0")
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     "text",
     [
@@ -234,6 +236,7 @@ def test_lemmas_that_would_not_load_leave_the_file_alone(folder, quorate):
     assert (result.exit_code, "not saved" in result.stderr, "@lemma" in result.stdout) == (2, True, True)
 
 
+@pytest.mark.slow
 def test_saving_for_another_invariant_keeps_the_proof_of_the_first(folder, run):
     other = "\n    @invariant\n    def is_behind(self) -> bool:\n        return self.received <= self.made + 1\n"
     (folder / "own.py").write_text(RELAY + other)
@@ -243,7 +246,7 @@ def test_saving_for_another_invariant_keeps_the_proof_of_the_first(folder, run):
         assert run("prove", "--invariant", name, "--no-infer")["outcome"] == "proved"
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("edit", "warning"),
     [
@@ -270,6 +273,7 @@ def test_a_false_saved_lemma_is_dropped_with_a_warning(saved, run):
     assert ["is false in a reachable state" in each for each in found["warnings"]] == [True]
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("divisor", ["self.made", "(2 - self.made)"], ids=["at-once", "later"])
 def test_a_saved_lemma_that_raises_is_dropped(divisor, saved, run):
     with saved().open("a") as file:

@@ -61,6 +61,7 @@ def list_pull_requests(source):
             yield f"{function.name}: {mistake.description}", ast.unparse(tree)
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("source", "name", "count"), [(PRINTER, "Office", 30), (CACHE, "Cache", 4)], ids=["printer", "cache"]
 )

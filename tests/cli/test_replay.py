@@ -292,6 +292,7 @@ def test_export_of_a_user_model_needs_the_model_option(quorate: Quorate, counted
     assert quorate("export", counted, "--format", "text", "--model", "counter.py").exit_code == 0
 
 
+@pytest.mark.slow
 def test_mutant_trace_is_fixed_on_the_original_protocol(quorate: Quorate) -> None:
     assert quorate("check", "mutant:raft-forgets-vote", "--trace", "it.json").exit_code == 1
     assert quorate("replay", "it.json").exit_code == 1

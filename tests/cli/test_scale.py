@@ -20,7 +20,6 @@ from quorate.checker.engines.distributed.cluster import connection
 
 from ..manual import FILES, assert_matches, blocks, commands
 from ..support.command_line import Quorate, Spawn, mentions
-from ..tiers import thin
 from ..tools import require_package
 from .machines import Machines, machines
 
@@ -44,7 +43,7 @@ def suspend_after_checkpoint(process: subprocess.Popen[str], checkpoint: Path) -
     process.send_signal(signal.SIGSTOP)
 
 
-@thin("SIGINT")
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["SIGINT", "SIGTERM", "SIGKILL"])
 def test_killed_search_resumes_with_the_same_result(name: str, quorate: Quorate, spawn: Spawn, folder: Path) -> None:
     arguments = (*GRID, "-p", "side=300")
@@ -220,6 +219,7 @@ def test_cluster_walks_find_a_bug_in_a_local_file(folder: Path, cluster: Machine
     assert walked["steps"] == walked["on_cluster"] > 0
 
 
+@pytest.mark.slow
 def test_model_error_on_a_cluster_points_to_the_user_file(folder: Path, cluster: Machines) -> None:
     words = ["check", "failing.py", "--cluster", cluster.address, "--time", "4m", "--progress", "off"]
     done = subprocess.run(

@@ -10,6 +10,8 @@ import pytest
 
 from quorate.checker.cli import main
 
+from ..tiers import thin
+
 NOT_NATIVE = ("jsonschema", "networkx", "numpy", "rich", "z3")
 THIRD_PARTY = (*NOT_NATIVE, "llvmlite")
 ENGINES = (
@@ -63,6 +65,7 @@ finally:
 """
 
 
+@thin(sample=3)
 @pytest.mark.parametrize("words", FORBIDDEN)
 def test_command_avoids_unneeded_imports(words: str) -> None:
     command = [sys.executable, "-c", PROGRAM, ",".join(FORBIDDEN[words]), *words.split()]

@@ -9,6 +9,7 @@ import pytest
 from quorate.checker.cli import main
 
 from ..support.command_line import mentions
+from ..tiers import thin
 
 MODEL = """\
 from __future__ import annotations
@@ -277,6 +278,7 @@ RENAMES = {
 }
 
 
+@thin(sample=3)
 @pytest.mark.parametrize("changes", RENAMES.values(), ids=RENAMES)
 def test_a_fixed_trace_follows_a_rename_and_still_guards_its_bug(quorate, saved, changes):
     edit(FIX, *changes)

@@ -16,6 +16,7 @@ from typing import Any
 import pytest
 
 from ..support.command_line import mentions
+from ..tiers import thin
 
 Spawn = Callable[..., "subprocess.Popen[str]"]
 
@@ -38,6 +39,7 @@ def imported_by(*arguments: str) -> set[str]:
     return set(finished.stderr.splitlines())
 
 
+@thin(sample=2)
 @pytest.mark.parametrize("arguments", [("--help",), ("list",), ("check", "--help"), ("prove", "--help")])
 def test_help_and_list_import_no_heavy_libraries(arguments: tuple[str, ...]) -> None:
     heavy = {"networkx", "jsonschema", "numpy", "rich", "llvmlite", "z3"}
@@ -51,6 +53,7 @@ def test_python_without_assertions_is_rejected() -> None:
     assert finished.stderr.startswith("error[no-assertions]")
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("how", [signal.SIGINT, signal.SIGTERM])
 def test_interrupt_prints_a_partial_result(spawn: Spawn, how: signal.Signals) -> None:
     process = spawn("check", "endless.py", "-v")
@@ -63,6 +66,7 @@ def test_interrupt_prints_a_partial_result(spawn: Spawn, how: signal.Signals) ->
     assert "Traceback" not in err
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("command", "how", "expected"),
     [
@@ -115,6 +119,7 @@ def test_interrupt_during_imports_exits_with_130(spawn: Spawn, folder: Path, how
     assert (process.returncode, out, err) == (130, "", "interrupted\n")
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("limit", "expected"),
     [(("--time-limit", "1"), "1 s"), (("--memory-limit", "150M"), "150 MiB")],
@@ -127,6 +132,7 @@ def test_limits_apply_while_the_model_loads(spawn: Spawn, folder: Path, limit: t
     assert mentions(err, "inconclusive: ", expected, "loading")
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("command", ["check", "simulate"])
 def test_enumerating_initial_states_can_be_interrupted(spawn: Spawn, command: str) -> None:
     process = spawn(command, "starts.py", "-v")
@@ -192,6 +198,7 @@ def test_plain_lines_in_a_pipe(spawn: Spawn) -> None:
     assert out.splitlines()[-1].startswith("INCONCLUSIVE")
 
 
+@pytest.mark.slow
 def test_quiet_prints_no_progress(spawn: Spawn) -> None:
     assert spawn("check", "endless.py", "--time-limit", "3", "--quiet").communicate()[1] == ""
 
@@ -229,6 +236,7 @@ def test_plain_lines_on_a_terminal_in_ci(folder: Path) -> None:
     assert "\x1b[2K" not in output
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("environment", "coloured"),
     [({}, True), ({"NO_COLOR": "1"}, False), ({"TERM": "dumb"}, False), ({"NO_COLOR": "1", "FORCE_COLOR": "1"}, False)],
@@ -237,6 +245,7 @@ def test_colours_on_a_terminal(folder: Path, environment: dict[str, Any], colour
     assert ("\x1b[" in on_terminal(folder, "check", "peterson", "--progress", "off", **environment)) == coloured
 
 
+@pytest.mark.slow
 def test_colours_in_a_pipe_only_if_forced(folder: Path) -> None:
     command = [sys.executable, "-m", "quorate.checker", "check", "peterson"]
     plain = {k: v for k, v in os.environ.items() if k not in ("CI", "NO_COLOR", "FORCE_COLOR")}

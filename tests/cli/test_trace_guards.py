@@ -10,6 +10,7 @@ from quorate.testing import assert_holds
 
 from ..compare.pairs import edited
 from ..compare.sources import ANSWERS_AHEAD, ANSWERS_ONCE, CACHE, DROPS_WRITES, FORGETS, GUESSES, PRINTER, REPRINTS
+from ..tiers import thin
 from .repository import CHECK, GATE, begin, commit, configure, edit, expect, save_and_fix
 
 REPLAY = "ci", "--only-kept"
@@ -63,6 +64,7 @@ def test_a_reproduced_trace_takes_on_a_new_definition(quorate):
     expect(quorate(*REPLAY), 0, "fixed")
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(("bug", "change"), [(FORGETS, WEAKEN), (ANSWERS_ONCE, ("when=has_work", "when=None"))])
 def test_a_property_that_changes_after_its_fix_gets_a_warning_until_the_trace_is_updated(quorate, bug, change):
     save_and_fix(quorate, PRINTER, bug)
@@ -72,6 +74,7 @@ def test_a_property_that_changes_after_its_fix_gets_a_warning_until_the_trace_is
     expect(quorate(*REPLAY), 0, "fixed")
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("bug", [REPRINTS, ANSWERS_ONCE])
 def test_renamed_fields_and_helpers_leave_a_trace_fixed(quorate, bug):
     save_and_fix(quorate, PRINTER, bug)
@@ -90,6 +93,7 @@ def test_renamed_fields_and_helpers_leave_a_trace_fixed(quorate, bug):
     expect(quorate(*REPLAY), 0, "fixed")
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     "definition", [None, {"scheme": 0, "parts": []}, {"scheme": 2, "parts": [["?", ":", "a:", "b"]]}]
 )

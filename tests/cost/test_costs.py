@@ -17,6 +17,7 @@ from quorate.models.paxos.paxos import Paxos
 from quorate.models.raft import Raft
 from quorate.models.two_phase_commit import TwoPhaseCommit
 
+from ..tiers import thin
 from .chains import is_reached_within
 from .toys import Careful, Prepared, Relay, Twice
 
@@ -49,6 +50,7 @@ def test_unproved_latency_is_an_upper_bound() -> None:
     assert not found.delays["decision"].is_exact
 
 
+@thin(sample=3)
 @pytest.mark.parametrize("name", ["decision", "from_nothing"])
 @pytest.mark.parametrize("protocol", [Relay(), Raft(servers=2), Paxos(acceptors=2)], ids=lambda p: type(p).__name__)
 def test_exact_latency_matches_exhaustive_search(protocol: Protocol, name: str) -> None:
@@ -76,6 +78,7 @@ def test_raft_matches_published_costs() -> None:
     assert (found.quorums.initialise, found.quorums.vote, found.tolerance.crashes) == (2, 2, 1)
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("second", [1, 3])
 def test_quorum_is_measured_per_phase(second: int) -> None:
     found = measure_cost(FlexiblePaxos(acceptors=4, quorum_two=second), states=1).quorums

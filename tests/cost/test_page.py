@@ -36,13 +36,13 @@ def test_both_tables_are_found() -> None:
     assert ("raft" in ROWS, "raft.etcd" in VARIANT_ROWS) == (True, True)
 
 
-@thin(sample=2)
+@thin(sample=1)
 @pytest.mark.parametrize("model", VARIANT_ROWS)
 def test_variant_matches_measurements(model: str) -> None:
     assert VARIANT_ROWS[model] == [[cell] for cell in measure_row(model, 3)]
 
 
-@thin(sample=2)
+@thin(sample=1)
 @pytest.mark.parametrize("model", ROWS)
 def test_table_matches_measurements(model: str) -> None:
     few, many = measure_row(model, 3), measure_row(model, 7)

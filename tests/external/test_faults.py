@@ -27,6 +27,7 @@ def on_disconnect(statement):
 RECONNECTS = on_disconnect('server.role == "leader" and server.replicate(event["peer"])')
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("model", "bug", "fix", "words"),
     [
@@ -81,7 +82,7 @@ def test_both_ends_learn_of_every_loss_before_they_use_the_new_connection():
         assert check(node, without=["crash"], threads=1).violation.kind == "assertion"
 
 
-@thin("ExternalRaft")
+@pytest.mark.slow
 @pytest.mark.parametrize("model", [ExternalRaft, ExternalFifoRaft])
 def test_rounds_find_figure_8_through_a_guarantee(model, monkeypatch):
     monkeypatch.setattr(amounts, "ROUND_STEPS", ROUND_STEPS)

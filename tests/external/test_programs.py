@@ -18,6 +18,7 @@ from quorate.models.raft.external import ExternalRaft
 from quorate.models.semantics.node_protocol import BadReply, parse_offer, parse_reply
 
 from ..support.external_nodes import is_running
+from ..tiers import thin
 from .nodes import ALWAYS_YES, ELECTION, RAFT, RETURN, VERSION_1, Election, command, election, function
 
 START = '[{"input":"start","node":0,"nodes":2}]'
@@ -262,6 +263,7 @@ def test_blank_lines_a_byte_order_mark_and_whole_floats_are_accepted(tmp_path):
     assert check(program_of(tmp_path, (PRINT, f"{odd}; sys.stdout.flush()"), *floats), threads=1)
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("threads", [1, 2])
 @pytest.mark.parametrize("delay", ["sys.stdin.read()", "while True: print(flush=True)"])
 def test_the_time_limit_holds_while_a_reply_is_awaited(tmp_path, threads, delay):

@@ -141,6 +141,7 @@ def configure(folder, *nodes):
     (folder / "quorate.toml").write_text("".join(table.format(i, json.dumps(node)) for i, node in enumerate(nodes)))
 
 
+@pytest.mark.slow
 def test_ci_runs_the_node_in_the_folder_of_the_configuration(quorate, folder, monkeypatch):
     good, bad = command("good.py", RAFT), command("bad.py", RAFT, RAFT_BUGS["votes-twice"])
     subprocess.run(["git", "init", "-q"], check=True)

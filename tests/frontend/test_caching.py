@@ -21,6 +21,8 @@ from quorate.models.language import Map, MessageSet, ModelError, Process
 from quorate.models.raft import Raft, Server, raft
 from quorate.models.semantics import facts
 
+from ..tiers import thin
+
 MODEL = """
 from __future__ import annotations
 import os
@@ -284,6 +286,7 @@ COMMANDS = [
 ]
 
 
+@thin(sample=4)
 @pytest.mark.parametrize("command", COMMANDS, ids=lambda command: command.split()[0])
 def test_every_command_uses_the_cache_unless_told_not_to(command, project, monkeypatch):
     def run(words):
@@ -349,6 +352,7 @@ def test_only_another_network_keeps_a_key(project):
     assert model_key(program.replaced(invariants=())) is None
 
 
+@thin(sample=2)
 @pytest.mark.parametrize("name", ["paxos", "raft", "raft.membership", "multi_paxos", "viewstamped", "zab"])
 def test_a_bundled_protocol_is_stored_exactly(project, translated, name):
     protocol = load(name).model

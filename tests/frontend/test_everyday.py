@@ -10,6 +10,7 @@ from quorate.checker.frontend import ModelErrors, compile_model
 from ..codegen.lower.harness import load
 from ..fuzz.differential import compare
 from ..support.everyday import source_of
+from ..tiers import thin
 
 _, *_PARTS = re.split(r"^=== (.*)\n", Path(__file__).with_name("everyday.txt").read_text(), flags=re.M)
 CASES = dict(zip(_PARTS[::2], _PARTS[1::2], strict=True))
@@ -19,6 +20,7 @@ CASES = dict(zip(_PARTS[::2], _PARTS[1::2], strict=True))
 LEFT_TO_CPYTHON = ("list-argument", "dict-key-briefly-beyond")
 
 
+@thin(sample=40)
 @pytest.mark.parametrize("name", [name for name, case in CASES.items() if "#!" not in case])
 def test_engines_match_cpython(name, tmp_path):
     source = source_of(CASES[name])

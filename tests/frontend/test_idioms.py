@@ -10,11 +10,13 @@ from quorate.checker.frontend import ModelErrors, compile_model
 from ..codegen.lower.harness import load
 from ..fuzz.differential import compare
 from ..support.idioms import source_of
+from ..tiers import thin
 
 _, *_PARTS = re.split(r"^=== (.*)\n", Path(__file__).with_name("idioms.txt").read_text(), flags=re.M)
 CASES = dict(zip(_PARTS[::2], _PARTS[1::2], strict=True))
 
 
+@thin(sample=40)
 @pytest.mark.parametrize("name", [name for name, case in CASES.items() if "#!" not in case])
 def test_engines_match_cpython(name, tmp_path):
     source = source_of(CASES[name])

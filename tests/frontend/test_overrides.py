@@ -9,6 +9,7 @@ from quorate.models.raft import Raft
 
 from ..support.expression_models import load
 from ..support.python_semantics import source_of
+from ..tiers import thin
 
 HEADER = "from quorate.models.language import *\nfrom quorate.models.raft import *\n"
 
@@ -24,6 +25,7 @@ def compile_error(model):
     return raised.value
 
 
+@thin(sample=6)
 @pytest.mark.parametrize(
     ("body", "overridden", "code"),
     [

@@ -38,7 +38,7 @@ def derive(protocol):
     return CommitArgument.derive(model, invariants, [bound.name for bound in model.program.parameters], seed=0)
 
 
-@thin(sample=2)
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("model", "role", "meaning"),
     [
@@ -80,6 +80,7 @@ def test_a_proof_takes_no_name_of_the_model_and_its_source_proves_again(argument
     assert prove(with_lemmas(model, proof.inferred, {"only_": only})(), infer=False, jobs=1, time_limit=AMPLE)
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("seed", "fault", "broken"),
     [(0, "commits_alone", "after nodes.advance, Node.commit counts only"), (1, "grants_twice", "after masters.grant")],

@@ -21,9 +21,11 @@ from quorate.models.language.protocol import model_globals
 from quorate.models.semantics.timers.timing import PREFIX
 
 from ..programs import compile_once
+from ..tiers import thin
 from ..zoo import ZOO
 
 
+@thin(sample=20)
 @pytest.mark.parametrize("name", ZOO)
 def test_every_field_has_atoms_that_can_be_evaluated_and_written(name):
     protocol, program = ZOO[name].model(), compile_once(ZOO[name].model)

@@ -35,7 +35,7 @@ def whole_clause(template):
     return Clause(template.loops, tuple((each, True) for each in template.atoms), template.title)
 
 
-@thin(sample=1)
+@thin("copies")
 @pytest.mark.parametrize(
     ("protocol", "unbounded", "lemma"),
     [

@@ -40,6 +40,8 @@ from quorate.models.paxos import Paxos
 from quorate.models.raft import Raft, Server, Term
 from quorate.models.two_phase_commit import TwoPhaseCommit
 
+from ..tiers import thin
+
 Count = Annotated[int, Range(0, "most")]
 
 
@@ -248,6 +250,7 @@ def test_the_hitting_set_search_agrees_with_enumeration(sets, size, rich):
     assert bool(found) == any(map(is_valid, range(64)))
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("protocol", "name"),
     [(Pipeline(), "nothing_is_returned"), (Asserting(), "nothing_is_invented"), (Gossip(), "rumours_are_true")],

@@ -11,6 +11,7 @@ from quorate.models.language import Protocol
 from quorate.models.mutants import MUTANTS
 
 from ..support.recorded_clients import Anything
+from ..tiers import thin
 from .toys import DecreasingTerms, Disagreement, FutureTerms, NoDecision, UnproposedChoice, UnstableDecision
 
 
@@ -56,6 +57,7 @@ BROKEN: list[tuple[str, Protocol, int]] = [
 ]
 
 
+@thin(sample=10)
 @pytest.mark.parametrize(
     ("name", "protocol", "steps"), BROKEN, ids=[f"{name}-{type(protocol).__name__}" for name, protocol, _ in BROKEN]
 )

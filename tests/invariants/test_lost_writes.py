@@ -57,7 +57,7 @@ def broken_rules(model, fault):
     return {each.name for seed in range(20) for each in violations(system, evaluator, Random(seed))}
 
 
-@thin(sample=10)
+@thin(sample=3)
 @pytest.mark.parametrize("fault", FAULTS)
 @pytest.mark.parametrize("name", MODELS)
 def test_no_rule_breaks_if_the_process_stays_silent(name, fault):

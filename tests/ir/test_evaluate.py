@@ -23,7 +23,7 @@ SMALL = [
 MODELS = [*bundled(), *dict.fromkeys(mutant.protocol for mutant in some_mutants().values()), *SMALL]
 
 
-@thin(sample=24)
+@thin(sample=8)
 @pytest.mark.parametrize("model", MODELS, ids=title)
 def test_the_evaluator_agrees_with_python(model: type[Protocol]) -> None:
     twin, chooser = DifferentialHarness(model()), random.Random(title(model))

@@ -42,6 +42,7 @@ from quorate.models.language import (
 from quorate.models.semantics import Kind, Outcome, System
 from quorate.traces import verify
 
+from ..tiers import thin
 from ..traces.faulty_toys import (
     A,
     Ask,
@@ -397,6 +398,7 @@ def mutate(events, rng):
     return events
 
 
+@thin(sample=6)
 @pytest.mark.parametrize(("model", "faulty"), [(Queued, ()), (Hearsay, ()), (Hearsay, (C,))])
 @pytest.mark.parametrize("seed", range(6))
 def test_validation_agrees_with_brute_force(model, faulty, seed):

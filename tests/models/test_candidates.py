@@ -78,6 +78,7 @@ class Quiet(Raft):
         return not any(server.leads() for server in self.servers)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("candidate", [Lease, OverTcp, OverMessages, Lossy, PartitionedRaft])
 def test_a_candidate_with_another_field_network_or_fault_holds(candidate: type[Protocol]) -> None:
     result = check(candidate(servers=2, terms=1, entries=1), symmetry=True)

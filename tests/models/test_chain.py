@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from quorate.checker import Verdict, check
 from quorate.models.registers.chain import Chain
 
@@ -16,6 +18,7 @@ REPAIRS = {
 }
 
 
+@pytest.mark.slow
 def test_state_counts_match_the_recorded_size() -> None:
     result = check_size(Chain, "small", symmetry=False)
     assert result.verdict is Verdict.HOLDS
@@ -46,10 +49,12 @@ def test_two_servers_need_only_head_and_tail_repairs() -> None:
     }
 
 
+@pytest.mark.slow
 def test_two_neighbours_of_four_may_fail() -> None:
     assert check(Chain(servers=4, failures=2)).verdict is Verdict.HOLDS
 
 
+@pytest.mark.slow
 def test_one_server_is_head_and_tail() -> None:
     result = check(Chain(servers=1, operations=2))
     assert result.verdict is Verdict.HOLDS

@@ -41,7 +41,7 @@ def stored_trace(name):
     return Trace(system, tuple(moments), kind, BUGS[name].breaks)
 
 
-@thin(sample=30)
+@thin(sample=15)
 @pytest.mark.parametrize("name", {bug.breaks: name for name, bug in BUGS.items()}.values())
 def test_each_property_explains_its_violation(name):
     sentences = [reason.sentence for reason in explained(stored_trace(name)).why]
@@ -49,6 +49,7 @@ def test_each_property_explains_its_violation(name):
     assert not any("@explanation" in sentence for sentence in sentences)
 
 
+@thin(sample=40)
 @pytest.mark.parametrize("name", [name for name in BUGS if name in MUTANTS])
 def test_the_same_steps_do_not_break_the_original(name):
     mutant = MUTANTS[name]
@@ -56,7 +57,7 @@ def test_the_same_steps_do_not_break_the_original(name):
     assert replay(mutant.original(**mutant.parameters), STORED[name], mutant.breaks) is None
 
 
-@thin(sample=30)
+@thin(sample=10)
 @pytest.mark.parametrize("name", [name for name in BUGS if name in MUTANTS])
 def test_detours_never_undo_a_true_fix(name):
     """A trace is stale only if its own steps use what the original lacks, such as an action that the mutant adds."""

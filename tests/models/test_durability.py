@@ -37,8 +37,6 @@ from quorate.models.raft.state_machine import MachineRaft
 from quorate.models.semantics import System
 from quorate.models.semantics.properties import properties
 
-from ..tiers import thin
-
 
 def code_lines(cls):
     """Return the number of non-blank lines of a class, without its docstring and the decorators that register it."""
@@ -153,7 +151,7 @@ FIXES = {
 """For each bug: the corrected model, and a step that must still be possible."""
 
 
-@thin("raft-commit-saved-before-entries")
+@pytest.mark.slow
 @pytest.mark.parametrize("name", FIXES)
 def test_fix_holds_at_the_bounds_of_the_bug(name):
     model, step = FIXES[name]

@@ -134,7 +134,7 @@ def test_engines_agree_on_protocol(name, one_diagnosis):
     symbolic.agree(symbolic.sample(Random(name), 60, 3))
 
 
-@thin(sample=16)
+@thin(sample=5)
 @pytest.mark.parametrize("name", ALL_MUTANTS)
 def test_engines_agree_on_mutant(name):
     mutant = ALL_MUTANTS[name]

@@ -45,13 +45,14 @@ def initial_violations(protocol: Protocol) -> set[str]:
     return {each.name for state in states for each in evaluator.broken(state)}
 
 
+@thin(sample=12)
 @pytest.mark.parametrize("model", MODELS, ids=lambda m: m.name)
 def test_enlarged_protocol_has_valid_initial_states(model: bundled.BundledModel) -> None:
     for protocol in enlarged_variants(model.model()):
         assert not initial_violations(protocol), protocol.parameters
 
 
-@thin(sample=6)
+@thin(sample=2)
 @pytest.mark.parametrize("model", CLUSTERS, ids=lambda m: m.name)
 def test_simulation_with_larger_clusters_finds_no_violation(model: bundled.BundledModel) -> None:
     protocol = model.model()

@@ -50,6 +50,7 @@ def test_holds_with_intersecting_quorums(one: int, two: int) -> None:
     assert check(FlexiblePaxos(acceptors=3, quorum_one=one, quorum_two=two), symmetry=True).verdict is Verdict.HOLDS
 
 
+@thin(sample=2)
 @pytest.mark.parametrize(
     ("acceptors", "one", "two"), [(2, 1, 1), (3, 1, 2), (3, 2, 1), (4, 2, 2), (5, 4, 1), (6, 3, 3)]
 )

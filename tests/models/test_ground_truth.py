@@ -23,6 +23,8 @@ from quorate.models.language import Protocol
 from quorate.models.paxos.paxos_sets import PaxosSets
 from quorate.models.two_phase_commit import TwoPhaseCommit
 
+from ..tiers import thin
+
 CORPUS = "TLC: recorded in tlaplus/Examples, reproduced with TLC cc6b616"
 TLC = "TLC cc6b616 on the specification of tlaplus/Examples"
 TWICE = "two programs written by hand; stateright 0.31 on our own transcription has the same figures"
@@ -84,6 +86,7 @@ def test_recorded_counts_match_independent_tools(row):
     assert (size.symmetric if row.symmetry else size.figures) == row.figures, row.source
 
 
+@thin(sample=7)
 @pytest.mark.parametrize("row", TRUTH, ids=str)
 def test_state_counts_match_independent_tools(row: Row) -> None:
     result = check(row.protocol, exactly=True, symmetry=row.symmetry)

@@ -40,6 +40,7 @@ def test_state_counts_match_the_recorded_size(protocol: type[Protocol]) -> None:
     assert not result.warnings
 
 
+@pytest.mark.slow
 def test_large_message_bound_prunes_nothing() -> None:
     result = check(MultiPaxos(ballots=3, messages=16))
     assert result.verdict is Verdict.HOLDS
@@ -47,6 +48,7 @@ def test_large_message_bound_prunes_nothing() -> None:
     assert not result.cut
 
 
+@pytest.mark.slow
 def test_holds_with_a_crash_and_a_duplicate() -> None:
     result = check(MultiPaxos(crashes=1, duplicates=1, messages=8))
     assert result.verdict is Verdict.HOLDS

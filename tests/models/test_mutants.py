@@ -52,7 +52,7 @@ SAME_STATE_COUNT = {
 }
 
 
-@thin(sample=3)
+@thin(sample=1)
 @pytest.mark.parametrize("mutant", parameters(CONTROLS))
 def test_negative_control_holds_and_changes_the_state_space(mutant: Mutant) -> None:
     unchanged = check(mutant.original(**mutant.parameters), symmetry=True)
@@ -73,7 +73,7 @@ SMALL = [
 ]
 
 
-@thin(sample=3)
+@thin(sample=1)
 @pytest.mark.parametrize("name", SMALL)
 def test_symmetry_changes_neither_verdict_nor_length(name: str) -> None:
     mutant = MUTANTS[name]

@@ -24,6 +24,7 @@ class Observed(Zab):
     servers: Cluster[Member] = cluster(4)
 
 
+@pytest.mark.slow
 def test_two_of_three_voters_make_a_transaction_durable():
     result = check(Observed(), properties=["committed_is_durable"])
     assert result.properties == {"committed_is_durable": "holds"}

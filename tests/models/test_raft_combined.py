@@ -12,7 +12,6 @@ from quorate.models.raft.lease import LeaseRaft, LeaseServer
 from quorate.models.raft.reads import Confirmed, Number, Read, ReadIndexRaft, ReadIndexServer
 from quorate.models.raft.steady import SteadyRaft, SteadyServer
 
-from ..tiers import thin
 from ..zoo.agreement import check
 
 
@@ -32,7 +31,7 @@ class LeaseTransferRaft(LeaseRaft):
     servers: Cluster[LeaseTransferServer] = cluster(2)
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize("protocol", [SteadyLeaseRaft, LeaseTransferRaft])
 def test_extensions_combine_by_inheritance_and_every_step_is_taken(protocol: type[Protocol]) -> None:
     result = check(protocol(), exactly=True)
@@ -71,6 +70,7 @@ class QueueRaft(ReadIndexRaft):
     servers: Cluster[QueueServer] = cluster(2)
 
 
+@pytest.mark.slow
 def test_per_context_acknowledgements_match_read_index() -> None:
     """With one follower, counting per context is equivalent to counting per server."""
     of_queue, of_numbers = (check(protocol(terms=1, reads=2)) for protocol in (QueueRaft, ReadIndexRaft))
@@ -90,6 +90,7 @@ class SameContextRaft(ReadIndexRaft):
     servers: Cluster[SameContextServer] = cluster(3)
 
 
+@pytest.mark.slow
 def test_reused_context_allows_a_stale_read() -> None:
     result = check_by(
         SameContextRaft(messages=3, entries=2, requests=2, reads=2), properties=["read_current"], symmetry=True

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from quorate.checker import Verdict, check
 from quorate.models.language import Cluster, Invariants, Ref, StepInvariants, cluster, invariant
 from quorate.models.raft import Server
@@ -45,6 +47,7 @@ class ReadsDiscardedRaft(RaftCompaction):
     servers: Cluster[ReadsDiscardedServer] = cluster(3)
 
 
+@pytest.mark.slow
 def test_reading_a_discarded_entry_fails_an_assertion() -> None:
     result = check(ReadsDiscardedRaft(terms=1, crashes=0), symmetry=True)
     assert result.violation

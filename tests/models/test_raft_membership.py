@@ -17,6 +17,7 @@ def holds(protocol: Protocol, symmetry: bool = True) -> Result:
     return result
 
 
+@pytest.mark.slow
 def test_two_servers_cover_every_action() -> None:
     for protocol in (MembershipRaft(), JointRaft()):
         result = holds(protocol)
@@ -44,6 +45,7 @@ def test_configuration_properties_are_vacuous_without_changes() -> None:
         } <= unused
 
 
+@pytest.mark.slow
 def test_only_single_server_changes_need_a_prior_commit() -> None:
     early, late = (holds(MembershipRaft(entries=length, changes=1)) for length in (1, 2))
     assert not early.actions["servers.remove"]

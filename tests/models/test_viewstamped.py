@@ -10,7 +10,6 @@ from quorate.models.viewstamped.viewstamped import ViewstampedReplication
 from quorate.models.viewstamped.viewstamped_stable_view import ViewstampedStableView
 from quorate.models.viewstamped.viewstamped_transfer import ViewstampedTransfer
 
-from ..tiers import thin
 from .explored import check_size
 
 PROTOCOLS = [ViewstampedReplication, ViewstampedTransfer, ViewstampedStableView]
@@ -35,7 +34,7 @@ def state_counts(result: Result) -> tuple[int, int, int]:
     return result.distinct_states, result.generated_states, result.depth
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize("protocol", PROTOCOLS)
 def test_state_counts_match_the_recorded_size(protocol: type[Protocol]) -> None:
     result = check_size(protocol, "small", symmetry=False)

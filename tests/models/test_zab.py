@@ -54,11 +54,13 @@ def test_holds_with_two_servers() -> None:
     assert {name for name, times in result.actions.items() if times} == STEPS
 
 
+@pytest.mark.slow
 def test_holds_with_four_servers() -> None:
     result = check(Zab(servers=4, timeouts=1), symmetry=True)
     assert result.verdict is Verdict.HOLDS
 
 
+@pytest.mark.slow
 def test_election_by_zxid_is_safe_with_one_transaction() -> None:
     mutant = MUTANTS["zab-coarse-elects-by-zxid"]
     result = check(mutant.protocol(**{**mutant.parameters, "transactions": 1}), symmetry=True)

@@ -111,6 +111,7 @@ class RepeatsRound(Election):
     servers: Cluster[CountsOwnElections] = cluster(2)
 
 
+@pytest.mark.slow
 def test_a_server_that_repeats_round_two_breaks_the_guarantee() -> None:
     protocol = RepeatsRound(servers=3, timeouts=2, epochs=2, transactions=1)
     result = simulate(protocol, walks=50_000, properties=["single_leader_per_epoch_ever"])

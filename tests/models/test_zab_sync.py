@@ -16,6 +16,7 @@ from .goals import zab_sync_diff
 from .scripts import Script
 
 
+@pytest.mark.slow
 def test_every_step_but_failures_is_taken() -> None:
     result = check(ZabSync(), exactly=True, engine="reference")
     assert result.verdict is Verdict.HOLDS

@@ -29,7 +29,7 @@ MODELS = {
 }
 
 
-@thin(sample=5)
+@thin(sample=3)
 @pytest.mark.parametrize("symmetry", [False, True], ids=["plain", "symmetric"])
 @pytest.mark.parametrize("name", MODELS)
 def test_engines_agree(name, symmetry):
@@ -37,6 +37,7 @@ def test_engines_agree(name, symmetry):
     assert result.distinct_states > 20
 
 
+@thin(sample=2)
 @pytest.mark.parametrize("name", MODELS)
 def test_a_sharded_search_resumes_from_a_checkpoint(name, tmp_path):
     options = {"symmetry": True, "exactly": True, "go_on": True}

@@ -9,6 +9,7 @@ from quorate.checker.engines.native.base.model import NativeModel
 from quorate.models.language.diagnostics import Code, select_warnings
 
 from ..codegen.lower.harness import RoomyHarness
+from ..tiers import thin
 from ..zoo import agreement
 from . import overflowing
 
@@ -26,6 +27,7 @@ def test_kernels_with_room_take_every_step(model):
     assert bool(harness.room) == (model is not overflowing.FilteredDict)
 
 
+@thin(sample=6)
 @pytest.mark.parametrize("model", overflowing.OVERFLOWING, ids=lambda model: model.__name__)
 def test_search_equals_the_reference_without_a_warning(model):
     assert agreement.check(model(), exactly=True, symmetry=True).exhaustive

@@ -244,7 +244,7 @@ every_model = pytest.mark.parametrize("model", MODELS)
 every_network = pytest.mark.parametrize("network", NETWORKS)
 
 
-@thin("*-bag-symmetric", "identities-*-plain")
+@thin("identities-*-plain", sample=2)
 @pytest.mark.parametrize("symmetry", [False, True], ids=["plain", "symmetric"])
 @every_network
 @every_model
@@ -253,7 +253,7 @@ def test_both_engines_explore_the_same_states(model: str, network: str, symmetry
     assert result.distinct_states > 5
 
 
-@thin(sample=5)
+@thin(sample=2)
 @every_network
 @every_model
 def test_messages_are_delivered_in_the_same_order(model: str, network: str) -> None:
@@ -261,7 +261,7 @@ def test_messages_are_delivered_in_the_same_order(model: str, network: str) -> N
         check(with_network(model, network), threads=[1], limits=Limits(states=states))
 
 
-@thin(sample=3)
+@thin(sample=1)
 @every_network
 @every_model
 def test_walks_are_the_same_on_any_number_of_threads(model: str, network: str) -> None:

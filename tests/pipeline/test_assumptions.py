@@ -23,6 +23,8 @@ from quorate.models.language import (
 from quorate.models.raft import Term
 from quorate.models.raft.lease import LeaseRaft, LeaseServer
 
+from ..tiers import thin
+
 
 class Holder(Process):
     promised: bool = durable(False)
@@ -101,6 +103,7 @@ def test_only_a_forgetful_lease_server_gets_another_field():
     assert list(ClearsOnRestart._declared) == list(LeaseServer._declared)
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(("server", "verdict"), [(ForgetsLeader, "violated"), (WaitsAfterRestart, "holds")])
 def test_a_vote_after_a_restart_breaks_the_lease(server, verdict):
     protocol = LeaseRaft.with_process(server)(servers=3, crashes=1, messages=2)

@@ -15,6 +15,7 @@ from quorate.models.language import Cluster, always_eventually, cluster, invaria
 from ..budgets import AMPLE
 from ..recovery import mirror
 from ..strategies.plans import intercept, keep_only
+from ..tiers import thin
 
 
 class Single(mirror.Writer):
@@ -50,6 +51,7 @@ def endless_higher_bounds(monkeypatch):
     intercept(monkeypatch, lambda run, do: do() if getattr(run, "is_initial", False) else signal.pause())
 
 
+@thin(sample=3)
 @pytest.mark.parametrize("seconds", [None, AMPLE])
 @pytest.mark.parametrize(
     ("model", "options", "name"),

@@ -19,6 +19,7 @@ from quorate.checker.strategies import unbounded_network
 from quorate.testing import assert_holds
 
 from ..manual import assert_matches, commands, documented_keys, run_example
+from ..tiers import thin
 from . import large
 
 
@@ -181,6 +182,7 @@ ENTRY_POINTS = {
 }
 
 
+@thin(sample=2)
 @pytest.mark.parametrize("entry_point", ENTRY_POINTS)
 def test_every_entry_point_shows_the_diagnosis(project, monkeypatch, entry_point):
     monkeypatch.setattr(plan, "Limits", lambda *_: Limits(states=50))  # some entry points can only limit time

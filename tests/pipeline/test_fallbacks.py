@@ -21,6 +21,7 @@ def test_killed_compiler_is_not_a_model_error(monkeypatch):
         check(Election(), cached=False, engine="native")
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("no_walks")
 def test_automatic_bounds_report_the_fallback_of_an_earlier_job(monkeypatch):
     def run(program, problem, *others, real=exhaustive.run_natively):

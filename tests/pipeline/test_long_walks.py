@@ -33,8 +33,9 @@ from quorate.models.language import (
 from quorate.models.language.diagnostics import Code, select_warnings
 from quorate.models.raft import AppendReply, Raft, Role, Server
 
-from ..strategies.plans import at_most_walks, intercept, keep_only
+from ..strategies.plans import at_most_walks, intercept, keep_only, perform_only
 from ..support.walks import walk
+from ..tiers import thin
 
 
 @pytest.fixture
@@ -279,7 +280,13 @@ class KeepsMatchIndex(Server):
         self.next_index = Map({server: 1 for server in self.members(Server)})
 
 
-def test_a_bug_that_needs_five_servers_is_found_with_every_rule_waived():
+@thin("finders")
+@pytest.mark.parametrize("runs", ["finders", "all"])
+def test_a_bug_that_needs_five_servers_is_found_with_every_rule_waived(runs, monkeypatch):
+    if runs == "finders":
+        purposes = ("new values", "harm of a broken rule")
+        perform_only(monkeypatch, lambda run: run.parameters["servers"] == 5 and run.purpose in purposes)
+        monkeypatch.setattr("quorate.checker.pipeline.safety_check.shrink_result", lambda result, *_: result)
     protocol = Raft.with_process(KeepsMatchIndex)()
     result = check_for(protocol, waive=check(protocol, limits=Limits(states=1)).design_rules, recovery=False)
     assert (result.verdict, result.parameters["servers"]) == ("violated", 5)

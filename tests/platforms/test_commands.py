@@ -13,11 +13,12 @@ STATUS = {
     "check mutant:raft-forgets-own-vote --engine reference --report html=report.html": 1,
     "graph die-hard --output graph.svg": 0,
     "prove paxos_sets --invariant agreement --unbounded ballots,values --any acceptors": 0,
+    "prove transaction_commit": 0,
     "list --mutants": 0,
 }
 
 
-@thin("check *", "graph *", "list *")
+@thin("check *", "graph *", "list *", "prove transaction*")
 @pytest.mark.parametrize("command", STATUS)
 def test_exit_status(model, command):
     done = subprocess.run([sys.executable, "-m", "quorate.checker", *command.split()], capture_output=True, text=True)

@@ -72,6 +72,7 @@ def test_sampling_finds_a_stuck_state_beyond_the_declared_bounds(with_recovery):
     assert (result.violation.kind, result.violation.length, result.parameters["versions"]) == ("stuck", 3, 2)
 
 
+@pytest.mark.slow
 def test_pass_says_how_much_was_checked(with_recovery, monkeypatch):
     (whole,) = check_for(Mirroring()).recovery
     monkeypatch.setattr(runs, "SETUP_SECONDS", 0)
@@ -113,7 +114,7 @@ def test_shrinking_removes_steps_and_lowers_bounds():
     assert (long.length, short.length, short.takes) == (3, 1, {})
 
 
-@thin("hotstuff-two-phases", "raft-sends-entries-once", "two-phase-commit-blocks", "zab-refuses-to-start")
+@thin("raft-sends-entries-once", "two-phase-commit-blocks")
 @pytest.mark.parametrize("name", STUCK_MUTANTS)
 def test_stuck_mutant_is_safe_and_gets_stuck(name):
     report = json.loads(failing(f"check mutant:{name} --symmetry --format json"))
@@ -121,7 +122,7 @@ def test_stuck_mutant_is_safe_and_gets_stuck(name):
     assert (report["violation"]["property"], report["violation"]["length"]) == (known.breaks, known.length)
 
 
-@thin("paxos", "pbft", "raft", "zab")
+@thin("paxos", "raft")
 @pytest.mark.parametrize(
     "bundled", [each for each in everything() if recovery_goals(each.model)], ids=lambda each: each.name
 )

@@ -40,7 +40,7 @@ from .searching import control_states, problem_of, run_search, run_unreduced
 from .tables import tables
 
 
-@thin(sample=12)
+@thin(sample=6)
 @pytest.mark.parametrize("symmetry", [False, True], ids=["plain", "symmetric"])
 @pytest.mark.parametrize("name", SMALL)
 def test_reduction_preserves_control_states(name: str, symmetry: bool) -> None:

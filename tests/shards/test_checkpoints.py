@@ -60,7 +60,7 @@ def checkpoint_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tmp_path
 
 
-@thin(sample=2)
+@thin(sample=1)
 @pytest.mark.parametrize("name", LARGER)
 def test_repeated_resume_with_different_shard_counts(
     name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
@@ -154,6 +154,7 @@ def test_a_full_disk_costs_one_level(tmp_path: Path, monkeypatch: pytest.MonkeyP
     assert comparable_fields(resume(tmp_path)) == summarise_check(COMMIT)
 
 
+@thin(sample=3)
 @pytest.mark.parametrize("is_kept", [True, False])
 @pytest.mark.parametrize(("method", "calls"), [("exchange", {2, 7}), ("each", {0, 6, 24})])
 @pytest.mark.parametrize("protocol", [COMMIT, WRONG], ids=["holds", "violated"])

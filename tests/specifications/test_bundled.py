@@ -17,6 +17,7 @@ from quorate.models.refinements.zab import RefinedZab
 from ..tiers import thin
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("model", "counts"),
     [(RefinedTwoPhaseCommit(managers=3), (288, 1_146, 11)), (RefinedVoting(ballots=3), (6_752, 41_017, 16))],
@@ -39,7 +40,7 @@ def test_a_refinement_holds_with_the_states_and_the_symmetry_of_the_original(ref
     assert (result.distinct_states, result.symmetry) == (plain.distinct_states, plain.symmetry)
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("refined", "name", "guard"),
     [

@@ -118,7 +118,7 @@ def write_store(edits, folder):
     return str(file)
 
 
-@thin(sample=3)
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("model", "options", "status", "text"),
     [
@@ -137,6 +137,7 @@ def test_a_verdict_is_in_the_words_of_the_object(model, options, status, text):
     assert "\N{MIDDLE DOT}" not in output
 
 
+@thin(sample=5)
 @KINDS
 @pytest.mark.parametrize(
     ("edits", "verdict"),
@@ -235,6 +236,7 @@ def test_an_object_can_keep_its_value_in_collections(edits, server, verdict, tmp
     assert check_store((*edits, *server), tmp_path).verdict is verdict
 
 
+@thin(sample=3)
 @pytest.mark.parametrize("edits", [WITH_DICT, WITH_SET, WITH_LIST, WITH_MAP], ids=["dict", "set", "list", "map"])
 @pytest.mark.parametrize(("server", "verdict"), [((), Verdict.HOLDS), (REFUSES_LATE, Verdict.VIOLATED)])
 def test_the_monitor_follows_an_object_with_a_mutable_field(edits, server, verdict, tmp_path):

@@ -50,7 +50,7 @@ def refines_naively(module):
     return all(set(successors(model, state)) <= {state, *successors(spec, state)} for state in reachable(model))
 
 
-@thin(sample=2)
+@thin(sample=1)
 @pytest.mark.parametrize("seed", range(6))
 def test_machine_code_has_the_verdict_of_a_naive_search(seed, tmp_path):
     module = load_source(write_source(seed), tmp_path / "generated.py")

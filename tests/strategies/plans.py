@@ -65,6 +65,18 @@ def at_most_walks(monkeypatch, most):
     )
 
 
+def perform_only(monkeypatch, keep):
+    """Skip the runs that `keep` rejects, except the initial search. The other runs keep their seeds."""
+    perform = driver.AutomaticCheck.perform
+
+    def perform_or_skip(check, run, end):
+        if keep(run) or run.purpose == "initial bounds":
+            return perform(check, run, end)
+        return iter([Outcome(run, share=0.0, is_skipped=True)])
+
+    monkeypatch.setattr(driver.AutomaticCheck, "perform", perform_or_skip)
+
+
 def keep_only(monkeypatch, keep, *, walks_far=False):
     """Restrict automatic bounds to the initial search and the required runs that `keep` accepts."""
 

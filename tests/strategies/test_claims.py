@@ -148,6 +148,7 @@ def test_walks_keep_it_too(monkeypatch):
     assert check_for(Wraps(room=40)).parameters == {"jobs": 40, "room": 40}
 
 
+@pytest.mark.slow
 def test_the_report_says_which_lower_values_are_covered_and_is_the_same_on_any_number_of_threads():
     one, three = (check_for(Keyed(room=2), threads=threads) for threads in (1, 3))
     assert (one.verdict, one.coverage.up_to, one.stop_reason) == ("holds", ("jobs",), "completed")
@@ -298,6 +299,7 @@ class SameRaft(Raft):
     pass
 
 
+@pytest.mark.slow
 def test_a_bundled_protocol_and_its_subclass_get_the_same_runs():
     assert plan(Raft()) == plan(SameRaft())
 

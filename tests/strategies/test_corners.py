@@ -159,6 +159,7 @@ def test_a_search_with_costly_steps_does_not_start():
     assert (outcome.is_skipped, "too many choices" in outcome.run.left_out) == (True, True)
 
 
+@pytest.mark.slow
 def test_the_summary_has_the_highest_bounds_of_the_walks_and_the_reason_for_each_fixed_one(monkeypatch):
     keep_only(monkeypatch, lambda run: run.parameters["makers"] == 3 and isinstance(run, Search), walks_far=True)
     result = check_for(Factory(), recovery=False)

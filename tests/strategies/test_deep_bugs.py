@@ -12,7 +12,7 @@ from ..tiers import thin
 from .plans import keep_only
 
 
-@thin("raft-loses-old-entries", "raft-membership-changes-at-once")
+@thin("raft-loses-old-entries")
 @pytest.mark.parametrize(
     "name",
     [

@@ -157,7 +157,7 @@ def test_too_many_states_are_simulated_and_reported(monkeypatch):
 CONSENSUS = [each for each in everything() if any(name in each.name for name in ("raft", "paxos", "zab"))]
 
 
-@thin("paxos", "raft", "zab")
+@thin("raft")
 @pytest.mark.parametrize("bundled", CONSENSUS, ids=lambda each: each.name)
 def test_bundled_protocols_get_three_servers_and_a_second_round(bundled):
     protocol = bundled.model()
@@ -167,7 +167,7 @@ def test_bundled_protocols_get_three_servers_and_a_second_round(bundled):
         assert next(parameters[name] for name in rounds if name in parameters) >= 2
 
 
-@thin("multi_paxos", "raft", "zab")
+@thin("raft")
 @pytest.mark.parametrize(
     "bundled",
     [each for each in CONSENSUS if hasattr(each.model, "leaders_ever") and each.model is not Election],

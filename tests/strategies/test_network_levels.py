@@ -40,6 +40,7 @@ from quorate.models.language import (
     volatile,
 )
 
+from ..tiers import thin
 from .plans import intercept, keep_only
 
 ENGINES = pytest.mark.parametrize("engine", ["reference", "native"])
@@ -172,6 +173,7 @@ class TimedResetting(Timed):
     shops: Cluster[TimedResettingShop] = cluster(1)
 
 
+@thin(sample=1)
 @ENGINES
 def test_timers_change_neither_the_level_nor_what_a_crash_does_to_the_queues(engine):
     assert unbounded(TimedAnyOrder(), engine).network_level == "repeating"
@@ -441,6 +443,7 @@ def test_a_trial_that_is_too_large_costs_the_queues_nothing(monkeypatch):
     assert (after.verdict, searched(after, "declared")) == ("holds", searched(before, "declared"))
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("no_walks")
 def test_the_queues_keep_their_budget_if_the_trials_use_up_theirs(monkeypatch):
     before = check_for(Delivery(), any_messages=False)

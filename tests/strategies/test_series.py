@@ -15,6 +15,7 @@ from quorate.checker.strategies.auto_bounds.required import lowest_walks
 from quorate.checker.strategies.auto_bounds.series import follow
 
 from ..support.realm import Baron, Realm
+from ..tiers import thin
 from .plans import bounds_of, ended, intercept, keep_only, plan, runs_of
 
 
@@ -94,6 +95,7 @@ def test_a_search_that_loses_the_unbounded_network_is_repeated_on_the_bounded_on
     assert followed([3, 4], answer) == [(1000, 3), (50, 3), (50, 4)]
 
 
+@thin(sample=2)
 @pytest.mark.usefixtures("searches_only")
 @pytest.mark.parametrize(
     ("model", "name", "value"),

@@ -54,7 +54,7 @@ def reference_length(protocol: Protocol, depth: int, properties: list[str] | Non
     return next((v.length for v in result.violations if v.length <= depth), None)
 
 
-@thin(sample=4)
+@thin(sample=2)
 @pytest.mark.parametrize("name", QUICK)
 def test_mutant_is_found_at_its_shortest_length(name: str) -> None:
     mutant = MUTANTS[name]

@@ -39,7 +39,7 @@ def with_all_proofs(model):
     return reduce(with_proof, proof_classes(model), model)
 
 
-@thin("Paxos")
+@pytest.mark.slow
 @pytest.mark.parametrize("model", [Paxos, Raft, Zab])
 def test_default_proof_bounds_only_the_clusters(model):
     found = prove(model(), jobs=2 if model is Paxos else 1, **UNHURRIED)  # each job encodes the model again
@@ -148,7 +148,7 @@ def breaks_default_proof(mutant):
     return declared is not None and mutant.breaks in declared.invariants
 
 
-@thin(sample=2)
+@thin(sample=1)
 @pytest.mark.parametrize("name", [name for name, mutant in MUTANTS.items() if breaks_default_proof(mutant)])
 def test_step_of_a_mutant_is_a_counterexample_to_induction(name):
     """The step starts in a state that satisfies the whole hypothesis, so Z3 must find it there."""

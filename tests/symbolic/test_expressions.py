@@ -47,7 +47,7 @@ def context(request: pytest.FixtureRequest, corpus: Protocol) -> EncodingContext
     return EncodingContext(compile_model(corpus), dict(corpus.parameters), frozenset(request.param))
 
 
-@thin("bounded-0", "top+most-1")
+@thin("top+most-1")
 @pytest.mark.parametrize("seed", range(2))
 def test_corpus_matches_the_evaluator_on_symbolic_fields(context: EncodingContext, corpus: Protocol, seed: int) -> None:
     asked = {name: symbolic for name in FUNCTIONS if (symbolic := run_symbolic(context, name, None))}

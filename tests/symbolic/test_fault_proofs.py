@@ -465,6 +465,7 @@ class Grants(Protocol):
         return all(each.used <= each.granted for each in self.granters)
 
 
+@pytest.mark.slow
 def test_inference_speaks_of_the_messages_of_correct_processes():
     found = prove(Grants(), **{**UNHURRIED, "infer": True})
     assert found.answer is Answer.PROVED

@@ -35,6 +35,7 @@ from quorate.models.language import (
 )
 from quorate.traces import Replay, replay, write
 
+from ..tiers import thin
 from .successors import EnginePair
 
 Count = Annotated[int, Range(0, "most")]
@@ -123,6 +124,7 @@ def test_steps_record_what_the_reference_engine_records(model):
     pair.agree(states)
 
 
+@thin(sample=2)
 @pytest.mark.parametrize("model", MODELS)
 @pytest.mark.parametrize("unbounded", [(), ("most", "room")])
 def test_a_delivered_message_stays_in_the_history(model, unbounded):

@@ -20,6 +20,7 @@ from quorate.models.language import ModelError
 from quorate.models.semantics import Outcome, StepFailed, System
 
 from ..support.expression_models import load
+from ..tiers import thin
 from .successors import solver_of
 
 SOURCE = """
@@ -241,6 +242,7 @@ def pinned(model, number):
     return solver
 
 
+@thin(sample=24)
 @pytest.mark.parametrize("body", BODIES)
 def test_a_step_has_exactly_the_outcome_of_the_reference_engine(model, body):
     title, taken = encode(model, body)

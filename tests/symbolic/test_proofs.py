@@ -85,7 +85,7 @@ SHIPPED: list[tuple[Protocol, str, dict[str, Any]]] = [
 ]
 
 
-@thin("protocol0-*", "protocol3-*")
+@thin("protocol0-*")
 @pytest.mark.parametrize(("protocol", "invariant", "options"), SHIPPED)
 def test_bundled_protocols_are_proved(protocol: Protocol, invariant: str, options: dict[str, Any]) -> None:
     # The default time limit could expire on a busy machine.
@@ -118,7 +118,7 @@ RAFT_MUTANTS = [MUTANTS["raft-forgets-own-vote"], MUTANTS["raft-clears-vote"]]
 """One bounded proof and one unbounded. `test_bundled_proofs.py` refutes the induction of the other mutants."""
 
 
-@thin("paxos-sets-proposes-twice", "two-phase-*", "raft-clears-vote")
+@thin("paxos-sets-proposes-twice", "two-phase-*")
 @pytest.mark.parametrize(
     ("mutant", "invariant", "options"),
     [

@@ -20,6 +20,8 @@ from quorate.models.language import (
     receive,
 )
 
+from ..tiers import thin
+
 Count = Annotated[int, Range(0, "top")]
 
 
@@ -61,6 +63,7 @@ class Ticking(Protocol):
         return all(clock.earlier == clock.before for clock in self.clocks)
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("name", "k", "is_proved"),
     [("never_went_back", 1, False), ("never_went_back", 2, True), ("stands_still", 2, False)],

@@ -28,7 +28,7 @@ def with_fairness(model, *fairness):
     return type(model.__name__, (model,), {"fairness": fairness, "__module__": model.__module__})
 
 
-@thin(sample=5)
+@thin(sample=2)
 @engines
 @pytest.mark.parametrize("model", HOLDS, ids=name)
 def test_published_successes(model, engine):

@@ -18,7 +18,7 @@ from quorate.models.mutants.raft_timed_lease import RestartForgetsPromise, Resum
 from quorate.models.raft.lease import LeaseRaft
 from quorate.models.raft.timed_lease import TimedLeaseRaft, TimedLeaseServer
 
-from ..strategies.plans import bounds_of, ended, query_of, runs_of
+from ..strategies.plans import bounds_of, ended, perform_only, query_of, runs_of
 from ..support.walks import walk
 from ..tiers import thin
 
@@ -55,6 +55,8 @@ def test_only_a_search_that_covers_them_replaces_them(servers, exhaustive, any_m
 @thin("RestartForgetsPromise")
 @pytest.mark.parametrize("changed", [RestartForgetsPromise, ResumesAfterTransfer])
 def test_they_find_the_stale_read_of_a_published_bug(changed, monkeypatch):
+    if changed is RestartForgetsPromise:
+        perform_only(monkeypatch, lambda run: run.parameters["crashes"] == 3)
     model = TimedLeaseRaft.with_process(changed)
     check = AutomaticCheck(replace(query_of(model()), properties=("read_current",)), bounds_of(model()), 0)
     log = Scheduler(0).finish(Work(within(0, handovers(model)), check.perform, is_violation))

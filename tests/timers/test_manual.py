@@ -45,6 +45,7 @@ def test_unit_does_not_affect_the_states():
     assert one["distinct_states"] == other["distinct_states"]
 
 
+@pytest.mark.slow
 def test_exports_have_times_and_no_generated_fields(saved):
     for form in ("text", "svg", "mermaid", "dot", "itf", "script", "graphml"):
         assert run("export", saved, "--model", *BUG, "--format", form, "--output", form)[0] == 0
@@ -62,7 +63,7 @@ def test_replay_respects_durations(saved):
         assert (status, "another timer must expire first" in output) == (0, True)
 
 
-@thin("prove *", "simulate *")
+@thin("simulate *")
 @pytest.mark.parametrize(
     ("command", "status"),
     [

@@ -81,6 +81,7 @@ def test_ties_restarts_and_stops(steps, expected, build):
     assert verdict(build(*steps, never=LONG_ENDS_FIRST.format(len(steps)))) == expected
 
 
+@thin(sample=2)
 @ENGINES
 @pytest.mark.parametrize("duration", ["2 * self.tries", "min(self.tries * 2, 100)", "(2, 4, 6, 8)[self.tries - 1]"])
 def test_backoff_is_safe_until_it_exceeds_the_other_timer(duration, engine, build):
@@ -97,6 +98,7 @@ def test_backoff_is_safe_until_it_exceeds_the_other_timer(duration, engine, buil
         assert check_for(model).violation.takes == {"tries": 3}
 
 
+@pytest.mark.slow
 def test_automatic_bounds_raise_the_cluster_but_no_duration(build):
     options = {
         "process": 'wait: int = parameter("wait")',
@@ -177,6 +179,7 @@ def test_shrinking_removes_several_detours_without_times(build, monkeypatch):
     assert shrinking.shrink(walked).trace.moments == direct.moments
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("search", [check, check_for])
 def test_search_goes_on_to_a_longer_counterexample_with_times(search, build):
     model = two_waits(build, 9, "pass", "pass", "pass", never=f"({OUTLIVES_BOTH}) or n.stage == 6")

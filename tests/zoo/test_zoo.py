@@ -48,7 +48,7 @@ def test_all_engines_give_the_expected_result(shown: ZooEntry) -> None:
     check_temporal_graph(shown.model)
 
 
-@thin(sample=12)
+@thin(sample=6)
 @pytest.mark.parametrize("network", NETWORKS, ids=repr)
 @pytest.mark.parametrize("model", SENDING, ids=lambda model: model.__name__)
 def test_engines_agree_on_other_networks(model: type[Protocol], network: Network) -> None:

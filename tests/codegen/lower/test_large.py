@@ -30,6 +30,7 @@ from quorate.models.language import (
     shared,
 )
 
+from ...tiers import thin
 from .harness import LoweringHarness, check_lowering, check_probes
 from .probes import MAY_FALL_BACK, MODEL, PROBES
 
@@ -138,6 +139,7 @@ def test_code_grows_by_less_than_two_lines_per_cell() -> None:
     assert long.text.count("\n") - short.text.count("\n") < 2 * added
 
 
+@thin(sample=2)
 @pytest.mark.parametrize("group", ["sequences", "maps", "optionals", "products", "locals"])
 def test_in_memory_lowering_of_small_values_matches_reference(
     group: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch

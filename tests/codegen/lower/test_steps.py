@@ -9,7 +9,7 @@ from ...tiers import thin
 from .harness import HEAD, check_lowering, check_with_walks, load
 
 
-@thin("*-under way", sample=5)
+@thin("*-under way", sample=1)
 @pytest.mark.parametrize("asked", MESSAGE_QUERIES)
 @pytest.mark.parametrize("network", NETWORKS)
 def test_networks_match_reference(network: str, asked: str, tmp_path: Path) -> None:
@@ -17,7 +17,7 @@ def test_networks_match_reference(network: str, asked: str, tmp_path: Path) -> N
     assert harness.compared > len(harness.asked)  # a state that overflows the message slots falls back
 
 
-@thin(sample=9)
+@thin(sample=5)
 @pytest.mark.parametrize("faults", FAULTS)
 @pytest.mark.parametrize("network", ["MessageSet()", "Bag(capacity=3)", "Fifo(capacity=2)"])
 def test_faults_match_reference(faults: str, network: str, tmp_path: Path) -> None:
@@ -25,7 +25,7 @@ def test_faults_match_reference(faults: str, network: str, tmp_path: Path) -> No
     assert harness.compared > len(harness.asked)  # a state that overflows the message slots falls back
 
 
-@thin(sample=4)
+@thin(sample=2)
 @pytest.mark.parametrize("faults", [faults for faults in FAULTS if "Crash" in faults])
 @pytest.mark.parametrize("network", ["MessageSet()", "Bag(capacity=3)", "Fifo(capacity=2)"])
 def test_restarts_match_reference(faults: str, network: str, tmp_path: Path) -> None:

@@ -11,7 +11,7 @@ from .campaign import compare
 from .checking import Check, Checked
 
 
-@thin("rounds-*", "queue-*")
+@thin("queue-*")
 @pytest.mark.parametrize(
     ("trap", "expected"),
     [

@@ -16,6 +16,7 @@ from quorate.models.semantics import System
 
 from ...budgets import AMPLE
 from ...support.verdict_samples import CORRECT, COUNTER, assert_mostly_decided
+from ...tiers import thin
 from . import campaign, modes
 from .case import Case
 from .comparison import choose_modes, compare
@@ -61,6 +62,14 @@ def test_overtime_and_lower_bounds_match_the_oracle(tmp_path):
     }
 
 
+def test_every_mode_matches_the_oracle_on_a_few_models(monkeypatch, tmp_path):
+    monkeypatch.setattr(modes, "PROOF_SECONDS", AMPLE)
+    counts = run_seeds((24, 25, 26, 28), choose_modes, tmp_path)
+    for outcome in ("automatic: holds", "automatic: violated", "prove: proved", "prove: violated"):
+        assert counts[outcome], counts
+
+
+@pytest.mark.slow
 def test_every_mode_matches_the_oracle(monkeypatch, tmp_path):
     monkeypatch.setattr(modes, "PROOF_SECONDS", AMPLE)
     models = 12
@@ -72,9 +81,11 @@ def test_every_mode_matches_the_oracle(monkeypatch, tmp_path):
     assert all(counts[f"{variant}: same verdict"] >= models / 2 for variant in VARIANTS), counts
 
 
-def test_shrunk_traces_match_the_oracle(tmp_path):
-    counts = run_seeds(range(1020, 1050), lambda _: ["shrink-automatic"], tmp_path)
-    assert counts["shrink-automatic: violated, requires"] >= 5, counts
+@thin("12")
+@pytest.mark.parametrize("models", [12, 30])
+def test_shrunk_traces_match_the_oracle(models, tmp_path):
+    counts = run_seeds(range(1020, 1020 + models), lambda _: ["shrink-automatic"], tmp_path)
+    assert counts["shrink-automatic: violated, requires"] >= models / 6, counts
 
 
 def test_untrue_requires_is_noticed(monkeypatch, tmp_path):

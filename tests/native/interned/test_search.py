@@ -47,6 +47,7 @@ from quorate.models.language import (
 )
 
 from ...crosscheck.planted import SITES, Deep, mistranslate
+from ...tiers import thin
 from ...zoo.agreement import check, comparable_fields
 from .forcing import FORCED, tuned
 
@@ -160,6 +161,7 @@ def test_networks_and_faults(name):
     assert set(searches) == {"interned"}
 
 
+@thin(sample=3)
 @pytest.mark.parametrize("name", VARIANTS)
 def test_symmetry(name):
     _, searches = agree(VARIANTS[name](peers=3, askers=1), symmetry=True, threads=[1, 3])

@@ -68,7 +68,7 @@ def test_engines_agree_on_generated_protocols(seed: int) -> None:
         require_agreement(problem, threads=1 + seed % 3)
 
 
-@thin(sample=5)
+@thin(sample=2)
 @pytest.mark.parametrize("name", BUNDLED)
 def test_engines_agree_on_bundled_protocols(name: str) -> None:
     problem = problem_of(load(name.partition("-")[0]).model(**BUNDLED[name]), symmetry=True)

@@ -18,6 +18,7 @@ from ...models.guarantees import benchmark
 from ...strategies.plans import bounds_of, ended, query_of, runs_of
 from ...support.roll_call import BY_ROUNDS, Call, Number, Pupil, RollCall, Teacher
 from ...support.walks import walk
+from ...tiers import thin
 
 GRADUAL = replace(BY_ROUNDS, is_gradual=True, counters=("calls",))
 
@@ -69,6 +70,7 @@ def list_gradual_runs(protocol):
     return check, [run for run in runs if isinstance(run, Walks) and run.purpose == "gradual rounds"]
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("protocol", "rounds", "runs"),
     [(Raft(), "terms", 1), (Paxos(), "ballots", 1), (HotStuff(), "views", 2), (Raft(terms=4), "terms", 2)],
@@ -79,6 +81,7 @@ def test_every_model_with_rounds_gets_them_at_nine_rounds(protocol, rounds, runs
     assert [(run.parameters[rounds], rounds in run.focus.counters) for run in planned] == runs * [(9, True)]
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("name", "declared"),
     [

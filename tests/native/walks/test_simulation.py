@@ -25,6 +25,7 @@ from quorate.checker.engines.native.walks.search import RandomWalks
 from quorate.checker.engines.native.walks.simulation import NativeWalker
 from quorate.checker.engines.reference import Walker
 
+from ...tiers import thin
 from ..engine_toys import Counters, Edge, Graph, GraphEvaluator, Link, Node, for_walks, grid, native_model, state_of
 from ..linking import compile_program, interpret_program
 
@@ -85,6 +86,7 @@ def test_steps_of_one_action_are_equally_likely(walked: Walked) -> None:
     assert 900 < walker.statistics.actions["run"] < 1100
 
 
+@thin(sample=1)
 @both_engines
 def test_numerous_steps_do_not_crowd_out_rare_ones(walked: Walked) -> None:
     crowd = Graph([Node((*map(Edge, range(1, 51)), Edge(51, "run"))), *[Node()] * 51])

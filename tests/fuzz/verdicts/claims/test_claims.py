@@ -21,15 +21,27 @@ from .generator import TRAPS, generate
 MODES = ["automatic", "subclass", "patched", "waive", "expect"]
 
 
+def list_modes(trap):
+    return [*MODES, *{"constant_rule": ["native"], "tight_capacity": ["unbounded"]}.get(trap, [])]
+
+
 def seeds_of(trap, count):
     first = [each.__name__ for each in TRAPS].index(trap)
     return range(first, first + count * len(TRAPS), len(TRAPS))
 
 
 @pytest.mark.parametrize("trap", [each.__name__ for each in TRAPS])
+def test_every_claim_matches_the_oracle_on_one_model(trap, tmp_path):
+    [seed] = seeds_of(trap, 1)
+    comparison = compare(generate(seed), seed, list_modes(trap), tmp_path)
+    assert not comparison.failures
+    assert any(name.startswith("subclass: ") for name in comparison.counts)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("trap", [each.__name__ for each in TRAPS])
 def test_every_claim_matches_the_oracle(trap, tmp_path):
-    modes = [*MODES, *{"constant_rule": ["native"], "tight_capacity": ["unbounded"]}.get(trap, [])]
-    comparisons = [compare(generate(seed), seed, modes, tmp_path) for seed in seeds_of(trap, 3)]
+    comparisons = [compare(generate(seed), seed, list_modes(trap), tmp_path) for seed in seeds_of(trap, 3)]
     assert not [failure for each in comparisons for failure in each.failures]
     counts = sum((each.counts for each in comparisons[1:]), comparisons[0].counts)
     assert_mostly_decided(counts, "subclass", 0.3)

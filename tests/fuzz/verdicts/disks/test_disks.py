@@ -7,6 +7,7 @@ import pytest
 from quorate.models.semantics.shape import ProcessShape
 
 from ....support.verdict_samples import assert_mostly_decided
+from ....tiers import thin
 from ..comparison import compare
 from .generator import generate
 from .system import SplitCase, SplitSystem
@@ -91,12 +92,14 @@ def test_synced_write_that_is_lost_is_noticed(monkeypatch, tmp_path):
     assert failure.what == "wrong pass, misses a violation"
 
 
+@thin("small-*", "large-exactly")
 @pytest.mark.parametrize(
     "mode", ["exactly", "symmetry", "unbounded", "any-crashes", "automatic", "native", "native-sweep"]
 )
-def test_verdicts_match_the_split_model(mode, tmp_path):
+@pytest.mark.parametrize("seeds", [(102, 113, 117), (107, 119, 120)], ids=["small", "large"])
+def test_verdicts_match_the_split_model(mode, seeds, tmp_path):
     counts = Counter()
-    for seed in (102, 107, 113, 117, 119, 120):
+    for seed in seeds:
         comparison = compare(generate(seed), seed, [mode], tmp_path, SplitCase)
         assert not comparison.failures, seed
         counts += comparison.counts

@@ -10,6 +10,7 @@ from quorate.models.semantics.timers import source
 
 from ....examples import examples
 from ....support.verdict_samples import assert_mostly_decided
+from ....tiers import thin
 from ..comparison import compare
 from .case import TimedCase
 from .generator import generate, generate_steps
@@ -58,9 +59,11 @@ def test_steps_match_the_solver(tmp_path):
     assert counts[False, False] > 20
 
 
-def test_verdicts_match_the_integer_clock(tmp_path):
+@thin("few")
+@pytest.mark.parametrize("seeds", [(0, 3), range(6)], ids=["few", "many"])
+def test_verdicts_match_the_integer_clock(seeds, tmp_path):
     counts = Counter()
-    for seed in range(6):
+    for seed in seeds:
         modes = ["exactly", "unbounded", ("native-unbounded", "prove", "native", "symmetry")[seed % 4]]
         if seed < 2:
             modes.append("native-walks")
