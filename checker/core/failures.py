@@ -29,7 +29,9 @@ class ModelFailed(ModelError):
         )
         self.found = trace
         self.is_underflow = _is_below_range(cause)
-        self.is_overflow = isinstance(cause, OutOfDomainError) and not (_is_none(cause) or self.is_underflow)
+        self.exceeds_limit = isinstance(cause, OutOfDomainError) and bool(cause.limit)
+        is_bug = _is_none(cause) or self.is_underflow or self.exceeds_limit
+        self.is_overflow = isinstance(cause, OutOfDomainError) and not is_bug
         """Whether a value exceeds its range, which at raised bounds may only mean that the range is too small."""
         self.__cause__ = cause
 
@@ -80,6 +82,8 @@ def _what(cause: Exception | None, name: str) -> str:
 def _because(cause: Exception | None) -> str:
     if _is_none(cause):
         return "its declared type does not include None"
+    if isinstance(cause, OutOfDomainError) and cause.limit:
+        return f"{cause.limit} is a limit of the design, which no step may exceed"
     if isinstance(cause, OutOfDomainError):
         return "a literal bound is an assertion; only a bound that names a parameter prunes the search"
     if _takes_identity_for_process(cause):
@@ -93,6 +97,8 @@ def _instead(cause: Exception | None) -> str:
     match cause:
         case OutOfDomainError() if _is_none(cause):
             return "test for None first, or add `| None` to the type"
+        case OutOfDomainError() if cause.limit:
+            return "correct the protocol; if only the search has this limit, declare it with search_bound(...)"
         case OutOfDomainError():
             return "bound it with a parameter, or guard the step so that it does not happen"
         case IndexError():

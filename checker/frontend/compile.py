@@ -17,7 +17,6 @@ from ...models.language.hints import type_hints
 from ...models.language.inheritance import find_witness
 from ...models.language.proofs import premises_of
 from ...models.language.records import is_signed
-from ...models.language.refinement import replaced_types
 from ...models.language.temporal import temporal_predicates
 from ...models.semantics.properties import interface
 from ...models.semantics.retransmissions import retransmitting, takes_retransmissions
@@ -94,7 +93,7 @@ def lower_protocol(cls: type[Protocol]) -> tuple[ir.Program, FunctionCompiler]:
 
     Raises: `ModelError` if the declarations are too broken to translate any.
     """
-    annotations, sources = Annotations(replaced_types(cls)), SourceIndex()
+    annotations, sources = Annotations(cls), SourceIndex()
     collector = DeclarationCollector(cls, annotations, sources)
     symbols = collector.symbols()
     check_settings(cls, sources)

@@ -43,10 +43,10 @@ def find_budgets(program: ir.Program) -> list[ir.ToField]:
     flow = ValueFlow(program, ())
     steps = [function.name for function in reachable_functions(program, *(set(program.steps) - set(program.initial)))]
     updates: dict[tuple[str, ir.Type], list[Value]] = defaultdict(list)
-    for target, value in _assignments(program, steps):
+    for target, value in list_assignments(program, steps):
         updates[target.name, target.type].append(value)
     initial = (function.name for function in reachable_functions(program, *program.initial))
-    filled = [target for target, value in _assignments(program, initial) if not _is_empty(value.expr, target.type)]
+    filled = [target for target, value in list_assignments(program, initial) if not _is_empty(value.expr, target.type)]
     budgets = []
     for field in filled:
         values = [value for value in updates[field.name, field.type] if not _is_empty(value.expr, field.type)]
@@ -56,7 +56,8 @@ def find_budgets(program: ir.Program) -> list[ir.ToField]:
     return budgets
 
 
-def _assignments(program: ir.Program, functions: Iterable[str]) -> Iterator[tuple[ir.ToField, Value]]:
+def list_assignments(program: ir.Program, functions: Iterable[str]) -> Iterator[tuple[ir.ToField, Value]]:
+    """Yield each field that these functions assign, with its new value."""
     for name in functions:
         for node in ir.walk(*program.functions[name].body):
             if not isinstance(node, ir.Assign):

@@ -15,6 +15,7 @@ from enum import Enum
 
 from ...models.language import Crash, Process, Protocol, Symbol
 from ...models.language.enums import enum_members
+from ...models.language.limits import declared_limits
 from ...models.language.records import is_signed
 from .expressions import Call, Local, Pattern
 from .frozen import Frozen
@@ -69,6 +70,7 @@ class _Encoder:
             [self._function(assumption.function) for assumption in program.assumptions],
             [[self._property(declared) for declared in kind if declared.name in checked] for kind in kinds],
             *([condition.fault, self._function(condition.function)] for condition in program.fault_conditions),
+            *sorted(declared_limits(program.cls)),
         ]
 
     def _steps(self, names: Iterable[str]) -> object:

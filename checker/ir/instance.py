@@ -8,7 +8,6 @@ from functools import cached_property
 from typing import Any, cast
 
 from ...models.language import ModelError, Process, Ref, Sent
-from ...models.language.refinement import replaced_types
 from ...models.semantics import domains as d
 from ...models.semantics.resolve import Resolver
 from . import types as t
@@ -71,7 +70,7 @@ class Instance:
 
     @cached_property
     def _resolver(self) -> Resolver:
-        return Resolver(self.parameters, self.members, replaced_types(self.program.cls))
+        return Resolver(self.parameters, self.members, self.program.cls)
 
     def evaluate_bound(self, bound: int | str) -> int:
         """Evaluate a bound such as `"entries + 1"`. Raise `ModelError` unless it is arithmetic on parameters."""

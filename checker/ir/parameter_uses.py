@@ -16,6 +16,7 @@ from typing import NamedTuple
 
 from ...models.language import Bag, Byzantine, Fifo
 from ...models.language.arithmetic import names_in, rises_with
+from ...models.language.limits import declared_limits
 from ...models.language.parameters import Derived
 from .expressions import (
     Arithmetic,
@@ -166,6 +167,7 @@ def _of_sources(use: ParameterUse, rule: str) -> Iterator[ParameterUse]:
 def _declared_uses(program: Program) -> Iterator[ParameterUse]:
     """Yield the uses in clusters, fields, the network and faults."""
     yield from (ParameterUse(cluster.name, Use.SIZE, cluster.name) for cluster in program.clusters)
+    yield from (ParameterUse(name, Use.PROPERTY, name) for name in declared_limits(program.cls))
     for field in (*program.shared, *(field for process in program.processes for field in process.fields)):
         yield from _in_type(field.type, Use.FIELD, field.name)
     if isinstance(program.network, Bag | Fifo):

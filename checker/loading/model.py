@@ -80,7 +80,11 @@ class ModelSpec:
 
         Raises: `ModelError` if loading fails, or for an unknown size or parameter.
         """
+        from .excess import with_named_excess  # listing the models needs no compiler
+
         loaded = load(self.model, self.candidates).with_node(self.node)
+        named = {*self.parameters, *(self.begin.header.parameters if self.begin else ())}
+        loaded = replace(loaded, model=with_named_excess(loaded.model, named))
         sized = loaded.model.size_named(self.size).parameters if self.size else {}
         recorded = recorded_parameters(self.begin.header, loaded.model) if self.begin else {}
         needed = {name: value for name, value in loaded.parameters.items() if name not in recorded}

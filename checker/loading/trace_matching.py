@@ -10,6 +10,7 @@ from ...models.language import ModelError, Protocol
 from ...models.language.proofs import with_proofs_defining
 from ...models.semantics.retransmissions import declared_retransmissions, retransmitting
 from ...traces import Header, Recording
+from .excess import with_named_excess
 from .importing import can_import
 from .model import WITH, LoadedModel, is_bundled, load
 from .parameters import defaults
@@ -31,10 +32,11 @@ def trace_matches_model(header: Header, loaded: LoadedModel) -> bool:
 
 
 def with_recorded_proofs(model: type[Protocol], recording: Recording) -> type[Protocol]:
-    """Add the proof classes whose lemmas or ghost fields a trace mentions, and the retransmissions if it takes one."""
+    """Add what a trace mentions: the lemmas and ghost fields of proof classes, retransmissions, and an excess."""
     header, state = recording.header, recording.steps[0].get("state") or {}
     fields = state.get("shared", ()) if header.assumes is not None else ()
     with suppress(ModelError):  # replay then reports what the model lacks
+        model = with_named_excess(model, header.parameters)
         model = retransmitting(model) if takes_a_retransmission(recording, model) else model
         return with_proofs_defining(model, [header.violated, *(header.assumes or ()), *fields])
     return model

@@ -24,6 +24,9 @@ USUAL_SECONDS = 30.0
 WATCHDOG_SECONDS = 1500.0
 """The time after which a default check is aborted. It has no budget, so this only ends a model that hangs."""
 
+BEYOND_LIMITS_SECONDS = 5.0
+"""The time that the steps beyond a limit may add to the user's budget."""
+
 REPORT_SECONDS = 20.0
 """Time after its budget in which an automatic search must shrink and report its counterexample."""
 
@@ -54,6 +57,11 @@ def guarantee_seconds(request: CheckRequest, clock: Clock = time.monotonic) -> f
     """Return the time left for the guarantees after a broken design rule, or None for the default."""
     seconds = explicit_seconds(request)
     return Deadline.after(seconds, request.since, clock).remaining if seconds else None
+
+
+def seconds_beyond_limits(request: CheckRequest, spent: float) -> float:
+    """Return the time for repeating a check that has `spent` some of the user's budget, or usually all."""
+    return max(BEYOND_LIMITS_SECONDS, (explicit_seconds(request) or 0) - spent)
 
 
 def temporal_budget(request: CheckRequest, share: float, clock: Clock = time.monotonic) -> Deadline | None:

@@ -6,8 +6,12 @@ from dataclasses import fields
 from typing import Any
 
 from ...models.language import Protocol
+from ...models.language.diagnostics import with_distinct_names
+from ...models.language.external import is_external
+from ...models.language.limits import declared_limits
 from ...models.language.recovery import recovery_goals
 from ..core import Result, SearchResult
+from ..ir.parameter_kinds import find_parameter_kinds
 from .diagnosis.explosion import diagnose
 from .fallbacks import explain_bounded_network, list_fallbacks, merge_fallback_warnings
 from .phases import CheckLog, PhaseKind
@@ -25,7 +29,8 @@ def build_result(model: type[Protocol], log: CheckLog) -> Result:
         parts["fallbacks"] = list_fallbacks(found, log.ran)
         parts["warnings"] = merge_fallback_warnings(found, log.ran)
         parts["bounded"] = explain_bounded_network(found, log.ran)
-    parts["warnings"] = tuple(add_line(warning, model) for warning in parts["warnings"])
+    parts["warnings"] = with_distinct_names(add_line(warning, model) for warning in parts["warnings"])
+    parts["design_limits"], parts["exceeded"] = tuple(sorted(_list_limits(model, log))), log.exceeded
     if guarantees is not None:
         own_log = CheckLog(guarantees.result, commands=guarantees.commands, literals=guarantees.literals)
         parts["guarantees"] = build_result(model, own_log)
@@ -35,3 +40,9 @@ def build_result(model: type[Protocol], log: CheckLog) -> Result:
         except KeyboardInterrupt:
             parts["interrupted"] = True
     return Result(**parts, follow_up=log.commands.follow_up, passing=log.commands.passing, literals=log.literals)
+
+
+def _list_limits(model: type[Protocol], log: CheckLog) -> frozenset[str]:
+    if is_external(model):
+        return declared_limits(model)
+    return find_parameter_kinds(log.find_program(model)).limits

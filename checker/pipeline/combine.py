@@ -12,6 +12,7 @@ from functools import cached_property
 
 from ...models.language.diagnostics import distinct_causes
 from ..core import INTERRUPTED, Doubt, SearchResult, Stop, StopReason, Verdict, Violation
+from ..core.results.search_result import collect_pruned
 from ..core.results.verdict import restate
 from .phases import CheckLog, Phase, PhaseKind, PhaseResult
 from .plan import choose_bounds
@@ -128,6 +129,7 @@ def combine(ranking: Ranking) -> CheckLog:
         elapsed_seconds=sum(finished.result.elapsed_seconds for finished in ran),
         interrupted=any(finished.result.interrupted for finished in ran if finished is not guarantees),
         coverage=main.coverage,
+        pruned=collect_pruned(finished.result for finished in ran),
         design_rules=main.design_rules,
         recovery=tuple(report for finished in ran for report in finished.result.recovery),
         temporal=next((finished.result.temporal for finished in ranking.of_kind(PhaseKind.TEMPORAL)), None),

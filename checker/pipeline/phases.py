@@ -13,6 +13,8 @@ from ...models.language.recovery import RecoveryGoal
 from ...models.semantics.facts import facts_of
 from ...models.semantics.timers.timing import EXACT
 from ..core import SearchResult, Verdict
+from ..frontend import compile_model
+from ..ir import Program
 from ..strategies.problem import CompiledProblem
 from .budget import RECOVERY_SHARE, TEMPORAL_SHARE, without_temporal_share
 from .commands import NO_COMMANDS, Commands
@@ -85,6 +87,13 @@ class CheckLog:
     guarantees: PhaseResult | None = None
     commands: Commands = NO_COMMANDS
     literals: tuple[str, ...] = ()
+    exceeded: tuple[str, ...] = ()
+    """The parameters beyond which the check was repeated, and passed."""
+
+    def find_program(self, model: type[Protocol]) -> Program:
+        """Return the IR of the model that was checked, without translating it again if a search has it."""
+        compiled = self.ran[0].compiled if self.ran else None
+        return compiled.program if compiled else compile_model(model)
 
 
 def list_phases(protocol: Protocol, request: CheckRequest) -> list[Phase]:

@@ -146,6 +146,13 @@ def choose_bounds(request: CheckRequest) -> BoundsMode:
     return BoundsMode.FIXED if named or implied else BoundsMode.AUTOMATIC
 
 
+def in_memory(request: CheckRequest) -> CheckRequest:
+    """Return the same question without checkpoints, disk or a cluster."""
+    bounds = choose_bounds(request)
+    request = replace(request, checkpoint=None, resume=False, disk=None, cluster=None, shards=None)
+    return request if choose_bounds(request) is bounds else replace(request, bounds=bounds)
+
+
 def with_budget(request: CheckRequest, seconds: float | None) -> CheckRequest:
     """Return the request with another time budget, if one is given and the request has automatic bounds."""
     if seconds and choose_bounds(request) is BoundsMode.AUTOMATIC:

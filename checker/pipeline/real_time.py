@@ -36,7 +36,7 @@ from ..strategies.problem import compile_problem
 from .budget import explicit_seconds
 from .commands import NO_COMMANDS
 from .phases import CheckLog, Phase
-from .plan import choose_bounds
+from .plan import choose_bounds, in_memory
 from .request import BoundsMode, CheckRequest
 
 EXACT_STATES = 200_000
@@ -125,12 +125,9 @@ def check_exact_time(protocol: Protocol, phase: Phase, earlier: CheckLog, check:
 
 def _limited(request: CheckRequest) -> CheckRequest:
     """Return the request for exact time. It runs in memory, and has limits unless the user gave some."""
-    bounds = choose_bounds(request)
-    request = replace(request, checkpoint=None, resume=False, disk=None, cluster=None, shards=None)
-    if choose_bounds(request) is not bounds:
-        request = replace(request, bounds=bounds)
+    request = in_memory(request)
     has_limit = request.walks or request.max_states or request.state_limit or explicit_seconds(request)
-    if has_limit or bounds is BoundsMode.AUTOMATIC:
+    if has_limit or choose_bounds(request) is BoundsMode.AUTOMATIC:
         return request
     return replace(request, state_limit=EXACT_STATES)
 

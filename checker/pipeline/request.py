@@ -84,6 +84,8 @@ class CheckRequest:
     network: NetworkMode | None = None
     is_brief: bool = False
     """Whether only the verdict matters, so that no trace is shrunk and no search is repeated for a warning."""
+    is_auxiliary: bool = False
+    """Whether it serves a proof or another check, and so looks neither for vacuity nor beyond the model's types."""
 
     def for_model(self, model: ModelSpec) -> CheckRequest:
         """Return this request with the bounds and start state that a model specification names."""

@@ -44,7 +44,8 @@ def select_temporal(protocol: Protocol, request: CheckRequest) -> tuple[tuple[st
 
 def check_temporal_properties(planned: Plan, names: Sequence[str], share: float, progress: Progress) -> SearchResult:
     """Check temporal properties in memory, on a bounded network and without symmetry, whatever the plan uses."""
-    from ..strategies.temporal.raising import FOLLOWED_STATES, TemporalSearch
+    from ..strategies.temporal.formulas import FOLLOWED_STATES
+    from ..strategies.temporal.raising import TemporalSearch
     from ..strategies.temporal.search import check_temporal
 
     program = compile_model(planned.protocol)

@@ -14,6 +14,7 @@ _ABOUT_METHODS = (
     Code.RECOVERY_NEEDS_HEADROOM,
     Code.PARTIAL_TEMPORAL,
     Code.BOUNDED_LASSO,
+    Code.BOUNDED_LOOP,
 )
 
 
@@ -21,7 +22,8 @@ def add_line(warning: Diagnostic, model: type[Protocol]) -> Diagnostic:
     """Give a warning about a method the line of that method, unless it has a better one."""
     if warning.place is not None or warning.code not in _ABOUT_METHODS:
         return warning
-    return Diagnostic(warning, warning.code, warning.subject, _locate_method(model, warning.subject))
+    place = _locate_method(model, warning.subject)
+    return Diagnostic(warning, warning.code, warning.subject, place, detail=warning.detail)
 
 
 def _locate_method(model: type[Protocol], title: str) -> Place | None:

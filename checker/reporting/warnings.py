@@ -33,6 +33,7 @@ def _describe(warning: Diagnostic) -> dict[str, Any]:
     return {
         "code": warning.code.value,
         "subject": warning.subject or None,
+        "name": warning.name,
         "file": place and format_source_path(place.file),
         "line": place and place.line,
         "text": str(warning),

@@ -13,6 +13,7 @@ from random import Random
 
 from ...models.language import ModelError
 from ..core import Doubt, SearchResult, Stop, StopReason, WalkOptions, decide, explain_no_transitions
+from ..core.results.search_result import collect_pruned
 from ..core.results.verdict import restate
 from ..core.runs import Outcome, Run, Walks
 from ..engines.native.walks.linking import WALK_KERNELS
@@ -86,6 +87,7 @@ def _merge(query: SearchQuery, walks: WalkOptions, results: Sequence[SearchResul
         generated_states=sum(result.generated_states for result in results),
         depth=max(result.depth for result in results),
         cut=sum((Counter(result.cut) for result in results), Counter()),
+        pruned=collect_pruned(results),
         actions=sum((Counter(result.actions) for result in results), Counter()),
         elapsed_seconds=time.monotonic() - (query.options.limits.since or 0),
         warnings=results[0].warnings,

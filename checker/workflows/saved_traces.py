@@ -14,6 +14,7 @@ from ...models.language.external import Implementation, is_external
 from ...models.semantics import System
 from ...traces import Recording, Replayed, open_recording, recorded_parameters
 from ..frontend import compile_model
+from ..loading.excess import with_named_excess
 from ..loading.model import LoadedModel, load, load_recorded, options_for
 from ..loading.parameters import defaults, parse_parameter_values
 from ..loading.trace_matching import trace_matches_model, with_recorded_proofs
@@ -81,7 +82,8 @@ class ModelResolver:
     def system(self, recording: Recording) -> System:
         """Return the trace's model at the recorded parameters. Raises: `ModelError` if unknown or incompatible."""
         loaded = self.model(recording)
-        protocol = with_recorded_proofs(loaded.model, recording)(**recorded_parameters(recording.header, loaded.model))
+        model = with_recorded_proofs(loaded.model, recording)
+        protocol = model(**recorded_parameters(recording.header, model))
         if not is_external(protocol):
             compile_model(protocol)
         return System(protocol)
@@ -92,7 +94,8 @@ class ModelResolver:
         Raises: `ModelError` if it is neither named nor bundled, or is a different protocol from the trace's.
         """
         loaded = self._named or self._recorded(recording.header.model)
-        unknown = [name for name in recording.header.parameters if name not in defaults(loaded.model)]
+        known = defaults(with_named_excess(loaded.model, recording.header.parameters))
+        unknown = [name for name in recording.header.parameters if name not in known]
         if unknown and not trace_matches_model(recording.header, loaded):
             raise _incompatible_error(recording, loaded, unknown)
         return loaded

@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import Annotated
 
 from ...invariants import agreement
-from ..language import Map, Protocol, Range, Symbol, action, every, invariant, record, require, shared
+from ..language import Map, Protocol, Range, Symbol, action, every, invariant, record, require, search_bound, shared
 
 Ballot = Annotated[int, Range(0, "ballots - 1")]
 BallotOrNone = Annotated[int, Range(-1, "ballots - 1")]
@@ -36,7 +36,7 @@ class Voting(Protocol):
 
     acceptors: int = 3
     values: int = 2
-    ballots: int = 2
+    ballots: int = search_bound(2)
 
     votes: Map[Acceptor, frozenset[Vote]] = shared(every(frozenset()))
     max_bal: Map[Acceptor, BallotOrNone] = shared(every(-1))

@@ -52,6 +52,7 @@ from .explanations import explanation
 from .external import External, Opaque
 from .faults import Byzantine, Clocks, Crash, LostDisk, Partition, RestoredDisk, is_faulty
 from .fields import durable, ghost, parameter, shared, volatile
+from .limits import design_limit, search_bound
 from .networks import Bag, Fifo, MessageSet, Network
 from .parameters import derived
 from .phases import in_phase
@@ -111,6 +112,7 @@ __all__ = [
     "constraint",
     "default_proof",
     "derived",
+    "design_limit",
     "design_rule",
     "durable",
     "eventually",
@@ -151,6 +153,7 @@ __all__ = [
     "require",
     "restart",
     "retransmission",
+    "search_bound",
     "shared",
     "step_invariant",
     "sync",
@@ -167,11 +170,13 @@ _LATER_NAMES = (
     "Member",
     "RestoredDisk",
     "Timer",
+    "design_limit",
     "has_lost_writes",
     "heard",
     "is_faulty",
     "outlasts",
     "refines",
+    "search_bound",
     "sync",
 )
 """The names that a model may have defined for itself before the language had them, or that suit a process."""

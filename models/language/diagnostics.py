@@ -3,6 +3,9 @@
 from __future__ import annotations
 
 import os
+import re
+import zlib
+from collections import Counter
 from collections.abc import Iterable, Sequence
 from enum import StrEnum
 from typing import Any, NamedTuple
@@ -32,6 +35,7 @@ class Code(StrEnum):
     BOUNDED_RETRANSMISSIONS = "bounded-retransmissions"
     SKIPPED_BOUNDS = "skipped-bounds"
     UNRAISED_BOUND = "unraised-bound"
+    UNDECLARED_LIMIT = "undeclared-limit"
     UNFINISHED_SEARCH = "unfinished-search"
     SIMULATED_LEADER_CHANGE = "simulated-leader-change"
     FINGERPRINT_COLLISION = "fingerprint-collision"
@@ -45,6 +49,7 @@ class Code(StrEnum):
     RECOVERY_NEEDS_HEADROOM = "recovery-needs-headroom"
     UNTIMED_RECOVERY = "untimed-recovery"
     PARTIAL_TEMPORAL = "partial-temporal"
+    BOUNDED_LOOP = "bounded-loop"
 
     UNUSUAL_BOUNDS = "unusual-bounds"
     UNPROMISED_FAULT = "unpromised-fault"
@@ -93,31 +98,50 @@ class Diagnostic(str):
         subject: The step, property, goal or parameter that it is about, or its cause, or an empty string.
         place: The line that is responsible, if there is one.
         is_accepted: Whether the user has accepted it, so that it fails no strict check.
+        detail: The word that tells it from other findings about the same subject, or an empty string.
     """
 
     code: Code
     subject: str
     place: Place | None
     is_accepted: bool
+    detail: str
 
     def __new__(
-        cls, text: str, code: Code, subject: str = "", place: Place | None = None, is_accepted: bool = False
+        cls,
+        text: str,
+        code: Code,
+        subject: str = "",
+        place: Place | None = None,
+        is_accepted: bool = False,
+        detail: str = "",
     ) -> Diagnostic:
         warning = super().__new__(cls, text)
         warning.code, warning.subject, warning.place, warning.is_accepted = code, subject, place, is_accepted
+        warning.detail = detail
         return warning
 
     def __reduce__(self) -> tuple[Any, ...]:
-        return Diagnostic, (str(self), self.code, self.subject, self.place, self.is_accepted)
+        return Diagnostic, (str(self), self.code, self.subject, self.place, self.is_accepted, self.detail)
 
     def with_text(self, text: str) -> Diagnostic:
         """Return the same finding in other words."""
-        return Diagnostic(text, self.code, self.subject, self.place, self.is_accepted)
+        return Diagnostic(text, self.code, self.subject, self.place, self.is_accepted, self.detail)
 
     @property
     def name(self) -> str:
-        """The text by which a user accepts it: `untaken-step:servers.timeout`. A subject with spaces is left out."""
-        return f"{self.code}:{self.subject}" if self.subject and " " not in self.subject else str(self.code)
+        """The text by which a user accepts it: `untaken-step:servers.timeout`, or `CODE:SUBJECT/DETAIL`."""
+        return f"{self.code}:{self.path}" if self.path else str(self.code)
+
+    @property
+    def path(self) -> str:
+        """The part of its name after the code."""
+        return "/".join(_as_word(part) for part in (self.subject, self.detail) if part)
+
+    def with_detail(self, detail: str) -> Diagnostic:
+        """Return the same warning with a longer name."""
+        whole = "/".join(_as_word(part) for part in (self.detail, detail) if part)
+        return Diagnostic(self, self.code, self.subject, self.place, self.is_accepted, whole)
 
     @property
     def label(self) -> str:
@@ -130,13 +154,39 @@ class Diagnostic(str):
         return f"{self} [{self.name}]"
 
 
+def _as_word(text: str) -> str:
+    """Return a text that has no spaces as it is, and any other as its first words with a checksum."""
+    if " " not in text:
+        return text
+    return "-".join([*re.findall(r"[A-Za-z_]+", text)[:2], checksum(text)])
+
+
+def checksum(text: str) -> str:
+    """Return a checksum without the numbers and folders in a text, which change with the bounds and the machine."""
+    words = re.sub(r"\S*/|[\d,]+", "", text)
+    return f"{zlib.crc32(words.encode(errors='replace')) & 0xFFFF:04x}"
+
+
+def with_distinct_names(warnings: Iterable[Diagnostic]) -> tuple[Diagnostic, ...]:
+    """Lengthen each name that would also accept another of the warnings."""
+    given, named, seen = list(warnings), [], Counter[str]()
+    for warning in given:
+        acceptance = Acceptance(warning.code, warning.path)
+        if warning.code is not Code.DOUBT and sum(map(acceptance.covers, given)) > 1:
+            detail = checksum(warning)
+            seen[detail] += 1
+            warning = warning.with_detail(detail if seen[detail] == 1 else f"{detail}-{seen[detail]}")
+        named.append(warning)
+    return tuple(named)
+
+
 def as_diagnostics(warnings: Iterable[str]) -> tuple[Diagnostic, ...]:
     """Give a code to the plain strings that a user's program has put among the warnings of a result."""
     return tuple(each if isinstance(each, Diagnostic) else Diagnostic(each, Code.OTHER) for each in warnings)
 
 
 class Acceptance(NamedTuple):
-    """The warnings of one `code` that a user has accepted: those about one `subject`, or else all."""
+    """The warnings of one `code` that a user has accepted: those whose name starts with `subject`, or else all."""
 
     code: Code
     subject: str = ""
@@ -166,7 +216,10 @@ class Acceptance(NamedTuple):
 
     def covers(self, other: Diagnostic | Acceptance) -> bool:
         """Return whether it accepts a warning, or all that another acceptance does."""
-        return self.code is other.code and self.subject in ("", other.subject)
+        if self.code is not other.code:
+            return False
+        path = other.path if isinstance(other, Diagnostic) else other.subject
+        return self.subject in ("", other.subject, path) or path.startswith(f"{self.subject}/")
 
 
 def parse_acceptances(texts: Iterable[str] | str) -> tuple[Acceptance, ...]:
@@ -189,7 +242,7 @@ def accept_warnings(
     marked = []
     for warning in warnings:
         is_accepted = warning.is_accepted or any(acceptance.covers(warning) for acceptance in acceptances)
-        marked.append(Diagnostic(warning, warning.code, warning.subject, warning.place, is_accepted))
+        marked.append(Diagnostic(warning, warning.code, warning.subject, warning.place, is_accepted, warning.detail))
     return tuple(marked)
 
 

@@ -13,7 +13,7 @@ class Range:
     """The integers from `lo` to `hi` inclusive.
 
     A step that crosses a parameter bound is pruned, and counted in `Result.cut` under that parameter. Crossing a
-    literal bound, such as the 0 in `Range(0, "terms")`, is a model error.
+    literal bound, such as the 0 in `Range(0, "terms")`, or a `design_limit` is a model error.
     """
 
     lo: Bound
@@ -24,7 +24,8 @@ class Range:
 class AtMost:
     """A bound on the length of a list or tuple: `Annotated[list[Entry], AtMost("entries")]`.
 
-    As with `Range`, a step that exceeds a parameter bound is pruned, and exceeding a literal bound is a model error.
+    As with `Range`, a step that exceeds a parameter bound is pruned, and exceeding a literal bound or a
+    `design_limit` is a model error.
     """
 
     length: Bound

@@ -17,6 +17,9 @@ JOINER = "\N{MIDDLE DOT}"
 PLUMBING = JOINER * 2
 """The end of the name of a generated function that stands for no code of the user."""
 
+SPECIFICATION_FILE = "<specification-"
+"""The start of the file name of code that is generated for a specification, and is no copy of the user's."""
+
 
 @dataclass(frozen=True)
 class Place:

@@ -24,6 +24,7 @@ from .fields import (
 )
 from .hints import annotated_names, is_class_variable, type_hints
 from .inheritance import expand_members, merge_property_lists, reject_unsuited_properties
+from .limits import take_kind_declarations
 from .networks import Bag, Fifo, Network
 from .never import NeverInvariant
 from .parameter_constraints import validate_parameters
@@ -173,6 +174,7 @@ class Protocol:
         cls._source_verified = False
         lineage = [base for base in reversed(cls.__mro__) if issubclass(base, Protocol) and base is not Protocol]
         cls._parameter_names = tuple(dict.fromkeys(name for base in lineage for name in _own_parameters(base)))
+        take_kind_declarations(cls)
         expand_members(cls)
         cls._as_written = _declarations(cls)
         _reject_volatile_fields(cls)

@@ -11,6 +11,7 @@ from .errors import ModelError, place_of
 from .fields import FieldDeclaration
 from .hints import add_annotation
 from .inheritance import DeferredMember
+from .limits import share_limits
 from .protocol import Protocol
 
 if TYPE_CHECKING:
@@ -74,6 +75,7 @@ class RefinementMapping(DeferredMember):
             return
         refinement = Refinement(cls, name, self._spec, self._types, self._mapping, self._named_steps)
         refinement.waive(*self._waivers)
+        share_limits(self._spec, cls)
         for member_name, member in refinement.list_members(REFINEMENT_PREFIX):
             setattr(cls, member_name, member)
             if isinstance(member, FieldDeclaration):

@@ -54,6 +54,7 @@ from ..language import (
     record,
     recovery_goal,
     require,
+    search_bound,
     volatile,
 )
 
@@ -280,7 +281,7 @@ class Paxos(Protocol):
     proposers: Cluster[Proposer] = cluster(2)
     acceptors: Cluster[Acceptor] = cluster(3)
     learners: Cluster[Learner] = cluster(1)
-    ballots: int = 2
+    ballots: int = search_bound(2)
     values: int = 2
     proposer_crashes: int = 0
     acceptor_crashes: int = 0

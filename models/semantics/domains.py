@@ -11,6 +11,7 @@ from functools import cached_property
 from typing import Any
 
 from ..language import Map, Ref, Symbol
+from ..language.arithmetic import names_in
 from ..language.enums import enum_members
 from ..language.records import record_fields
 from ..language.values import MapDefault
@@ -23,7 +24,7 @@ Shrinking also renames numbers. The key of a number is a pair of the parameter t
 
 
 class OutOfDomainError(Exception):
-    """A value has the wrong type or crosses a literal bound. This is a model error, so the step is not pruned.
+    """A value has the wrong type or crosses a literal bound or a declared limit. The step fails, and is not pruned.
 
     Once the field is known, `field` is its name and `where` its name qualified by the process.
     """
@@ -36,8 +37,18 @@ class OutOfDomainError(Exception):
         self.field = ""
 
     @property
+    def limit(self) -> str:
+        """The declared limit that the value exceeds, as the type writes it, or an empty string."""
+        rule = getattr(self.domain, "rule", 0)
+        return str(rule) if self._overshoot and names_in(rule) else ""
+
+    @property
     def excess(self) -> int:
-        """The amount by which a number or a length is too high, or 0 if the value is wrong in another way."""
+        """The amount by which a number or a length exceeds a literal, or 0 if the value is wrong in another way."""
+        return 0 if self.limit else self._overshoot
+
+    @property
+    def _overshoot(self) -> int:
         if isinstance(self.domain, IntDomain) and type(self.value) is int:
             return max(0, self.value - self.domain.hi)
         if isinstance(self.domain, SequenceDomain) and type(self.value) is tuple:

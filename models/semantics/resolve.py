@@ -8,11 +8,14 @@ from collections.abc import Callable, Mapping
 from enum import Enum
 from typing import Any
 
-from ..language import AtMost, Map, ModelError, Process, Range, Ref, Symbol
+from ..language import AtMost, Map, ModelError, Process, Protocol, Range, Ref, Symbol
 from ..language.arithmetic import evaluate_bound, names_in
 from ..language.domains import Bound
+from ..language.excess import excess_of
 from ..language.hints import expand_aliases, is_admitted, type_hints
+from ..language.limits import declared_limits, depends_only_on
 from ..language.records import is_frozen_dataclass, is_record_like, record_fields, union_order
+from ..language.refinement import replaced_types
 from ..language.timers import RunningTimer, Timer
 from .cardinality import require_enumerable
 from .domains import (
@@ -38,18 +41,17 @@ from .opaque import EXTERNAL_DOMAINS
 
 
 class Resolver:
-    """A converter from annotations to domains, for fixed parameters and process identities.
-
-    `replaced` has the types of specifications that stand for types of the model.
-    """
+    """A converter from annotations to domains, for fixed parameters and process identities of a `model`."""
 
     def __init__(
         self,
         parameters: Mapping[str, Any],
         members: Callable[[type[Process]], tuple[Ref[Any], ...]],
-        replaced: Mapping[type, Any] = types.MappingProxyType({}),
+        model: type[Protocol] = Protocol,
     ) -> None:
-        self.replaced = replaced
+        self._replaced, self._excess = replaced_types(model), excess_of(model)
+        self._limits = declared_limits(model)
+        self._clusters = tuple(model._clusters) if self._limits else ()
         self._parameters = parameters
         self._members = members
         self._records: dict[type, RecordDomain] = {}
@@ -77,6 +79,17 @@ class Resolver:
             )
         return value, name
 
+    def _end(self, bound: Bound) -> tuple[int, str | None]:
+        """Return the value of a type's bound, and the parameter that prunes at it. A declared limit does not prune."""
+        value, name = self.bound(bound)
+        if depends_only_on(bound, self._limits, self._clusters):
+            return value, None
+        return value, name
+
+    def field(self, hint: Any, owner: type) -> Domain:
+        """Return the domain of a field of a process, protocol or record."""
+        return self.domain(self._excess.widen(hint, owner))
+
     def domain(self, hint: Any) -> Domain:
         """Return the domain of an annotation. Raise `ModelError` if it is not finite."""
         hint = expand_aliases(hint)
@@ -102,10 +115,10 @@ class Resolver:
     def _annotated(self, base: Any, extra: tuple[Any, ...]) -> Domain:
         for bound in extra:
             if isinstance(bound, Range) and base is int:
-                (lo, low), (hi, high) = self.bound(bound.lo), self.bound(bound.hi)
+                (lo, low), (hi, high) = self._end(bound.lo), self._end(bound.hi)
                 return IntDomain(lo, hi, high, low, bound.hi)
             if isinstance(bound, AtMost) and typing.get_origin(base) in (tuple, list):
-                most, name = self.bound(bound.length)
+                most, name = self._end(bound.length)
                 kind = ListDomain if typing.get_origin(base) is list else SequenceDomain
                 return kind(self.domain(typing.get_args(base)[0]), most, name, bound.length)
             if isinstance(bound, Range | AtMost):
@@ -122,8 +135,8 @@ class Resolver:
         return union if len(some) == len(arguments) else OptionalDomain(union)
 
     def _class(self, hint: type) -> Domain:
-        if hint in self.replaced:
-            return self.domain(self.replaced[hint])
+        if hint in self._replaced:
+            return self.domain(self._replaced[hint])
         if hint is bool:
             return BoolDomain()
         if hint is types.NoneType:
@@ -144,7 +157,7 @@ class Resolver:
         """Return the domain of a record or message class."""
         if cls not in self._records:
             hints = type_hints(cls, include_extras=True)
-            items = tuple(self.domain(hints[name]) for name in record_fields(cls))
+            items = tuple(self.field(hints[name], cls) for name in record_fields(cls))
             self._records[cls] = RecordDomain(cls, items)
         return self._records[cls]
 

@@ -22,7 +22,6 @@ from ..language.loops import prepare_loops
 from ..language.protocol import cluster_classes, reject_assignments
 from ..language.records import MESSAGES, union_order
 from ..language.recovery import retransmissions_of
-from ..language.refinement import replaced_types
 from ..language.timers import RunningTimer
 from .cardinality import require_enumerable
 from .domains import BoolDomain, IdentityDomain, NamedDomain, OutOfDomainError, RecordDomain, TupleDomain
@@ -167,7 +166,7 @@ class Shape:
         facts = self.facts
         self.refs = tuple(Ref[Any](c, i) for c in self.classes for i in range(protocol.parameters[c]))
         self._members: dict[type[Process], tuple[Ref[Any], ...]] = {}
-        self.resolver = Resolver(protocol.parameters, self.members, replaced_types(cls))
+        self.resolver = Resolver(protocol.parameters, self.members, cls)
         retransmits = takes_retransmissions(cls)
         self.timing = timing = facts.timing
         self.shapes: dict[str, ProcessShape] = {}
@@ -280,7 +279,7 @@ def fields_of(cls: type, declared: dict[str, FieldDeclaration], resolver: Resolv
                 because="the annotation is the field's domain",
                 instead=f"write {name}: Term = ...",
             )
-    return tuple(NamedDomain(name, resolver.domain(hints[name])) for name in declared)
+    return tuple(NamedDomain(name, resolver.field(hints[name], cls)) for name in declared)
 
 
 def _with_ghosts(

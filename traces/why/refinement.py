@@ -32,6 +32,11 @@ def explain_refinement(system: System, violated: str, states: Sequence[State]) -
             return (make_reason(sentence, place or place_of(refinement.mapping)),)
         if violated in refinement.invariants:
             return _explain_invariant(AbstractView(system, refinement), violated, states[-1])
+        if violated in refinement.step_invariants:
+            view, original = AbstractView(system, refinement), refinement.step_invariants[violated]
+            changes = view.list_changes(view.load(states[-2])[1], view.load(states[-1])[1])
+            sentence = f"in {view.name}, {'; '.join(map(' '.join, changes))}, which {original.__name__} forbids"
+            return (make_reason(sentence, place_of(original)),)
     return None
 
 

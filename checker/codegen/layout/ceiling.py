@@ -53,7 +53,7 @@ def raise_to_ceiling(system: System, ceiling: Ceiling, room: Mapping[str, int]) 
     if not spans:
         return None
     shape = system.shape
-    highest = Resolver(_at_highest(system.protocol, spans).parameters, shape.members, shape.resolver.replaced)
+    highest = Resolver(_at_highest(system.protocol, spans).parameters, shape.members, type(system.protocol))
     try:
         if _count_choices(shape, highest) > max(MAX_CHOICES, MAX_CHOICE_RATIO * _count_choices(shape, shape.resolver)):
             return None

@@ -85,10 +85,15 @@ def describe_unrefuted(trace: Trace, changed: str) -> Diagnostic:
 
 def describe_undecided(what: str, trace: Trace, advice: str, subject: str, place: Place | None = None) -> Diagnostic:
     """Return the warning for a failure that an experiment has neither confirmed nor removed, with its steps."""
+    text = f"skipped these bounds: {what}; {advice}. {describe_steps(trace)}"
+    return Diagnostic(text, Code.SKIPPED_BOUNDS, subject, place)
+
+
+def describe_steps(trace: Trace) -> str:
+    """Return the sentence that gives a trace within a warning."""
     steps = [format_encoded_step(encode_step(trace.system, moment.step)) for moment in trace.moments]
     numbered = [f"({number}) {step}" for number, step in enumerate(steps) if number or trace.system.shape.initials]
-    run = f"The trace: {' '.join(numbered)}" if numbered else "That is in the initial state."
-    return Diagnostic(f"skipped these bounds: {what}; {advice}. {run}", Code.SKIPPED_BOUNDS, subject, place)
+    return f"The trace: {' '.join(numbered)}" if numbered else "That is in the initial state."
 
 
 def _nearest(outcomes: Sequence[Outcome], log: Log) -> Outcome:

@@ -120,6 +120,7 @@ class FinishedRun:
             usage=self.usage,
             levels=levels,
             reached=frozenset(self.statistics.reached),
+            pruned=frozenset(name for name, times in self.statistics.cut.items() if times) | self.statistics.pruned,
             samples=(BranchSamples(protocol, tuple(self.problem.samples)),) if self.problem.samples else (),
             draw=partial(state_graph, protocol, self.problem.system.without, first=self.problem.system.first),
             unexercised=tuple(self.problem.evaluator.vacuous()),

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from ....models.language import ModelError
 from ....models.language.diagnostics import Diagnostic, accept_warnings, list_unaccepted, parse_acceptances
+from ....models.language.excess import NETWORK
 from ....traces.show import format_keyword_call, show
 from ...plots import notebook
 from .coverage import OVERTIME
@@ -38,6 +39,10 @@ class Result(SearchResult):
     """The causes for which a search left the native engine or lost a reduction, each with its line."""
     literals: tuple[str, ...] = field(default=(), compare=False)
     """The bounds of the search that are literals in the model, such as `Crash(times=1)`."""
+    design_limits: tuple[str, ...] = field(default=(), compare=False, kw_only=True)
+    """The parameters that count as limits of the design, declared or not. No run or recovery raises them."""
+    exceeded: tuple[str, ...] = field(default=(), compare=False, kw_only=True)
+    """The parameters whose pruned steps were checked too. `network` stands for a literal capacity."""
 
     def __str__(self) -> str:
         counted = f"{self.distinct_states:,} distinct states, depth {self.depth}" if self.distinct_states else ""
@@ -82,8 +87,16 @@ class Result(SearchResult):
         if self.workload:
             rows.append(("ran", str(self.workload)))
             rows += [("note", note) for note in self.workload.notes if note not in self.reason]
-        if self.literals:
-            rows.append(("literal", f"{', '.join(self.literals)}: higher values are not checked"))
+        if self.design_limits:
+            rows.append(
+                ("limits", f"{', '.join(self.design_limits)}: part of the design, so never raised within a run")
+            )
+        if self.exceeded:
+            names = ", ".join("the network's capacity" if name == NETWORK else name for name in self.exceeded)
+            rows.append(("beyond", f"{names}: a second check took the steps that are pruned there"))
+        literals = [bound for bound in self.literals if not (NETWORK in self.exceeded and "(capacity=" in bound)]
+        if literals:
+            rows.append(("literal", f"{', '.join(literals)}: higher values are not checked"))
         if self.coverage:
             rows += [("left out", omission) for omission in self.coverage.left_out]
             if any(run.purpose == OVERTIME for run in self.coverage.runs):

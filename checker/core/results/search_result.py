@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from enum import Enum
 from typing import TYPE_CHECKING, Any, Self
@@ -203,6 +203,8 @@ class SearchResult:
     """The fairness and bounds under which temporal properties were checked, if any were."""
     reached: frozenset[object] = field(default=frozenset(), compare=False, repr=False)
     """Internal: the watched branches that a single search took, and the unchecked design rules that it broke."""
+    pruned: frozenset[str] = field(default=frozenset(), compare=False, repr=False, kw_only=True)
+    """Internal: the bounds that pruned a step in any of the searches or walks."""
     samples: tuple[BranchSamples, ...] = field(default=(), compare=False, repr=False, kw_only=True)
     """Internal: the evidence for the lines that a single search ran."""
     faults: tuple[str, ...] = field(default=(), compare=False)
@@ -258,3 +260,8 @@ class SearchResult:
         added = {v.name: v for v in others if all(v.name != known.name for known in self.violations)}
         properties = {**self.properties, **dict.fromkeys(added, Verdict.VIOLATED)}
         return replace(self, violations=(*self.violations, *added.values()), properties=properties)
+
+
+def collect_pruned(results: Iterable[SearchResult | None]) -> frozenset[str]:
+    """Return the bounds that pruned a step in any of some results."""
+    return frozenset(name for result in results if result is not None for name in result.pruned)

@@ -16,7 +16,7 @@ from ..runs import Log, Outcome, Scope, Search
 from ..statistics import Statistics
 from .claims import build_coverage, merge_usage
 from .omissions import is_unrefuted, list_fallbacks, list_gaps, list_simulated, list_unfinished, list_unraised
-from .search_result import Doubt, SearchResult, Verdict
+from .search_result import Doubt, SearchResult, Verdict, collect_pruned
 
 UNDECIDED = Verdict.INCONCLUSIVE
 """The verdict with which a result is created."""
@@ -42,6 +42,7 @@ def decide(
     has_failed = any(violation.name != expected for violation in result.violations)
     if log is not None and scope is not None:
         result = _with_log(result, log, scope, has_failed=has_failed)
+        result = replace(result, pruned=collect_pruned([result, *log.results]))
         doubts = *_doubts_about(log, expected), *doubts
     if has_failed:
         return replace(result, verdict=Verdict.VIOLATED)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import random
 from dataclasses import replace
 
-from ....models.semantics import Outcome, PropertyFailed, State, Step, StepFailed
+from ....models.semantics import Cut, Outcome, PropertyFailed, State, Step, StepFailed
 from ....models.semantics.walks import swarm_weights
 from ...core import (
     COMPLETED,
@@ -103,6 +103,8 @@ class Walker:
                 if not is_known_failure(tried, self._options.known_assertion):
                     return [], failed_step(tried, before)
                 self._known = self._known or self._with_path(failed_step(tried, before))
+            if isinstance(tried, Cut):
+                self.statistics.pruned.add(tried.bound)
             if isinstance(tried, Outcome):
                 try:
                     if self._problem.system.within(tried.state):

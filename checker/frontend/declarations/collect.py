@@ -111,9 +111,10 @@ class DeclarationCollector:
             if name not in hints:
                 self._report("missing-annotation", owner, name, name=f"the field {name}", example=f"{name}: bool = ...")
                 continue
+            hint = self.annotations.excess.widen(hints[name], cls)
             try:
-                type_ = self.annotations.finite(hints[name], self.sources.attribute(owner, name))
-                fields[name] = FieldInfo(type_, declared.keeping, hints[name])
+                type_ = self.annotations.finite(hint, self.sources.attribute(owner, name))
+                fields[name] = FieldInfo(type_, declared.keeping, hint)
             except ModelError as error:
                 self.errors.append(error)
         self._check_bare(cls, hints)

@@ -20,6 +20,7 @@ from ....models.language import (
 from ....models.language.arithmetic import names_in
 from ....models.language.decorators import MethodRole, method_role, methods_with_role
 from ....models.language.domains import Bound
+from ....models.language.limits import is_limit
 from ....models.language.protocol import source_class
 from ... import ir
 from ..errors import make_error, suggest_name, unsupported
@@ -52,6 +53,14 @@ def check_settings(cls: type[Protocol], sources: SourceIndex) -> None:
         if class_name == Clocks.__name__ and type(bound) not in (int, str):
             details = {"setting": f"{name} of Clocks", "actual": repr(bound), "wanted": "an int (round up) or a name"}
             raise make_error("bad-setting", sources.attribute(defining_class(cls, setting), setting), **details)
+        if name == "capacity" and isinstance(bound, str) and is_limit(bound, cls):
+            raise ModelError(
+                "parameter-kind",
+                f"the capacity of the network is the design limit {bound}",
+                place=sources.attribute(defining_class(cls, setting), setting),
+                because="a full network prunes a step, which would hide one that exceeds the limit",
+                instead="give the capacity a parameter of its own, or leave it out",
+            )
         if isinstance(bound, int) and bound < _MINIMUMS[name]:
             details = {
                 "setting": f"{name} of {class_name}",

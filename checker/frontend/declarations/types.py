@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import types
 import typing
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator
 from enum import Enum
 from typing import Any
 
 from ....models.language import AtMost, Map, Place, Process, Protocol, Ref, Sent, Symbol
 from ....models.language import Range as Bounds
+from ....models.language.excess import excess_of
 from ....models.language.hints import expand_aliases, is_admitted, type_hints
 from ....models.language.records import MESSAGES, is_frozen_dataclass, is_record_like, record_fields
+from ....models.language.refinement import replaced_types
 from ....models.language.timers import RunningTimer, Timer
 from ... import ir
 from ..aliasing.objects import PLAIN, declared
@@ -27,13 +29,11 @@ def origin_of(hint: Hint) -> object:
 
 
 class Annotations:
-    """A translator from annotations to IR types that caches record types.
+    """A translator from the annotations of a `model` to IR types that caches record types."""
 
-    `replaced` has the types of specifications that stand for types of the model.
-    """
-
-    def __init__(self, replaced: Mapping[type, Hint] = types.MappingProxyType({})) -> None:
-        self._replaced = replaced
+    def __init__(self, model: type[Protocol] = Protocol) -> None:
+        self._replaced = replaced_types(model)
+        self.excess = excess_of(model)
         self._records: dict[type, ir.RecordT] = {}
         self._constants: dict[type, None] = {}
         self.processes: tuple[type[Process], ...] = ()
@@ -118,7 +118,7 @@ class Annotations:
         if cls not in self._records:
             hints = type_hints(cls, include_extras=True)
             names = record_fields(cls)
-            items = tuple(self.find(hints.get(name, ...)) or ir.Never() for name in names)
+            items = tuple(self.find(self.excess.widen(hints.get(name, ...), cls)) or ir.Never() for name in names)
             self._records[cls] = ir.RecordT(cls, names, items, cls in MESSAGES)
         return self._records[cls]
 

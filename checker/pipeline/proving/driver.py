@@ -10,7 +10,7 @@ from functools import partial
 from typing import NamedTuple
 
 from ....models.language import ModelError, Protocol
-from ....models.language.diagnostics import Code, Diagnostic
+from ....models.language.diagnostics import Code, Diagnostic, with_distinct_names
 from ....models.language.parameters import dependent_parameters
 from ....models.language.proofs import declared_proof, is_saved, proof_classes, proof_ghosts
 from ...core import ModelFailed, SelfCheckFailed, Violation
@@ -451,7 +451,9 @@ class ProofDriver:
             unbounded=(*result.scope, *derived),
             limits=tuple(fixed_limits(model.program, free)),
             disabled=tuple(dict.fromkeys(disabled_faults(model, free))),
-            warnings=(*self._warnings, *proof.warnings, *result.notes, *model_caveats(model.program)),
+            warnings=with_distinct_names(
+                (*self._warnings, *proof.warnings, *result.notes, *model_caveats(model.program))
+            ),
             elapsed_seconds=time.monotonic() - self._started,
         )
 

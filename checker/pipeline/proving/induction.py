@@ -11,16 +11,18 @@ from ....models.language import ModelError, Protocol
 from ....models.language.aliases import is_bundled
 from ....models.language.proofs import proof_ghosts
 from ....traces import Trace
-from ...core import Limits, ModelFailed, SelfCheckFailed, Violation, reconstruct_trace
+from ...core import Limits, ModelFailed, Result, SelfCheckFailed, Violation, reconstruct_trace
 from ...core.results.proof import Answer, Obligation, ObligationResult, Proof
 from ...engines.reference.sampling import survey
 from ...engines.symbolic.prove import ProofOptions, Prover
 from ...engines.symbolic.solving.houdini import drop_reasons, prove_with_candidates
 from ...strategies.changes import Change
 from ...strategies.problem import build_problem
-from ..api import check
+from ..execute import run_check
+from ..request import BoundsMode, CheckRequest, NetworkMode
 from .checks import check_above_bounds
 from .goal import ProofGoal, ProofModel, add_proof_classes
+from .limits import check_limits
 from .search import ViolationSearch
 
 REFUTATION_LIMITS = Limits(states=100_000, seconds=10.0)
@@ -103,11 +105,11 @@ class ProofAttempt:
         if bounded and not result:
             result = self._search_for_failures(proof, result)
         result = replace(result, checked_states=len(sample.parents), checked_transitions=compared)
-        if bounded or not result:
-            return result
         if prover.protocol is not self.model.protocol:
             supplied = []  # Further proof classes have ghost fields that the solver's states lack.
-        return check_above_bounds(result, prover, self.search, (problem.system, sample), supplied)
+        if result and not bounded:
+            result = check_above_bounds(result, prover, self.search, (problem.system, sample), supplied)
+        return check_limits(result, prover, self.search) if result else result
 
     def _retry_with_lemmas(self, proof: Proof) -> tuple[Proof, Prover] | None:
         """Try the other lemmas and proof classes: excluding failures may need some that the invariants did not."""
@@ -134,7 +136,7 @@ class ProofAttempt:
     def _search_for_failures(self, proof: Proof, undecided: Proof) -> Proof:
         """Decide by exhaustive search whether a failure that the hypothesis allows is reachable."""
         limits = Limits(seconds=self.options.time_limit)
-        result = check(self.goal.plain.protocol, properties=proof.invariants, limits=limits)
+        result = _search(self.goal.plain.protocol, proof.invariants, limits)
         if result.interrupted:
             raise KeyboardInterrupt
         if result.violation and result.violation.found:
@@ -142,6 +144,18 @@ class ProofAttempt:
                 return replace(undecided, violation=result.violation)  # the bound of a ghost field hid it
             return _extend(proof, [_failed_assertion(result.violation.trace)])
         return _discharge(undecided) if result.exhaustive and not result.violations else undecided
+
+
+def _search(protocol: Protocol, names: Sequence[str], limits: Limits, *, keep_going: bool = False) -> Result:
+    """Search the states within the types, which are those that a bounded induction speaks of."""
+    request = CheckRequest(
+        properties=tuple(names),
+        keep_going=keep_going,
+        bounds=BoundsMode.FIXED,
+        network=NetworkMode.BOUNDED,
+        is_auxiliary=True,
+    )
+    return run_check(protocol, request.with_limits(limits))
 
 
 def _failed_assertion(trace: Trace) -> ObligationResult:
@@ -171,7 +185,7 @@ def _refute_by_search(goal: ProofGoal, protocol: Protocol, names: Sequence[str])
     if not names:
         return []
     try:
-        result = check(protocol, properties=names, go_on=True, limits=REFUTATION_LIMITS)
+        result = _search(protocol, names, REFUTATION_LIMITS, keep_going=True)
     except ModelFailed as error:
         if not goal.is_stale(error):
             raise

@@ -1,8 +1,8 @@
 """After a pass with automatic bounds, check linearizability for any number of operations, at the initial bounds.
 
 The list of operations is a part of the state, so the other searches reach only three or four. A monitor needs no such
-bound, and has fewer states if the protocol has no counters of its own. It can only add a line or a violation: whatever
-else becomes of its search, the pass stands.
+bound, and has fewer states if the protocol has no counters of its own. Any failure that the protocol itself repeats
+counts. Whatever else becomes of the search, the pass stands.
 """
 
 from __future__ import annotations
@@ -11,15 +11,18 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from ....models.language import AtMost, ModelError, Protocol, Range
-from ....models.semantics import Outcome, PropertyEvaluator, System
+from ....models.semantics import Outcome, PropertyEvaluator, StepFailed, System
 from ....traces import Moment, Trace, explained
 from ....traces.operations import records_operations
-from ...core import INTERRUPTED, Limits, SearchResult, Verdict
+from ...core import INTERRUPTED, Limits, ModelFailed, Verdict, failed_step
 from ...core.results.coverage import PartialSearch
 from ...core.results.search_result import Violation
+from ...core.runs import Search
 from ...ir import Program
 from ...ir.callgraph import fields_read
 from ...ir.parameter_uses import ParameterUses
+from ...strategies.bounds.choices import Bounds
+from ...strategies.bounds.failures import FailureJudge
 from ..plan import Plan
 from ..request import BoundsMode
 from .evidence import Evidence, Remark
@@ -44,17 +47,28 @@ def check_any_operations(evidence: Evidence) -> Iterator[Remark]:
         return
     try:
         found = evidence.search(_plan_search(plan))
-    except ModelError:  # the guesses do not fit the native engine, or a step fails
-        found = None
+        failure = found.violations[0].found if found.violations else None
+    except ModelFailed as error:
+        found, failure = None, error.found
+    except ModelError:  # the guesses do not fit the native engine
+        found, failure = None, None
+    try:
+        violation = _retake(failure, plan.protocol)
+    except ModelFailed as error:
+        judge = FailureJudge(Bounds.of(compiled.program, plan.protocol), plan.properties)
+        dismissal = judge.dismiss(error, Search(error.trace.system.protocol.parameters, PROPERTY))
+        if dismissal is None:
+            raise
+        yield dismissal.warning
+        violation = None
     if found is not None and found.interrupted:
         yield INTERRUPTED
     elif found is not None and found.verdict is Verdict.HOLDS and found.exhaustive and BOUND not in found.cut:
         parameters = {name: value for name, value in found.parameters.items() if name != BOUND}
         covered = PartialSearch(parameters, found.distinct_states, found.depth, found.network_level)
         yield replace(coverage, any_operations=covered)
-    elif found is not None and (trace := _retake(found, plan.protocol)):
-        violation = Violation(PROPERTY, "invariant", trace, shortest=False)
-        parameters, verdicts = dict(trace.system.protocol.parameters), {PROPERTY: Verdict.VIOLATED}
+    elif found is not None and violation is not None:
+        parameters, verdicts = dict(violation.trace.system.protocol.parameters), {violation.name: Verdict.VIOLATED}
         yield replace(found, violations=(violation,), properties=verdicts, parameters=parameters, warnings=())
     else:
         is_large = found is not None and not found.violations
@@ -97,20 +111,37 @@ def _plan_search(plan: Plan) -> Plan:
     return Plan(variant, (MONITOR,), request, replace(search, scale=None), None)
 
 
-def _retake(found: SearchResult, protocol: Protocol) -> Trace | None:
-    """Return the monitor's counterexample as a run of the protocol itself, if that violates the property too."""
-    monitored = found.violations[0].found if found.violations else None
-    if monitored is None or monitored.kind != "invariant":
+def _retake(monitored: Trace | None, protocol: Protocol) -> Violation | None:
+    """Take the steps of the monitor's failure on the protocol itself, and return its violation, if it has one.
+
+    Raises: `ModelFailed` if one of them raises an error there.
+    """
+    if monitored is None:
         return None
     parameters = dict(monitored.system.protocol.parameters)
-    for operations in range(parameters[BOUND], monitored.length + 1):
-        system = System(type(protocol)(**parameters | {BOUND: operations}), monitored.system.without)
+    model = type(protocol)
+    if (network := type(monitored.system.protocol).network) != model.network:  # it has more room
+        model = model.with_network(network)
+    for operations in range(parameters[BOUND], max(parameters[BOUND], monitored.length) + 1):
+        system = System(model(**parameters | {BOUND: operations}), monitored.system.without)
         moments: list[Moment] = []
         for moment in monitored.moments:
-            outcome = system.take(moments[-1].state if moments else None, moment.step)
+            before = moments[-1].state if moments else None
+            try:
+                outcome = system.take(before, moment.step)
+            except StepFailed as failed:
+                finding = failed_step(failed, before)
+                steps = (*moments, Moment(moment.step, (), None))
+                trace = explained(Trace(system, steps, finding.kind, finding.name))
+                if finding.kind == "error":
+                    raise ModelFailed(trace, failed.cause, finding.name) from failed.cause
+                return Violation(finding.name, finding.kind, trace, shortest=False)
             if not isinstance(outcome, Outcome):
                 break
             moments.append(Moment.of(moment.step, outcome))
-            if any(PropertyEvaluator(system, [PROPERTY]).broken(outcome.state)):
-                return explained(Trace(system, tuple(moments), "invariant", PROPERTY))
+            if monitored.kind == "invariant" and any(PropertyEvaluator(system, [PROPERTY]).broken(outcome.state)):
+                trace = explained(Trace(system, tuple(moments), "invariant", PROPERTY))
+                return Violation(PROPERTY, "invariant", trace, shortest=False)
+        else:
+            return None  # no step lacked room, so more operations would change nothing
     return None

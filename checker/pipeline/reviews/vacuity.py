@@ -40,6 +40,8 @@ def find_vacuous_properties(evidence: Evidence) -> Sequence[Remark]:
     result, plan, compiled, search = evidence.result, evidence.plan, evidence.compiled, evidence.search
     if result.verdict is not Verdict.HOLDS or result.interrupted or compiled is None or search is None:
         return []
+    if plan.request.is_auxiliary:
+        return []
     if plan.request.begin is not None:  # the steps before the start state may have exercised the property
         return []
     program, system = compiled.program, compiled.problem.system

@@ -19,6 +19,7 @@ from ....models.language.diagnostics import Code, Diagnostic, name_line
 from ....models.language.never import NeverInvariant
 from ....models.language.protocol import as_instance_of, with_never
 from ....models.language.recovery import RecoveryGoal
+from ....models.language.refinement import refinements_of
 from ....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, System
 from ....models.semantics.evaluator import violated_properties
 from ....models.semantics.properties import properties
@@ -101,6 +102,8 @@ class FailureJudge:
             if failure.found and not failure.is_overflow and replay_on_declared_clusters(run, failure.found):
                 return None
             return _skip(f"{failure.what}; {FITS_HINT}", failure.place, failure.found)
+        if failure.exceeds_limit:
+            return None
         if failure.is_overflow:
             return self._widen_range(failure)
         return self._run_at_declared_sizes(self._locate_error(failure, failure.found, run.parameters))
@@ -136,6 +139,10 @@ class FailureJudge:
                 sizes = self._changed(parameters, parameters)
             site = _Site(what, place, find_deciding_line(program, place), sizes, parameters, trace)
             return self._run_at_declared_sizes(site)
+        if spec := _find_outgrown_specification(trace):
+            what = f"a step exceeds a literal range of {spec}{changed}, so {violation.name} is not checked there"
+            advice = "if the protocol must keep to that range it has a bug, and otherwise give the range a parameter"
+            return Dismissal(describe_undecided(what, trace, advice, subject=f"ranges:{violation.name}"), (trace,))
         # The check has evaluated it in the initial states of the declared bounds, where it holds.
         if _fails_in_every_initial_state(trace):
             cause = f"{violation.name} fails in every initial state"
@@ -260,6 +267,18 @@ def replay_on_declared_clusters(run: Search, trace: Trace) -> Trace | None:
     assert run.stands_for is not None
     sizes = {name: value for name, value in run.stands_for.items() if value != run.parameters[name]}
     return replay_with_sizes(trace, sizes)
+
+
+def _find_outgrown_specification(trace: Trace) -> str:
+    """Return the name of the specification whose literal ranges alone forbid the last step, or an empty string."""
+    refinement = refinements_of(type(trace.system.protocol)).get(trace.violated)
+    if refinement is None or not trace.length:
+        return ""
+    before, after = (trace.system.new_view().load(moment.state) for moment in trace.moments[-2:] if moment.state)
+    with suppress(Exception):  # its code need not work with such a value
+        if refinement.is_step_without_literals(before, after):
+            return refinement.spec.cls.__name__
+    return ""
 
 
 def _fails_in_every_initial_state(trace: Trace) -> bool:

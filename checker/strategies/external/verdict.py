@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 
 from ....models.language import Protocol
-from ....models.language.diagnostics import Code, Diagnostic
+from ....models.language.diagnostics import Code, Diagnostic, checksum
 from ....models.semantics import System
 from ....models.semantics.node_protocol import parse_reply
 from ....models.semantics.properties import properties
@@ -190,7 +190,9 @@ class Evidence:
         timers = {name for cls in descriptions_of(problem.system.shape) for name in cls._timer_inputs}
         if declined := [name for name in self.declined if name not in timers]:
             assumed.append(f"no input {' or '.join(declined)}")
-        remarks = [Diagnostic(text, Code.NODE_WARNING) for text in sorted(activity.warnings.values())]
+        remarks = [
+            Diagnostic(text, Code.NODE_WARNING, detail=checksum(text)) for text in sorted(activity.warnings.values())
+        ]
         remarks += [Diagnostic(text, Code.DOUBT) for text in list(activity.unrepeated.values())[:MAX_SHOWN_REPLIES]]
         result = replace(result, assumptions=(*assumed, *result.assumptions), warnings=(*result.warnings, *remarks))
         result = replace(result, workload=_describe_workload(activity))

@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from ....models.language import Protocol
+from ....models.language.limits import declared_bounds, declared_limits
+from ....models.language.parameters import source_parameters
 from ....models.semantics.recovery import RecoveryBounds
 from ...ir import Broadcast, Program, Send
 from ...ir.callgraph import walk_reachable
+from ...ir.parameter_kinds import find_parameter_kinds
 from ...ir.parameter_uses import IN_STEPS
 from ...ir.roles import ParameterRole, byzantine_thresholds, counter_bounds, time_constants
 from ...ir.stored_bounds import find_stored_bounds
@@ -18,14 +21,18 @@ def recovery_bounds(program: Program, protocol: Protocol) -> RecoveryBounds:
     uses, clusters = bounds.uses, {cluster.name for cluster in program.clusters}
     limiting = uses.limiting_steps({use.subject for use in uses.all} - set(program.histories)) - clusters
     symbols = frozenset(name for name in bounds.order if bounds.roles[name] is ParameterRole.SYMBOLS)
-    raisable = set(bounds.order) - set(bounds.clusters) - symbols
+    kinds = find_parameter_kinds(program)
+    limits = source_parameters(program.cls, kinds.limits) - clusters - declared_bounds(program.cls)
+    raisable = set(bounds.order) - set(bounds.clusters) - symbols - limits
     thresholds = byzantine_thresholds(program)
     silent = limiting.intersection(bounds.roles) - set(bounds.followers) - thresholds - time_constants(program)
-    dependent = (use for use in uses.all if use.counted_as in (*clusters, *bounds.followers))
+    silent -= declared_limits(program.cls)
+    dependent = (use for use in uses.all if use.counted_as in (*clusters, *bounds.followers, *limits))
     behind = frozenset((use.counted_as, use.parameter) for use in dependent if use.parameter in raisable)
-    counters, stored = silent & raisable & counter_bounds(program), find_stored_bounds(program)
+    counters = silent & raisable & (counter_bounds(program) | declared_bounds(program.cls))
+    stored = find_stored_bounds(program)
     on_senders = silent & (uses.used_as(IN_STEPS, _list_sending_actions(program)) | stored.parameters)
-    return RecoveryBounds(silent, counters, symbols, behind, thresholds, on_senders, stored)
+    return RecoveryBounds(silent, counters, symbols, behind, thresholds, on_senders, stored, limits, kinds.enforced)
 
 
 def _list_sending_actions(program: Program) -> list[str]:

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from ....models.language.diagnostics import ENGINE_FALLBACKS, Code, Diagnostic, distinct_causes, select_warnings
+from ....models.language.limits import declared_bounds
 from ....models.semantics import System
 from ....traces.recovery import recovery_checker
 from ....traces.show import pluralise
@@ -24,6 +25,7 @@ from ...core import (
 )
 from ...core.results.claims import highest
 from ...core.results.recovery import RecoveryResult
+from ...core.results.search_result import collect_pruned
 from ...core.results.verdict import as_sample
 from ...core.runs import Log, Outcome, Run, Search, Walks
 from ...core.symmetry.canonical import Symmetry
@@ -103,7 +105,8 @@ class StuckSearch:
             capacity=_checked(best).capacity,
         )
         fallbacks = tuple(select_warnings(initial.warnings, *ENGINE_FALLBACKS))
-        return replace(as_sample(initial), warnings=fallbacks, recovery=(report,))
+        pruned = collect_pruned(outcome.result for outcome in outcomes)
+        return replace(as_sample(initial), warnings=fallbacks, recovery=(report,), pruned=pruned)
 
     def _report_stuck(self, initial: SearchResult, outcomes: Sequence[Outcome], found: Outcome) -> SearchResult:
         name, trace = self._name, verify_and_explain(found.detail.found)
@@ -166,14 +169,14 @@ class StuckSearch:
                 f"{name} was checked in only the first {initial.states:,} states within the initial bounds; "
                 f"to check all, add {options}, or give a longer --time"
             )
-            yield Diagnostic(text, Code.PARTIAL_RECOVERY, name)
+            yield Diagnostic(text, Code.PARTIAL_RECOVERY, name, detail="budget")
         if initial.unknown:
             text = (
                 f"{name} was not checked in {pluralise(initial.unknown, 'state')} that need higher bounds to recover: "
                 "the model stores values that depend on those bounds, and has too many states to replay each run; "
                 "check it with lower bounds too"
             )
-            yield Diagnostic(text, Code.PARTIAL_RECOVERY, name)
+            yield Diagnostic(text, Code.PARTIAL_RECOVERY, name, detail="stored-bounds")
         yield from distinct_causes(filter(None, (_checked(outcome).warning for outcome in outcomes)))
         if used_up := tuple(sorted({name for outcome in outcomes for name in _checked(outcome).used_up})):
             text = (
@@ -182,13 +185,14 @@ class StuckSearch:
                 f"headroom={(*self._runner.goal.headroom, *used_up)!r} in @recovery_goal shows how; if the protocol "
                 "has it too, give the counter a literal range"
             )
-            yield Diagnostic(text, Code.RECOVERY_NEEDS_HEADROOM, name)
-        if needed := tuple(sorted({name for outcome in outcomes for name in _checked(outcome).needed})):
+            yield Diagnostic(text, Code.RECOVERY_NEEDS_HEADROOM, name, detail="timer")
+        raised = {name for outcome in outcomes for name in _checked(outcome).needed}
+        if needed := tuple(sorted(raised - declared_bounds(self._runner.query.program.cls))):
             text = (
                 f"some states reached {name} only with a higher {' or '.join(needed)}; if the protocol itself has that "
                 f"limit they are stuck, and if only the search does, declare headroom={needed!r} in @recovery_goal"
             )
-            yield Diagnostic(text, Code.RECOVERY_NEEDS_HEADROOM, name)
+            yield Diagnostic(text, Code.RECOVERY_NEEDS_HEADROOM, name, detail=",".join(needed))
 
 
 def _checked(outcome: Outcome) -> Checked:
@@ -224,4 +228,4 @@ def describe_stuck(result: SearchResult) -> SearchResult:
     report = replace(result.recovery[0], parameters=result.parameters, exhaustive=False)
     report = replace(report, certain=stuck.certainty.is_certain, headroom=stuck.certainty.headroom)
     report = replace(report, down=tuple(map(str, stuck.down)))
-    return replace(result, recovery=(report,))
+    return replace(result, recovery=(report,), pruned=stuck.pruned)

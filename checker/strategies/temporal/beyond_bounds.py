@@ -74,6 +74,11 @@ class BeyondBounds:
         ends = ((step, end.state if isinstance(end, Outcome) else end) for step, end in attempts)
         return {step: end if isinstance(end, State) else None for step, end in ends if end != state}
 
+    def disabled(self, node: int) -> list[Step]:
+        """Return the steps, fair or not, that a node has only at the higher bounds."""
+        own = {step for step, _ in self.edges(node)}
+        return [step for step in self.successors(self.state(node)) if step not in own]
+
     def blocked(self, node: int) -> list[Step]:
         """Return the fair steps that a node would have at the higher bounds, in addition to its own.
 

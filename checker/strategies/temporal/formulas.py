@@ -7,6 +7,7 @@ from contextlib import closing
 from functools import cached_property
 from typing import NamedTuple
 
+from ....models.language.limits import declared_bounds
 from ....models.semantics import Step
 from ....models.semantics.temporal import Atom
 from ...core.labelled_graph import PRUNED, LabelledGraph
@@ -15,10 +16,17 @@ from ...engines.native.base.memory import RegionAllocator
 from ...engines.native.cycles.extended_graph import ExtendedGraph
 from ...engines.native.cycles.search import CycleSearch, LassoPath, Pattern
 from ...ir import Program
+from ...ir.parameter_kinds import find_parameter_kinds
 from ...ir.parameter_uses import Use
 from ...ir.roles import ParameterRole, byzantine_thresholds, time_constants
 from ..bounds.choices import Bounds
 from .beyond_bounds import BeyondBounds, Continuation
+
+FOLLOWED_STATES = 20_000
+"""The largest graph in which disabled steps are followed beyond the bounds, or any steps beyond raised ones."""
+
+SAMPLED_NODES = 5_000
+"""The most nodes that are tested for a step which a bound disables."""
 
 
 class FormulaVerdict(NamedTuple):
@@ -30,6 +38,8 @@ class FormulaVerdict(NamedTuple):
     undecided: str = ""
     warning: str = ""
     """A caveat, to follow the property's name."""
+    ended_by: tuple[str, ...] = ()
+    """The bounds without which it may be violated, although they prune no step."""
 
 
 class FormulaChecker:
@@ -57,6 +67,29 @@ class FormulaChecker:
         """Decide whether a fair behaviour matches the pattern. The graph must have the marks of its formula."""
         if lasso := self._cycles.find_lasso(pattern):
             return self._decide_lasso(goal, pattern, lasso)
+        verdict = self._decide_pruned(goal, pattern)
+        if verdict.undecided or not (pattern.trigger or pattern.entry):
+            return verdict
+        return verdict._replace(ended_by=self._find_ending_bounds(goal, pattern))
+
+    def _find_ending_bounds(self, goal: Atom, pattern: Pattern) -> tuple[str, ...]:
+        """Return the bounds that end a loop by disabling a step, if the loop may otherwise violate the formula."""
+        kinds, uses = find_parameter_kinds(self._program), self._bounds.uses
+        guarding = uses.used_as([Use.GUARD]) & (kinds.enforced | declared_bounds(self._program.cls))
+        bounds = self._bounds_among(self._limiting) | (self._limiting & (guarding | kinds.run_lengths))
+        if not (bounds and self._follows):
+            return ()
+        pending = list(self._cycles.pending_nodes(pattern))
+        sample = pending[:: -(len(pending) // SAMPLED_NODES + 1)]
+        disabled = {step for node in sample for step in self._view(bounds).disabled(node)}
+        if not disabled:
+            return ()
+        if len(self._graph) <= FOLLOWED_STATES and self._loops_beyond(goal, pattern, bounds) is False:
+            return ()
+        return tuple(sorted(self._behind(bounds, disabled)))
+
+    def _decide_pruned(self, goal: Atom, pattern: Pattern) -> FormulaVerdict:
+        """Decide a formula that has no lasso within the bounds."""
         # Without pruning, every path can be extended to a fair behaviour.
         if not (self._graph.statistics.cut and (pattern.trigger or pattern.entry)):
             return FormulaVerdict()
@@ -139,6 +172,7 @@ class FormulaChecker:
     def _integers(self, names: Iterable[str]) -> frozenset[str]:
         roles = self._bounds.roles
         names = set(names) - byzantine_thresholds(self._program) - time_constants(self._program)
+        names -= find_parameter_kinds(self._program).limits
         return frozenset(name for name in names if roles.get(name, ParameterRole.CLUSTER) is not ParameterRole.CLUSTER)
 
     def _bounds_among(self, names: frozenset[str]) -> frozenset[str]:
@@ -171,9 +205,13 @@ class FormulaChecker:
             condition for step in self._graph.steps.values() for condition in self._graph.specification.conditions(step)
         }
 
-    def _describe(self, names: frozenset[str], steps: Collection[Step], effect: str = "disables the fair step") -> str:
-        methods, given = {step.name for step in steps}, self._graph.system.protocol.parameters
+    def _behind(self, names: frozenset[str], steps: Collection[Step]) -> frozenset[str]:
+        """Return those of some parameters that can disable these steps."""
+        methods = {step.name for step in steps}
         functions = [name for name in self._program.steps if name.rpartition(".")[2] in methods]
-        used = names & self._bounds.uses.limiting_steps(functions) or names
-        values = " or ".join(f"{name}={given[name]}" for name in sorted(used))
+        return names & self._bounds.uses.limiting_steps(functions) or names
+
+    def _describe(self, names: frozenset[str], steps: Collection[Step], effect: str = "disables the fair step") -> str:
+        given = self._graph.system.protocol.parameters
+        values = " or ".join(f"{name}={given[name]}" for name in sorted(self._behind(names, steps)))
         return f"where {values} {effect} {' and '.join(sorted({step.title for step in steps}))}"

@@ -7,7 +7,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
 
 from ....models.language import ModelError
-from ....models.language.diagnostics import Code, Diagnostic
+from ....models.language.diagnostics import Code, Diagnostic, distinct_causes, select_warnings
 from ...core import Limits, Parameters, SearchResult, Stop, StopReason, Verdict, decide
 from ...core.runs import Outcome, Run, Search
 from ...ir.roles import ParameterRole
@@ -21,9 +21,6 @@ FIRST_ROUND_STATES = 500_000
 
 LATER_STATES, LEAST_CHARGE = 100_000, 10_000
 """The budget of states for raising bounds further in a default check, and the charge for compiling each search."""
-
-FOLLOWED_STATES = 20_000
-"""The largest graph at raised bounds in which behaviours that leave the bounds are followed."""
 
 TemporalCheck = Callable[[Parameters, Sequence[str], Limits], SearchResult]
 """Check the named properties at the given bounds."""
@@ -63,7 +60,10 @@ class TemporalSearch:
             for name in unchecked
         )
         seconds = sum(result.elapsed_seconds for result in log.results)
-        best = replace(best, warnings=(*best.warnings, *warnings), elapsed_seconds=seconds)
+        # A larger graph may not be followed beyond its bounds, so a warning about a smaller one stands.
+        loops = [warning for result in log.results for warning in select_warnings(result.warnings, Code.BOUNDED_LOOP)]
+        loops = [warning for warning in loops if best.properties.get(warning.subject) is Verdict.HOLDS]
+        best = replace(best, warnings=distinct_causes((*best.warnings, *loops, *warnings)), elapsed_seconds=seconds)
         outcomes = [
             _as_main(outcome) if any(outcome.result is one for one in self._adopted) else outcome
             for outcome in log.outcomes

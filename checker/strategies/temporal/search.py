@@ -202,6 +202,13 @@ class _TemporalSearch:
             self._verdicts[name] = Verdict.INCONCLUSIVE
         else:
             self._verdicts[name] = Verdict.HOLDS
+            for bound in sorted({bound for judgement in judgements for bound in judgement.ended_by}):
+                text = (
+                    f"{name} may hold only because {bound} ends a loop: with ever higher values, a fair behaviour "
+                    f"could repeat its steps without satisfying it; if the protocol has that limit, declare {bound} "
+                    "with design_limit, and otherwise remove the livelock or assume more fairness"
+                )
+                self.warnings.append(Diagnostic(text, Code.BOUNDED_LOOP, name, detail=bound))
 
     def _report(self, name: str, trace: Trace) -> None:
         self._verdicts[name] = Verdict.VIOLATED

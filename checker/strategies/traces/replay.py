@@ -10,6 +10,7 @@ from types import MappingProxyType
 from ....models.language import Bag, Fifo, ModelError, Protocol
 from ....models.language.arithmetic import names_in
 from ....models.language.diagnostics import Code, Diagnostic
+from ....models.language.excess import excess_of
 from ....models.language.external import is_external
 from ....models.language.memo import unchanging_models
 from ....models.language.parameters import format_parameter_value, without_derived
@@ -19,7 +20,9 @@ from ....traces import Recording, Replay, Replayed, Source, open_recording, reco
 from ....traces import replay as follow
 from ....traces.similarity import describe_missing_name
 from ...frontend import compile_model
-from ...ir.roles import ParameterRole, classify_parameters, counter_limits, protocol_constants
+from ...ir.parameter_kinds import find_parameter_kinds
+from ...ir.roles import ParameterRole, classify_parameters, protocol_constants
+from ...loading.excess import with_excess
 from ...loading.trace_matching import with_recorded_proofs
 from ...nodes.lifetime import closing_nodes
 from ...reduction.abstraction import with_capacity
@@ -48,7 +51,8 @@ def replay(
     The outcome is *reproduced*; *fixed*, with the guard or missing message that now blocks it; or *stale*, if the trace
     refers to something that the model no longer has, or only its property has changed. `parameters` overrides the
     recorded parameters. So do the protocol constants of `checked`, the instance whose check the trace guards. A bound
-    that prunes a recorded step is raised. The content of a trace never causes code to be imported or run.
+    that prunes a recorded step is raised, unless it is a limit of the design. The content of a trace never causes code
+    to be imported or run.
 
     Raises: `TraceError` for an invalid trace; `OSError` if it cannot be read; `ModelError` for an invalid model.
     """
@@ -84,7 +88,7 @@ def list_constants(protocol: Protocol) -> dict[str, object]:
     if is_external(protocol):
         return {}
     program = compile_model(protocol)
-    names = protocol_constants(program) - counter_limits(program) - protocol._clusters.keys()
+    names = protocol_constants(program) - find_parameter_kinds(program).run_lengths - protocol._clusters.keys()
     values = without_derived(type(protocol), protocol.parameters)
     return {name: value for name, value in values.items() if name in names}
 
@@ -124,13 +128,20 @@ def _replay_on(recording: Recording, protocol: Protocol, given: Container[str]) 
         return blame_the_property(replayed) if replayed.is_as_recorded else replayed
     program = compile_model(protocol)
     bounds = recovery_bounds(program, protocol) if recording.header.kind == "stuck" else None
-    roles, limits = classify_parameters(program), (ParameterRole.CAPACITY, ParameterRole.BOUND)
-    raisable = [name for name, role in roles.items() if role in limits and name not in given]
+    kinds = find_parameter_kinds(program)
+    roles, pruning = classify_parameters(program), (ParameterRole.CAPACITY, ParameterRole.BOUND)
+    raisable = [name for name, role in roles.items() if role in pruning and name not in given]
+    raisable = [name for name in raisable if name not in kinds.limits]
 
     def attempt(instance: Protocol) -> Replayed:
         return follow(recording, System(instance), bounds, detours=True)
 
-    replayed = _raise_bounds(attempt, protocol, raisable)
+    replayed = _raise_bounds(attempt, protocol, set(raisable) - kinds.doubtful)
+    if (tight := replayed.cut_by or replayed.tight_bound) in kinds.doubtful:
+        beyond = _replay_beyond(recording, protocol, tight, given)
+        if beyond and (beyond.outcome is Replay.REPRODUCED or (replayed.cut_by and tight in kinds.limits)):
+            return beyond
+        replayed = _raise_bounds(attempt, protocol, raisable)
     recorded, protocol = protocol, protocol.with_parameters(**replayed.raised)
     capacity = program.network.capacity if isinstance(program.network, Bag | Fifo) else None
     if capacity and capacity not in protocol._defaults and replayed.cut_by in ("capacity", *names_in(capacity)):
@@ -143,6 +154,18 @@ def _replay_on(recording: Recording, protocol: Protocol, given: Container[str]) 
     if again := _search_nearby(recording, system, replayed):
         return again
     return judge_fixed(recording, replayed, recorded, program, system)
+
+
+def _replay_beyond(recording: Recording, protocol: Protocol, name: str, given: Container[str]) -> Replayed | None:
+    """Replay with room beyond a parameter. A higher value would move the guards and properties that read it."""
+    if name in dict(excess_of(type(protocol)).parameters):
+        return None
+    try:
+        replayed = _replay_on(recording, with_excess(protocol, {name: max(1, protocol.parameters[name])}), given)
+    except ModelError:  # the code need not work with such values
+        return None
+    remark = f"with the steps that exceed {name}={protocol.parameters[name]}, which the model prunes"
+    return replace(replayed, remarks=(remark, *replayed.remarks))
 
 
 def _search_nearby(recording: Recording, system: System, fixed: Replayed) -> Replayed | None:

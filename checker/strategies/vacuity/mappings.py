@@ -148,7 +148,7 @@ class _Unseen:
         findings += [(name, f"{spec}.{name} never changes") for name in self._fields if name not in covered]
         for name, finding in findings:
             advice = f'check the mapping, or add unused=["{name}"] to @refines if that is intended'
-            yield describe_vacuous(refinement.name, f"may be vacuous: {finding} in {runs}; {advice}")
+            yield describe_vacuous(refinement.name, f"may be vacuous: {finding} in {runs}; {advice}").with_detail(name)
 
 
 def _warn_about_ghosts(program: ir.Program, refinement: Refinement) -> Iterator[Diagnostic]:
@@ -164,7 +164,7 @@ def _warn_about_ghosts(program: ir.Program, refinement: Refinement) -> Iterator[
                 refinement.name,
                 f"may be vacuous: it takes {spec}.{field} only from ghost state ({', '.join(ghosts)}), which can be "
                 f'right while the protocol is wrong; map the real state, or add from_ghosts=["{field}"] to @refines',
-            )
+            ).with_detail(f"ghost-{field}")
 
 
 def _list_sources(program: ir.Program, function: ir.Function, variable: str) -> list[ir.Node]:

@@ -34,7 +34,8 @@ def list_weaker_settings(old: ConfiguredCheck, new: ConfiguredCheck, renamed: Ma
         before, now = _rename(old_settings.get(key), renamed), new_settings.get(key)
         if key == "accept" and before:
             before = tuple(
-                str(old._replace(subject=_rename(old.subject, renamed))) for old in parse_acceptances(before)
+                str(old._replace(subject="/".join(_rename(tuple(old.subject.split("/")), renamed))))
+                for old in parse_acceptances(before)
             )
         if key in (*_WITHOUT_EFFECT, *_COMPARED_BY_MEANING, "shards") or _is_as_strong(key, before, now):
             continue

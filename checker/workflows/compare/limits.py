@@ -7,12 +7,14 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from ....models.language import Bag, Fifo, MessageSet
+from ....models.language.limits import declared_bounds
 from ....models.semantics import domains as d
 from ....models.semantics.instance import Instance
 from ....models.semantics.shape import Shape
 from ....models.semantics.timers.timing import declared_only
 from ...definitions.declarations import list_choices, list_fields, walk_domain
 from ...definitions.parts import Renames, make_name, rename
+from ...ir.parameter_kinds import ParameterKind
 from .pair import Pair
 from .weakening import Weakening
 
@@ -37,6 +39,22 @@ def list_lower_bounds(pair: Pair) -> Iterator[Weakening]:
         own = rename(pair.renames, "parameter", name)
         if (now := pair.candidate.bounds.get(own, before)) < before:
             yield Weakening(f"lowered {own} from {before} to {now}")
+
+
+def list_changed_kinds(pair: Pair) -> Iterator[Weakening]:
+    """Yield the limits that the candidate's check treats as bounds, and the bounds that it no longer raises."""
+    bounds = declared_bounds(type(pair.candidate.instance.protocol))
+    for name, before in pair.base.kinds.items():
+        own = rename(pair.renames, "parameter", name)
+        if own not in pair.candidate.instance.protocol.parameters:
+            continue
+        now = pair.candidate.kinds.get(own)
+        if before is ParameterKind.DECLARED_LIMIT and now is not before:
+            yield Weakening(f"{own} is no longer a declared limit of the design")
+        elif now is ParameterKind.DECLARED_LIMIT and name in pair.base.bounds:
+            yield Weakening(f"{own} is now a declared limit, so higher values are no longer checked")
+        elif now is not None and now < before and (before is ParameterKind.LIMIT or own in bounds):
+            yield Weakening(f"turned {own} from a possible limit of the design into a bound of the search")
 
 
 def list_narrower_limits(old: Instance, new: Instance, renames: Renames) -> dict[object, str]:

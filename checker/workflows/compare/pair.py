@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from functools import cached_property
 from typing import NamedTuple
 
+from ....models.language.limits import declared_limits
 from ....models.language.memo import unchanging_models
 from ....models.language.parameters import without_derived
 from ....models.language.protocol import try_parameters
@@ -14,7 +15,7 @@ from ....models.semantics.instance import Instance
 from ...definitions.model import Definitions
 from ...definitions.parts import infer_renames, rename, split_name
 from ...ir.digest import semantic_digest
-from ...ir.roles import counter_limits
+from ...ir.parameter_kinds import ParameterKind, find_parameter_kinds
 from .version import Version, list_design_parameters
 
 RAISE = 2
@@ -32,6 +33,7 @@ class Side(NamedTuple):
     system: System | None
     bounds: Mapping[str, int]
     """The bounds that its check has, which may differ from those of the comparison."""
+    kinds: Mapping[str, ParameterKind]
 
     @classmethod
     def of(cls, version: Version, declared: Mapping[str, object]) -> Side:
@@ -42,11 +44,14 @@ class Side(NamedTuple):
             for key in definitions.keys:  # they read the model's source, which needs its modules
                 definitions.get(key)
             design = list_design_parameters(type(protocol))
-            if definitions.program:  # such a constant only limits the length of a run
-                design -= counter_limits(definitions.program)
+            kinds = dict.fromkeys(declared_limits(type(protocol)), ParameterKind.DECLARED_LIMIT)
+            if definitions.program:
+                found = find_parameter_kinds(definitions.program)
+                design -= found.run_lengths
+                kinds.update(found.by_name)
             bounds = {name: value for name, value in declared.items() if type(value) is int and name not in design}
             system = System(protocol) if definitions.program else None
-            return cls(version, definitions, system or Instance(protocol), system, bounds)
+            return cls(version, definitions, system or Instance(protocol), system, bounds, kinds)
 
 
 class Pair:

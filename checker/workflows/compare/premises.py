@@ -17,7 +17,7 @@ from ....traces.steps import encode_step
 from ...definitions.parts import Renames, make_name
 from .encoding import Encoder
 from .faults import list_lost_faults
-from .limits import list_lower_bounds, list_narrower_limits, list_narrower_network
+from .limits import list_changed_kinds, list_lower_bounds, list_narrower_limits, list_narrower_network
 from .lockstep import Divergence, Lockstep
 from .pair import Pair
 from .weakening import Weakening
@@ -31,6 +31,7 @@ def list_narrower_premises(pair: Pair, lockstep: Lockstep | None, *, is_exact: b
     If the check `is_exact`, a search that shows no difference at all clears the limits within its bounds.
     """
     yield from list_lower_bounds(pair)
+    yield from list_changed_kinds(pair)
     yield from list_narrower_network(pair)
     if pair.base.system and pair.candidate.system:
         yield from _list_lost_initial_states(pair.base.system, pair.candidate.system, pair.renames)

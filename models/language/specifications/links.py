@@ -251,9 +251,9 @@ class Links:
         return Lowered(function, step.effects._replace(has_guard=True), has_result=False)
 
 
-def require_pure(functions: PureFunctions, predicate: FunctionType) -> FunctionType:
+def require_pure(functions: PureFunctions, predicate: FunctionType, receivers: int = 1) -> FunctionType:
     """Return the generated function for an invariant or assumption. Raises: `ModelError` if it has an effect."""
-    lowered = functions.lower_method(predicate)
+    lowered = functions.lower_method(predicate, receivers)
     if not lowered.effects.is_pure:
         what = f"{predicate.__qualname__} assigns a field or has a guard"
         raise ModelError("property-side-effect", what, place=place_of(predicate), instead="only read the state")

@@ -10,6 +10,7 @@ One invariant tests both flags. No choice of properties can therefore check the 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
+from dataclasses import replace
 from types import FunctionType
 from typing import Any
 
@@ -29,7 +30,7 @@ class Refinement:
 
     Attributes:
         abstract_state: The generated mapping, which returns the fields of the specification as a tuple.
-        invariants: The specification's own, by the names that they have in the model.
+        invariants, step_invariants: The specification's own, by the names that they have in the model.
         from_ghosts, unused: The fields and actions that get no warning.
     """
 
@@ -49,13 +50,18 @@ class Refinement:
         self.links = Links(self._functions)
         self.abstract_state = self._lower_mapping()
         self._map = self.spec.scope.name_of(self.abstract_state)
-        listed = [function for function in spec.invariants if isinstance(function, FunctionType)]
-        self.invariants = {f"{name}.{function.__name__}": function for function in listed}
-        for method in methods_with_role(spec, MethodRole.INVARIANT):
-            if not is_detached(getattr(spec, method)):  # a refinement of the specification is a claim of its own
-                self.invariants[f"{name}.{method}"] = getattr(spec, method)
+        self.invariants = self._name_properties(spec.invariants, MethodRole.INVARIANT)
+        self.step_invariants = self._name_properties(spec.step_invariants, MethodRole.STEP_INVARIANT)
         self.from_ghosts: Collection[str] = ()
         self.unused: Collection[str] = ()
+
+    def _name_properties(self, listed: Collection[object], role: MethodRole) -> dict[str, FunctionType]:
+        functions = {function.__name__: function for function in listed if isinstance(function, FunctionType)}
+        for method in methods_with_role(self.spec.cls, role):
+            function = getattr(self.spec.cls, method)
+            if not is_detached(function):  # a refinement of the specification is a claim of its own
+                functions[method] = function
+        return {f"{self.name}.{name}": function for name, function in functions.items()}
 
     def waive(self, from_ghosts: Collection[str], unused: Collection[str]) -> None:
         """Note the fields that may come from ghosts, and the actions and fields that no step needs."""
@@ -110,6 +116,22 @@ class Refinement:
             holds = scope.define(f"{header} return {predicate}(self, {self._map}(self))", returns=bool)
             holds.__doc__ = original.__doc__
             yield name, invariant(vacuous_unless(witness)(holds))
+        for name, original in self.step_invariants.items():
+            predicate = scope.name_of(require_pure(self._functions, original, receivers=2))
+            lines = [
+                f"def {name.replace('.', JOINER)}(self, after):",
+                f"old, new = {self._map}(self), {self._map}(after)",
+                f"return old == new or {predicate}(self, old, new)",
+            ]
+            holds = scope.define("\n    ".join(lines), after=Protocol, returns=bool)
+            holds.__doc__ = original.__doc__
+            yield name, step_invariant(vacuous_unless(witness)(holds))
+
+    def is_step_without_literals(self, before: Protocol, after: Protocol) -> bool:
+        """Return whether the specification would allow a step if no type of its fields had a literal upper end."""
+        links = Links(PureFunctions(replace(self.spec, has_literal_ends=False)))
+        old, new = self.abstract_state(before), self.abstract_state(after)
+        return old != new and bool(links.define_is_next(self.named_steps)(before, after, old, new))
 
     def define_avoids(self, actions: Collection[str], fields: Collection[str]) -> FunctionType:
         """Define the step invariant that no step matches one of these actions, or changes one of these fields."""

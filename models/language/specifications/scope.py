@@ -16,7 +16,7 @@ from types import CellType, FunctionType
 from typing import Any, TypeVar
 
 from ..aliases import compile_detached, detach, rewritten_definition
-from ..errors import GENERATED_FROM, JOINER, ModelError, Place, place_of
+from ..errors import GENERATED_FROM, JOINER, SPECIFICATION_FILE, ModelError, Place, place_of
 from ..hints import type_hints
 from ..parsing import parse_python, register_source
 
@@ -49,7 +49,7 @@ class GeneratedScope:
 
     def define(self, text: str, origin: Place | None = None, /, **hints: Any) -> FunctionType:
         """Compile the text of one function. `hints` are its annotations, with `returns` for the result."""
-        file = f"<specification-{hashlib.sha256(text.encode()).hexdigest()[:12]}>"
+        file = f"{SPECIFICATION_FILE}{hashlib.sha256(text.encode()).hexdigest()[:12]}>"
         if shown := origin or self._origin:
             GENERATED_FROM[file] = shown
         tree = parse_python(text, file)

@@ -36,6 +36,7 @@ class Specification:
         parameters: The attributes that stand for a parameter, each with the name of that parameter.
         read_parameter: Returns the expression for a parameter, given its name and the variable that has the model.
         replaced: The types of the class that stand for types of the model.
+        has_literal_ends: Whether a value must be within the literal upper end of its range or length.
     """
 
     cls: type
@@ -44,6 +45,7 @@ class Specification:
     read_parameter: Callable[[str, str], str]
     replaced: Mapping[type, Any]
     scope: GeneratedScope
+    has_literal_ends: bool = True
 
     @property
     def state_type(self) -> Any:
@@ -159,9 +161,11 @@ class Specification:
         return f"all({test} for {item} in {collection})" if test else ""
 
     def _write_bound_test(self, bound: object, value: str, model: str) -> str:
+        if isinstance(bound, Range) and not (self.has_literal_ends or names_in(bound.hi)):
+            return f"{self.write_bound(bound.lo, model)} <= {value}"
         if isinstance(bound, Range):
             return f"{self.write_bound(bound.lo, model)} <= {value} <= {self.write_bound(bound.hi, model)}"
-        if isinstance(bound, AtMost):
+        if isinstance(bound, AtMost) and (self.has_literal_ends or names_in(bound.length)):
             return f"len({value}) <= {self.write_bound(bound.length, model)}"
         return ""
 

@@ -10,6 +10,7 @@ from itertools import combinations, filterfalse
 
 from ...language import ModelError, Protocol
 from ...language.faults import byzantine_parameters
+from ...language.limits import declared_limits
 from ...language.parameters import Derived, parameter_type
 from ...language.recovery import RecoveryGoal
 from ..properties import PropertyFailed
@@ -40,6 +41,8 @@ class RecoveryChecker:
     A silent bound that `headroom` does not name may be a limit of the protocol, such as a number of retries. So it may
     silence a sender after all if a state does not recover otherwise, and `used_up` then names it.
 
+    A limit of the design is not raised, since that would refill what a run has leaked.
+
     Values may exceed their literal ranges by `slack`.
     """
 
@@ -58,7 +61,10 @@ class RecoveryChecker:
         self.efforts = tuple(Effort)
         self._make_search, self._slack = make_search, slack
         self._kept = byzantine_parameters(type(system.protocol)).union(scope.bounds.thresholds if scope.bounds else ())
+        self._kept |= declared_limits(type(system.protocol))
         self._raised = set(goal.headroom) - self._kept
+        if scope.bounds:
+            self._kept |= scope.bounds.limits - self._raised
         self.needed: set[str] = set()
         self.used_up: frozenset[str] = frozenset()
         self._on_senders = self._find_bounds_on_senders()
@@ -241,7 +247,7 @@ class RecoveryChecker:
             return Certainty(is_certain, 2 * HEADROOM, tuple(sorted(tried)), tuple(sorted(limits - tried)))
 
         meets_failure = not {FAILED_STEP, OVERFLOW}.isdisjoint(far.system.pruned | widest.system.pruned)
-        return Stuck(down, near, start, assess, meets_failure)
+        return Stuck(down, near, start, assess, meets_failure, frozenset(far.system.pruned | widest.system.pruned))
 
     def _silent_bounds(self, search: RecoverySearch) -> frozenset[str]:
         """Return the bounds that a search may have used up without pruning a step, and that are not raised yet."""
@@ -289,6 +295,8 @@ class RecoveryChecker:
         new = {name for name in names if parameter_type(defaults.get(name)) is int} - self._raised - self._kept
         if new:
             self._raised |= new
+            if self.scope.bounds:
+                self.needed |= new & self.scope.bounds.enforced
             self._earlier_work, self._searches = self.work, {}
         return bool(new)
 

@@ -23,6 +23,10 @@ class RecoveryBounds(NamedTuple):
     on_senders: frozenset[str] = frozenset()
     """The silent bounds that can stop a process from sending without pruning its action."""
     stored: StoredBounds | None = None
+    limits: frozenset[str] = frozenset()
+    """The limits of the design, and the parameters that they are derived from."""
+    enforced: frozenset[str] = frozenset()
+    """The parameters that may be such limits, so that a pass has to say if it raises them."""
 
 
 class RecoveryScope(NamedTuple):

@@ -34,7 +34,7 @@ class Stuck:
     """Evidence that a goal is unreachable from a state while the processes in `down` stay down.
 
     `start` is the state of `search` at which recovery starts. It `meets_failure` if a step from some later state raises
-    an error or exceeds a literal range.
+    an error or exceeds a literal range. `pruned` has the bounds that stopped such a step.
     """
 
     down: Down
@@ -42,6 +42,7 @@ class Stuck:
     start: Point = field(compare=False, repr=False)
     assess: Callable[[], Certainty] = field(compare=False, repr=False)
     meets_failure: bool = field(default=False, compare=False)
+    pruned: frozenset[str] = field(default=frozenset(), compare=False)
 
     @cached_property
     def certainty(self) -> Certainty:

@@ -58,6 +58,10 @@ class WalkArchive:
             cells[layout.GRADUAL], cells[layout.MOST_LEFT_OUT] = 1, _count_spare_processes(system)
         cells[layout.HELD_AT] = held if focus.by_rounds else 0
 
+    def pruning_bounds(self) -> list[str]:
+        """Return the bounds that have pruned a step of some walk."""
+        return names_in(self.region.cells[layout.PRUNING], self._code.bounds)
+
     def broken_guides(self) -> list[str]:
         """Return the guides that some walk has broken."""
         cells, code = self.region.cells, self._code

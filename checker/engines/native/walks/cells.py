@@ -138,7 +138,10 @@ LEAD_STEPS = 41
 """The number of steps in LEAD if the other processes imitate them, or else 0."""
 FOLLOWED = 42
 """The number of those steps that the current turn has taken or passed."""
-LEAD = 43
+PRUNING = 43
+"""Mask of the bounds that have pruned a step."""
+NO_BOUND = 63
+LEAD = 44
 """For each step of the round's first turn, its title and, from bit ACTOR_AT, its random number."""
 DIGESTS = LEAD + MAX_TURN_STEPS
 GOAL_COUNTS = DIGESTS + 64

@@ -10,7 +10,7 @@ from dataclasses import replace
 from itertools import islice
 
 from .....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, State, StepFailed, Tried
-from ....codegen.interfaces.packed_steps import CUT, FAILURE, KIND, WITHIN, FallbackRequired, undecided_error
+from ....codegen.interfaces.packed_steps import CUT, FAILURE, KIND, NUMBER_AT, WITHIN, FallbackRequired, undecided_error
 from ....core import Finding, LimitExceeded, Options, Statistics, WalkOptions, erase_loops, failed_step, first_violation
 from ....core.counterexamples.finding import is_known_failure, name_by_place
 from ....core.focus import ALL_STATES
@@ -50,6 +50,7 @@ from ..base.threads import ThreadPool
 from ..base.work_queue import WorkQueue
 from ..base.worker import NO_LIMIT, KernelWorker
 from .archive import WalkArchive, family_size
+from .cells import NO_BOUND
 
 _SAMPLE = 4
 
@@ -82,7 +83,7 @@ class WalkWorker(KernelWorker):
 
     def skip(self, entry: int) -> None:
         """Make the walk choose again among its entries, with this one pruned. The others keep their numbers."""
-        self.cells[self._at["TAGS"] + entry] = CUT
+        self.cells[self._at["TAGS"] + entry] = CUT | NO_BOUND << NUMBER_AT
         self.cells[PENDING] = 1
 
 
@@ -175,6 +176,7 @@ class RandomWalks:
         stats.depth = max(w.cells[LONGEST] for w in workers)
         stats.actions = sum((w.actions() for w in workers), Counter[str]())
         stats.reached = {name for w in workers for name in w.archive.broken_guides()}
+        stats.pruned = {name for w in workers for name in w.archive.pruning_bounds()}
         if self._has_all_states:
             stats.walks = self._count
             stats.reached.add(ALL_STATES)

@@ -7,7 +7,9 @@ from typing import Any, NamedTuple
 
 import z3
 
+from .....models.language import ModelError
 from .....models.language.arithmetic import names_in
+from .....models.language.limits import is_limit
 from ....ir import types as t
 from ..context import EncodingContext
 from ..formulas import order
@@ -23,7 +25,7 @@ from ..formulas.values import Value
 class DomainCheck(NamedTuple):
     """A value restricted to its domain, with the conditions under which it was outside.
 
-    Exceeding a parameter bound prunes the step (`cut`). Exceeding a literal bound is a model error (`failed`).
+    Exceeding a parameter bound prunes the step (`cut`). Exceeding a literal or a declared limit is `failed`.
     """
 
     value: Value
@@ -107,9 +109,17 @@ def _number(context: EncodingContext, type_: t.Int, value: Value) -> DomainCheck
         low = int_less(value, least)
     if (most := _symbolic_bound(context, type_.hi, value)) is not None:
         high = int_less(most, value)
+    for bound, number, term in ((type_.lo, lo, least), (type_.hi, hi, most)):
+        if bound is not None and number is None and term is None and is_limit(bound, context.program.cls):
+            raise ModelError(
+                "no-symbolic-meaning",
+                f"a proof cannot cover all values of the design limit {bound}",
+                because="without a value, it could not show that no step exceeds the limit",
+                instead="prove each value that you need, with -p",
+            )
     sides = ((low, type_.lo), (high, type_.hi))
-    cut = any_of(side for side, bound in sides if _uses_parameter(bound))
-    failed = any_of(side for side, bound in sides if not _uses_parameter(bound))
+    cut = any_of(side for side, bound in sides if _prunes(context, bound))
+    failed = any_of(side for side, bound in sides if not _prunes(context, bound))
     return DomainCheck(_prune_cases(value, lo, hi), cut, failed)
 
 
@@ -119,8 +129,8 @@ def _symbolic_bound(context: EncodingContext, bound: t.Bound, value: Value) -> z
     return None if order.is_ordered(term) and isinstance(value, z3.ArithRef) else term
 
 
-def _uses_parameter(bound: t.Bound) -> bool:
-    return bound is not None and bool(names_in(bound))
+def _prunes(context: EncodingContext, bound: t.Bound) -> bool:
+    return bound is not None and bool(names_in(bound)) and not is_limit(bound, context.program.cls)
 
 
 def _prune_cases(value: Value, lo: int | None, hi: int | None) -> Value:

@@ -100,7 +100,7 @@ def _resize(protocol: Protocol, size: str, count: int) -> Protocol:
     system, sized = System(protocol), copy.copy(protocol)
     sized.parameters = override_parameters(type(protocol), protocol.parameters, **{size: count})
     vars(sized).update({name: sized.parameters[name] for name in type(protocol)._defaults})
-    resolver = Resolver(sized.parameters, system.shape.members, system.shape.resolver.replaced)
+    resolver = Resolver(sized.parameters, system.shape.members, type(system.protocol))
     system.shape.protocol, system.shape.resolver = sized, resolver
     return system.new_view().protocol
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from .....codegen.dialect.intrinsics import Word, Words, at, copy, kernel, meter_reading
 from .....codegen.interfaces.packed_steps import (
+    CUT,
     FAILURE,
     KIND,
     NUMBER,
@@ -17,7 +18,7 @@ from .....codegen.interfaces.packed_steps import (
 )
 from ...base.cells import COUNTS, ENTRY, SCRATCH, STARTS, STATES, TAGS, WORDS
 from ...base.kernels import differ, fingerprint, insert
-from ..cells import STATE_GUIDES, STATE_GUIDES_BROKEN, STEP_GUIDES, STEP_GUIDES_BROKEN
+from ..cells import PRUNING, STATE_GUIDES, STATE_GUIDES_BROKEN, STEP_GUIDES, STEP_GUIDES_BROKEN
 from .walking import is_violating, without_guides
 
 
@@ -47,6 +48,7 @@ def exhaust(worker: Words, archive: Words, starts: Words, queue: Words, table: W
             worker[ENTRY] = j
             if tag & KIND == FAILURE:
                 return ~done
+            archive[PRUNING] |= (tag & CUT) << ((tag >> NUMBER_AT) & 63)
             if tag & KIND == STATE:
                 verdict = WITHIN if tag & SAME else state_verdict(s, m)
                 if verdict & UNSURE:

@@ -112,6 +112,7 @@ from ..cells import (
     PATIENCE,
     PHASE_STEPS,
     PHASED,
+    PRUNING,
     RETRIES,
     ROUND_STEPS,
     SEEKS_VALUES,
@@ -337,6 +338,7 @@ def weigh(worker: Words, archive: Words, here: Words, j: Word) -> Word:
     if archive[SKIPS_ERRORS] and (tag & KIND == FAILURE or tag & STEP_ERROR):
         return 0
     if tag & KIND != STATE:
+        archive[PRUNING] |= (tag & CUT) << ((tag >> NUMBER_AT) & 63)
         return -1 if tag & KIND == FAILURE else 0
     if tag & SAME:
         return -1 if is_violating(tag, WITHIN) else 0

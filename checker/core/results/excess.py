@@ -1,0 +1,54 @@
+"""The warnings about the steps that exceed a parameter which may be a limit of the design."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from ....models.language import Protocol
+from ....models.language.diagnostics import Code, Diagnostic
+from ....models.language.errors import place_of_attribute
+from ....models.language.excess import NETWORK, name_excess
+from ....traces import Trace
+from ....traces.show import format_changes
+from .omissions import describe_steps
+
+
+def describe_excess(protocol: Protocol, names: Collection[str]) -> Diagnostic:
+    """Explain the parameters that a counterexample has and its model lacks."""
+    excesses = " and ".join(name_excess(type(protocol), name) for name in sorted(names))
+    text = f"the model prunes the steps that exceed {_list(names)}, so the check added {excesses} to take them"
+    return _make_warning(protocol, names, f"{text}; {advise_on_kind(protocol, names)}", Code.UNUSUAL_BOUNDS)
+
+
+def warn_beyond(protocol: Protocol, names: Collection[str], finding: str, trace: Trace | None = None) -> Diagnostic:
+    """Return the warning of a pass about the steps that these parameters prune."""
+    run = ""
+    if trace is not None:
+        used = trace.system.protocol.parameters
+        finding += format_changes({name: used[name] for name in protocol.parameters}, protocol.parameters)
+        run = f". {describe_steps(trace)}"
+    text = f"if steps may exceed {_list(names)}, {finding}; {advise_on_kind(protocol, names)}{run}"
+    return _make_warning(protocol, names, text, Code.UNDECLARED_LIMIT)
+
+
+def advise_on_kind(protocol: Protocol, names: Collection[str]) -> str:
+    """Return the declarations that settle whether one of these parameters is a limit of the design."""
+    parameters = sorted(name for name in names if name in protocol._defaults)
+    if parameters:
+        name = parameters[0]
+        default = repr(protocol._defaults[name])
+        return (
+            f"declare `{name}: int = design_limit({default})` if the protocol must keep to it, "
+            f"or `search_bound({default})` if it only bounds the search"
+        )
+    if NETWORK in names:
+        return "a capacity only bounds the search, so model a full buffer with a field and a guard"
+    return "give the type a parameter of its own, declared with design_limit or search_bound"
+
+
+def _list(names: Collection[str]) -> str:
+    return " or ".join("the network's capacity" if name == NETWORK else name for name in sorted(names))
+
+
+def _make_warning(protocol: Protocol, names: Collection[str], text: str, code: Code) -> Diagnostic:
+    return Diagnostic(text, code, ",".join(sorted(names)), place_of_attribute(type(protocol), min(names)))

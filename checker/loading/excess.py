@@ -1,0 +1,66 @@
+"""Make the variant of a protocol that has room beyond some parameters, for a check or for a trace that one found."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping
+
+from ...models.language import Byzantine, Protocol
+from ...models.language.excess import NETWORK, Excess, excess_of, name_excess
+from ...models.language.protocol import explicit_parameters, with_explicit, with_extension
+from .. import ir
+from ..frontend import compile_model
+from ..ir.features import heard_classes
+from ..ir.type_bounds import state_types, walk_types
+
+
+def with_excess(protocol: Protocol, amounts: Mapping[str, int]) -> Protocol:
+    """Return an instance whose values may exceed each of these parameters by its amount. Raises: `ModelError`."""
+    model = _make_variant(type(protocol), amounts.keys())
+    excesses = {name_excess(model, name): amount for name, amount in amounts.items()}
+    return with_explicit(model(**{**protocol.parameters, **excesses}), explicit_parameters(protocol))
+
+
+def with_named_excess(model: type[Protocol], parameters: Collection[str]) -> type[Protocol]:
+    """Return the variant that has the excesses among some parameters, or the model itself. Raises: `ModelError`."""
+    names = (*model._clusters, *model._parameter_names, NETWORK)
+    return _make_variant(model, [name for name in names if name_excess(model, name) in parameters])
+
+
+def _make_variant(model: type[Protocol], names: Collection[str]) -> type[Protocol]:
+    earlier = dict(excess_of(model).parameters)
+    if earlier.keys() >= set(names):
+        return model
+    parameters = tuple((name, name_excess(model, name)) for name in sorted({*earlier, *names}))
+    program = compile_model(model)
+    nodes = list(ir.walk(*program.functions.values(), *program.processes, *program.shared))
+    enumerated = walk_types(_list_enumerated_types(program, nodes))
+    records = sorted({type_.cls.__name__ for type_ in enumerated if isinstance(type_, ir.RecordT)})
+    return with_extension(model, Excess(parameters, tuple(records), any(map(_is_full_dict, nodes))))
+
+
+def _list_enumerated_types(program: ir.Program, nodes: Collection[ir.Node]) -> Iterator[ir.Type]:
+    """Yield the types of arguments, of `domain`, of the keys of maps, and of the messages that can be forged."""
+    chosen = set(program.steps)
+    if any(isinstance(fault, Byzantine) for fault in program.faults):
+        yield from heard_classes(program)
+    else:
+        chosen -= {handler.function for process in program.processes for handler in process.handlers}
+    for name in chosen:
+        yield from (variable.type for variable in program.functions[name].parameters)
+    for type_ in state_types(program):
+        if type(type_) is ir.MapT:
+            yield type_.key
+    for node in nodes:
+        if isinstance(node, ir.Domain):
+            yield node.type
+        elif isinstance(node, ir.Every) and _is_full_dict(node):
+            yield ir.parts(node.type)[0]
+
+
+def _is_full_dict(node: ir.Node) -> bool:
+    match node:
+        case ir.Every(value=ir.Literal(value=None)):
+            return False
+        case ir.Every(type=ir.DictT()):
+            return True
+    return False

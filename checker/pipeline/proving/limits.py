@@ -1,0 +1,77 @@
+"""Examine the steps that a proof leaves out because they exceed a possible limit of the design."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass, replace
+
+from ....models.language import ModelError, Protocol
+from ....models.language.excess import excess_of, name_excess
+from ....models.language.protocol import Extension, as_instance_of, with_extension
+from ...core import ModelFailed, Violation
+from ...core.results.excess import describe_excess, warn_beyond
+from ...core.results.proof import Answer, Proof
+from ...engines.symbolic.prove import Prover
+from ...ir.parameter_kinds import find_parameter_kinds
+from ...ir.type_bounds import bounds_of, names_in_bounds, state_types
+from ...loading.excess import with_excess
+from .goal import ProofModel
+from .search import Evidence, ViolationSearch
+
+
+def check_limits(proof: Proof, prover: Prover, search: ViolationSearch) -> Proof:
+    """Return a complete proof as it is if no step exceeds a doubtful parameter, or with a violation or a warning."""
+    protocol, program = search.goal.plain.protocol, search.goal.plain.program
+    kinds, context = find_parameter_kinds(program), prover.context()
+    dropped = context.free - context.symbolic  # the proof has no such bound
+    doubtful = kinds.doubtful - dropped - dict(excess_of(program.cls).parameters).keys()
+    if not doubtful or _stays_within(doubtful, proof, prover):
+        return proof
+    warnings = list(proof.warnings)
+    for names in filter(None, (doubtful & kinds.enforced, doubtful - kinds.enforced)):
+        found = _search_beyond(names, search)
+        if isinstance(found, Violation) and names <= kinds.enforced:
+            return replace(proof, violation=found, warnings=(describe_excess(protocol, names),))
+        if isinstance(found, Violation):
+            warnings.append(warn_beyond(protocol, names, f"{found.name} is violated", found.found))
+        elif isinstance(found, ModelFailed):
+            warnings.append(warn_beyond(protocol, names, found.what, found.found))
+        elif parameters := names - protocol._clusters.keys():
+            finding = "the proof does not cover them, and its lemmas do not rule them out"
+            warnings.append(warn_beyond(protocol, parameters, finding))
+    return replace(proof, warnings=tuple(warnings))
+
+
+@dataclass(frozen=True)
+class _Limits(Extension):
+    """The declaration of some parameters as limits."""
+
+    names: tuple[str, ...]
+
+    def members(self, cls: type[Protocol]) -> dict[str, object]:
+        return {"_is_limit": dict.fromkeys(self.names, True)}
+
+
+def _stays_within(names: Collection[str], proof: Proof, prover: Prover) -> bool:
+    """Return whether the solver shows that no step fails once these parameters are declared as limits."""
+    program = prover.program
+    if names_in_bounds([getattr(program.network, "capacity", None)]).intersection(names):
+        return False
+    # A bound such as "permits * rounds" would go on pruning unless all its names were limits.
+    bounds = [names_in_bounds([bound]) for type_ in state_types(program) for bound in bounds_of(type_)]
+    limits = set(names).union(*(named for named in bounds if named.intersection(names)))
+    model = with_extension(program.cls, _Limits(tuple(sorted(limits))))
+    strict = replace(prover, protocol=as_instance_of(model, prover.protocol), program=program.replaced(cls=model))
+    try:
+        return all(outcome.answer is Answer.PROVED for outcome in strict.exclude_failures(proof))
+    except ModelError:
+        return False
+
+
+def _search_beyond(names: Collection[str], search: ViolationSearch) -> Evidence:
+    try:
+        variant = ProofModel.compile(with_excess(search.goal.plain.protocol, dict.fromkeys(names, 1)))
+    except ModelError:  # the caller warns that these steps are not covered
+        return None
+    free = (*search.free, *(name_excess(variant.program.cls, name) for name in sorted(names)))
+    return replace(search, goal=replace(search.goal, plain=variant, extended=variant), free=free).thorough
