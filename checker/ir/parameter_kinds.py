@@ -181,51 +181,61 @@ def _list_pools(program: Program) -> set[str]:
         return set()
     flow = ValueFlow(program, ())
     later = [function.name for function in reachable_functions(program, *(set(program.steps) - set(program.initial)))]
-    taken_from = set[str]()
+    taken_from, cut = set[str](), set[str]()
     for target, value in list_assignments(program, later):
-        if any(_takes_from(target.name, node) for node in _expand(flow, value)):
+        parts = _expand(flow, value)
+        if any(_takes_from(target.name, part, flow) for part in parts):
             taken_from.add(target.name)
-    pools = taken_from - {budget.name for budget in find_budgets(program)}
+        if any(isinstance(part.expr, Slice) for part in parts):
+            cut.add(target.name)
+    budgets = {budget.name for budget in find_budgets(program)}
+    pools = taken_from - budgets
     sizes = set[str]()
     initial = [function.name for function in reachable_functions(program, *program.initial)]
     for target, value in list_assignments(program, initial):
-        if target.name in pools:
-            nodes = _expand(flow, value)
+        if target.name in (taken_from | cut) - budgets:  # a log is cut too, but does not start full
+            nodes = [part.expr for part in _expand(flow, value)]
             domains = walk_types(node.type for node in nodes if isinstance(node, Domain))
             sizes |= parameters_read(nodes) | names_in_bounds(end for type_ in domains for end in bounds_of(type_))
     for name in later:
         for comparison in own_nodes([program.functions[name]]):
             if isinstance(comparison, Order | Equal):
-                nodes = _expand(flow, Value(name, comparison))
+                nodes = [part.expr for part in _expand(flow, Value(name, comparison))]
                 if any(isinstance(node, ReadField) and node.name in pools for node in nodes):
                     sizes |= parameters_read(nodes)
     return sizes
 
 
-def _expand(flow: ValueFlow, value: Value) -> list[Expr]:
+def _expand(flow: ValueFlow, value: Value) -> list[Value]:
     """Return the parts of an expression, and those of the variables and helpers that it uses."""
 
+    def list_parts(whole: Value) -> list[Value]:
+        return [Value(whole.function, node) for node in walk(whole.expr) if isinstance(node, Expr)]
+
     def list_sources(whole: Value) -> Iterator[Value]:
-        for part in walk(whole.expr):
-            if isinstance(part, Local | Call):
-                yield from flow.copied_from(Value(whole.function, part))
+        for part in list_parts(whole):
+            yield from flow.copied_from(part)
 
-    sources = [source.expr for source in BreadthFirst([value], list_sources)]
-    return [node for node in walk(*sources) if isinstance(node, Expr)]
+    return [part for source in BreadthFirst([value], list_sources) for part in list_parts(source)]
 
 
-def _takes_from(field: str, node: Expr) -> bool:
-    """Return whether an expression is less of a field: a difference, or a queue without its head."""
-    match node:
-        case Arithmetic(op=ArithmeticOp.SUBTRACT, left=whole) | SetOperation(op=SetOp.DIFFERENCE, left=whole):
-            pass
-        case Slice(value=whole, lo=Literal(value=1), hi=None):
-            pass
-        case _:
+def _takes_from(field: str, value: Value, flow: ValueFlow) -> bool:
+    """Return whether an expression is less of a field: a difference, or a queue without one item."""
+
+    def is_own(part: Expr) -> bool:
+        nodes = [source.expr for source in _expand(flow, Value(value.function, part))]
+        if any(isinstance(node, Length) for node in nodes):  # a position, as in the truncation of a log
             return False
-    if isinstance(whole, Length):  # as in the truncation of a log
-        return False
-    return any(isinstance(part, ReadField) and part.name == field for part in walk(whole))
+        return any(isinstance(node, ReadField) and node.name == field for node in nodes)
+
+    match value.expr:
+        case Arithmetic(op=ArithmeticOp.SUBTRACT, left=whole) | SetOperation(op=SetOp.DIFFERENCE, left=whole):
+            return is_own(whole)
+        case Slice(value=whole, lo=Literal(value=1), hi=None) if not isinstance(whole, Slice):
+            return is_own(whole)
+        case Concat(left=Slice(value=before, lo=None), right=Slice(value=after, hi=None)):
+            return is_own(before) and is_own(after)
+    return False
 
 
 def _sizes_an_instance(program: Program, name: str) -> bool:

@@ -101,7 +101,7 @@ def _describe_violation(proof: Proof, violation: Violation) -> str:
     if violation.found is None:
         return what
     used = violation.found.system.protocol.parameters
-    changed = (f"{name}={value}" for name, value in used.items() if value != proof.parameters[name])
+    changed = (f"{name}={value}" for name, value in used.items() if value != proof.parameters.get(name))
     raised = " ".join(changed)
     return f"{what} after {pluralise(violation.length, 'step')}{f' with {raised}' if raised else ''}"
 

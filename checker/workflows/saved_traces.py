@@ -128,7 +128,7 @@ class ModelResolver:
         """
         named = {name: value for name, value in loaded.parameters.items() if name not in recording.header.parameters}
         overrides = self._parameters if self._named in (None, loaded) else {}
-        return {**named, **parse_parameter_values(loaded.model, overrides)}
+        return {**named, **parse_parameter_values(with_named_excess(loaded.model, overrides), overrides)}
 
 
 def _load_bundled(name: str) -> LoadedModel:

@@ -15,6 +15,7 @@ from ....models.language import ModelError, Process, Protocol
 from ....models.language.arithmetic import names_in
 from ....models.language.decorators import CostRole, find_cost_method
 from ....models.language.diagnostics import Code, Diagnostic
+from ....models.language.excess import excess_of
 from ....models.language.fields import FieldDeclaration, ParameterDescriptor
 from ....models.language.memo import once_per_check, unchanging_models
 from ....models.language.proofs import is_saved, source_of_members
@@ -149,6 +150,8 @@ class _UnusedFinder:
                 yield definer, name
 
     def _is_used(self, cls: type, name: str) -> bool:
+        if any(name == excess for _, excess in excess_of(self._program.cls).parameters):
+            return True
         method = find_method(cls, name)
         if name in {find_cost_method(cls, part) for part in CostRole} or name in self._used_in_recovery:
             return True

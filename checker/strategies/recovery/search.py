@@ -183,7 +183,7 @@ class StuckSearch:
                 f"some states reached {name} only because a timer fired after a sender had used up "
                 f"{' or '.join(used_up)}; if only the search has that limit they are stuck, and "
                 f"headroom={(*self._runner.goal.headroom, *used_up)!r} in @recovery_goal shows how; if the protocol "
-                "has it too, give the counter a literal range"
+                "has it too, declare it with design_limit"
             )
             yield Diagnostic(text, Code.RECOVERY_NEEDS_HEADROOM, name, detail="timer")
         raised = {name for outcome in outcomes for name in _checked(outcome).needed}

@@ -20,9 +20,11 @@ from ....models.semantics import Cut, Outcome, PropertyFailed, State, Step, Syst
 from ....models.semantics.raised_states import NotExtendable, RaisedStates
 from ....models.semantics.temporal import Atom, TemporalSpecification
 from ...core.labelled_graph import GOAL, OUTSIDE, PRUNED, LabelledGraph
-from ...ir import Program
-from ...ir.callgraph import fields_read
+from ...ir import Order, Program, walk
+from ...ir.callgraph import fields_read, reachable_functions
+from ...ir.parameter_kinds import find_parameter_kinds
 from ...ir.stored_bounds import find_stored_bounds
+from ...ir.type_bounds import parameters_read
 from .outlines import Outlines
 
 MAX_NEW_STATES = 5_000
@@ -48,6 +50,7 @@ class BeyondBounds:
         self, graph: LabelledGraph, program: Program, names: Collection[str], poll: Callable[[], None]
     ) -> None:
         self.graph, self._program, self.poll = graph, program, poll
+        self._names = names
         self.system = _widen(graph.system, names)
         self._raised = RaisedStates(graph.system, self.system, find_stored_bounds(program))
         self._specification = TemporalSpecification(self.system)
@@ -149,7 +152,14 @@ class BeyondBounds:
     @cached_property
     def _outlines(self) -> Outlines:
         cut = [name for name in self._program.constraints if name.rpartition(".")[2] in self.graph.statistics.cut]
-        return Outlines(self.graph.system.shape, self.system.shape, self._read_by(cut))
+        return Outlines(self.graph.system.shape, self.system.shape, self._read_by(cut) | self._list_guarded_counters())
+
+    def _list_guarded_counters(self) -> frozenset[str]:
+        """Return the fields that a raised parameter stops through a guard. Their types need not name it."""
+        program = self._program
+        raised = find_parameter_kinds(program).run_lengths.intersection(self._names)
+        comparisons = (node for node in walk(*reachable_functions(program, *program.steps)) if isinstance(node, Order))
+        return fields_read(program, *(node for node in comparisons if raised & parameters_read([node])))
 
 
 class _Follower:

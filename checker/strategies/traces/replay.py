@@ -22,7 +22,7 @@ from ....traces.similarity import describe_missing_name
 from ...frontend import compile_model
 from ...ir.parameter_kinds import find_parameter_kinds
 from ...ir.roles import ParameterRole, classify_parameters, protocol_constants
-from ...loading.excess import with_excess
+from ...loading.excess import with_excess, with_named_excess
 from ...loading.trace_matching import with_recorded_proofs
 from ...nodes.lifetime import closing_nodes
 from ...reduction.abstraction import with_capacity
@@ -57,7 +57,7 @@ def replay(
     Raises: `TraceError` for an invalid trace; `OSError` if it cannot be read; `ModelError` for an invalid model.
     """
     recording = open_recording(trace)
-    model = with_recorded_proofs(model, recording)
+    model = with_named_excess(with_recorded_proofs(model, recording), parameters)
     recorded = recorded_parameters(recording.header, model)
     own = without_derived(model, recorded)
     protocol = None
@@ -110,7 +110,12 @@ def _describe_parameters(recorded: Mapping[str, object], used: Protocol, checked
     replaced = [name for name in recorded if used.parameters[name] != recorded[name]]
     if replaced:
         yield f"with {describe(replaced, used.parameters)}, where the trace has {describe(replaced, recorded)}"
-    kept = [name for name in recorded if name not in replaced and current.get(name, recorded[name]) != recorded[name]]
+    excesses = [excess for _, excess in excess_of(type(used)).parameters]
+    kept = [
+        name
+        for name in recorded
+        if name not in (*replaced, *excesses) and current.get(name, recorded[name]) != recorded[name]
+    ]
     if kept:
         owner = "model" if checked is None else "check"
         yield f"with {describe(kept, recorded)} from the trace, where the {owner} has {describe(kept, current)}"

@@ -16,9 +16,19 @@ from ..reducer import reduce_protocol
 from ..running import Timeout, cpu_limit, save, summarise
 from .case import Case
 from .claims import generator as claims
-from .comparison import Comparison, Failure, choose_modes, choose_recovery_modes, choose_twin_modes, compare
+from .comparison import (
+    Comparison,
+    Failure,
+    choose_limit_modes,
+    choose_modes,
+    choose_recovery_modes,
+    choose_twin_modes,
+    compare,
+)
 from .disks import generator as disks
 from .disks.system import SplitCase
+from .limits import generator as limits
+from .limits.case import LimitCase
 from .logs import generator as logs
 from .models.generator import generate
 from .modes import MODES
@@ -36,6 +46,7 @@ FAMILIES = {
     "general": (generate, Case, VARIANTS),
     "claims": (claims.generate, Case, {}),
     "disks": (disks.generate, SplitCase, {}),
+    "limits": (limits.generate, LimitCase, {}),
     "logs": (logs.generate, Case, {}),
     "quorums": (quorums.generate, InboxCase, {}),
     "recovery": (recovery.generate, Case, {}),
@@ -102,7 +113,7 @@ def _models(options):
             yield f"{seed}.py", generate_balanced(family, seed), seed, choose_twin_modes(seed), family
         else:
             family = options.family or "general"
-            choose = choose_recovery_modes if family == "recovery" else choose_modes
+            choose = {"recovery": choose_recovery_modes, "limits": choose_limit_modes}.get(family, choose_modes)
             yield f"{seed}.py", FAMILIES[family][0](seed), seed, choose(seed), family
 
 

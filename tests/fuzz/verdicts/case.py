@@ -39,6 +39,11 @@ class Case:
         """The limit of the product's searches."""
         return 2 * MAX_STATES if self.keeps_states else 50 * MAX_STATES
 
+    @property
+    def is_decided(self):
+        """Whether the oracle knows enough about the declared bounds."""
+        return self.truth({}).exhaustive
+
     def twin(self, source, keeps_states):
         """Return a case in which the product runs another source, and the oracle still runs this one."""
         twin = copy(self)
@@ -56,7 +61,8 @@ class Case:
         values = self.system_class(
             self.plain, {name: value for name, value in bounds.items() if type(value) is int}
         ).parameters
-        old = {name: values[name] for name in (*self.numbers, *self.sizes)}
+        excesses = [name for name in values if name.endswith("_excess")]
+        old = {name: values[name] for name in (*self.numbers, *self.sizes, *excesses)}
         new = old | {name: old[name] + by for name in names if name in old}
         before, after = (self.system_class(self.plain, each).parameters for each in (old, new))
         overridden = [name for name in values if values[name] != before[name]]
@@ -123,7 +129,9 @@ class Case:
 
     def on_network_of(self, trace):
         """Return the case with the literal capacity that a trace has."""
-        return self.with_capacity(getattr(type(trace.system.protocol).network, "capacity", None))
+        protocol = trace.system.protocol
+        capacity = getattr(type(protocol).network, "capacity", None)
+        return self.with_capacity(eval(str(capacity), dict(protocol.parameters)))
 
     def with_capacity(self, capacity):
         """Return the case with another capacity, if its own is a literal."""

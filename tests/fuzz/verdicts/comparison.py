@@ -126,7 +126,7 @@ def _describe(error):
 def choose_modes(seed):
     """Return the modes for a seed. Machine code takes longer to compile than all the others take to run."""
     native = [mode for mode in MODES if mode.startswith("native")]
-    cheap = [mode for mode in MODES if not mode.startswith(("native", "command", "starved", *RECOVERY_MODES))]
+    cheap = [mode for mode in MODES if not mode.startswith(("native", "command", "starved", "limits", *RECOVERY_MODES))]
     return [*cheap, *VARIANTS, *[*native, "starved"][seed % 24 :][:1]]
 
 
@@ -138,6 +138,11 @@ def choose_recovery_modes(seed):
     if seed % 24 == 1:
         modes.append("native-automatic-recovery")
     return modes
+
+
+def choose_limit_modes(seed):
+    """Return the modes for a seed of the `limits` family."""
+    return ["limits", ("limits-native", "limits-automatic", "limits-prove")[seed % 3]]
 
 
 def choose_twin_modes(seed):
@@ -157,7 +162,7 @@ def choose_twin_modes(seed):
 def compare(source, seed, modes, folder, case_class=Case):
     """Run those of the modes and variants that apply to a model. `seed` selects the variants."""
     comparison, case, known = Comparison(Counter(models=1)), case_class(source, folder), {}
-    if not case.truth({}).exhaustive:
+    if not case.is_decided:
         comparison.counts["models too large for the oracle"] += 1
         return comparison
     place = "within" if case.truth({}).findings else "only above" if len(case.instances) > 1 else "not near"

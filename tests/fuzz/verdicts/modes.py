@@ -43,6 +43,7 @@ from ...reduction.sampling import poor_samples
 from ..differential import MismatchError
 from .claims import modes as claims
 from .command import command
+from .limits import case as limit_case
 from .oracle.search import MAX_STATES
 from .oracle.system import ERROR, marked
 from .recovery.claims import confirm_goals
@@ -339,6 +340,10 @@ def _has_messages(case):
     return "network" in vars(case.plain.Model)
 
 
+def _has_limit(case):
+    return isinstance(case, limit_case.LimitCase)
+
+
 def _has_goals(case):
     return bool(case.goals)
 
@@ -408,6 +413,13 @@ MODES = {
     "recovery-native": (native_recovery, _has_goals),
     "native-automatic-recovery": (automatic_recovery, lambda case: _has_goals(case) and _stays_small(case)),
     "native-walks": (walks, _always),
+    "limits": (limit_case.exactly, _has_limit),
+    "limits-native": (partial(limit_case.exactly, engine="native"), _has_limit),
+    "limits-automatic": (limit_case.automatic, _has_limit),
+    "limits-prove": (
+        limit_case.proof,
+        lambda case: _has_limit(case) and not case.goals and "invoke" not in case.source,
+    ),
     "command": (command, _has_violation),
     "command-pass": (command, lambda case: not case.truth({}).findings and _stays_small(case)),
 }

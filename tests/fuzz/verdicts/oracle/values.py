@@ -1,5 +1,6 @@
 """The values of an annotation, and immutable copies of values."""
 
+import re
 from dataclasses import is_dataclass
 from enum import Enum
 from functools import cache
@@ -59,7 +60,7 @@ class Domains:
     def __init__(self, names, parameters, classes, is_widened=False):
         self._is_widened, self.exceeded = is_widened, set()
         self.names, self._parameters, self._classes = names, parameters, classes
-        self.hints, self.bound = cache(self._hints), cache(self._bound)
+        self.hints, self.bound, self._excess = cache(self._hints), cache(self._bound), cache(self._excess)
 
     def _hints(self, owner):
         return {name: eval(text, self.names) for name, text in owner.__annotations__.items() if name != "return"}
@@ -130,8 +131,13 @@ class Domains:
         elif is_dataclass(hint) or value not in self.values(hint):
             raise ValueError(f"{value} is not a {hint}")
 
+    def _excess(self, bound):
+        """Return the room that a counterexample has beyond a bound."""
+        return max(self._parameters.get(f"{name}_excess", 0) for name in re.findall(r"\w+", str(bound)))
+
     def _check_range(self, number, lo, hi):
-        for is_outside, bound in ((number < self.bound(lo), lo), (number > self.bound(hi), hi)):
+        least, most = self.bound(lo) - self._excess(lo), self.bound(hi) + self._excess(hi)
+        for is_outside, bound in ((number < least, lo), (number > most, hi)):
             if is_outside and isinstance(bound, str):
                 self.exceeded.add(bound)
                 raise Pruned

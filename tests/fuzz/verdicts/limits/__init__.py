@@ -1,0 +1,1 @@
+"""Semaphores, pools and queues whose types name their limit."""

@@ -1,0 +1,1 @@
+"""Limits of the design, and bounds of the search."""

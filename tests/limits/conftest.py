@@ -1,0 +1,1 @@
+from ..support.limits import build, quorate  # noqa: F401

@@ -1,0 +1,150 @@
+"""Recovery and temporal properties raise a bound of the search, and no limit of the design."""
+
+import pytest
+
+from quorate.checker import check, check_for
+
+from ..support.limits import names_of
+
+LIBRARY = """
+Count = Annotated[int, Range(0, "copies")]
+
+class Model(Protocol):
+    copies: int = 1
+    free: Count = shared(0)
+    is_lent: bool = shared(False)
+
+    @initial
+    def stock(self) -> None:
+        self.free = self.copies
+
+    @action
+    def lend(self) -> None:
+        require(self.free > 0 and not self.is_lent)
+        self.free -= 1
+        self.is_lent = True
+
+    @action
+    def give_back(self, is_lost: bool) -> None:
+        require(self.is_lent)
+        self.is_lent = False
+        if not is_lost:
+            self.free += 1
+
+    @recovery_goal()
+    def lends(self) -> bool:
+        return self.is_lent
+"""
+
+NO_LOSS = "if not is_lost:", "if self.free < self.copies:"
+BUDGET = "        if not is_lost:\n            self.free += 1\n", ""
+COUNTS_UP = [
+    ("self.free = self.copies", "self.free = 0"),
+    ("self.free > 0", "self.free < self.copies"),
+    ("self.free += 1", "self.free = self.free - 1"),
+    ("self.free -= 1", "self.free += 1"),
+]
+VISITS = (
+    "    @initial\n",
+    "    visits: Count = shared(0)\n    @action\n    def visit(self) -> None: self.visits += 1\n    @initial\n",
+)
+
+
+def recover(model):
+    return check(model(), exactly=True, engine="reference", recovery=True)
+
+
+@pytest.mark.parametrize(
+    "edits", [[], [VISITS], COUNTS_UP, [*COUNTS_UP, VISITS], [BUDGET, ("int = 1", "int = design_limit(1)")]]
+)
+def test_recovery_refills_nothing_that_has_leaked(edits, build):
+    result = recover(build(LIBRARY, *edits))
+    assert (result.violation.kind, result.violation.length, result.parameters) == ("stuck", 2, {"copies": 1})
+
+
+@pytest.mark.parametrize(
+    ("edits", "warnings"),
+    [
+        ([NO_LOSS, VISITS], []),
+        ([BUDGET], ["recovery-needs-headroom:lends/copies"]),
+        ([BUDGET, VISITS], ["recovery-needs-headroom:lends/copies"]),
+        ([BUDGET, ("int = 1", "int = search_bound(1)")], []),
+        ([("goal()", 'goal(headroom=("copies",))')], []),
+    ],
+)
+def test_a_budget_is_raised_and_gets_a_warning_unless_it_is_declared(edits, warnings, build):
+    result = recover(build(LIBRARY, *edits))
+    assert (result.verdict, names_of(result)) == ("holds", warnings)
+
+
+def test_a_counter_that_shares_its_range_with_a_limit_causes_no_stall(build):
+    numbered = "self.is_lent = True", "self.is_lent = True; self.visits += 1"
+    assert recover(build(LIBRARY, NO_LOSS, VISITS, numbered)).verdict == "holds"
+
+
+RETRIES = """
+class Model(Protocol):
+    attempts: int = 2
+    attempt: Annotated[int, Range(0, "attempts")] = shared(0)
+    is_prepared: bool = shared(False)
+    is_done: bool = shared(False)
+    fairness = (WeakFairness("prepare"), WeakFairness("finish"))
+
+    @action
+    def prepare(self) -> None:
+        self.is_prepared = True
+
+    @action
+    def abort(self) -> None:
+        require(self.is_prepared and self.attempt < self.attempts)
+        self.attempt += 1
+        self.is_prepared = False
+
+    @action
+    def finish(self) -> None:
+        require(self.is_prepared)
+        self.is_done = True
+
+    @eventually
+    def finishes(self) -> bool:
+        return self.is_done
+"""
+
+LOOPS = {
+    "a guard": [],
+    "a declared bound": [("int = 2", "int = search_bound(2)")],
+    "a literal range": [('Range(0, "attempts")', "Range(0, 9)")],
+    "an argument": [
+        ("abort(self)", 'abort(self, later: Annotated[int, Range(0, "attempts")])'),
+        ("self.attempt < self.attempts", "later == self.attempt + 1"),
+    ],
+    "a budget": [
+        ("self.attempt < self.attempts", "self.attempt > 0"),
+        ("+= 1", "-= 1"),
+        (
+            "    @eventually",
+            "    @initial\n    def fill(self) -> None:\n        self.attempt = self.attempts\n\n    @eventually",
+        ),
+    ],
+}
+
+
+@pytest.mark.parametrize("loop", LOOPS)
+def test_a_loop_that_only_a_bound_ends_gets_a_warning(loop, build):
+    result = check(build(RETRIES, *LOOPS[loop])(), exactly=True, engine="reference")
+    assert (result.verdict, names_of(result)) == ("holds", ["bounded-loop:finishes/attempts"])
+
+
+def test_the_warning_outlasts_higher_bounds_that_are_not_followed(build, monkeypatch):
+    monkeypatch.setattr("quorate.checker.strategies.temporal.formulas.FOLLOWED_STATES", 0)
+    result = check_for(build(RETRIES)())
+    assert result.parameters["attempts"] > 2
+    assert names_of(result) == ["bounded-loop:finishes/attempts"]
+
+
+@pytest.mark.parametrize(
+    "change", [("int = 2", "int = design_limit(2)"), ('WeakFairness("finish")', 'StrongFairness("finish")')]
+)
+def test_a_limit_or_fairness_may_end_a_loop(change, build):
+    result = check(build(RETRIES, change)(), exactly=True, engine="reference")
+    assert (result.verdict, result.warnings) == ("holds", ())

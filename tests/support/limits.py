@@ -1,0 +1,80 @@
+"""Small models whose types name a parameter that their code reads."""
+
+import pytest
+from click.testing import CliRunner
+
+from quorate.checker.cli import main
+from quorate.checker.loading.importing import ModuleScope
+
+from ..codegen.lower.harness import load
+
+HEAD = """from __future__ import annotations
+
+from typing import Annotated
+
+from quorate.models.language import *
+
+"""
+
+CAR_PARK = """
+class Model(Protocol):
+    spaces: int = 2
+    parked: Annotated[int, Range(0, "spaces")] = shared(0)
+    shown: Annotated[int, Range(0, 200)] = shared(0)
+
+    @action
+    def enter(self) -> None:
+        require(self.parked <= self.spaces)
+        self.parked += 1
+
+    @action
+    def show(self) -> None:
+        self.shown = self.parked
+
+    @invariant
+    def is_not_overfull(self) -> bool:
+        return self.shown <= self.spaces
+"""
+"""It admits one car too many, and the invariant fails one step later."""
+
+CORRECT = "parked <= self.spaces)", "parked < self.spaces)"
+UNGUARDED = "        require(self.parked <= self.spaces)\n", ""
+AS_LIMIT = "spaces: int = 2", "spaces: int = design_limit(2)"
+AS_BOUND = "spaces: int = 2", "spaces: int = search_bound(2)"
+
+
+def add(*lines):
+    """Return the edit that puts some lines before the invariant."""
+    return "    @invariant\n", "".join(f"    {line}\n" for line in (*lines, "@invariant"))
+
+
+LEAVES = add("@action", "def leave(self) -> None:", "    require(self.parked > 0)", "    self.parked -= 1")
+
+
+def edit(source, *edits):
+    for old, new in edits:
+        assert old in source, old
+        source = source.replace(old, new)
+    return HEAD + source
+
+
+@pytest.fixture
+def build(tmp_path):
+    """Return a function that loads the `Model` of a source after some edits."""
+    return lambda source, *edits: load(tmp_path, edit(source, *edits)).Model
+
+
+@pytest.fixture
+def quorate(tmp_path, monkeypatch):
+    """Return a function that runs a command line in the test's folder."""
+    monkeypatch.chdir(tmp_path)
+
+    def run(line):
+        with ModuleScope().activate():
+            return CliRunner().invoke(main, line.split(), prog_name="quorate")
+
+    return run
+
+
+def names_of(result):
+    return [warning.name for warning in result.warnings]
