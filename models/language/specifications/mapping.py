@@ -15,7 +15,15 @@ from types import FunctionType
 from typing import Any
 
 from ..aliases import is_detached
-from ..decorators import MethodRole, history, invariant, methods_with_role, step_invariant, vacuous_unless
+from ..decorators import (
+    MethodRole,
+    between_crashes,
+    history,
+    invariant,
+    methods_with_role,
+    step_invariant,
+    vacuous_unless,
+)
 from ..errors import JOINER, PLUMBING, suggest_names
 from ..fields import ghost
 from ..protocol import Protocol
@@ -125,6 +133,8 @@ class Refinement:
             ]
             holds = scope.define("\n    ".join(lines), after=Protocol, returns=bool)
             holds.__doc__ = original.__doc__
+            if getattr(original, "__quorate_between_crashes__", False):
+                holds = between_crashes(holds)
             yield name, step_invariant(vacuous_unless(witness)(holds))
 
     def is_step_without_literals(self, before: Protocol, after: Protocol) -> bool:
