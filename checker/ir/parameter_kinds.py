@@ -53,7 +53,7 @@ from .type_bounds import (
     state_types,
     walk_types,
 )
-from .types import MapT, SeqT, Type
+from .types import MapT, SeqT, SymbolT, Type
 from .value_flow import Value, ValueFlow
 from .walk import walk
 
@@ -64,7 +64,7 @@ class ParameterKind(IntEnum):
     BOUND = 0
     """No code reads it, or it is a `search_bound`."""
     OBSERVED = 1
-    """Only properties read it, or it is the size of a cluster."""
+    """Only properties read it, or it is the size of a cluster, of a class of symbols or of a `domain`."""
     ENFORCED = 2
     """Steps read it."""
     LIMIT = 3
@@ -113,6 +113,7 @@ def find_parameter_kinds(program: Program) -> ParameterKinds:
     fixed = {name for name in undeclared if not _sizes_an_instance(program, name)}
     given_back = fixed | _list_pools(program)
     enforced, observed = _list_enforced(steps), in_steps | _list_observed(program)
+    observed |= _list_domain_sizes(own_nodes(steps)) | _list_symbol_counts(state_types(program))
 
     def decide(name: str) -> ParameterKind:
         if name in limits:
@@ -195,15 +196,24 @@ def _list_pools(program: Program) -> set[str]:
     for target, value in list_assignments(program, initial):
         if target.name in (taken_from | cut) - budgets:  # a log is cut too, but does not start full
             nodes = [part.expr for part in _expand(flow, value)]
-            domains = walk_types(node.type for node in nodes if isinstance(node, Domain))
-            sizes |= parameters_read(nodes) | names_in_bounds(end for type_ in domains for end in bounds_of(type_))
+            sizes |= parameters_read(nodes) | _list_domain_sizes(nodes)
     for name in later:
         for comparison in own_nodes([program.functions[name]]):
             if isinstance(comparison, Order | Equal):
                 nodes = [part.expr for part in _expand(flow, Value(name, comparison))]
                 if any(isinstance(node, ReadField) and node.name in pools for node in nodes):
-                    sizes |= parameters_read(nodes)
+                    sizes |= parameters_read(nodes) | _list_domain_sizes(nodes)
     return sizes
+
+
+def _list_domain_sizes(nodes: Iterable[Node]) -> set[str]:
+    """Return the parameters that decide what the calls of `domain` among some nodes return."""
+    types = list(walk_types(node.type for node in nodes if isinstance(node, Domain)))
+    return names_in_bounds(end for type_ in types for end in bounds_of(type_)) | _list_symbol_counts(types)
+
+
+def _list_symbol_counts(types: Iterable[Type]) -> set[str]:
+    return names_in_bounds(type_.cls.size for type_ in types if isinstance(type_, SymbolT))
 
 
 def _expand(flow: ValueFlow, value: Value) -> list[Value]:

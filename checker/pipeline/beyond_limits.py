@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from ...models.language import ModelError, Protocol
 from ...models.language.arithmetic import names_in
-from ...models.language.diagnostics import Code, Diagnostic
+from ...models.language.diagnostics import Code, Diagnostic, select_warnings
 from ...models.language.excess import NETWORK, excess_of, name_excess
 from ...models.language.external import is_external
 from ..core import ModelFailed, SearchResult, StopReason, Violation
@@ -32,6 +32,9 @@ FAR_STATES = 20_000
 
 GROWTH, LEAST_STATES = 20, 500_000
 """The limit of the first search with fixed bounds: a multiple of the states within them, or a least number."""
+
+_LOST_WORK = Code.SKIPPED_BOUNDS, Code.UNFINISHED_SEARCH, Code.ENGINE_FALLBACK
+"""The warnings of the repetition that a pass takes over."""
 
 Check = Callable[[Protocol, CheckRequest], CheckLog]
 
@@ -118,9 +121,9 @@ class _Repetition:
             self._warn(warn_beyond(self._protocol, unwidened, what))
         else:
             self._log = replace(self._log, exceeded=(*self._log.exceeded, *sorted(names)))
-            known = {warning.subject for warning in first.warnings if warning.code is Code.SKIPPED_BOUNDS}
-            for warning in result.warnings:
-                if warning.code is Code.SKIPPED_BOUNDS and warning.subject not in known:
+            known = {warning.name for warning in first.warnings}
+            for warning in select_warnings(result.warnings, *_LOST_WORK):
+                if warning.name not in known:
                     self._warn(warning)
 
     def _run(self, amounts: Mapping[str, int], request: CheckRequest) -> CheckLog:

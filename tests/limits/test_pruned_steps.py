@@ -188,6 +188,45 @@ def test_an_expected_violation_hides_none_beyond_the_limit(quorate):
         assert result.exit_code == status, result.output
 
 
+KEYS = """
+class Key(Symbol, size="keys"):
+    pass
+
+class Model(Protocol):
+    keys: int = 1
+    free: Annotated[list[Key], AtMost("keys")] = shared([])
+    last: Key | None = shared(None)
+
+    @initial
+    def fill(self) -> None:
+        self.free = list(self.domain(Key))
+
+    @action
+    def borrow(self) -> None:
+        require(self.last is None)
+        self.last = self.free.pop()
+
+    @action
+    def give_back(self) -> None:
+        self.free.append(present(self.last))
+
+    @invariant
+    def has_each_once(self) -> bool:
+        return len(set(self.free)) == len(self.free)
+"""
+
+
+def test_a_pool_of_symbols_is_a_limit_although_no_step_names_it(build):
+    result = exactly(build(KEYS))
+    assert (result.verdict, result.design_limits) == ("violated", ("keys",))
+
+
+def test_a_replay_that_can_only_raise_the_parameter_warns(build):
+    trace = exactly(build(CAR_PARK, ('"spaces")', '"spaces + 1")'))).violation.trace.export("json")
+    replayed = replay(trace, build(CAR_PARK, ("= self.parked\n", "= list(range(self.spaces + 1))[self.parked]\n")))
+    assert (replayed.outcome, names_of(replayed)) == ("stale", ["undeclared-limit:spaces"])
+
+
 CHUNKS = """
 Number = Annotated[int, Range(0, 3)]
 

@@ -19,6 +19,7 @@ from ....models.semantics import System
 from ....traces import Recording, Replay, Replayed, Source, open_recording, recorded_parameters, stale, write
 from ....traces import replay as follow
 from ....traces.similarity import describe_missing_name
+from ...core.results.excess import warn_beyond
 from ...frontend import compile_model
 from ...ir.parameter_kinds import find_parameter_kinds
 from ...ir.roles import ParameterRole, classify_parameters, protocol_constants
@@ -147,6 +148,9 @@ def _replay_on(recording: Recording, protocol: Protocol, given: Container[str]) 
         if beyond and (beyond.outcome is Replay.REPRODUCED or (replayed.cut_by and tight in kinds.limits)):
             return beyond
         replayed = _raise_bounds(attempt, protocol, raisable)
+        if beyond is None and replayed.outcome is Replay.FIXED and tight in replayed.raised:
+            warning = warn_beyond(protocol, [tight], "the trace cannot be replayed, so it had a higher value")
+            replayed = replace(replayed, warnings=(*replayed.warnings, warning))
     recorded, protocol = protocol, protocol.with_parameters(**replayed.raised)
     capacity = program.network.capacity if isinstance(program.network, Bag | Fifo) else None
     if capacity and capacity not in protocol._defaults and replayed.cut_by in ("capacity", *names_in(capacity)):

@@ -18,7 +18,7 @@ from .checking import Check, Checked
         ("voters", {"assertion: exit 1": 1, "never: exit 1": 1, "spelling: exit 1": 5}),
         ("rounds", {"timer: exit 1": 1, "property: exit 1": 1}),
         ("crashes", {"literal: passes, and shows its limit": 1}),
-        ("queue", {"literal: passes, and shows its limit": 1}),
+        ("queue", {"literal: exit 1": 1}),
         ("symbols", {"literal: passes, and shows its limit": 1}),
         ("overtaking", {"property: exit 1": 2, "property: no violation": 2}),
         ("window", {"pause: no violation": 2}),

@@ -9,10 +9,10 @@ from typing import NamedTuple
 
 
 class Store(NamedTuple):
-    """One way to keep count. `used` is the number of units that are out."""
+    """One way to keep count. `count` is the number of units that are out or, if it has a `start`, left."""
 
     field: str
-    used: str
+    count: str
     take: str
     give: str
     start: str = ""
@@ -20,14 +20,12 @@ class Store(NamedTuple):
 
 STORES = {
     "semaphore": Store("Count = durable(0)", "self.units", "self.units += 1", "self.units -= 1"),
-    "credits": Store(
-        "Count = durable(0)", "self.limit - self.units", "self.units -= 1", "self.units += 1", "self.limit"
-    ),
+    "credits": Store("Count = durable(0)", "self.units", "self.units -= 1", "self.units += 1", "self.limit"),
     "queue": Store("Items = durable([])", "len(self.units)", "self.units.append(True)", "self.units.pop(0)"),
     "holders": Store("Items = durable([])", "len(self.units)", "self.units.append(True)", "self.units.remove(True)"),
     "pool": Store(
         "Items = durable([])",
-        "self.limit - len(self.units)",
+        "len(self.units)",
         "self.units.pop()",
         "self.units.append(True)",
         "[True for _ in range(self.limit)]",
@@ -154,7 +152,7 @@ class Server(Process):
 {backlog}
     @receive
     def on_request(self, m: Request, sender: Ref[Client]) -> None:
-        used = {store.used}
+        count = {store.count}
         is_granted = m.takes and {has_room}
         if is_granted:
             {store.take}
@@ -205,11 +203,13 @@ def generate(seed):
     name, checked = list(STORES)[seed % len(STORES)], list(PROPERTIES)[seed % len(PROPERTIES)]
     store, limit = STORES[name], random.choice((1, 2))
     has_slip, is_declared = random.random() < 0.6, seed % 5 == 1
-    has_room, give = random.choice(("used < self.limit", "self.limit - used > 0", "used + 1 <= self.limit")), store.give
+    has_room, give = random.choice(("count < self.limit", "self.limit - count > 0", "count != self.limit")), store.give
+    if store.start:
+        has_room = "count > 0"
     if has_slip and checked != "goal" and store.start:
         give = f"{store.give}; {store.give}"
     elif has_slip and checked != "goal":
-        has_room = random.choice(("used <= self.limit", "not used > self.limit"))
+        has_room = random.choice(("count <= self.limit", "not count > self.limit"))
     is_object, bound = checked == "object", random.choice(("limit", "limit", "size"))
     clients = 1 if is_object or limit == 2 else random.choice((1, 2))
     return MODEL.format(
