@@ -19,7 +19,7 @@ from ..core.results.excess import describe_excess, warn_beyond
 from ..ir.parameter_kinds import find_parameter_kinds
 from ..ir.parameter_uses import ParameterUses
 from ..loading.excess import with_excess
-from .budget import explicit_seconds, seconds_beyond_limits
+from .budget import seconds_beyond_limits
 from .phases import CheckLog
 from .plan import choose_bounds, in_memory
 from .request import BoundsMode, CheckRequest
@@ -139,9 +139,10 @@ class _Repetition:
             if request.max_states or request.state_limit:
                 return request
             return replace(request, state_limit=max(LEAST_STATES, GROWTH * self._log.result.distinct_states))
-        if explicit_seconds(request) is None:
-            return replace(request, since=None)
-        return replace(request, since=None, seconds=seconds_beyond_limits(request, self._seconds), time_limit=None)
+        request = replace(request, since=None, seconds=seconds_beyond_limits(request, self._seconds), time_limit=None)
+        if choose_bounds(request) is BoundsMode.FIXED:  # only the budget had made it raise the user's parameters
+            return replace(request, bounds=BoundsMode.AUTOMATIC)
+        return request
 
     def _list_pruning(self, result: SearchResult) -> set[str]:
         """Return the doubtful parameters that have pruned a step, and `NETWORK` if a literal capacity has."""

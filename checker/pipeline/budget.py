@@ -59,9 +59,12 @@ def guarantee_seconds(request: CheckRequest, clock: Clock = time.monotonic) -> f
     return Deadline.after(seconds, request.since, clock).remaining if seconds else None
 
 
-def seconds_beyond_limits(request: CheckRequest, spent: float) -> float:
-    """Return the time for repeating a check that has `spent` some of the user's budget, or usually all."""
-    return max(BEYOND_LIMITS_SECONDS, (explicit_seconds(request) or 0) - spent)
+def seconds_beyond_limits(request: CheckRequest, spent: float) -> float | None:
+    """Return the time for repeating a check that has `spent` some of its budget, or None for the default work."""
+    seconds = explicit_seconds(request)
+    if seconds is None or fits_default(seconds - spent):
+        return None
+    return max(BEYOND_LIMITS_SECONDS, seconds - spent)
 
 
 def temporal_budget(request: CheckRequest, share: float, clock: Clock = time.monotonic) -> Deadline | None:

@@ -103,7 +103,7 @@ def test_renamed_bound_is_raised_as_needed(quorate: Quorate, counted: str, folde
 
 
 def test_trace_survives_a_new_default_and_a_renamed_field(quorate: Quorate, counted: str, folder: Path) -> None:
-    changed(folder, "limit: int = 3", "spare: bool = False\n    limit: int = 4")
+    changed(folder, "limit: int = search_bound(3)", "spare: bool = False\n    limit: int = search_bound(4)")
     (folder / "candidate.py").write_text((folder / "candidate.py").read_text().replace("count", "number"))
     assert "reproduced: small" in quorate("replay", counted, "--model", "candidate.py").stdout
 

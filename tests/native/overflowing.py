@@ -26,6 +26,7 @@ from quorate.models.language import (
     message,
     receive,
     require,
+    search_bound,
     shared,
     volatile,
 )
@@ -35,7 +36,7 @@ Log = Annotated[tuple[Term, ...], AtMost("entries")]
 
 
 class Counting(Protocol):
-    terms: int = 2
+    terms: int = search_bound(2)
     entries: int = 1
     term: Term = shared(0)
 

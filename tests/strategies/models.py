@@ -25,6 +25,7 @@ from quorate.models.language import (
     message,
     receive,
     require,
+    search_bound,
     shared,
     volatile,
 )
@@ -144,6 +145,8 @@ class Strict(Masked):
 
 class Endless(Ladders):
     """A safe model whose bounds can always be raised."""
+
+    height: int = search_bound(2)
 
     @invariant
     def low(self) -> bool:  # pragma: no cover

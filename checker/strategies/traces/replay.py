@@ -143,11 +143,13 @@ def _replay_on(recording: Recording, protocol: Protocol, given: Container[str]) 
         return follow(recording, System(instance), bounds, detours=True)
 
     replayed = _raise_bounds(attempt, protocol, set(raisable) - kinds.doubtful)
-    if (tight := replayed.cut_by or replayed.tight_bound) in kinds.doubtful:
-        beyond = _replay_beyond(recording, protocol, tight, given)
-        if beyond and (beyond.outcome is Replay.REPRODUCED or (replayed.cut_by and tight in kinds.limits)):
-            return beyond
+    tight = replayed.cut_by or replayed.tight_bound
+    if tight in kinds.doubtful:
         replayed = _raise_bounds(attempt, protocol, raisable)
+    if tight in kinds.doubtful and replayed.outcome is not Replay.REPRODUCED:
+        beyond = _replay_beyond(recording, protocol, tight, given)
+        if beyond and (beyond.outcome is Replay.REPRODUCED or replayed.cut_by in kinds.limits):
+            return beyond
         if beyond is None and replayed.outcome is Replay.FIXED and tight in replayed.raised:
             warning = warn_beyond(protocol, [tight], "the trace cannot be replayed, so it had a higher value")
             replayed = replace(replayed, warnings=(*replayed.warnings, warning))

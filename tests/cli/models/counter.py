@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import Annotated
 
-from quorate.models.language import Protocol, Range, action, invariant, require, shared
+from quorate.models.language import Protocol, Range, action, invariant, require, search_bound, shared
 
 
 class Counter(Protocol):
     """A counter that can be incremented and reset."""
 
-    limit: int = 3
+    limit: int = search_bound(3)
     count: Annotated[int, Range(0, "limit")] = shared(0)
 
     @action
