@@ -9,7 +9,19 @@ from __future__ import annotations
 from enum import Enum
 from typing import Annotated
 
-from ..language import Map, Protocol, Range, action, every, initial, invariant, require, shared, vacuous_unless
+from ..language import (
+    Map,
+    Protocol,
+    Range,
+    action,
+    every,
+    initial,
+    invariant,
+    require,
+    search_bound,
+    shared,
+    vacuous_unless,
+)
 
 Node = Annotated[int, Range(0, "nodes - 1")]
 """A node number. The token moves downwards and wraps from node 0 to the highest."""
@@ -35,7 +47,7 @@ def detected(p: EWD840) -> bool:
 class EWD840(Protocol):
     """Module EWD840."""
 
-    nodes: int = 3
+    nodes: int = search_bound(3)
 
     active: Map[Node, bool] = shared(every(False))
     color: Map[Node, Color] = shared(every(Color.WHITE))

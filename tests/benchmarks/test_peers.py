@@ -43,6 +43,7 @@ def test_state_counts_match_the_recorded_ones(rows: list[dict[str, Any]]) -> Non
     assert all(row["differs"] is None for row in rows if row["tool"] == "quorate")
 
 
+@pytest.mark.slow
 def test_rows_have_consistent_measurements(rows: list[dict[str, Any]]) -> None:
     for row in (row for row in rows if row["tool"] == "quorate"):
         assert 0 < row["search_seconds"] < row["wall_seconds"]

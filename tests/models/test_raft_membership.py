@@ -34,6 +34,7 @@ def test_founders_disable_server_symmetry() -> None:
     assert result.actions["servers.add"]
 
 
+@pytest.mark.slow
 def test_configuration_properties_are_vacuous_without_changes() -> None:
     for protocol in (MembershipRaft(changes=0), JointRaft(changes=0)):
         result = holds(protocol)

@@ -35,6 +35,7 @@ def test_every_action_is_covered() -> None:
     assert {name for name, times in result.actions.items() if times} == STEPS
 
 
+@pytest.mark.slow
 def test_every_bound_is_hit_and_no_other() -> None:
     result = check_size(Zab, "small", symmetry=True)
     assert set(result.cut) == {"epochs", "transactions", "timeouts"}
