@@ -103,6 +103,12 @@ def test_a_parameter_that_only_properties_read_gets_a_warning(run, build):
     assert not run(build(CAR_PARK, UNGUARDED, AS_BOUND)).warnings
 
 
+@pytest.mark.parametrize(("test", "warnings"), [("<= self.spaces", []), (">= 0", ["vacuous-property:is_not_overfull"])])
+def test_an_invariant_that_states_the_limit_is_no_tautology(test, warnings, build):
+    model = build(CAR_PARK, CORRECT, ("self.shown <= self.spaces", f"self.parked {test}"))
+    assert names_of(exactly(model)) == warnings
+
+
 def test_a_proof_shows_that_nothing_is_pruned_or_else_warns(build):
     assert names_of(prove(build(CAR_PARK, CORRECT)(spaces=2))) == []
     assert names_of(prove(build(CAR_PARK, CORRECT, BACKLOG)(spaces=2))) == ["undeclared-limit:spaces"]

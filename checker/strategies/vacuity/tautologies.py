@@ -14,9 +14,12 @@ from ....models.semantics import System
 from ....traces.show import format_source_path
 from ... import ir
 from ...core.results.vacuity import describe_vacuous
+from ...frontend import compile_model
 from ...frontend.declarations.source import is_bundled_file
 from ...ir.callgraph import walk_reachable
+from ...ir.parameter_kinds import find_parameter_kinds
 from ...ir.roles import ParameterRole, classify_parameters
+from ...loading.excess import with_excess
 from .derivation import derive_witnesses
 from .lines import is_excused
 from .relevance import Relevance
@@ -47,11 +50,28 @@ def list_tautologies(program: ir.Program, given: System, names: Collection[str])
         if relevance.fails_in_a_sample(initial) or is_excused(place.file, [place.line]):
             continue
         roomy = _beyond_thresholds(program, system.protocol, declared)
-        if roomy is not None and _cannot_fail(program, roomy, declared):
+        if (
+            roomy is not None
+            and _cannot_fail(program, roomy, declared)
+            and not _states_a_limit(program, roomy, declared)
+        ):
             where = f"{format_source_path(place.file)}:{place.line}"
             advice = "look for a slip in it, or mark its def line with # pragma: no cover"
             finding = f"is vacuous: it cannot fail in any state that the types allow ({where}); {advice}"
             yield describe_vacuous(declared.name, finding, place)
+
+
+def _states_a_limit(program: ir.Program, protocol: Protocol, declared: ir.Property) -> bool:
+    """Return whether a property can fail beyond a limit that the steps enforce, where a check evaluates it too."""
+    enforced = find_parameter_kinds(program).enforced
+    if not enforced:
+        return False
+    try:
+        variant = with_excess(protocol, dict.fromkeys(enforced, 1))
+        widened = compile_model(variant)
+    except ModelError:
+        return False
+    return not _cannot_fail(widened, variant, next(own for own in widened.properties if own.name == declared.name))
 
 
 def _beyond_thresholds(program: ir.Program, protocol: Protocol, declared: ir.Property) -> Protocol | None:
