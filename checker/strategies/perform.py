@@ -75,7 +75,7 @@ def _forgive(query: SearchQuery, trial: Outcome) -> Outcome:
     if trial.is_untraced and not (isinstance(run, Search) and run.is_initial):
         what = f"a property fails on the unbounded network{query.describe_changes(run.parameters)}"
         text = f"{what}, but its trace is too deep to try on the protocol's own network"
-        run = replace(run, shortfall=Diagnostic(text, Code.SKIPPED_BOUNDS))
+        run = replace(run, shortfall=Diagnostic(text, Code.SKIPPED_BOUNDS, detail="deep-trace"))
     if trial.is_untraced or trial.unfinished:
         return Outcome(run, bounded=TOO_MANY_STATES)
     return trial

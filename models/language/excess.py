@@ -49,7 +49,7 @@ class Excess(Extension):
     def members(self, cls: type[Protocol]) -> dict[str, object]:
         added = {name: excess for name, excess in self.parameters if excess not in cls._parameter_names}
         members: dict[str, object] = dict.fromkeys(added.values(), 0)
-        members |= {"__annotations__": dict.fromkeys(added.values(), int), "_excess_types": self}
+        members |= {"__annotations__": dict.fromkeys(added.values(), int), "_quorate_excess": self}
         network = cls.network
         if not isinstance(network, MessageSet) and network.capacity is not None:
             for name in names_in(network.capacity) or [NETWORK]:
@@ -91,4 +91,4 @@ class Excess(Extension):
 
 def excess_of(model: type[Protocol]) -> Excess:
     """Return the room that a protocol has. One that is no variant has none."""
-    return getattr(model, "_excess_types", Excess())
+    return getattr(model, "_quorate_excess", Excess())

@@ -55,14 +55,14 @@ def take_kind_declarations(model: type[Any]) -> None:
         kinds[name] = value.is_limit
         setattr(model, name, value.default)
     if kinds:
-        model._is_limit = kinds
+        model._quorate_is_limit = kinds
 
 
 def share_limits(spec: type[Any], model: type[Any]) -> None:
     """Make the limits of a specification those of a model that refines it, unless the model declares their kind."""
     shared = declared_limits(spec).intersection(model._parameter_names) - _declared_kinds(model).keys()
     if shared:
-        model._is_limit = {**vars(model).get("_is_limit", {}), **dict.fromkeys(sorted(shared), True)}
+        model._quorate_is_limit = {**vars(model).get("_quorate_is_limit", {}), **dict.fromkeys(sorted(shared), True)}
 
 
 def declared_limits(model: type[Any]) -> frozenset[str]:
@@ -99,7 +99,7 @@ def _declared_kinds(model: type[Any]) -> Mapping[str, bool]:
     """Return whether each declared parameter is a limit. A subclass that only changes the value keeps the kind."""
     kinds: dict[str, bool] = {}
     for base in reversed(model.__mro__):
-        kinds |= vars(base).get("_is_limit", {})
+        kinds |= vars(base).get("_quorate_is_limit", {})
     return kinds
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from ....models.language import Place
-from ....models.language.diagnostics import ENGINE_FALLBACKS, Code, Diagnostic, select_warnings
+from ....models.language.diagnostics import ENGINE_FALLBACKS, Code, Diagnostic, checksum, select_warnings
 from ....traces import Trace
 from ....traces.formatting import format_encoded_step
 from ....traces.show import format_bounds, format_changes
@@ -50,7 +50,10 @@ def list_gaps(log: Log, scope: Scope) -> Iterator[Diagnostic]:
         skipped.setdefault(cause, []).append(outcome)
     for outcomes in skipped.values():
         invalid = _nearest(outcomes, log).invalid
-        yield invalid if isinstance(invalid, Diagnostic) else Diagnostic(invalid, Code.SKIPPED_BOUNDS)
+        if isinstance(invalid, Diagnostic):
+            yield invalid
+        else:
+            yield Diagnostic(invalid, Code.SKIPPED_BOUNDS, detail=checksum(invalid))
     yield from _list_unrefuted(log, scope)
     if capped := [logged.capped for logged in log.outcomes if logged.capped and not logged.run.is_required]:
         text = f"{capped[0]} in {len(capped)} of the optional searches at higher bounds; they cover nothing"

@@ -49,7 +49,7 @@ class _Limits(Extension):
     names: tuple[str, ...]
 
     def members(self, cls: type[Protocol]) -> dict[str, object]:
-        return {"_is_limit": dict.fromkeys(self.names, True)}
+        return {"_quorate_is_limit": dict.fromkeys(self.names, True)}
 
 
 def _stays_within(names: Collection[str], proof: Proof, prover: Prover) -> bool:
