@@ -15,7 +15,7 @@ from ...models.language.diagnostics import Code, Diagnostic, select_warnings
 from ...models.language.excess import NETWORK, excess_of, name_excess
 from ...models.language.external import is_external
 from ..core import ModelFailed, SearchResult, StopReason, Violation
-from ..core.results.excess import describe_excess, warn_beyond
+from ..core.results.excess import describe_excess, warn_beyond, warn_if_outgrown
 from ..ir.parameter_kinds import find_parameter_kinds
 from ..ir.parameter_uses import ParameterUses
 from ..loading.excess import with_excess
@@ -84,7 +84,21 @@ class _Repetition:
                 raise
             self._warn(warn_beyond(self._protocol, names, error.what, trace))  # the code need not work out there
             return
-        self._conclude(names, log, is_decisive=is_decisive)
+        outgrown = self._warn_of_outgrown_specifications(names, log.result)
+        if not outgrown:
+            self._conclude(names, log, is_decisive=is_decisive)
+        elif others := tuple(name for name in log.result.properties if name not in {*outgrown, self._request.never}):
+            self._request = replace(self._request, properties=others)
+            self._repeat(names, candidates, is_decisive=is_decisive)
+
+    def _warn_of_outgrown_specifications(self, names: set[str], result: SearchResult) -> list[str]:
+        """Return the refinements that fail only because the specification prunes its own action there too."""
+        outgrown = []
+        for violation in self._list_news(result):
+            if warning := warn_if_outgrown(self._protocol, names, violation):
+                self._warn(warning)
+                outgrown.append(violation.name)
+        return outgrown
 
     def _look_further(self, names: Collection[str], near: CheckLog) -> CheckLog:
         """Return the log of a short search with more room if it finds a violation, and otherwise the `near` one."""

@@ -62,6 +62,29 @@ def test_the_types_of_a_specification_do_not_make_a_bound_doubtful(build):
     assert (result.verdict, result.exceeded, result.warnings) == ("holds", (), ())
 
 
+READS_TICKS = "self.is_lit = True", "self.is_lit = self.count < self.ticks"
+
+
+def only_the_refinement(protocol):
+    return check(protocol, exactly=True, engine="reference", properties=["is_a_meter"])
+
+
+@pytest.mark.parametrize("run", [exactly, only_the_refinement, prove])
+def test_a_step_that_the_specification_also_prunes_gives_a_warning(run, build):
+    result = run(build(METER, READS_TICKS)(ticks=2))
+    assert result.violation is None
+    assert names_of(result) == ["undeclared-limit:ticks"]
+
+
+@pytest.mark.parametrize("run", [exactly, prove])
+def test_a_guard_of_the_specification_or_another_property_still_fails_there(run, build):
+    guard = "self.reading += 1", "require(self.reading < self.ticks); self.reading += 1"
+    assert run(build(METER, READS_TICKS, guard)(ticks=2)).violation.name == "is_a_meter"
+    dark = "    @invariant\n    def is_dark(self) -> bool:\n        return not self.is_lit\n    @refines"
+    model = build(METER, READS_TICKS, ("count < self", "count > self"), ("    @refines", dark))
+    assert run(model(ticks=2)).violation.name == "is_dark"
+
+
 def test_the_limit_of_a_specification_is_one_of_the_model(build):
     with pytest.raises(ModelFailed, match="count becomes 3"):
         exactly(build(METER, ("2\n    reading", "design_limit(2)\n    reading"))())

@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Collection
+from contextlib import suppress
 
 from ....models.language import Protocol
 from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.errors import place_of_attribute
 from ....models.language.excess import NETWORK, name_excess
+from ....models.language.refinement import refinements_of
 from ....traces import Trace
 from ....traces.show import format_changes
 from .omissions import describe_steps
+from .search_result import Violation
 
 
 def describe_excess(protocol: Protocol, names: Collection[str]) -> Diagnostic:
@@ -29,6 +32,29 @@ def warn_beyond(protocol: Protocol, names: Collection[str], finding: str, trace:
         run = f". {describe_steps(trace)}"
     text = f"if steps may exceed {_list(names)}, {finding}; {advise_on_kind(protocol, names)}{run}"
     return _make_warning(protocol, names, text, Code.UNDECLARED_LIMIT)
+
+
+def warn_if_outgrown(protocol: Protocol, names: Collection[str], violation: Violation) -> Diagnostic | None:
+    """Return a warning if a specification prunes its own action too, so that its type may only bound the search."""
+    trace = violation.found
+    if trace is None or not (spec := find_outgrown_specification(trace, names)):
+        return None
+    return warn_beyond(protocol, names, f"they leave the types of {spec}", trace)
+
+
+def find_outgrown_specification(trace: Trace, exceeded: Collection[str] = ()) -> str:
+    """Return the name of the specification whose types alone forbid the last step, or an empty string.
+
+    Only literal upper ends count, and the ends that name an `exceeded` parameter.
+    """
+    refinement = refinements_of(type(trace.system.protocol)).get(trace.violated)
+    if refinement is None or not trace.length:
+        return ""
+    before, after = (trace.system.new_view().load(moment.state) for moment in trace.moments[-2:] if moment.state)
+    with suppress(Exception):  # its code need not work with such a value
+        if refinement.is_step_with_wider_types(before, after, exceeded):
+            return refinement.spec.cls.__name__
+    return ""
 
 
 def advise_on_kind(protocol: Protocol, names: Collection[str]) -> str:

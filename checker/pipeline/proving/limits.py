@@ -9,7 +9,7 @@ from ....models.language import ModelError, Protocol
 from ....models.language.excess import excess_of, name_excess
 from ....models.language.protocol import Extension, as_instance_of, with_extension
 from ...core import ModelFailed, Violation
-from ...core.results.excess import describe_excess, warn_beyond
+from ...core.results.excess import describe_excess, warn_beyond, warn_if_outgrown
 from ...core.results.proof import Answer, Proof
 from ...engines.symbolic.prove import Prover
 from ...ir.parameter_kinds import find_parameter_kinds
@@ -29,14 +29,19 @@ def check_limits(proof: Proof, prover: Prover, search: ViolationSearch) -> Proof
         return proof
     warnings = list(proof.warnings)
     for names in filter(None, (doubtful & kinds.enforced, doubtful - kinds.enforced)):
-        found = _search_beyond(names, search)
+        invariants = search.goal.searched
+        found = _search_beyond(names, search, invariants)
+        while isinstance(found, Violation) and (warning := warn_if_outgrown(protocol, names, found)):
+            warnings.append(warning)
+            invariants = tuple(name for name in invariants if name != found.name)
+            found = _search_beyond(names, search, invariants) if invariants else None
         if isinstance(found, Violation) and names <= kinds.enforced:
             return replace(proof, violation=found, warnings=(describe_excess(protocol, names),))
         if isinstance(found, Violation):
             warnings.append(warn_beyond(protocol, names, f"{found.name} is violated", found.found))
         elif isinstance(found, ModelFailed):
             warnings.append(warn_beyond(protocol, names, found.what, found.found))
-        elif parameters := names - protocol._clusters.keys():
+        elif invariants == search.goal.searched and (parameters := names - protocol._clusters.keys()):
             finding = "the proof does not cover them, and its lemmas do not rule them out"
             warnings.append(warn_beyond(protocol, parameters, finding))
     return replace(proof, warnings=tuple(warnings))
@@ -68,10 +73,11 @@ def _stays_within(names: Collection[str], proof: Proof, prover: Prover) -> bool:
         return False
 
 
-def _search_beyond(names: Collection[str], search: ViolationSearch) -> Evidence:
+def _search_beyond(names: Collection[str], search: ViolationSearch, invariants: tuple[str, ...]) -> Evidence:
     try:
         variant = ProofModel.compile(with_excess(search.goal.plain.protocol, dict.fromkeys(names, 1)))
     except ModelError:  # the caller warns that these steps are not covered
         return None
     free = (*search.free, *(name_excess(variant.program.cls, name) for name in sorted(names)))
-    return replace(search, goal=replace(search.goal, plain=variant, extended=variant), free=free).thorough
+    goal = replace(search.goal, plain=variant, extended=variant, invariants=invariants, added=())
+    return replace(search, goal=goal, free=free).thorough

@@ -19,7 +19,6 @@ from ....models.language.diagnostics import Code, Diagnostic, name_line
 from ....models.language.never import NeverInvariant
 from ....models.language.protocol import as_instance_of, with_never
 from ....models.language.recovery import RecoveryGoal
-from ....models.language.refinement import refinements_of
 from ....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, System
 from ....models.semantics.evaluator import violated_properties
 from ....models.semantics.properties import properties
@@ -28,6 +27,7 @@ from ....traces import Trace
 from ....traces.recovery import recovery_checker
 from ....traces.show import format_bounds, format_changes
 from ...core import ModelFailed, Parameters, Violation, assertion_place
+from ...core.results.excess import find_outgrown_specification
 from ...core.results.omissions import describe_undecided
 from ...core.runs import Run, Search
 from ...core.source_files import locate_exception
@@ -139,7 +139,7 @@ class FailureJudge:
                 sizes = self._changed(parameters, parameters)
             site = _Site(what, place, find_deciding_line(program, place), sizes, parameters, trace)
             return self._run_at_declared_sizes(site)
-        if spec := _find_outgrown_specification(trace):
+        if spec := find_outgrown_specification(trace):
             what = f"a step exceeds a literal range of {spec}{changed}, so {violation.name} is not checked there"
             advice = "if the protocol must keep to that range it has a bug, and otherwise give the range a parameter"
             return Dismissal(describe_undecided(what, trace, advice, subject=f"ranges:{violation.name}"), (trace,))
@@ -267,18 +267,6 @@ def replay_on_declared_clusters(run: Search, trace: Trace) -> Trace | None:
     assert run.stands_for is not None
     sizes = {name: value for name, value in run.stands_for.items() if value != run.parameters[name]}
     return replay_with_sizes(trace, sizes)
-
-
-def _find_outgrown_specification(trace: Trace) -> str:
-    """Return the name of the specification whose literal ranges alone forbid the last step, or an empty string."""
-    refinement = refinements_of(type(trace.system.protocol)).get(trace.violated)
-    if refinement is None or not trace.length:
-        return ""
-    before, after = (trace.system.new_view().load(moment.state) for moment in trace.moments[-2:] if moment.state)
-    with suppress(Exception):  # its code need not work with such a value
-        if refinement.is_step_without_literals(before, after):
-            return refinement.spec.cls.__name__
-    return ""
 
 
 def _fails_in_every_initial_state(trace: Trace) -> bool:

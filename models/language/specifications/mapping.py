@@ -137,9 +137,9 @@ class Refinement:
                 holds = between_crashes(holds)
             yield name, step_invariant(vacuous_unless(witness)(holds))
 
-    def is_step_without_literals(self, before: Protocol, after: Protocol) -> bool:
-        """Return whether the specification would allow a step if no type of its fields had a literal upper end."""
-        links = Links(PureFunctions(replace(self.spec, has_literal_ends=False)))
+    def is_step_with_wider_types(self, before: Protocol, after: Protocol, exceeded: Collection[str]) -> bool:
+        """Return whether the specification would allow a step without its literal upper ends and `exceeded` ones."""
+        links = Links(PureFunctions(replace(self.spec, has_literal_ends=False, exceeded=frozenset(exceeded))))
         old, new = self.abstract_state(before), self.abstract_state(after)
         return old != new and bool(links.define_is_next(self.named_steps)(before, after, old, new))
 

@@ -37,6 +37,7 @@ class Specification:
         read_parameter: Returns the expression for a parameter, given its name and the variable that has the model.
         replaced: The types of the class that stand for types of the model.
         has_literal_ends: Whether a value must be within the literal upper end of its range or length.
+        exceeded: The parameters beyond which a value may be.
     """
 
     cls: type
@@ -46,6 +47,7 @@ class Specification:
     replaced: Mapping[type, Any]
     scope: GeneratedScope
     has_literal_ends: bool = True
+    exceeded: frozenset[str] = frozenset()
 
     @property
     def state_type(self) -> Any:
@@ -161,13 +163,21 @@ class Specification:
         return f"all({test} for {item} in {collection})" if test else ""
 
     def _write_bound_test(self, bound: object, value: str, model: str) -> str:
-        if isinstance(bound, Range) and not (self.has_literal_ends or names_in(bound.hi)):
-            return f"{self.write_bound(bound.lo, model)} <= {value}"
         if isinstance(bound, Range):
-            return f"{self.write_bound(bound.lo, model)} <= {value} <= {self.write_bound(bound.hi, model)}"
-        if isinstance(bound, AtMost) and (self.has_literal_ends or names_in(bound.length)):
+            terms = [value]
+            if self.exceeded.isdisjoint(names_in(bound.lo)):
+                terms.insert(0, self.write_bound(bound.lo, model))
+            if self._has_upper_end(bound.hi):
+                terms.append(self.write_bound(bound.hi, model))
+            return " <= ".join(terms) if len(terms) > 1 else ""
+        if isinstance(bound, AtMost) and self._has_upper_end(bound.length):
             return f"len({value}) <= {self.write_bound(bound.length, model)}"
         return ""
+
+    def _has_upper_end(self, end: Bound) -> bool:
+        if names := names_in(end):
+            return self.exceeded.isdisjoint(names)
+        return self.has_literal_ends
 
     def write_bound(self, bound: Bound, model: str) -> str:
         """Return the expression for a bound such as `"entries + 1"`."""
