@@ -9,7 +9,7 @@ from contextlib import contextmanager
 
 @contextmanager
 def gc_disabled() -> Iterator[None]:
-    """Disable garbage collection for a block that allocates only long-lived objects."""
+    """Disable garbage collection for a block that allocates only long-lived objects, or must run no finalizer."""
     collects = gc.isenabled()
     gc.disable()
     try:

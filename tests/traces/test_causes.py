@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import re
 from dataclasses import replace
 from typing import Annotated
@@ -196,6 +197,24 @@ def test_a_step_shows_the_test_behind_what_it_did_not_do(store, notes):
     trace = counterexample(Replication if store is Store else Replication.with_process(store))
     assert notes_of(trace, 8) == notes
     assert not any(notes_of(trace, number) for number in range(1, 8))
+
+
+def test_code_that_the_garbage_collector_runs_is_no_part_of_a_step():
+    trace = counterexample(Replication.with_process(SkipsOneField))
+    thresholds, phases = gc.get_threshold(), set()
+
+    def note_phase(phase, info):
+        phases.add(phase)
+
+    gc.callbacks.append(note_phase)
+    try:
+        for threshold in range(2, 10):
+            gc.set_threshold(threshold, 1000, 1000)
+            assert notes_of(replace(trace), 8) == [f"keeps version, because {STALE}", VALUES]
+    finally:
+        gc.set_threshold(*thresholds)
+        gc.callbacks.remove(note_phase)
+    assert phases == {"start", "stop"}
 
 
 def test_the_steps_that_only_enable_others_have_no_mark():

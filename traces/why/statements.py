@@ -13,6 +13,7 @@ from functools import lru_cache
 from types import CodeType, FrameType
 from typing import Any
 
+from ...models.language.garbage import gc_disabled
 from ...models.language.process import Hear
 from ...models.semantics import State, Step, System
 from ...models.semantics.state import snapshot_value
@@ -119,7 +120,9 @@ class _Finished(BaseException):
 def record_step(bound: BoundStep, visit: Visit | None = None) -> StepRecord:
     """Run a step as far as it gets. `visit` is called before each statement."""
     tracer, outer = _Tracer(bound, visit), sys.gettrace()
-    with suppress(Exception, _Finished):  # an explanation is optional, and the search reports a failing step
+    # A collection would run finalizers, whose statements would count as the step's.
+    # An explanation is optional, and the search reports a failing step.
+    with gc_disabled(), suppress(Exception, _Finished):
         sys.settrace(tracer.enter)
         try:
             bound()
