@@ -14,8 +14,9 @@ from ...models.language.arithmetic import names_in
 from ...models.language.diagnostics import Code, Diagnostic, select_warnings
 from ...models.language.excess import NETWORK, excess_of, name_excess
 from ...models.language.external import is_external
-from ..core import ModelFailed, SearchResult, StopReason, Violation
+from ..core import INTERRUPTED, Doubt, ModelFailed, SearchResult, StopReason, Violation
 from ..core.results.excess import describe_excess, warn_beyond, warn_if_outgrown
+from ..core.results.verdict import restate
 from ..ir.parameter_kinds import find_parameter_kinds
 from ..ir.parameter_uses import ParameterUses
 from ..loading.excess import with_excess
@@ -53,6 +54,7 @@ class _Repetition:
         self._kinds = find_parameter_kinds(self._program)
         self._is_automatic = choose_bounds(request) is BoundsMode.AUTOMATIC
         self._seconds = log.result.elapsed_seconds
+        self._is_interrupted = False
 
     def run(self) -> CheckLog:
         first = self._log.result
@@ -65,10 +67,16 @@ class _Repetition:
             self._repeat(pruning & decisive, decisive, is_decisive=True)
         if pruning - decisive and self._is_finished(self._log.result):
             self._repeat(pruning - decisive, self._kinds.doubtful - decisive, is_decisive=False)
-        return replace(self._log, result=replace(self._log.result, elapsed_seconds=self._seconds))
+        result = replace(self._log.result, elapsed_seconds=self._seconds)
+        if self._is_interrupted:
+            doubt = Doubt(f"{INTERRUPTED} before the pruned steps were checked", stop=StopReason.INTERRUPTED)
+            result = restate(replace(result, interrupted=True), [doubt], self._request.expected)
+        return replace(self._log, result=result)
 
     def _repeat(self, names: set[str], candidates: Collection[str], *, is_decisive: bool) -> None:
         """Check with room beyond these parameters, and beyond the `candidates` that then prune."""
+        if self._is_interrupted:
+            return
         try:
             log = self._run(dict.fromkeys(names, 1), self._plan_request())
             while self._is_finished(log.result) and (more := self._list_pruning(log.result) & {*candidates} - names):
@@ -127,7 +135,7 @@ class _Repetition:
             else:
                 self._warn(warn_beyond(self._protocol, names, f"{news[0].name} is violated", news[0].found))
         elif result.interrupted:
-            self._log = replace(self._log, result=replace(first, interrupted=True))
+            return
         elif not self._is_finished(result):
             self._warn(warn_beyond(self._protocol, names, f"the check did not finish: {result.reason}"))
         elif unwidened := names & self._list_pruning(result):
@@ -143,10 +151,12 @@ class _Repetition:
     def _run(self, amounts: Mapping[str, int], request: CheckRequest) -> CheckLog:
         log = self._check(with_excess(self._protocol, amounts), request)
         self._seconds += log.result.elapsed_seconds
+        self._is_interrupted = log.result.interrupted
         return log
 
     def _plan_request(self) -> CheckRequest:
-        request = replace(in_memory(self._request), is_auxiliary=True)
+        # A check that may replace the first one needs every review.
+        request = replace(in_memory(self._request), is_auxiliary=self._is_finished(self._log.result))
         if request.walks:
             return request
         if not self._is_automatic:

@@ -82,6 +82,15 @@ def test_a_counter_that_shares_its_range_with_a_limit_causes_no_stall(build):
     assert recover(build(LIBRARY, NO_LOSS, VISITS, numbered)).verdict == "holds"
 
 
+def test_the_check_that_removes_such_a_stall_looks_for_vacuous_properties(build):
+    numbered = "self.is_lent = True", "self.is_lent = True; self.visits += 1"
+    idle = (
+        "    @invariant\n    def is_idle(self) -> bool:\n        return self.is_lent or self.free >= 0\n    @recovery"
+    )
+    result = recover(build(LIBRARY, NO_LOSS, VISITS, numbered, ("    @recovery", idle)))
+    assert (result.verdict, names_of(result)) == ("holds", ["vacuous-property:is_idle"])
+
+
 RETRIES = """
 class Model(Protocol):
     attempts: int = 2

@@ -9,7 +9,7 @@ import pytest
 from quorate.checker import check, check_for, prove, replay, simulate
 from quorate.checker.core import Limits
 from quorate.checker.loading.excess import with_excess
-from quorate.models.semantics import System
+from quorate.models.semantics import PropertyEvaluator, System
 
 from ..support.limits import AS_BOUND, AS_LIMIT, CAR_PARK, CORRECT, LEAVES, UNGUARDED, add, edit, names_of
 
@@ -123,6 +123,27 @@ def test_an_error_beyond_the_limit_is_a_warning(build):
 def test_a_second_check_that_does_not_finish_is_a_warning(build):
     result = exactly(build(CAR_PARK, CORRECT, BACKLOG), limits=Limits(states=20))
     assert (result.verdict, result.exceeded, names_of(result)) == ("holds", (), ["undeclared-limit:spaces"])
+
+
+@pytest.mark.parametrize("excess", [1, 4], ids=["near", "far"])
+def test_an_interrupted_second_check_is_no_pass(excess, build, monkeypatch):
+    broken = PropertyEvaluator.broken
+    created = PropertyEvaluator.__init__
+
+    def note_excess(evaluator, system, *arguments, **options):
+        created(evaluator, system, *arguments, **options)
+        evaluator.excess = system.protocol.parameters.get("spaces_excess")
+
+    def interrupt(evaluator, *arguments):
+        if evaluator.excess == excess:
+            raise KeyboardInterrupt
+        return broken(evaluator, *arguments)
+
+    monkeypatch.setattr(PropertyEvaluator, "__init__", note_excess)
+    monkeypatch.setattr(PropertyEvaluator, "broken", interrupt)
+    result = exactly(build(CAR_PARK, ("+= 1", f"+= 1 if self.parked < 2 else {excess}")))
+    assert (result.verdict, result.interrupted, result.exhaustive) == ("inconclusive", True, False)
+    assert result.properties == {"is_not_overfull": "inconclusive"}
 
 
 CHOICES = """

@@ -141,6 +141,7 @@ FOLLOWED = 42
 PRUNING = 43
 """Mask of the bounds that have pruned a step."""
 NO_BOUND = 63
+"""The bit of that mask for a step that a walk skips for another reason. It is no cell."""
 LEAD = 44
 """For each step of the round's first turn, its title and, from bit ACTOR_AT, its random number."""
 DIGESTS = LEAD + MAX_TURN_STEPS
