@@ -51,7 +51,9 @@ class LimitCase(Case):
                 raise MismatchError("false alarm, error", error.what) from error
             return "error"
         if result.violation:
-            if not self.is_broken:
+            used = result.violation.trace.system.protocol.parameters  # a proof covers other values too
+            own = {name: value for name, value in used.items() if not name.endswith("_excess")}
+            if not (self.is_broken or self.truth(own).findings):
                 raise MismatchError("false alarm", str(result.violation.trace))
             replayed = replay(result.violation.trace.export("json"), self.model)
             if replayed.outcome != "reproduced":

@@ -4,19 +4,20 @@ from collections import Counter
 
 import pytest
 
+from quorate.checker import check
 from quorate.checker.ir import parameter_kinds
 from quorate.checker.pipeline import execute
 
 from ....tiers import thin
 from ..comparison import compare
 from .case import LimitCase
-from .generator import generate
+from .generator import STORES, generate
 
 
-def run_seeds(seeds, mode, folder):
+def run_seeds(seeds, mode, folder, write=generate):
     counts, failures = Counter(), []
     for seed in seeds:
-        comparison = compare(generate(seed), seed, [mode], folder, LimitCase)
+        comparison = compare(write(seed), seed, [mode], folder, LimitCase)
         counts += comparison.counts
         failures += comparison.failures
     return counts, failures
@@ -32,6 +33,32 @@ def test_verdicts_match_plain_values(mode, models, tmp_path):
     outcomes = [counts[f"{mode}: {outcome}"] for outcome in ("holds", "violated", "error")]
     assert all(outcomes), counts
     assert sum(outcomes) == models, counts
+
+
+def with_inductive_invariant(seed):
+    """Return a model whose invariant is about the server's own count, so that its proof needs no lemma."""
+    count = list(STORES.values())[seed % len(STORES)].count.replace("self.", "server.")
+    source = generate(seed).replace("client.held for client in self.clients", f"{count} for server in self.servers")
+    return source.replace("if not m.takes:", "if not m.takes and count > 0:")
+
+
+@pytest.mark.slow
+def test_no_proof_passes_a_broken_model(tmp_path):
+    counts, failures = run_seeds(range(0, 56, 4), "limits-prove", tmp_path, with_inductive_invariant)
+    assert not failures
+    assert counts["limits-prove: violated"], counts
+    assert counts["limits-prove: holds"] + counts["limits-prove: holds with a warning"], counts
+
+
+@thin(sample=2)
+@pytest.mark.parametrize("seed", [5, 9, 13, 17, 25, 29, 33, 37])
+def test_a_specification_without_its_guard_objects_to_just_the_broken_models(seed, tmp_path):
+    source, guard = generate(seed), "        require(self.inside < self.limit)\n"
+    assert guard in source
+    case = LimitCase(source.replace(guard, ""), tmp_path)
+    result = check(case.model(), exactly=True, engine="reference")
+    warns = any(warning.code == "undeclared-limit" for warning in result.warnings)
+    assert (not result or warns) == case.is_broken
 
 
 def test_a_check_that_stops_at_the_pruned_step_is_noticed(monkeypatch, tmp_path):
