@@ -10,6 +10,7 @@ search that lists the states nor compilation.
 from __future__ import annotations
 
 import argparse
+import math
 import time
 from collections.abc import Callable
 from functools import partial
@@ -27,6 +28,7 @@ from quorate.checker.strategies.problem import build_problem
 from quorate.checker.strategies.recovery.bounds import recovery_bounds
 from quorate.checker.strategies.recovery.detector import StuckDetector
 from quorate.checker.strategies.recovery.machine_code import MachineSearches, SwitchingSearch
+from quorate.checker.strategies.recovery.undecided import Patience
 from quorate.models.language import Protocol
 from quorate.models.language.recovery import recovery_goals
 from quorate.models.semantics import System
@@ -57,7 +59,7 @@ def measure(protocol: Protocol, is_done: Callable[[Rate], bool], *, is_native: b
     (search,) = checker.list_first_searches()
     if isinstance(search, SwitchingSearch) and search.machine is None:  # asking for it compiles it
         raise SystemExit(f"the recovery of {program.name} has no machine code")
-    detector, seconds = StuckDetector(checker, lambda: False), 0.0
+    detector, seconds = StuckDetector(checker, lambda _: False, Patience(math.inf)), 0.0
 
     def is_stuck(state: StoredState) -> bool:
         nonlocal seconds

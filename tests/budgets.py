@@ -10,13 +10,14 @@ import pytest
 from quorate.checker.cli import watchdog
 from quorate.checker.engines.symbolic.solving import minimize, obligations, queries
 from quorate.checker.nodes import program
-from quorate.checker.pipeline import automatic, budget, plan, recovery
+from quorate.checker.pipeline import automatic, budget, recovery
 from quorate.checker.pipeline.diagnosis import explosion
 from quorate.checker.pipeline.recovery import is_checked_by_default
 from quorate.checker.runtime.deadline import Deadline
 from quorate.checker.strategies import scheduler
 from quorate.checker.strategies.auto_bounds import driver, raising, required
 from quorate.checker.strategies.auto_bounds.long_walks import LongWalks
+from quorate.checker.strategies.external import counterexamples
 from quorate.checker.strategies.traces import shrinking
 
 AMPLE = 600.0
@@ -40,7 +41,7 @@ def ample_time():
         patch.setattr(budget, "REPORT_SECONDS", AMPLE)
         patch.setattr(explosion, "MAX_SECONDS", AMPLE)
         patch.setattr(scheduler, "INITIAL_WAIT_SECONDS", AMPLE)
-        patch.setattr(plan, "OPTIONAL_SECONDS", AMPLE)
+        patch.setattr(counterexamples, "SHORTEN_SECONDS", AMPLE)
         patch.setattr(program, "START_SECONDS", AMPLE)
         patch.setattr(program, "REPLY_SECONDS", AMPLE)
         patch.setattr(minimize, "MINIMIZE_SECONDS", AMPLE)

@@ -10,6 +10,9 @@ from hypothesis import HealthCheck, settings
 
 from quorate.checker.codegen import tiering
 from quorate.checker.codegen.dialect import reusing_compiler
+from quorate.checker.core.counterexamples import reconstruction
+from quorate.checker.core.failures import describe_internal_error
+from quorate.checker.pipeline import early_end
 
 from .budgets import (  # noqa: F401
     AMPLE,
@@ -58,6 +61,28 @@ def _no_early_optimisation():
     """Tests repeat short searches, each of which would ask the next for optimised code and end before it is ready."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(tiering, "WANTED_SECONDS", AMPLE)
+        yield
+
+
+@pytest.fixture(autouse=True, scope="session")
+def _raising_internal_errors():
+    """Fail on an error of ours that a check would only report beside its violation."""
+
+    def raise_error(error, where):
+        raise error
+
+    with pytest.MonkeyPatch.context() as patch:
+        for module in (early_end, reconstruction):
+            patch.setattr(module, "describe_internal_error", raise_error)
+        yield
+
+
+@pytest.fixture
+def reporting_internal_errors():
+    """Report those errors, as for users."""
+    with pytest.MonkeyPatch.context() as patch:
+        for module in (early_end, reconstruction):
+            patch.setattr(module, "describe_internal_error", describe_internal_error)
         yield
 
 

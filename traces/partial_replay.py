@@ -89,14 +89,15 @@ class PartialReplayer:
     """Replayer that stops at the first step that reproduces the violation of `trace`.
 
     `work` counts the steps that it has tried. Variants of a trace share most of their states, so it keeps all results.
+    `expected` replaces the test for the violation.
 
     Raises: `ModelError` if the system lacks the property.
     """
 
-    def __init__(self, system: System, trace: TraceData) -> None:
+    def __init__(self, system: System, trace: TraceData, expected: ExpectedViolation | None = None) -> None:
         self.system = system
         self._refs = frozenset(system.refs)
-        self._expected = ExpectedViolation(system, trace.kind, trace.violated, trace.recovery)
+        self._expected = expected or ExpectedViolation(system, trace.kind, trace.violated, trace.recovery)
         self._results: dict[tuple[int, Step], Moment | None] = {}
         self._states: dict[State, State] = {}
         self._violates: dict[int, bool] = {}

@@ -10,6 +10,7 @@ from pathlib import Path
 import click
 
 from ...models.language import ModelError
+from ...models.language.diagnostics import Code, select_warnings
 from ...traces.show import printable
 from ..core import Result
 from ..reporting.cases import format_case_table, format_counterexamples, format_replay_details
@@ -160,6 +161,8 @@ def _print_diagnostics(case: ReportCase) -> None:
 
 
 def _status(cases: Sequence[ReportCase]) -> ExitStatus:
+    if any(select_warnings(case.warnings, Code.INTERNAL_ERROR) for case in cases):
+        return ExitStatus.INTERNAL_ERROR
     outcomes = {case.outcome for case in cases}
     return next((outcome.status for outcome in _FAILURES if outcome in outcomes), ExitStatus.HOLDS)
 

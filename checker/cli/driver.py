@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import typing
 from collections.abc import Callable, Iterable, Sequence
+from contextlib import nullcontext
 from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
@@ -13,10 +14,17 @@ from typing import Generic, Literal, TypeVar
 import click
 
 from ...models.language import Protocol
-from ...models.language.diagnostics import Acceptance, Diagnostic, accept_warnings, list_unaccepted
+from ...models.language.diagnostics import (
+    Acceptance,
+    Code,
+    Diagnostic,
+    accept_warnings,
+    list_unaccepted,
+    select_warnings,
+)
 from ...traces import Trace
 from ...traces.show import pluralise
-from ..core import Limits, ModelFailed, Result
+from ..core import LimitExceeded, Limits, ModelFailed, Result, Stop
 from ..loading.model import ModelSpec
 from ..reporting import brief, text, trace_files
 from ..reporting.console import keep_verdict, print_stderr, print_stdout
@@ -28,6 +36,7 @@ from ..reporting.wrapping import fit_terminal
 from .failures import ExitStatus, classify_failure
 from .progress import ProgressMeter, Style, show_progress
 from .reporting import ReportTarget, reject_annotations_in_json, report_error, report_result, reproduction_command
+from .signals import ignoring_first_stop
 from .watchdog import enforce_limits
 
 M = TypeVar("M")
@@ -114,7 +123,7 @@ def run_and_report(
     """Run an engine within the limits and render its result.
 
     Raises: `click.exceptions.Exit` with the status; `ModelError`; `LimitExceeded` or `KeyboardInterrupt` if stopped
-    while the model is loading.
+    before there is a result.
     """
     require_writable(report.output, report.trace, *(target.path for target in report.reports))
     require_folder(report.keep)
@@ -128,8 +137,12 @@ def run_and_report(
         is_complete = renderer.status(result) is ExitStatus.HOLDS
         warnings = accept_warnings(renderer.warnings(result), report.accept, is_complete=is_complete)
         result = renderer.with_warnings(result, warnings)
-    _emit(result, report, renderer)
-    renderer.deliver(result, report.reports)
+    with ignoring_first_stop() if renderer.traces(result) else nullcontext():
+        try:
+            _print(result, report, renderer)
+        finally:  # an error in the text must not lose the files
+            _save(result, report, renderer)
+            renderer.deliver(result, report.reports)
     raise click.exceptions.Exit(_status(result, report, renderer))
 
 
@@ -140,9 +153,12 @@ def _run_engine(
     renderer: ResultRenderer[R],
     limits: Limits,
 ) -> R:
-    with enforce_limits(limits):
-        protocol = spec.protocol()
-        with show_progress("off" if report.quiet else report.progress, str(spec)) as progress:
+    with enforce_limits(limits) as watchdog:
+        try:
+            protocol = spec.protocol()
+        except LimitExceeded as reached:
+            raise LimitExceeded(Stop(f"{reached} while loading the model", reached.stop.reason)) from None
+        with show_progress("off" if report.quiet else report.progress, str(spec), watchdog) as progress:
             try:
                 return renderer.named(engine(protocol, progress), str(spec))
             except ModelFailed as failed:
@@ -152,7 +168,7 @@ def _run_engine(
                 raise
 
 
-def _emit(result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> None:
+def _print(result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> None:
     if not report.is_text:
         print_stdout(renderer.as_json(result))
     elif report.quiet:
@@ -162,6 +178,9 @@ def _emit(result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> None
     if report.is_text and report.quiet:
         for warning in renderer.warnings(result):
             print_stderr(f"{warning.label}: {warning.named}")
+
+
+def _save(result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> None:
     if report.output:
         with keep_verdict():
             write(report.output, f"{_format(result, report.style, renderer)}\n")
@@ -175,6 +194,8 @@ def _format(result: R, style: str, renderer: ResultRenderer[R]) -> str:
 
 
 def _status(result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> ExitStatus:
+    if select_warnings(renderer.warnings(result), Code.INTERNAL_ERROR):
+        return ExitStatus.INTERNAL_ERROR
     status = renderer.status(result)
     if status is ExitStatus.INCONCLUSIVE and report.allow_inconclusive and renderer.unfinished(result):
         if renderer.has_begun(result):

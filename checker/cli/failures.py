@@ -54,7 +54,7 @@ def _message(failure: BaseException) -> str:
         case ModelError():
             return str(failure)
         case LimitExceeded():
-            return f"inconclusive: {failure} while loading the model"
+            return f"inconclusive: {failure}"
         case WorkerLost():
             return (
                 f"inconclusive: {failure}\n   instead run it again; if memory ran out, use fewer --jobs or lower bounds"

@@ -26,7 +26,7 @@ from . import options
 from .command import Subcommand
 from .progress import show_progress as in_progress
 from .quantities import as_seconds
-from .watchdog import command_limits, enforce_limits
+from .watchdog import Watchdog, command_limits, enforce_limits
 
 SCHEMA = "quorate.shrink/1"
 """The name and version of the format."""
@@ -76,8 +76,8 @@ def command(
     """
     require_writable(output)
     limits = command_limits(None, None, time_limit, None)
-    with enforce_limits(limits):
-        result = _shrink_file(trace, ModelResolver(model, candidates, parameters, node), limits, threads)
+    with enforce_limits(limits) as watchdog:
+        result = _shrink_file(trace, ModelResolver(model, candidates, parameters, node), limits, threads, watchdog)
     print_stdout(_as_json(result) if style == "json" else fit_terminal(_as_text(result)))
     shrunk_traces = [(s.name, s.trace) for s in (result.shrunk,) if s]
     if output:
@@ -89,13 +89,15 @@ def command(
     raise click.exceptions.Exit(ExitStatus.VIOLATED if shrunk_traces else ExitStatus.HOLDS)
 
 
-def _shrink_file(file: Path, models: ModelResolver, limits: Limits, threads: int | None) -> ShrinkOutcome:
+def _shrink_file(
+    file: Path, models: ModelResolver, limits: Limits, threads: int | None, watchdog: Watchdog
+) -> ShrinkOutcome:
     recording = read_saved_trace(file)
     loaded = models.model(recording)
     replayed = models.replay(recording, loaded)
     if not replayed.shows_violation or replayed.trace is None:
         return ShrinkOutcome(file, replayed)
-    with in_progress("auto", loaded.name) as progress:
+    with in_progress("auto", loaded.name, watchdog) as progress:
         trace = replace(replayed.trace, model=loaded.name)
         return ShrinkOutcome(file, replayed, shrink(trace, limits=limits, threads=threads, progress=progress))
 

@@ -20,6 +20,20 @@ def interruptible() -> Iterator[None]:
 
 
 @contextmanager
+def ignoring_first_stop() -> Iterator[None]:
+    """Let a block go on after one stop signal. A second one interrupts it."""
+    received: list[int] = []
+
+    def handle(number: int, frame: FrameType | None) -> None:
+        received.append(number)
+        if len(received) > 1:
+            raise KeyboardInterrupt
+
+    with handle_signals(dict.fromkeys(STOP_SIGNALS, handle)):
+        yield
+
+
+@contextmanager
 def handle_signals(handlers: Mapping[signal.Signals, Handler]) -> Iterator[None]:
     """Install signal handlers temporarily.
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Iterable, Iterator, Sequence
+from contextlib import nullcontext, suppress
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -13,7 +14,7 @@ import click
 from ...models.language import Protocol
 from ...traces.branches import Arm
 from ...traces.show import pluralise
-from ..core import Result, WalkOptions
+from ..core import LimitExceeded, Result, Statistics, WalkOptions
 from ..loading.model import ModelSpec, options_for
 from ..pipeline.execute import run_check
 from ..pipeline.plan import choose_bounds, hard_limits
@@ -67,22 +68,27 @@ def command(spec: ModelSpec, request: CheckRequest, count: int, steps: int, trac
     require_folder(traces)
     tours: list[Tour] = []
 
+    def take_tour(protocol: Protocol) -> None:
+        tours.append(
+            tour(
+                protocol,
+                steps=steps,
+                seed=request.seed,
+                wider=choose_bounds(request) is BoundsMode.AUTOMATIC,
+                properties=request.properties,
+                never=request.never,
+                without=request.without,
+                begin=request.begin,
+                limits=limits,
+            )
+        )
+
     def walk(protocol: Protocol, progress: ProgressMeter) -> Result:
         result = run_check(protocol, request, progress)
         if traces and not result.interrupted:
-            tours.append(
-                tour(
-                    protocol,
-                    steps=steps,
-                    seed=request.seed,
-                    wider=choose_bounds(request) is BoundsMode.AUTOMATIC,
-                    properties=request.properties,
-                    never=request.never,
-                    without=request.without,
-                    begin=request.begin,
-                    limits=limits,
-                )
-            )
+            progress(Statistics(stage="choosing the traces to save"))
+            with suppress(LimitExceeded, KeyboardInterrupt) if result.violations else nullcontext():
+                take_tour(protocol)
         return result
 
     def deliver(result: Result, reports: Sequence[ReportTarget]) -> None:

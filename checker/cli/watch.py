@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from importlib import import_module
-from multiprocessing.connection import Pipe
+from multiprocessing.connection import Connection, Pipe
 from pathlib import Path
 from typing import Any
 
@@ -30,6 +30,7 @@ from ..loading.changes import (
     wait_for_change,
 )
 from ..loading.model import ModelSpec
+from ..pipeline.budget import REPORT_SECONDS
 from ..pipeline.plan import validate
 from ..pipeline.request import CheckRequest
 from ..reporting import trace_files
@@ -99,20 +100,31 @@ class _Watcher:
         reads, reporter = Pipe(duplex=False)
         try:
             with reads, reporter, ForkedWorker(lambda: self._check(reporter.send)) as worker:
-                is_running = True
-                while is_running and not have_changed(self.stamps):
-                    if worker.connection.poll(POLL_SECONDS):
-                        verdicts = worker.receive() or ()
-                        self.counterexample = next(iter(verdicts), self.counterexample)
-                        is_running = bool(verdicts)
-                    while reads.poll():
-                        self.stamps = reads.recv() | self.stamps  # the earlier stamp notices a save in between
+                try:
+                    self._follow(worker, reads)
+                except KeyboardInterrupt:
+                    worker.interrupt()  # it reports what it has found, as `check` does
+                    with suppress(WorkerLost):
+                        while worker.connection.poll(REPORT_SECONDS) and worker.receive():
+                            pass
+                    raise
         except WorkerLost as lost:
             report_failure(lost, show_traceback=False)
         finally:
             if is_interactive(sys.stderr, os.environ):
                 sys.stderr.write(_RESTORE_TERMINAL)
                 sys.stderr.flush()
+
+    def _follow(self, worker: ForkedWorker[str], reads: Connection) -> None:
+        """Note the files that a check reads and its counterexample, until it ends or one of the files is saved."""
+        is_running = True
+        while is_running and not have_changed(self.stamps):
+            if worker.connection.poll(POLL_SECONDS):
+                verdicts = worker.receive() or ()
+                self.counterexample = next(iter(verdicts), self.counterexample)
+                is_running = bool(verdicts)
+            while reads.poll():
+                self.stamps = reads.recv() | self.stamps  # the earlier stamp notices a save in between
 
     def _load(self, report: Callable[[Stamps], None]) -> None:
         """Load the model, and report the files that it reads. Raises: `ModelError`."""

@@ -1,16 +1,18 @@
-"""Watchdog that interrupts a command on a stop signal or when it exceeds its time or memory limit."""
+"""Watchdog that interrupts a command on a stop signal, at its time or memory limit, or when it hangs."""
 
 from __future__ import annotations
 
 import signal
+import sys
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from types import FrameType
 
 import click
 
-from ..core import LimitExceeded, Limits, Statistics
+from ..core import LimitExceeded, Limits, Statistics, Stop, StopReason
+from ..runtime.pulse import Pulse
 from ..runtime.stop import repeating_lost_stops
 from .signals import STOP_SIGNALS, handle_signals
 
@@ -30,46 +32,70 @@ def command_limits(depth: int | None, states: int | None, seconds: float | None,
 
 
 @contextmanager
-def enforce_limits(limits: Limits) -> Iterator[None]:
+def enforce_limits(limits: Limits) -> Iterator[Watchdog]:
     """Interrupt the block when a limit is reached or a stop signal arrives.
 
     Raises: `LimitExceeded` or `KeyboardInterrupt`, repeatedly if the block suppresses it.
     """
-    watchdog = _Watchdog(limits)
+    watchdog = Watchdog(limits)
     handlers = {**dict.fromkeys(STOP_SIGNALS, watchdog.on_stop_signal), signal.SIGALRM: watchdog.poll}
-    with handle_signals(handlers), repeating_lost_stops(watchdog.end_grace):
-        if (limits.seconds, limits.memory) != (None, None):
+    with handle_signals(handlers), repeating_lost_stops(watchdog.end_grace), watchdog.pulse.watching_this_process():
+        if (limits.seconds, limits.memory, limits.stillness) != (None, None, None):
             watchdog.start_timer()
         try:
-            yield
+            yield watchdog
         finally:
             signal.setitimer(signal.ITIMER_REAL, 0)
 
 
-class _Watchdog:
+class Watchdog:
+    """The signal handlers of `enforce_limits`."""
+
     def __init__(self, limits: Limits) -> None:
         self._limits = Limits(seconds=limits.seconds, memory=limits.memory, since=limits.since)
+        self._stillness = limits.stillness
         self._statistics = Statistics()
         self._due = time.monotonic() + STARTUP_SECONDS
         self._cause: BaseException | None = None
+        self._refresh: Callable[[], None] | None = None
+        self.pulse = Pulse()
+
+    @contextmanager
+    def refreshing(self, refresh: Callable[[], None]) -> Iterator[None]:
+        """Call a function regularly within a block, whatever that is doing."""
+        self._refresh = refresh
+        self.start_timer()
+        try:
+            yield
+        finally:
+            self._refresh = None
 
     def start_timer(self) -> None:
+        """Begin to poll."""
         signal.setitimer(signal.ITIMER_REAL, POLL_SECONDS, POLL_SECONDS)
 
     def end_grace(self) -> None:
+        """Repeat a stop at the next poll."""
         self._due = time.monotonic()
 
     def on_stop_signal(self, number: int, frame: FrameType | None) -> None:
+        """Raise `KeyboardInterrupt`."""
         self._interrupt(KeyboardInterrupt())
 
     def poll(self, number: int, frame: FrameType | None) -> None:
+        """Refresh the display, and raise the stop that is due, if any."""
+        if self._refresh is not None and _may_draw(frame):
+            self._refresh()
         # A search that detected the limit itself gets the grace period to report its result.
         if time.monotonic() < max(self._due, LimitExceeded.latest + GRACE_SECONDS):
             return
         if self._cause is not None:
             self._interrupt(self._cause)
+        if self._stillness is not None and self.pulse.still_seconds() > self._stillness:
+            stop = Stop(f"the check made no progress for {self._stillness:g} s", StopReason.TIME)
+            self._interrupt(LimitExceeded(stop))
         try:
-            self._limits.check(self._statistics)
+            self._limits.check_resources(self._statistics)
         except LimitExceeded as reached:
             self._interrupt(reached)
 
@@ -77,3 +103,14 @@ class _Watchdog:
         self._cause, self._due = cause, time.monotonic() + GRACE_SECONDS
         self.start_timer()
         raise cause
+
+
+def _may_draw(frame: FrameType | None) -> bool:
+    """Return whether a signal handler may run other code: a tracer would record it, and a module may be half loaded."""
+    if sys.gettrace() is not None:
+        return False
+    while frame is not None:
+        if frame.f_code.co_filename.startswith("<frozen importlib"):
+            return False
+        frame = frame.f_back
+    return True

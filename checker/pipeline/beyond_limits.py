@@ -17,6 +17,7 @@ from ...models.language.external import is_external
 from ..core import INTERRUPTED, Doubt, ModelFailed, SearchResult, StopReason, Violation
 from ..core.results.excess import describe_excess, warn_beyond, warn_if_outgrown
 from ..core.results.verdict import restate
+from ..core.stages import stage
 from ..ir.parameter_kinds import find_parameter_kinds
 from ..ir.parameter_uses import ParameterUses
 from ..loading.excess import with_excess
@@ -149,7 +150,8 @@ class _Repetition:
                     self._warn(warning)
 
     def _run(self, amounts: Mapping[str, int], request: CheckRequest) -> CheckLog:
-        log = self._check(with_excess(self._protocol, amounts), request)
+        with stage("checking the pruned steps"):
+            log = self._check(with_excess(self._protocol, amounts), request)
         self._seconds += log.result.elapsed_seconds
         self._is_interrupted = log.result.interrupted
         return log

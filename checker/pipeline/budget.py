@@ -21,9 +21,6 @@ RECOVERY_SHARE = 0.25
 USUAL_SECONDS = 30.0
 """The time that a default check of a protocol such as Raft takes on one core."""
 
-WATCHDOG_SECONDS = 1500.0
-"""The time after which a default check is aborted. It has no budget, so this only ends a model that hangs."""
-
 BEYOND_LIMITS_SECONDS = 5.0
 """The time that the steps beyond a limit may add to the user's budget."""
 
@@ -34,6 +31,12 @@ REPORT_SECONDS = 20.0
 def explicit_seconds(request: CheckRequest) -> float | None:
     """Return the user's budget, or None for the default."""
     return request.time_limit if request.seconds is None else request.seconds
+
+
+def given_time(request: CheckRequest) -> Deadline | None:
+    """Return the user's budget as a deadline, or None for the default."""
+    seconds = explicit_seconds(request)
+    return None if seconds is None else Deadline.after(seconds, request.since)
 
 
 def fits_default(seconds: float) -> bool:
@@ -73,7 +76,10 @@ def temporal_budget(request: CheckRequest, share: float, clock: Clock = time.mon
     return Deadline.after(seconds, request.since, clock).with_at_least(share * seconds) if seconds else None
 
 
-def watchdog_seconds(request: CheckRequest) -> float:
-    """Return the time after which the whole check is aborted."""
+def watchdog_seconds(request: CheckRequest) -> float | None:
+    """Return the time after which the whole check is aborted, or None if the user gave no budget."""
+    seconds = explicit_seconds(request)
+    if not seconds:
+        return None
     searches = 2 if request.deadlock and not request.time_limit else 1
-    return searches * (explicit_seconds(request) or WATCHDOG_SECONDS) + REPORT_SECONDS
+    return searches * seconds + REPORT_SECONDS

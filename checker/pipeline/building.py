@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
 from dataclasses import fields
 from typing import Any
 
 from ...models.language import Protocol
-from ...models.language.diagnostics import with_distinct_names
+from ...models.language.diagnostics import Code, Diagnostic, with_distinct_names
 from ...models.language.external import is_external
 from ...models.language.limits import declared_limits
 from ...models.language.recovery import recovery_goals
-from ..core import Result, SearchResult
+from ..core import Result, SearchResult, Violation
+from ..core.counterexamples.reconstruction import FailedExplanation
 from ..ir.parameter_kinds import find_parameter_kinds
 from .diagnosis.explosion import diagnose
 from .fallbacks import explain_bounded_network, list_fallbacks, merge_fallback_warnings
@@ -29,6 +31,7 @@ def build_result(model: type[Protocol], log: CheckLog) -> Result:
         parts["fallbacks"] = list_fallbacks(found, log.ran)
         parts["warnings"] = merge_fallback_warnings(found, log.ran)
         parts["bounded"] = explain_bounded_network(found, log.ran)
+    parts["warnings"] = (*parts["warnings"], *list_failed_explanations(found.violations))
     parts["warnings"] = with_distinct_names(add_line(warning, model) for warning in parts["warnings"])
     parts["design_limits"], parts["exceeded"] = tuple(sorted(_list_limits(model, log))), log.exceeded
     if guarantees is not None:
@@ -40,6 +43,14 @@ def build_result(model: type[Protocol], log: CheckLog) -> Result:
         except KeyboardInterrupt:
             parts["interrupted"] = True
     return Result(**parts, follow_up=log.commands.follow_up, passing=log.commands.passing, literals=log.literals)
+
+
+def list_failed_explanations(violations: Iterable[Violation]) -> Iterator[Diagnostic]:
+    """Yield a warning for each internal error that has kept a trace from being explained."""
+    for violation in violations:
+        for reason in violation.found.why if violation.found else ():
+            if isinstance(reason, FailedExplanation):
+                yield Diagnostic(reason.expression, Code.INTERNAL_ERROR)
 
 
 def _list_limits(model: type[Protocol], log: CheckLog) -> frozenset[str]:

@@ -25,7 +25,7 @@ def check_external(phase: Phase, plan: Plan, options: Options) -> PhaseResult:
     """Run a search on external nodes. Raises: `ModelError` for an unsupported option or a bad node."""
     request, protocol, search = plan.request, plan.protocol, phase.search
     _validate(plan)
-    if search.seconds is None and options.limits.seconds is None:  # each phase of a default check has its own time
+    if search.seconds is None and options.limits.seconds is None:  # the time of a phase counts from its own start
         options = replace(options, limits=replace(options.limits, since=None))
     is_automatic = search.bounds is BoundsMode.AUTOMATIC
     is_exact = request.exactly or request.preset or request.bounds is BoundsMode.FIXED or bool(exact_options(request))
@@ -44,7 +44,12 @@ def check_external(phase: Phase, plan: Plan, options: Options) -> PhaseResult:
     )
     result = check_nodes(query)
     result = review(Occasion.REAL_CODE, Evidence(result, plan, None, result))
-    return PhaseResult(phase, result, plan, commands=Commands((*node_arguments(protocol), *_follow_up(plan, result))))
+    return PhaseResult(phase, result, plan, commands=suggest_node_commands(plan, result))
+
+
+def suggest_node_commands(plan: Plan, result: SearchResult) -> Commands:
+    """Return the commands after a search on external nodes."""
+    return Commands((*node_arguments(plan.protocol), *_follow_up(plan, result)))
 
 
 def _validate(plan: Plan) -> None:

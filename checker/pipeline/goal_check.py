@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+import time
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import cache, cached_property, partial
@@ -10,7 +11,10 @@ from functools import cache, cached_property, partial
 from ...models.language import Protocol
 from ...models.language.recovery import RecoveryGoal, recovery_goals
 from ...models.semantics.recovery import RecoveryScope
-from ..core import Ceiling, Progress, Statistics, TracePrefix
+from ..core import Ceiling, Options, Progress, SearchResult, Statistics, Stop, StopReason, TracePrefix
+from ..core.counterexamples.keeping import keep
+from ..core.runs import Log, Outcome, Run
+from ..core.stages import EXPLAINING, SHRINKING, stage
 from ..frontend import compile_model
 from ..runtime.deadline import Deadline
 from ..runtime.resources import memory_used
@@ -21,7 +25,8 @@ from ..strategies.recovery.bounds import recovery_bounds
 from ..strategies.recovery.runs import GoalRunner
 from ..strategies.recovery.schedule import RecoverySchedule
 from ..strategies.recovery.search import StuckSearch, describe_stuck, is_answer
-from ..strategies.scheduler import Schedule, Scheduler, Work
+from ..strategies.recovery.undecided import is_undecided
+from ..strategies.scheduler import Schedule, Scheduler, Work, is_violation
 from ..strategies.traces.shrinking import shrink_result
 from ..strategies.vacuity.confirmation import confirm_precondition
 from .budget import explicit_seconds, share_seconds
@@ -36,6 +41,8 @@ from .single_search import explore_fixed_bounds, search_options
 
 REUSABLE_BYTES = 2**29
 """The memory that a worker of the recovery check may still hold to do another run."""
+
+UNFINISHED = Stop("an earlier phase was undecided", StopReason.STATES)
 
 
 def start_goal_checks(
@@ -72,7 +79,8 @@ class GoalCheck:
         # With fixed bounds there is one search, which has the user's limits and reports its own progress.
         self._is_sampled = choose_bounds(request) is BoundsMode.AUTOMATIC and not request.begin
         self._scheduler = scheduler if self._is_sampled else Scheduler(0)
-        self.work = Work(self._schedule(), lambda run, end: self._search.perform(run, end), is_answer)
+        self._statistics = Statistics(within="recovery")
+        self.work = Work(self._schedule(), lambda run, end: self._search.perform(run, end), self._note)
         self.work.is_reusable = lambda: memory_used() < REUSABLE_BYTES
         if not self._is_sampled or explicit_seconds(request) is not None:
             self.work.budget = Deadline.after(math.inf)
@@ -85,6 +93,19 @@ class GoalCheck:
         request = replace(self._phase.request, bounds=BoundsMode.AUTOMATIC, seconds=None, time_limit=None)
         phase = replace(self._phase, request=request)
         return GoalCheck(self._protocol, phase, self._goal, self._progress, self._scheduler, self._ceiling)
+
+    @property
+    def has_findings(self) -> bool:
+        """Whether the runs that have ended so far have a violation, or a state that may be stuck."""
+        return any(is_violation(outcome) or is_undecided(outcome) for outcome in self.untimed.work.logged())
+
+    def _note(self, outcome: Outcome) -> bool:
+        """Keep the stuck state of a run, and return whether the other runs are needless."""
+        if is_violation(outcome) and outcome.detail.found is not None:
+            keep(self._search.result(Log([outcome])))
+        if is_undecided(outcome):
+            self._statistics.within = "recovery: a state seems stuck; searching further"
+        return is_answer(outcome)
 
     def _schedule(self) -> Schedule:
         yield from self._search.schedule()
@@ -116,27 +137,48 @@ class GoalCheck:
         explore = partial(explore_fixed_bounds, planned.main)
         return StuckSearch(GoalRunner(query, self._goal, scope, planned.main.engine, explore, schedule))
 
-    def finish(self, *, follows_violation: bool) -> PhaseResult:
-        """Wait for the runs, and review their result. The option is that of `StuckSearch.result`."""
-        planned, statistics = self._planned, Statistics(within="recovery")
-        log = self._scheduler.finish(self.work, lambda _: self._progress(statistics) if self._is_sampled else None)
+    def finish(self, *, follows_violation: bool, waits: bool = True) -> PhaseResult:
+        """Review the result of all runs if it `waits`, and otherwise of those that have ended.
+
+        `follows_violation` is as in `StuckSearch.result`.
+        """
+        planned, started = self._planned, time.monotonic()
+        if waits:
+            log = self._scheduler.finish(self.work, self._report_progress)
+        else:
+            log = Log(self.work.logged(), UNFINISHED, is_partial=True)
         options = search_options(planned, planned.main, self._progress)
-        result = replace(
-            self._search.result(log, follows_violation=follows_violation), elapsed_seconds=statistics.elapsed
-        )
+        result = self._search.result(log, follows_violation=follows_violation)
+        result = replace(result, elapsed_seconds=time.monotonic() - started)
+        keep(result)
         result = confirm_precondition(result, self._compiled, self._goal, options)
         if result.violations and result.recovery:
-            begin = TracePrefix.of(planned.request.begin)
-            result = shrink_result(result, self._protocol.parameters, options, begin)
-            if shorter := self._search.find_shorter(result):
-                result = shrink_result(shorter, self._protocol.parameters, options, begin)
-            result = describe_stuck(result)
+            if log.stop.reason is StopReason.INTERRUPTED:
+                raise KeyboardInterrupt
+            result = self._improve(result, options)
         result = review(Occasion.GOAL, Evidence(result, planned, self._compiled, result))
         commands, literals = (
             Commands(follow_up_arguments(planned, result)),
             list_literals(self._compiled.program, result),
         )
         return PhaseResult(self._phase, result, planned, commands=commands, literals=literals)
+
+    def _report_progress(self, running: Sequence[Run]) -> None:
+        if self._is_sampled:
+            self._progress(self._statistics)
+
+    def _improve(self, result: SearchResult, options: Options) -> SearchResult:
+        """Shorten the trace to a stuck state, and explain it."""
+        begin = TracePrefix.of(self._planned.request.begin)
+        result = shrink_result(result, self._protocol.parameters, options, begin)
+        with stage(SHRINKING):
+            shorter = self._search.find_shorter(result)
+        if shorter is not None:
+            result = shrink_result(shorter, self._protocol.parameters, options, begin)
+        with stage(EXPLAINING):
+            result = describe_stuck(result)
+        keep(result)
+        return result
 
 
 def plan_schedule(plan: Plan, ceiling: Ceiling, request: CheckRequest, share: float) -> RecoverySchedule | None:

@@ -192,7 +192,9 @@ def is_due(phase: Phase, so_far: CheckLog) -> bool:
         case PhaseKind.RECOVERY:
             is_rule_only = guarantees is not None and violated <= {*result.design_rules}
             follows_goal = bool(result.recovery and (request.keep_going or request.expected))
-            return result.verdict is Verdict.HOLDS or violated == {request.expected} or is_rule_only or follows_goal
+            follows_suspect = not violated and any(report.undecided for report in result.recovery)
+            is_safe = result.verdict is Verdict.HOLDS or violated == {request.expected}
+            return is_safe or is_rule_only or follows_goal or follows_suspect
         case PhaseKind.TEMPORAL:
             return violated <= {request.expected} or request.keep_going
         case PhaseKind.EXACT_TIME:

@@ -18,6 +18,7 @@ from ..ir import Assert, walk
 from ..ir.roles import network_bound_names
 from ..loading.trace_matching import takes_a_retransmission
 from ..reduction.network_reads import find_closing_step
+from ..strategies import scheduler
 from ..strategies.exhaustive import Engine
 from ..strategies.problem import add_never_property, has_safety_properties
 from ..strategies.unbounded_network import has_messages
@@ -25,8 +26,8 @@ from .budget import fits_default, share_seconds, watchdog_seconds
 from .request import BoundsMode, CheckRequest, NetworkMode
 from .rules import select_unwaived
 
-OPTIONAL_SECONDS = 60.0
-"""Time limit of the unbounded search that `NetworkMode.BOTH` adds to a check with fixed bounds."""
+OPTIONAL_WORK = 120.0
+"""The nominal seconds of the unbounded search that `NetworkMode.BOTH` adds to a check with fixed bounds."""
 
 
 @dataclass(frozen=True)
@@ -91,7 +92,7 @@ def plan_searches(protocol: Protocol, request: CheckRequest, share: float = 1.0)
             main = replace(main, seconds=request.time_limit / 2)
         safety = replace(_in_subfolder(main, "safety"), unbounded_network=True, deadlock=False)
         if network is NetworkMode.BOTH:
-            safety = replace(safety, optional=True, limits=replace(main.limits, seconds=OPTIONAL_SECONDS))
+            safety = replace(safety, optional=True, limits=replace(main.limits, work=OPTIONAL_WORK))
     return Plan(protocol, properties, request, main, safety)
 
 
@@ -240,7 +241,7 @@ def hard_limits(request: CheckRequest) -> Limits:
     """Return the limits at which a watchdog should abort the whole check, model loading included."""
     if request.walks or choose_bounds(request) is BoundsMode.FIXED:
         return _limits(request)
-    return replace(_limits(request), seconds=watchdog_seconds(request))
+    return replace(_limits(request), seconds=watchdog_seconds(request), stillness=scheduler.RUN_SECONDS)
 
 
 def _adds_retransmissions(protocol: Protocol, request: CheckRequest) -> bool:

@@ -87,7 +87,7 @@ def note_earlier_violation(error: ModelFailed) -> None:
         error.what += f", after {earlier.violated} was violated at step {earlier.length}"
 
 
-def describe_later_error(error: ModelFailed) -> Diagnostic:
+def describe_later_error(error: ModelError) -> Diagnostic:
     """Return the warning for an error that does not end the check, because it has found a violation."""
     where = f", at {format_source_path(error.place.file)}:{error.place.line}" if error.place else ""
     return Diagnostic(f"the model also raises an error: {error.what}{where}", Code.FAILING_STEP, place=error.place)

@@ -9,6 +9,7 @@ from dataclasses import replace
 
 from ...models.language.external import is_external
 from ..core import ModelFailed, Progress, SearchResult, TracePrefix
+from ..core.counterexamples.keeping import keep
 from ..strategies.problem import CompiledProblem, compile_problem
 from ..strategies.query import SearchQuery
 from ..strategies.scheduler import Scheduler
@@ -39,6 +40,7 @@ def check_safety(
     broken = earlier[0].result if phase.kind is PhaseKind.GUARANTEES else None
     try:
         result = _search(scheduler, plan, search, compiled, progress, broken)
+        keep(result)
         result = explain_pruned_steps(_shrink(plan, search, result, progress), compiled)
     except ModelFailed as error:
         if broken is None:

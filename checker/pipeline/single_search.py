@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from ..core import Options, Progress, SearchResult
+from ..runtime.meter import measuring
 from ..strategies.exhaustive import explore
 from ..strategies.network_levels import check_unbounded_with_fallback
 from ..strategies.problem import CompiledProblem
@@ -27,6 +30,13 @@ def search_options(plan: Plan, search: SearchSettings, progress: Progress) -> Op
 
 def explore_fixed_bounds(search: SearchSettings, compiled: CompiledProblem, options: Options) -> SearchResult:
     """Explore the state space within fixed bounds."""
+    if search.optional:  # it ends at a reading of the meter, which is exact only with one thread
+        with measuring():
+            return _explore(search, compiled, replace(options, is_metered=True, threads=1))
+    return _explore(search, compiled, options)
+
+
+def _explore(search: SearchSettings, compiled: CompiledProblem, options: Options) -> SearchResult:
     if search.scale is not None:
         from ..strategies.checkpoints.sharded import (
             explore_sharded,  # imports numpy, which takes longer than a small check

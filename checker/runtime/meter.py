@@ -8,6 +8,8 @@ optimisation does not change it. Python code that searches charges a fixed price
 from __future__ import annotations
 
 import ctypes
+import math
+import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
@@ -61,12 +63,86 @@ def measuring() -> Iterator[Cost]:
     cost, before = Cost(), COUNTER.value
     COUNTER.value = 0
     _open.append(cost)
+    _set_aside.append(before)
     try:
         yield cost
     finally:
         _open.pop()
         cost.seconds = work_done()
-        COUNTER.value += before
+        COUNTER.value += _set_aside.pop()
+
+
+_set_aside: list[int] = []
+"""The readings of the counter at the start of each open measurement."""
+
+
+def total_work() -> float:
+    """Return the nominal seconds so far, with those before the current measurement."""
+    return (sum(_set_aside) + COUNTER.value) / PER_SECOND
+
+
+@dataclass(eq=False)
+class Allowance:
+    """The work that a block may do. It `is_spent` if that has ended the block."""
+
+    end: float
+    is_spent: bool = False
+
+    @property
+    def remaining(self) -> float:
+        """The nominal seconds that are left."""
+        return self.end - total_work()
+
+
+class _Spent(BaseException):
+    """Raised to end the block of an allowance. No handler of errors or of limits may take it for its own."""
+
+
+class _Allowances(threading.local):
+    def __init__(self) -> None:
+        self.open: list[Allowance] = []
+
+
+_allowances = _Allowances()
+
+
+@contextmanager
+def allowing(seconds: float) -> Iterator[Allowance]:
+    """End a block without an error at the first `check_allowance` after so many nominal seconds."""
+    allowance = Allowance(total_work() + seconds)
+    _allowances.open.append(allowance)
+    try:
+        yield allowance
+    except _Spent:
+        if not allowance.is_spent:
+            raise
+    finally:
+        _allowances.open.pop()
+
+
+@contextmanager
+def exempt_from_allowances() -> Iterator[None]:
+    """Count the work of a block, but take none of it from the open allowances. It is for a short cross-check."""
+    allowances, _allowances.open, before = _allowances.open, [], total_work()
+    try:
+        yield
+    finally:
+        _allowances.open = allowances
+        for allowance in allowances:
+            allowance.end += total_work() - before
+
+
+def remaining_allowance() -> float:
+    """Return the nominal seconds until one of the open allowances is spent."""
+    return min((allowance.remaining for allowance in _allowances.open), default=math.inf)
+
+
+def check_allowance() -> None:
+    """End the outermost block of `allowing` that has done its work. Call it only at points that a search determines."""
+    for allowance in _allowances.open:
+        if allowance.remaining < 0:
+            allowance.is_spent = True
+            raise _Spent
 
 
 @contextmanager

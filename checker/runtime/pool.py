@@ -154,6 +154,11 @@ class WorkerPool(Generic[T]):
                 results += self._receive(worker)
         return results
 
+    def interrupt(self) -> None:
+        """Ask every worker to finish early."""
+        for worker in self._jobs:
+            worker.interrupt()
+
     def _receive(self, worker: ForkedWorker[T]) -> tuple[T, ...]:
         _, lost = self._jobs.pop(worker)
         with worker, suppress(MemoryError):

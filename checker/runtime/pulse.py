@@ -1,9 +1,11 @@
-"""Tell a worker that hangs from one that is only slow, or whose machine was paused."""
+"""Tell a process that hangs from one that is only slow, or whose machine was paused."""
 
 from __future__ import annotations
 
 import mmap
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager
 
 LONGEST_LOOK = 1.0
 """The most seconds that count between two looks at a worker. After a longer gap, it probably could not run either."""
@@ -21,6 +23,16 @@ class Pulse:
     def adopt(self) -> None:
         """Let `note_progress` in this process write to this pulse."""
         _own[:] = [self._cell]
+
+    @contextmanager
+    def watching_this_process(self) -> Iterator[None]:
+        """Do the same within a block, for a signal handler that looks at it."""
+        earlier = list(_own)
+        self.adopt()
+        try:
+            yield
+        finally:
+            _own[:] = earlier
 
     def reset(self) -> None:
         """Count from now, because the worker has shown in another way that it is alive."""
@@ -40,6 +52,6 @@ _own: list[memoryview] = []
 
 
 def note_progress(count: int) -> None:
-    """Show the parent a count of the work done so far, if this is a worker with a pulse."""
+    """Show a count of the work done so far, if this process has a pulse."""
     for cell in _own:
         cell[0] = count

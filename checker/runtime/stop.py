@@ -7,7 +7,13 @@ import sys
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from contextvars import ContextVar
 from enum import StrEnum
+from typing import TypeVar
+
+from .deadline import Deadline
+
+T = TypeVar("T")
 
 
 class StopReason(StrEnum):
@@ -53,13 +59,39 @@ class Stop(str):
     @classmethod
     def at_time(cls, seconds: float) -> Stop:
         """Return the stop for a time limit."""
-        return cls(f"the time limit of {seconds:g} s was reached", StopReason.TIME)
+        return cls(f"{describe_time('limit', seconds)} was reached", StopReason.TIME)
 
     @classmethod
     def at_memory(cls, limit: int) -> Stop:
         """Return the stop for a memory limit in bytes."""
         return cls(f"the memory limit of {limit // 2**20} MiB was reached", StopReason.MEMORY)
 
+
+_given_time = ContextVar[Deadline | None]("given_time", default=None)
+
+
+@contextmanager
+def naming_time(given: Deadline | None) -> Iterator[None]:
+    """Let the stops within a block name the time that the user gave, and not the part of it that a search had."""
+    token = _given_time.set(given)
+    try:
+        yield
+    finally:
+        _given_time.reset(token)
+
+
+def describe_time(noun: str, seconds: float) -> str:
+    """Name a `limit` or `budget` of so many seconds that has just ended."""
+    given = _given_time.get()
+    if given is None:
+        return f"the time {noun} of {round(seconds, 3):g} s"
+    whole = f"the time {noun} of {given.seconds:g} s"
+    if seconds < given.seconds and given.remaining > _ROUNDING_SECONDS:
+        return f"the search's share of {whole}"
+    return whole
+
+
+_ROUNDING_SECONDS = 0.1
 
 COMPLETED = Stop()
 INTERRUPTED = Stop("the run was interrupted", StopReason.INTERRUPTED)
@@ -109,3 +141,11 @@ def run_until_stopped(work: Callable[[], object]) -> Stop:
     except KeyboardInterrupt:
         return INTERRUPTED
     return COMPLETED
+
+
+def despite_stop(work: Callable[[], T]) -> T:
+    """Run `work`, and once more if a limit or an interrupt ends it. The watchdog waits before it repeats those."""
+    try:
+        return work()
+    except (LimitExceeded, KeyboardInterrupt):
+        return work()

@@ -151,6 +151,8 @@ def _limit_trial(options: Options, seconds: float) -> Options:
         return replace(options, limits=replace(limits, generated=SHARDED_TRIAL_STATES))
     if limits.deadline is not None:
         seconds = min(seconds, TRIAL_TIME_SHARE * limits.deadline.remaining)
+    if limits.work is not None and not options.is_target:
+        seconds = min(seconds, limits.work - work_done())
     limits = replace(limits, work=work_done() + seconds, tracing=work_done() + TRACING_FACTOR * seconds)
     return replace(options, limits=limits, is_metered=True, threads=1)
 

@@ -56,6 +56,8 @@ class Code(StrEnum):
     BOUNDED_LASSO = "bounded-lasso"
     IMPOSSIBLE_TRACE = "impossible-trace"
     FAILING_STEP = "failing-step"
+    UNFINISHED_REPORT = "unfinished-report"
+    INTERNAL_ERROR = "internal-error"
 
     INFERENCE_FAILED = "inference-failed"
     UNUSED_LEMMAS = "unused-lemmas"

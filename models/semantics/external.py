@@ -198,6 +198,10 @@ class ExternalTransitions(LocalTransitions):
         """Return the effect of a wait on one node. Raises: `StepFailed`."""
         return self._give(step, number, fields, Intent(wait_line(step), fields, WAIT))
 
+    def assume_replies(self, replies: Mapping[tuple[str, ...], bytes | NodePanicked]) -> None:
+        """Take the replies to some histories from another run of the same nodes."""
+        self._replies.update(replies)
+
     def share_replies(self, other: ExternalTransitions) -> None:
         """Use the connection and the replies of the same nodes at other bounds."""
         self.connection, self._replies = other.connection, other._replies

@@ -12,8 +12,8 @@ COMMAND = f"""
 from quorate.checker.__main__ import main
 from quorate.checker.nodes import program
 from quorate.checker.strategies import scheduler
-from quorate.checker.strategies.external import check
-scheduler.RUN_SECONDS = program.START_SECONDS = program.REPLY_SECONDS = {AMPLE}
+from quorate.checker.strategies.external import check, counterexamples
+scheduler.RUN_SECONDS = counterexamples.SHORTEN_SECONDS = program.START_SECONDS = program.REPLY_SECONDS = {AMPLE}
 {{effort}}
 main()
 """

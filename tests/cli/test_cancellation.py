@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import signal
+import time
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
@@ -16,6 +17,7 @@ from quorate.checker.cli import check, watchdog
 from quorate.checker.core import LimitExceeded
 from quorate.checker.core.results import report
 from quorate.checker.engines.native.packed.search import BreadthFirstSearch
+from quorate.checker.runtime.pulse import note_progress
 from quorate.checker.runtime.stop import Stop
 
 from ..support.command_line import Quorate, mentions
@@ -127,3 +129,23 @@ def test_watchdog_does_not_interrupt_during_grace_period(monkeypatch: pytest.Mon
     with watchdog.enforce_limits(Limits(seconds=0).begun()):
         LimitExceeded(Stop.at_time(0))
         signal.raise_signal(signal.SIGALRM)
+
+
+@pytest.mark.usefixtures("no_delays")
+def test_watchdog_ends_a_command_only_if_it_makes_no_progress(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(watchdog.Watchdog, "start_timer", lambda _: None)
+    now = [1e9]
+    monkeypatch.setattr(time, "monotonic", lambda: now[0])
+
+    def wait(seconds: int, *, is_working: bool) -> None:
+        for second in range(seconds):
+            now[0] += 1
+            if is_working:
+                note_progress(second)
+            signal.raise_signal(signal.SIGALRM)
+
+    monkeypatch.setattr(LimitExceeded, "latest", 0.0)
+    with watchdog.enforce_limits(Limits(stillness=10)):
+        wait(3000, is_working=True)
+        with pytest.raises(LimitExceeded, match="no progress for 10 s"):
+            wait(12, is_working=False)

@@ -10,9 +10,11 @@ from typing import Any, cast
 import pytest
 
 from quorate.checker.cli.progress import LiveMeter, PlainMeter, ProgressMeter, format_progress, show_progress, sparkline
-from quorate.checker.core import Statistics
+from quorate.checker.cli.watchdog import enforce_limits
+from quorate.checker.core import Limits, Statistics
 from quorate.checker.reporting.console import is_interactive, wants_colour
 
+from ..budgets import wait_until
 from ..support.command_line import mentions
 
 
@@ -122,3 +124,26 @@ def test_colour_detection(environment: dict[str, str], on_terminal: bool, elsewh
     assert wants_colour("auto", io.StringIO(), environment) == elsewhere
     assert wants_colour("always", io.StringIO(), environment)
     assert not wants_colour("never", Terminal(), environment)
+
+
+def test_a_stage_gets_a_line_and_a_silent_one_goes_on(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    now = [0.0]
+    monkeypatch.setattr(time, "monotonic", lambda: now[0])
+    meter = PlainMeter("it")
+    now[0] = 31.0
+    meter(Statistics(within="searching"))
+    meter(Statistics(stage="shrinking", news="found one"))
+    for now[0] in (31.5, 32.0, 33.0, 60.0):
+        meter.refresh()
+    lines = capsys.readouterr().err.splitlines()
+    assert lines[1:] == ["it  found one; shrinking  00:32", "it  found one; shrinking  01:00"]
+
+
+def test_the_watchdog_refreshes_the_line_of_work_that_reports_nothing(capsys: pytest.CaptureFixture[str]) -> None:
+    with enforce_limits(Limits()) as watchdog, show_progress("plain", "it", watchdog) as meter:
+        meter(Statistics(stage="explaining"))
+        meter._due = 0.0
+        wait_until(lambda: meter._due > 0)
+    assert "it  explaining" in capsys.readouterr().err

@@ -9,6 +9,8 @@ from quorate.checker.pipeline.phases import list_phases
 from quorate.checker.pipeline.plan import hard_limits
 from quorate.checker.pipeline.request import CheckRequest
 from quorate.checker.runtime.deadline import Deadline
+from quorate.checker.runtime.stop import Stop, naming_time
+from quorate.checker.strategies import scheduler
 
 from .staged import Staged
 
@@ -60,3 +62,22 @@ def test_a_default_check_does_the_required_runs_for_the_guarantees():
 )
 def test_watchdog_waits_for_every_search_and_the_report(options, searching):
     assert hard_limits(CheckRequest(**options)).seconds == searching + budget.REPORT_SECONDS
+
+
+def test_only_a_hang_ends_a_check_without_a_budget():
+    limits = hard_limits(CheckRequest())
+    assert (limits.seconds, limits.stillness) == (None, scheduler.RUN_SECONDS)
+
+
+@pytest.mark.parametrize(
+    ("elapsed", "seconds", "text"),
+    [
+        (83, 52.6, "the search's share of the time limit of 110 s was reached"),
+        (110, 109.3, "the time limit of 110 s was reached"),
+        (130, 130, "the time limit of 110 s was reached"),
+    ],
+)
+def test_a_stop_names_the_time_that_the_user_gave(elapsed, seconds, text):
+    with naming_time(Deadline(110, 0, lambda: elapsed)):
+        assert Stop.at_time(seconds) == text
+    assert f"{seconds} s" in Stop.at_time(seconds)

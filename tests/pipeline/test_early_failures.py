@@ -10,6 +10,7 @@ from quorate.checker.pipeline import execute, goal_check
 from quorate.checker.pipeline.phases import PhaseResult
 from quorate.checker.pipeline.plan import plan_searches
 from quorate.checker.pipeline.request import CheckRequest
+from quorate.checker.strategies import scheduler
 from quorate.models.language import Cluster, always_eventually, cluster, invariant, require
 
 from ..budgets import AMPLE
@@ -89,3 +90,11 @@ def test_the_phases_share_one_translation_of_a_model_that_cannot_be_cached(monke
     monkeypatch.setattr(front_end, "translate", lambda cls: translated.append(cls) or translate(cls))
     execute.run_check(Unfair(), CheckRequest(exactly=True, recovery=True, engine="reference"))
     assert translated.count(Unfair) == 1
+
+
+@pytest.mark.usefixtures("with_recovery")
+def test_a_stall_does_not_wait_for_an_endless_search_of_the_declared_bounds(monkeypatch):
+    monkeypatch.setattr(scheduler, "INITIAL_WAIT_SECONDS", 0.0)
+    monkeypatch.setattr(scheduler, "STALLED_AFTER_RUNS", 1)
+    intercept(monkeypatch, lambda run, do: signal.pause() if getattr(run, "is_initial", False) else do())
+    assert execute.run_check(mirror.Lossy(), CheckRequest()).violation.name == "catches_up"

@@ -5,15 +5,20 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 
-from ....models.language import Crash
+from ....models.language import Crash, ModelError
 from ....models.semantics import Outcome, State, Step, StepFailed, System, Tried
 from ....traces import DoesNotReplay, Moment, Trace, explained, verify
-from ..failures import SelfCheckFailed
+from ....traces.moments import Reason
+from ...runtime.stop import LimitExceeded
+from ..failures import SelfCheckFailed, describe_internal_error
 from ..options import Problem
 from ..reduction.send_only import saturating_steps, without_idle_sends
 from ..source_files import raising_line
+from ..stages import EXPLAINING, defer_stop
 from .confirmation import check_transition
 from .finding import Finding, failed_step
+
+NO_EXPLANATION = "the check ended before it had explained this trace"
 
 
 def reconstruct_trace(finding: Finding, problem: Problem) -> Trace:
@@ -41,6 +46,10 @@ def _with_enough_crashes(problem: Problem, steps: int) -> Problem:
     return replace(problem, system=System(protocol.with_parameters(**raised), problem.system.without)).fresh_copy()
 
 
+class FailedExplanation(Reason):
+    """The internal error that stands in place of the reasons for a violation."""
+
+
 def verify_and_explain(trace: Trace) -> Trace:
     """Replay a trace and attach the explanation of its violation. Raises: `SelfCheckFailed` if replay fails."""
     # A fresh system has no cached transitions, so the model's code runs again.
@@ -49,7 +58,34 @@ def verify_and_explain(trace: Trace) -> Trace:
         verify(trace)
     except DoesNotReplay as difference:
         raise SelfCheckFailed(f"the counterexample of {trace.violated} does not replay: {difference}") from difference
-    return explained(trace)
+    return explain_if_possible(trace)
+
+
+def explain_if_possible(trace: Trace) -> Trace:
+    """Attach the explanation to a verified trace. Within a check, neither a stop nor an error of ours loses that."""
+    if trace.kind == "run":
+        return replace(trace, why=())
+    if trace.from_anywhere:
+        return explained(trace)
+    try:
+        return explained(trace)
+    except (LimitExceeded, KeyboardInterrupt) as stop:
+        defer_stop(stop)
+        return without_explanation(trace)
+    except (ModelError, MemoryError):
+        raise
+    except Exception as error:
+        return replace(trace, why=(FailedExplanation(describe_internal_error(error, f" while {EXPLAINING}"), "", 0),))
+
+
+def without_explanation(trace: Trace) -> Trace:
+    """Return a trace that says why it has no reasons."""
+    return replace(trace, why=(Reason(NO_EXPLANATION, "", 0),))
+
+
+def is_explained(trace: Trace) -> bool:
+    """Return whether a trace has been through `verify_and_explain` to its end."""
+    return trace.why != without_explanation(trace).why
 
 
 class _TraceReconstructor:

@@ -14,7 +14,7 @@ from ....models.semantics import System
 from ....models.semantics.network import StandIn
 from ....models.semantics.timers.timing import describe_assumption
 from ....traces import Trace
-from ...runtime.stop import LimitExceeded, Stop, StopReason
+from ...runtime.stop import LimitExceeded, Stop, StopReason, despite_stop
 from ..counterexamples.finding import Finding
 from ..counterexamples.reconstruction import reconstruct_trace
 from ..failures import ModelFailed
@@ -77,9 +77,7 @@ class FinishedRun:
 
         Raises: `ModelFailed` if a finding is a model error; `SelfCheckFailed` if a trace does not replay.
         """
-        with suppress(LimitExceeded, KeyboardInterrupt):
-            return self._result()
-        return self._result()
+        return despite_stop(self._result)
 
     def _result(self) -> SearchResult:
         violations = tuple(self._violation(finding) for finding in self.findings)

@@ -88,6 +88,8 @@ class NodeTable:
         self.reports: list[Reply] = []
         self.has_keys = True
         self.transitions = 0
+        self.transcript: dict[tuple[str, ...], bytes | NodePanicked] | None = None
+        """If it is set, it gains the reply to each history that is run."""
         self._by_key: dict[tuple[int, int, bytes], int] = {}
         self._by_fields: dict[str | bytes, int] = {}
         self._by_reply: list[dict[bytes, Answer]] = [{} for _ in range(count)]
@@ -118,6 +120,8 @@ class NodeTable:
         if has_panicked:
             lines[-1:] = self._ask_singly([history for _, _, _, history in asked[len(lines) - 1 :]], str(lines[-1]))
         for ((state, line), _, slot, history), reply in zip(asked, lines, strict=True):
+            if self.transcript is not None:
+                self.transcript[tuple(list_inputs(history))] = reply
             if isinstance(reply, NodePanicked):
                 self.answers[state][line] = Answer(PANICKED, (), history)
                 continue

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any, NamedTuple
 
-from ....models.language.external import MAX_WAIT
+from ....models.language.external import MAX_WAIT, NodePanicked
 from ....models.semantics import Kind, Step
 from ...core import Problem
 from .tables import Tables
@@ -33,34 +33,39 @@ class _Item(NamedTuple):
     origin: Origin | None = None
 
 
-def shorten(problem: Problem, name: str, steps: Sequence[Step]) -> Sequence[Step]:
-    """Delete and simplify steps while the violation of `name` remains, with tables of its own.
-
-    Raises: `ModelError` if those merge states that differ, or the node is not deterministic.
-    """
-    tables = Tables(problem)
-    shortener = _Shortener(tables, name)
-    if not shortener.adopt([_Item(position, tables.event_of(step)) for position, step in enumerate(steps)]):
-        return steps
-    shortener.run()
-    events = [item.event for item in shortener.best]
-    if not tables.nodes.audit(list(tables.claims(events))):  # the shorter run may rely on a rare reply
-        return steps
-    return [tables.events[event].step for event in events]
-
-
 def _widths(length: int) -> Iterator[int]:
     while (length := length // 2) > 2:
         yield length
 
 
-class _Shortener:
-    def __init__(self, tables: Tables, name: str) -> None:
-        self._tables = tables
+class Shortener:
+    """Edits of the `steps` to a violation of `name`, with tables of their own. It calls `poll` before each.
+
+    Raises: `ModelError` if the tables merge states that differ, or the node is not deterministic.
+    """
+
+    def __init__(self, problem: Problem, name: str, steps: Sequence[Step], poll: Callable[[], None]) -> None:
+        self._tables = tables = Tables(problem)
         self._name = name
+        self.replies: dict[tuple[str, ...], bytes | NodePanicked] = {}
+        """The reply to each history that it has run."""
+        tables.nodes.transcript = self.replies
         self.best: list[_Item] = []
+        self._poll: Callable[[], None] = lambda: None
+        self.adopt([_Item(position, tables.event_of(step)) for position, step in enumerate(steps)])
+        self._poll = poll
+
+    @property
+    def steps(self) -> list[Step]:
+        """The best steps so far. There are none if the node has not repeated the violation."""
+        return [self._tables.events[item.event].step for item in self.best]
+
+    def is_confirmed(self) -> bool:
+        """Return whether the node gives the same replies to its whole histories. The steps may rely on a rare one."""
+        return self._tables.nodes.audit(list(self._tables.claims([item.event for item in self.best])))
 
     def run(self) -> None:
+        """Delete and simplify steps while the violation remains."""
         self._delete_causes()
         self._delete_kinds()
         for width in _widths(len(self.best)):
@@ -146,6 +151,7 @@ class _Shortener:
 
     def adopt(self, items: Sequence[_Item]) -> bool:
         """Take the items that are possible. If they lead to the violation, keep them up to it and return True."""
+        self._poll()
         tables = self._tables
         state, taken, sent = tables.first, list[_Item](), _Sent(tables)
         assert state is not None

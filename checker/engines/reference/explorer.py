@@ -24,6 +24,7 @@ from ...core import (
     unbounded_network,
 )
 from ...core.limits import charge_state
+from ...core.property_price import PropertyPrice
 from ...core.stored_state import PlainReader, StoredState
 from ...runtime.resources import available_memory, memory_used
 
@@ -45,6 +46,7 @@ class ReferenceExplorer:
         self._findings = Findings(go_on=options.go_on, known_assertion=options.known_assertion)
         self._found: State | None = None
         self._expanded = 0
+        self._state_price, self._step_price = PropertyPrice(), PropertyPrice()
         self.statistics = Statistics()
         self.usage = Usage()
         self.parents: dict[State, State | None] = {}
@@ -149,8 +151,9 @@ class ReferenceExplorer:
 
     def _check_step_invariants(self, parent: State | None, step: Step, after: State) -> None:
         if parent is not None:
-            for p in self._evaluator.of_step(parent, step, after):
-                self._report(Finding("step invariant", p.name, parent, self._found))
+            with self._step_price:
+                for p in self._evaluator.of_step(parent, step, after):
+                    self._report(Finding("step invariant", p.name, parent, self._found))
 
     def _canonical(self, state: State) -> State:
         return self._symmetry.canonical(state)
@@ -167,8 +170,9 @@ class ReferenceExplorer:
         self.parents[state] = parent
         left_out = self._system.left_out(state)
         self.statistics.enter(left_out)
-        for p in self._evaluator.of_state(state):
-            self._report(Finding("invariant", p.name, parent, state))
+        with self._state_price:
+            for p in self._evaluator.of_state(state):
+                self._report(Finding("invariant", p.name, parent, state))
         return state if left_out is None else None
 
     def _report(self, finding: Finding) -> None:

@@ -23,6 +23,7 @@ from ...core import (
 )
 from ...core.counterexamples.finding import is_known_failure, name_by_place
 from ...core.limits import charge_state
+from ...core.property_price import PropertyPrice
 from ...core.stored_state import PlainReader, StoredState
 
 Choice = tuple[Step, State]
@@ -45,6 +46,7 @@ class Walker:
         self._visited: set[State] = set()
         self._path: list[State] = []
         self._weights = swarm_weights(self._random, 8)
+        self._price = PropertyPrice()
         self.statistics = Statistics()
         self.usage = Usage()
         self._known: Finding | None = None
@@ -116,7 +118,8 @@ class Walker:
     def _check_choices(self, before: State | None, choices: list[Choice]) -> tuple[list[Choice], Finding | None]:
         """Return the state-changing transitions, or only the first violating one and its finding."""
         for step, after in choices:
-            finding = first_violation(self._problem, before, step, after)
+            with self._price:
+                finding = first_violation(self._problem, before, step, after)
             if finding is not None:
                 return [(step, after)], finding
         return [(step, after) for step, after in choices if after != before], None

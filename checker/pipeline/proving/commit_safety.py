@@ -9,7 +9,8 @@ from ....models.language import Protocol
 from ....models.language.parameters import dependent_parameters, without_derived
 from ....models.language.protocol import model_globals
 from ....models.semantics import PropertyEvaluator, State, System
-from ...core import Finding, Limits, Problem, Violation, reconstruct_trace, symmetry_of
+from ...core import Finding, Options, Problem, Violation, reconstruct_trace, symmetry_of
+from ...core.counterexamples.keeping import Kept, keeping
 from ...core.results.proof import Answer, FailedArgument, Proof
 from ...engines.symbolic.context import EncodingContext
 from ...engines.symbolic.solving.houdini import drop_reasons
@@ -20,7 +21,7 @@ from ...inference.commits.derivation import derive_argument
 from ...inference.commits.roles import reads_commits
 from ...inference.grammar import Grammar
 from ...inference.terms import Namespace
-from ...strategies.traces.shrinking import SHRINK_SECONDS, shrink
+from ...strategies.traces.shrinking import shrink_violation
 from .goal import ProofModel
 from .inference import Inferred, extended_by, without_additions
 
@@ -92,7 +93,8 @@ class CommitArgument:
         run = None
         if gap.path:
             protocol = self._at_sampled_bounds(self.inferred().protocol)
-            run = _shortened(protocol, gap.lemma, gap.path, self.model.protocol).found
+            with keeping(Kept(is_reported=False)):  # it refutes a lemma of ours, and none of the model's invariants
+                run = _shortened(protocol, gap.lemma, gap.path, self.model.protocol).found
         return FailedArgument(self._roles, f"it is false that {gap.what}", tuple(self.argument.doubts), run)
 
     def describe_failure(self, proof: Proof) -> FailedArgument:
@@ -127,4 +129,5 @@ def _shortened(protocol: Protocol, name: str, path: Sequence[State], declared: P
     *earlier, last = path
     finding = Finding("invariant", name, earlier[-1] if earlier else None, last, path=tuple(earlier), shortest=False)
     trace = reconstruct_trace(finding, problem)
-    return shrink(trace, lowest=declared.parameters, limits=Limits(seconds=SHRINK_SECONDS))
+    found = Violation(name, "invariant", trace, shortest=False)
+    return shrink_violation(found, declared.parameters, Options())

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -13,13 +12,17 @@ from ....models.language import ModelError, Protocol
 from ....models.language.diagnostics import Code, Diagnostic, with_distinct_names
 from ....models.language.parameters import dependent_parameters
 from ....models.language.proofs import declared_proof, is_saved, proof_classes, proof_ghosts
-from ...core import ModelFailed, SelfCheckFailed, Violation
+from ...core import ModelFailed, SelfCheckFailed, Statistics, Stop, StopReason, Violation
+from ...core.counterexamples.keeping import Kept, find_kept_violation, keeping
 from ...core.results.proof import DOES_NOT_COMPILE, IS_FALSE, Answer, Obligation, Proof
+from ...core.stages import report_stage, reporting_stages
 from ...engines.symbolic.prove import Progress, ProofOptions, Prover
 from ...engines.symbolic.solving.houdini import drop_reasons
 from ...frontend.checks.caveats import model_caveats
 from ...ir import Broadcast, Send, Sent, walk
 from ...runtime.resources import available_cpus
+from ..building import list_failed_explanations
+from ..early_end import ENDINGS, describe_ending, keeps_violations
 from ..real_time import describe_impossible, repair
 from .commit_safety import CommitArgument
 from .goal import ProofModel, choose_goal, describe_error, has_own_lemmas, left_out
@@ -67,7 +70,11 @@ class _Searched(NamedTuple):
 
 
 class ProofDriver:
-    """The strategy for one request. `stage` receives a description of work other than solving obligations."""
+    """The strategy for one request.
+
+    `stage` receives a description of work other than solving obligations, and `search_progress` follows the search for
+    a violation.
+    """
 
     def __init__(
         self,
@@ -75,7 +82,9 @@ class ProofDriver:
         request: ProofRequest,
         progress: Progress = lambda done, total, obligation: None,
         stage: Callable[[str], None] = lambda description: None,
+        search_progress: Callable[[Statistics], None] = lambda statistics: None,
     ) -> None:
+        self._search_progress = search_progress
         self._started = time.monotonic()
         self._request, self._stage = request, stage
         self._goal = choose_goal(protocol, request)
@@ -83,25 +92,50 @@ class ProofDriver:
         self._scopes = Scopes(self._goal.plain, request)
         jobs = request.jobs or available_cpus()
         self._options = ProofOptions((), request.any, request.k, request.seconds, request.seed, jobs, progress)
-        own_process = os.getpid()
-
-        def searching() -> None:
-            if os.getpid() == own_process:  # a side job must not draw over the progress of the proof
-                stage("searching for a violation")
-
         free = (*self._scopes.widest, *request.any)
         seconds = request.time_limit or SEARCH_SECONDS
-        self._search = ViolationSearch(self._goal, free, seconds, request.seed, request.jobs, searching)
+        self._search = ViolationSearch(self._goal, free, seconds, request.seed, request.jobs, report_stage)
 
     def run(self) -> Proof:
         """Return the proof. Raises: as `quorate.checker.prove`."""
+        with reporting_stages(self._report_search) as stages, keeping(Kept()):
+            try:
+                return self._describe(self._find_result())
+            except ENDINGS as cause:
+                violation = find_kept_violation()
+                if violation is None or not keeps_violations(cause, stages):
+                    raise
+                return self._end_early(violation, *describe_ending(cause, stages))
+
+    def _report_search(self, statistics: Statistics) -> None:
+        self._search_progress(statistics)
+        self._stage("; ".join(filter(None, [statistics.news, statistics.stage or "searching for a violation"])))
+
+    def _find_result(self) -> _Result:
         result = self._first_result()
         try:
             if not result.proof.interrupted:
                 result = self._with_violation(self._repair(result) or result)
         except KeyboardInterrupt:
             result = result._replace(proof=replace(result.proof, interrupted=True))
-        return self._describe(result)
+        if result.proof.interrupted and not result.proof.violation:
+            return result._replace(proof=replace(result.proof, violation=find_kept_violation()))
+        return result
+
+    def _end_early(self, violation: Violation, stop: Stop, warning: Diagnostic) -> Proof:
+        """Return the proof for a violation that was confirmed before a stop or an internal error."""
+        protocol = self._goal.plain.protocol
+        return Proof(
+            model=type(protocol).__name__,
+            parameters=dict(protocol.parameters),
+            invariants=tuple(self._goal.invariants),
+            lemmas=(),
+            outcomes=(),
+            elapsed_seconds=time.monotonic() - self._started,
+            interrupted=stop.reason is StopReason.INTERRUPTED,
+            violation=violation,
+            warnings=(warning,),
+        )
 
     def _first_result(self) -> _Result:
         goal, request, scopes = self._goal, self._request, self._scopes.descending()
@@ -427,6 +461,8 @@ class ProofDriver:
         """Complete the proof's description of its scope."""
         model, proof = self._goal.plain, result.proof
         proof = replace(proof, violation=proof.violation and repair(proof.violation))
+        if proof.violation:
+            self._warnings += list_failed_explanations([proof.violation])
         if proof.violation and proof.violation.found and proof.violation.trace.is_impossible:
             self._warnings.append(
                 Diagnostic(

@@ -9,6 +9,7 @@ from ....models.language import ModelError, Protocol
 from ....models.language.excess import excess_of, name_excess
 from ....models.language.protocol import Extension, as_instance_of, with_extension
 from ...core import ModelFailed, Violation
+from ...core.counterexamples.keeping import Kept, keep_violation, keeping
 from ...core.results.excess import describe_excess, warn_beyond, warn_if_outgrown
 from ...core.results.proof import Answer, Proof
 from ...engines.symbolic.prove import Prover
@@ -80,4 +81,12 @@ def _search_beyond(names: Collection[str], search: ViolationSearch, invariants: 
         return None
     free = (*search.free, *(name_excess(variant.program.cls, name) for name in sorted(names)))
     goal = replace(search.goal, plain=variant, extended=variant, invariants=invariants, added=())
-    return replace(search, goal=goal, free=free).thorough
+    beyond = Kept()
+    try:
+        with keeping(beyond):
+            return replace(search, goal=goal, free=free).thorough
+    finally:
+        for violation in beyond.violations.values():  # the others become warnings
+            is_enforced = find_parameter_kinds(search.goal.plain.program).enforced.issuperset(names)
+            if is_enforced and not warn_if_outgrown(search.goal.plain.protocol, names, violation):
+                keep_violation(violation)

@@ -24,6 +24,7 @@ from ...core import (
     reconstruct_trace,
     symmetry_of,
 )
+from ...core.counterexamples.keeping import keep_violation
 from ...engines.reference.coverage import CoverageTarget
 from ...engines.reference.sampling import Survey, survey
 from ...ir.roles import ParameterRole
@@ -34,7 +35,7 @@ from ...strategies.exhaustive import explore
 from ...strategies.problem import CompiledProblem
 from ...strategies.query import SearchQuery
 from ...strategies.scheduler import Scheduler, count_workers
-from ...strategies.traces.shrinking import shrink_result
+from ...strategies.traces.shrinking import shrink_violation
 from .goal import ProofGoal
 
 WIDENINGS = (1, 2, 4, 8)
@@ -104,7 +105,7 @@ class ViolationSearch:
                 evidence = None
         if evidence or is_small:
             return evidence
-        return self._explore(walks_far=False)
+        return self._shrink(self._explore(walks_far=False))
 
     def as_default_check(self) -> Evidence:
         """Return what a default check finds within the proof's scope. It adds long walks to the second stage."""
@@ -112,8 +113,8 @@ class ViolationSearch:
         return None if is_small or not self._bounds.order else self._explore(walks_far=True)
 
     def record(self, evidence: Evidence) -> None:
-        """Make what that check has found the result of the search."""
-        vars(self)["thorough"] = evidence
+        """Make what that check has found the result of the search. It is shrunk only here, where a stop can keep it."""
+        vars(self)["thorough"] = self._shrink(evidence)
 
     def _explore(self, walks_far: bool) -> Evidence:
         try:
@@ -125,6 +126,14 @@ class ViolationSearch:
         if result is not None and result.interrupted and not result.violations:
             raise KeyboardInterrupt
         return result.violation if result is not None else None
+
+    def _shrink(self, evidence: Evidence) -> Evidence:
+        if not isinstance(evidence, Violation) or evidence.found is None:
+            return evidence
+        keep_violation(evidence)
+        if not self._bounds.order:  # its one search gives a shortest trace
+            return evidence
+        return shrink_violation(evidence, self._bounds.given, self._query.options)
 
     def above(self, lifted: Sequence[str], sizes: Collection[str], budget: int, is_small: bool) -> RaisedSearch:
         """Survey the model with the `lifted` parameters raised, in `budget` transitions. `sizes` are those of groups.
@@ -243,12 +252,14 @@ class ViolationSearch:
         trace = reconstruct_trace(finding, compiled.problem)
         if finding.kind == "error":
             return ModelFailed(trace, finding.cause, finding.name)
+        found = Violation(trace.violated, finding.kind, trace, shortest=False)
+        keep_violation(found)
         with suppress(ModelFailed):
             again = compiled._replace(problem=compiled.problem.fresh_copy())
             shortest = explore("reference", again, Options(Limits(states=SHORTEST_STATES).begun())).violation
             if shortest and shortest.found:
                 return shortest
-        return Violation(trace.violated, finding.kind, trace, shortest=False)
+        return found
 
     def _explore_once(self) -> SearchResult:
         limits = Limits(states=MAX_STATES, seconds=self.seconds).begun()
@@ -270,10 +281,9 @@ class ViolationSearch:
             return check.violated(log)
 
         try:
-            result = run(symmetry=True)
+            return run(symmetry=True)
         except NotSymmetric:
-            result = run(symmetry=False)
-        return None if result is None else shrink_result(result, self._bounds.given, options)
+            return run(symmetry=False)
 
 
 def _is_overflow(found: Evidence) -> bool:

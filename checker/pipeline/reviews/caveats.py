@@ -82,7 +82,7 @@ def _implied_bounds(plan: Plan, program: Program, result: SearchResult) -> Itera
 def _network_fallback(plan: Plan, program: Program, safety: SearchResult) -> Iterator[Diagnostic]:
     if plan.safety and plan.safety.optional and not (safety.exhaustive or safety.has_queues):
         text = f"the search on an unbounded network did not finish ({safety.reason})"
-        yield Diagnostic(f"{text}; quorate check -p has no time limit", Code.UNFINISHED_SEARCH, "unbounded")
+        yield Diagnostic(f"{text}; quorate check -p has no such limit", Code.UNFINISHED_SEARCH, "unbounded")
     names = message_parameters(plan.protocol)
     # automatic bounds raise a queue's capacity like any other bound, and no fuller check exists
     is_full_check = isinstance(program.network, Fifo) and plan.main.bounds is BoundsMode.AUTOMATIC

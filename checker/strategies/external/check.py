@@ -8,24 +8,36 @@ from __future__ import annotations
 import gc
 import math
 import time
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass, replace
 from functools import partial
 
 from ....models.language import MessageSet, Protocol
-from ...core import LimitExceeded, Limits, Options, SearchResult, Statistics, StopReason, WalkOptions, run_until_stopped
+from ...core import (
+    LimitExceeded,
+    Limits,
+    Options,
+    SearchResult,
+    Statistics,
+    Stop,
+    StopReason,
+    WalkOptions,
+    run_until_stopped,
+)
+from ...core.counterexamples.keeping import keep
 from ...core.runs import Outcome, Run
+from ...core.stages import SHRINKING, stage
 from ...engines.external.rounds import Rounds
 from ...engines.external.straight import StraightWalker
 from ...nodes.lifetime import asking_until, closing_nodes
-from ...runtime.deadline import Deadline
 from ...runtime.resources import available_memory
+from ...runtime.stop import despite_stop
 from .. import scheduler
 from ..scheduler import Schedule, Scheduler, Work
 from ..traces.shrinking import shrink_result
 from .bounds import bound_names, raise_bounds, widen_for_straight_walks
-from .counterexamples import build_finding
+from .counterexamples import FoundRun
 from .jobs import Counterexample, Report, Search, Selection, Status, Walks
 from .verdict import Evidence
 
@@ -111,7 +123,7 @@ class _Check:
         self._query = query
         self._limits = limits = query.options.limits.begun()
         if query.is_automatic and not query.walks:
-            self._limits = replace(limits, seconds=query.seconds or scheduler.RUN_SECONDS)
+            self._limits = replace(limits, seconds=query.seconds)
         self._free: list[str] = []
         if not query.is_exact:
             self._free = [name for name in bound_names(query.protocol) if name not in query.pinned]
@@ -132,18 +144,33 @@ class _Check:
         deadline = self._limits.deadline
         with asking_until(deadline), _collecting_young_objects():
             stop = run_until_stopped(self._gather)
-        if stop.reason is StopReason.INTERRUPTED:
-            deadline = Deadline.after(0)
-        elif deadline:
+        if deadline:
             deadline = deadline.with_at_least(scheduler.TRACE_SECONDS)
-        findings = [
-            build_finding(evidence.protocol, query.selection, counterexample, deadline)
-            for counterexample in self._found.values()
-        ]
-        result = evidence.result(findings, stop)
-        if not (deadline and deadline.is_over):
+        runs = despite_stop(partial(self._take_up_counterexamples, stop))
+        if runs and stop.reason is not StopReason.INTERRUPTED:
+            with stage(SHRINKING):
+                try:
+                    for run in runs:
+                        run.shorten(deadline)
+                finally:
+                    self._keep_drafts(runs, stop)
+        with stage("running the trace again") if runs else nullcontext():
+            result = evidence.result([run.finish() for run in runs], stop)
+            keep(result)
+        if stop.reason is not StopReason.INTERRUPTED and not (deadline and deadline.is_over):
             result = shrink_result(result, evidence.protocol.parameters, query.options)
         return replace(result, draw=None, elapsed_seconds=time.monotonic() - (self._limits.since or 0))
+
+    def _take_up_counterexamples(self, stop: Stop) -> list[FoundRun]:
+        query, protocol = self._query, self._evidence.protocol
+        runs = [FoundRun(protocol, query.selection, found, query.options.progress) for found in self._found.values()]
+        self._keep_drafts(runs, stop)
+        return runs
+
+    def _keep_drafts(self, runs: Sequence[FoundRun], stop: Stop) -> None:
+        drafts = [draft for run in runs if (draft := run.draft()) and draft.kind != "error"]
+        if drafts:
+            keep(replace(self._evidence.result(drafts, stop), draw=None))
 
     def _gather(self) -> None:
         query, evidence = self._query, self._evidence
@@ -163,7 +190,7 @@ class _Check:
             yield [(run for run in queue) for queue in self._queue([run for run, _ in jobs])]
 
         # Walks can be endless, so every series has a worker. The heartbeat applies the time limit.
-        work = Work(schedule(), perform, self._is_decisive, Deadline.after(math.inf), has_children=True)
+        work = Work(schedule(), perform, self._is_decisive, has_children=True)
         with Scheduler(len(jobs) if query.options.workers > 1 else 0) as workers:
             log = workers.finish(work, lambda _: self._heartbeat())
         lost = (outcome.stop for outcome in log.outcomes if outcome.stop.reason in _FATAL)

@@ -2,16 +2,27 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 
 from ....models.language import Protocol
 from ....models.semantics import Outcome, Step, StepFailed
 from ....models.semantics.node_protocol import format_request
 from ....traces import Moment, Trace
-from ...core import Finding, LimitExceeded, Problem, SelfCheckFailed, check_transition, failed_step, verify_and_explain
+from ...core import (
+    Finding,
+    LimitExceeded,
+    Problem,
+    Progress,
+    SelfCheckFailed,
+    Statistics,
+    check_transition,
+    failed_step,
+    verify_and_explain,
+)
+from ...core.counterexamples.reconstruction import explain_if_possible
 from ...engines.external.histories import not_deterministic
-from ...engines.external.shortening import shorten
+from ...engines.external.shortening import Shortener
 from ...nodes.lifetime import asking_until
 from ...runtime.deadline import Deadline
 from .jobs import Counterexample, Selection
@@ -19,35 +30,63 @@ from .jobs import Counterexample, Selection
 ATTEMPTS = 3
 """The number of times that a counterexample is run again, since a node with threads may give a rare reply."""
 
+SHORTEN_SECONDS = 20.0
+"""The time for the first edits of a counterexample. Real code has no price, and no verdict needs them."""
 
-def build_finding(
-    protocol: Protocol, selection: Selection, found: Counterexample, deadline: Deadline | None
-) -> Finding:
-    """Shorten a counterexample if there is time, and return it with its verified trace.
 
-    Raises: `ModelError` if the node does not repeat it.
-    """
-    protocol = protocol.with_parameters(**found.parameters)
-    problem, steps = selection.problem(protocol), found.steps
-    if steps:
-        with suppress(LimitExceeded), asking_until(deadline):
-            steps = shorten(problem, found.name, steps)
-    for _ in range(ATTEMPTS - 1):
+class FoundRun:
+    """A confirmed counterexample, on its way to a short trace. Raises: `ModelError` for a bad node."""
+
+    def __init__(self, protocol: Protocol, selection: Selection, found: Counterexample, progress: Progress) -> None:
+        self._protocol, self._selection = protocol.with_parameters(**found.parameters), selection
+        self._name, self._steps = found.name, found.steps
+        self._problem = selection.problem(self._protocol)
+        self._shortener: Shortener | None = None
+        if found.steps:
+            self._shortener = Shortener(self._problem, found.name, found.steps, lambda: progress(Statistics()))
+
+    def draft(self) -> Finding | None:
+        """Return the best trace so far from the replies that the edits have got, so without a wait for the node."""
+        if self._shortener is None or not self._shortener.steps:
+            return None
+        problem = self._selection.problem(self._protocol)
+        assert problem.system.nodes is not None
+        assert self._problem.system.nodes is not None
+        problem.system.nodes.share_replies(self._problem.system.nodes)
+        problem.system.nodes.assume_replies(self._shortener.replies)
         with suppress(_NotRepeated):
-            return _run_again(problem, found.name, steps)
-        problem = selection.problem(protocol)
-    try:
-        return _run_again(problem, found.name, steps)
-    except _NotRepeated as last:
-        observed = f"replies that violate {found.name}, but not when they were requested again"
-        raise not_deterministic(str(last), observed) from None
+            return _run_again(problem, self._name, self._shortener.steps, explain_if_possible)
+        return None
+
+    def shorten(self, deadline: Deadline | None) -> None:
+        """Edit the steps until a deadline. Raises: `KeyboardInterrupt`."""
+        if self._shortener is None or not self._shortener.steps:
+            return
+        if deadline is None or deadline.remaining > SHORTEN_SECONDS:
+            deadline = Deadline.after(SHORTEN_SECONDS)
+        with suppress(LimitExceeded), asking_until(deadline):
+            self._shortener.run()
+
+    def finish(self) -> Finding:
+        """Return the verified trace. Raises: `ModelError` if the node does not repeat it."""
+        steps = self._steps
+        if self._shortener is not None and self._shortener.steps and self._shortener.is_confirmed():
+            steps = self._shortener.steps
+        for _ in range(ATTEMPTS - 1):
+            with suppress(_NotRepeated):
+                return _run_again(self._selection.problem(self._protocol), self._name, steps, verify_and_explain)
+        try:
+            return _run_again(self._selection.problem(self._protocol), self._name, steps, verify_and_explain)
+        except _NotRepeated as last:
+            observed = f"replies that violate {self._name}, but not when they were requested again"
+            raise not_deterministic(str(last), observed) from None
 
 
 class _NotRepeated(Exception):
     """The steps give no violation. The text is the last request."""
 
 
-def _run_again(problem: Problem, name: str, steps: Sequence[Step]) -> Finding:
+def _run_again(problem: Problem, name: str, steps: Sequence[Step], complete: Callable[[Trace], Trace]) -> Finding:
     system, moments, findings = problem.system, list[Moment](), list[Finding]()
     for step in (next(system.initial())[0], *steps):
         before = moments[-1].state if moments else None
@@ -65,7 +104,7 @@ def _run_again(problem: Problem, name: str, steps: Sequence[Step]) -> Finding:
     try:
         for finding in findings:
             if finding.name == name:
-                trace = verify_and_explain(Trace(system, tuple(moments), finding.kind, finding.name))
+                trace = complete(Trace(system, tuple(moments), finding.kind, finding.name))
                 return Finding(finding.kind, finding.name, None, cause=finding.cause, shortest=False, trace=trace)
     except SelfCheckFailed:
         pass

@@ -11,16 +11,13 @@ from ....models.language.diagnostics import Code, Diagnostic
 from ....models.semantics import System
 from ....models.semantics.properties import properties
 from ....traces import Recording
-from ...core import LimitExceeded, Statistics
+from ...core import Statistics
 from ...engines.external.activity import Activity, milestones_of
 from ...engines.external.observations import PRUNED
 from ...engines.external.rounds import Rounds
 from ...engines.external.sampler import Sampler
 from ...engines.external.straight import StraightWalker
 from ...engines.external.walker import Walker
-from ...nodes.lifetime import asking_until
-from ...runtime.deadline import Deadline
-from .. import scheduler
 from .bounds import bound_names, raise_bounds, used_at_start, widen_for_straight_walks
 from .check import STRAIGHT_LENGTH, WALK_LENGTH
 from .jobs import Selection
@@ -35,11 +32,7 @@ PATIENCE = 5
 def doubt_fix(system: System, recording: Recording) -> tuple[str, list[Diagnostic]]:
     """Return a reason not to call a trace fixed, or "", and any warnings. Raises: `ModelError` for a bad node."""
     probe = _Probe(system, recording)
-    with asking_until(Deadline.after(scheduler.RUN_SECONDS)):
-        try:
-            return probe.run(), probe.list_constant_fields()
-        except LimitExceeded as reached:
-            return f"{reached.stop} before the nodes had shown that they work", []
+    return probe.run(), probe.list_constant_fields()
 
 
 def _list_changed_fields(system: System, recording: Recording) -> list[str]:

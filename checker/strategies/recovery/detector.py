@@ -8,40 +8,50 @@ from typing import TYPE_CHECKING
 from ....models.semantics import PropertyFailed, State
 from ....models.semantics.recovery import RecoveryChecker, Undecided
 from ....models.semantics.recovery.checker import UnknownStart
-from ....models.semantics.recovery.search import Effort
+from ....models.semantics.recovery.predicates import Down
 from ...core import LimitExceeded, Stop, StopReason
 from ...core.stored_state import StateReader, StoredState
-from ...runtime.meter import charge, work_done
-from .machine_code import SwitchingSearch
-from .undecided import describe_state
+from ...runtime.meter import allowing, charge, work_done
+from .machine_code import SECONDS_PER_STEP, SwitchingSearch
+from .undecided import Patience, describe_state
 
 if TYPE_CHECKING:
     from ...engines.native.recovery.starts import StartStates
 
 SECONDS_PER_OFFER = 3e-6
-SECONDS_PER_STEP = 100e-6
-"""The nominal prices of looking at a state, and of a unit of `RecoverySearch.work`."""
+"""The nominal price of looking at a state."""
 
 SAMPLE_INTERVAL = 8
 """One in this many states of a walk is checked, besides those with a new local state."""
 
-THOROUGH_UNDECIDED, MAX_UNDECIDED = 3, 16
-"""The undecided states after which others get no large search, and after which a run gives up.
+MANY_UNDECIDED = 16
+"""The undecided states after which a run checks only a sample, so that it gets past their stall to others."""
 
-It goes on in between because a later state of the same stall is often easier to confirm.
-"""
+MAX_UNDECIDED, MAX_REPEATED_UNDECIDED = 256, 3
+"""The undecided states after which a run gives up, and its repetition. A later state is often easier to confirm."""
 
 
 class StuckDetector:
-    """The `is_target` of a run, which ends it once it `is_spent`. With `is_sample`, it may pass over states.
+    """The `is_target` of a run, which ends it once its work `is_spent`. With `is_sample`, it may pass over states.
+
+    Undecided states have `patience` of their own, so that they do not take the work of the others.
 
     `states` counts those that met the precondition. States that differ only in what recovery ignores count as one.
     `unknown` counts those that need higher bounds, with which their fields are not known. `stuck` is the state at which
     the latest search ended.
     """
 
-    def __init__(self, checker: RecoveryChecker, is_spent: Callable[[], bool], *, is_sample: bool = False) -> None:
-        self.checker, self._is_spent, self._is_sample = checker, is_spent, is_sample
+    def __init__(
+        self,
+        checker: RecoveryChecker,
+        is_spent: Callable[[float], bool],
+        patience: Patience,
+        *,
+        is_sample: bool = False,
+        is_repetition: bool = False,
+    ) -> None:
+        self.checker, self._is_spent, self._patience = checker, is_spent, patience
+        self._is_sample, self._is_repetition = is_sample, is_repetition
         self._reads_network = checker.reads_network
         self.states = self.offered = self.unknown = 0
         self.stuck: State | None = None
@@ -60,7 +70,14 @@ class StuckDetector:
     @property
     def has_given_up(self) -> bool:
         """Whether too many states are undecided."""
-        return len(self.undecided) >= MAX_UNDECIDED
+        if not (self._is_repetition and self.undecided):
+            return len(self.undecided) >= MAX_UNDECIDED
+        return len(self.undecided) >= MAX_REPEATED_UNDECIDED or self._patience.is_low
+
+    @property
+    def is_spent(self) -> bool:
+        """Whether the run has done its work."""
+        return self._is_spent(work_done() - self._patience.spent)
 
     @property
     def meets_failure(self) -> bool:
@@ -72,13 +89,14 @@ class StuckDetector:
         """Return whether a state is stuck, or the goal raises an error in it. Raises: `LimitExceeded` to give up."""
         self.offered += 1
         charge(SECONDS_PER_OFFER)
-        if self._is_spent():
+        if self.is_spent:
             raise LimitExceeded(Stop("the recovery check used up its budget", StopReason.STATES))
         if state.reader is not self._reader:  # the search has started again
             self._reader, self.states, self._checked, self._starts = state.reader, 0, set(), {}
             self.unknown, self.stuck, self.failure = 0, None, None
             self._local_states = [set() for _ in state.reader.parts(state.stored)]
-        if self._is_sample and not self._has_new_local_state(state) and self.offered % SAMPLE_INTERVAL:
+        is_sample = self._is_sample or len(self.undecided) >= MANY_UNDECIDED
+        if is_sample and not self._has_new_local_state(state) and self.offered % SAMPLE_INTERVAL:
             return False
         key = state.reader.identify(state.stored, with_messages=self._reads_network)
         if key in self._checked:
@@ -125,30 +143,29 @@ class StuckDetector:
 
     def _examine(self, state: State) -> bool:
         checker = self.checker
-        applied, work, seconds = checker.applied, checker.work, work_done()
+        applied, started, is_stuck = checker.applied, work_done(), False
+        charge(2 * SECONDS_PER_STEP)
         try:
-            is_stuck = checker.find_stuck(state) is not None and not self.passes_over(state)
-            charge(SECONDS_PER_STEP * (2 + checker.work - work))
+            with allowing(self._patience.seconds) as allowance:
+                is_stuck = checker.find_stuck(state) is not None and not self.passes_over(state)
+            if allowance.is_spent:
+                self._note_undecided(state, checker.last_suspect, work_done() - started)
         except UnknownStart:
-            self.unknown, is_stuck = self.unknown + 1, False
-            charge(SECONDS_PER_STEP * (2 + checker.work - work))
+            self.unknown += 1
         except PropertyFailed as failed:
             self.failure, is_stuck = failed, True
         except Undecided as undecided:
-            self._note_undecided(state, undecided)
-            charge(seconds - work_done())  # MAX_UNDECIDED limits this work, which must not crowd out the other states
-            is_stuck = False
+            self._note_undecided(state, undecided.down, work_done() - started)
         self.states += checker.applied > applied
         if is_stuck:
             self.stuck = state
-        if self.has_given_up:
+        elif self.has_given_up:
             raise LimitExceeded(Stop("too many states are undecided", StopReason.STATES))
         return is_stuck
 
-    def _note_undecided(self, state: State, undecided: Undecided) -> None:
+    def _note_undecided(self, state: State, down: Down, seconds: float) -> None:
         if not self.undecided:
-            self.example = describe_state(self.checker.system, state, undecided.down)
+            self.example = describe_state(self.checker.system, state, down)
             self.example_number, self.example_state = self.offered, state
         self.undecided.add((state.shared, state.processes, state.network if self._reads_network else None))
-        if len(self.undecided) >= THOROUGH_UNDECIDED:
-            self.checker.efforts = Effort.SMALL, Effort.SEPARATE
+        self._patience.note_undecided(seconds)

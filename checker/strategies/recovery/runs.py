@@ -13,7 +13,6 @@ from ....models.language.diagnostics import Diagnostic
 from ....models.language.recovery import RecoveryGoal
 from ....models.semantics import PropertyFailed, State, System
 from ....models.semantics.recovery import RecoveryChecker, RecoveryScope, Undecided
-from ....models.semantics.recovery.search import RecoverySearch
 from ....traces import Trace
 from ...core import (
     COMPLETED,
@@ -32,7 +31,7 @@ from ...core.stored_state import StoredState
 from ...engines.native.walks.linking import WALK_KERNELS
 from ...engines.native.walks.simulation import NativeWalker
 from ...engines.reference import Walker
-from ...runtime.meter import charge, measuring, work_done
+from ...runtime.meter import charge, measuring
 from ..bounds.choices import Bounds
 from ..bounds.failures import Dismissal, Failure, FailureJudge
 from ..exhaustive import Engine, run_on_engine
@@ -40,10 +39,11 @@ from ..problem import CompiledProblem
 from ..query import SearchQuery
 from ..scheduler import is_violation
 from ..unbounded_network import Explore, SpuriousTrace
-from .detector import SECONDS_PER_STEP, StuckDetector
-from .machine_code import MachineSearches
+from .detector import StuckDetector
+from .machine_code import MachineSearches, MeteredSearch
 from .schedule import RecoverySchedule
 from .start_states import explore_start_states
+from .undecided import FIXED_BOUNDS_SECONDS, QUICK_SECONDS, THOROUGH_SECONDS, Patience
 
 SETUP_SECONDS = 0.1
 """The nominal price of building the systems of a run."""
@@ -78,11 +78,13 @@ class Checked(NamedTuple):
     """The warning for a failure that does not count, or that is undecided."""
     error: ModelFailed | None = None
     """The error that the goal raised or, at raised bounds, a step."""
+    raised: frozenset[str] = frozenset()
+    """The bounds that the searches for a recovery have raised."""
 
 
 @dataclass(frozen=True)
 class GoalRunner:
-    """The runs of a goal. Without a `schedule` there is one, which checks every state however long that takes."""
+    """The runs of a goal. Without a `schedule`, a search checks every state however long that takes."""
 
     query: SearchQuery
     goal: RecoveryGoal
@@ -119,9 +121,15 @@ class GoalRunner:
         is_initial = isinstance(run, Search) and run.is_initial
         problem, options = self.query.problem_at(run.parameters), self._options(run)
         searches = MachineSearches(self.query.protocol, options, is_running=not is_initial)
-        make_search = RecoverySearch if self.engine == "reference" else searches.make
+        make_search = MeteredSearch if self.engine == "reference" else searches.make
         checker = RecoveryChecker(System(problem.problem.system.protocol), self.goal, self.scope, make_search)
-        detector = StuckDetector(checker, partial(self._is_spent, run), is_sample=isinstance(run, Walks))
+        detector = StuckDetector(
+            checker,
+            partial(self._is_spent, run),
+            Patience(self._seconds_for_undecided(run)),
+            is_sample=isinstance(run, Walks),
+            is_repetition=run.earlier_work > 0,
+        )
         outcome = self._find_stuck(run, problem, options, detector)
         if outcome.invalid and outcome.detail.found is not None:  # another state may be stuck for a real reason
             detector.passes_over = partial(_may_be_excused, checker)
@@ -138,11 +146,12 @@ class GoalRunner:
         checked = Checked(
             explored.states,
             len(detector.undecided),
-            has_run_out=not result.exhaustive and self._is_spent(run),
+            has_run_out=not result.exhaustive and (detector.is_spent or options.limits.is_out_of_work),
             needed=frozenset(checker.needed),
             used_up=checker.used_up,
             unknown=detector.unknown,
             capacity=explored.capacity,
+            raised=checker.raised,
         )
         if explored.unrefuted is not None:
             trace = replace(explored.unrefuted, violated=explored.unrefuted.violated or self.goal.name)
@@ -194,17 +203,28 @@ class GoalRunner:
         reads_network = self.goal.reliable or self.goal.forwarded is not None
         ceiling = self.schedule.ceiling_of(run, reads_network=reads_network)
         # The engine has a limit too, because it may work for long between two start states.
-        limits = replace(options.limits, work=run.allowance if math.isfinite(run.allowance) else None)
+        work = run.allowance
+        if isinstance(run, Walks) or run.earlier_work:
+            work += self._seconds_for_undecided(run)
+        limits = replace(options.limits, work=work if math.isfinite(work) else None)
         if not (isinstance(run, Search) and run.is_initial):
             limits = replace(limits, states=None)
         focus = run.focus if isinstance(run, Walks) and run.focus else options.focus
         return replace(options, ceiling=ceiling, is_metered=True, threads=1, limits=limits, focus=focus)
 
-    def _is_spent(self, run: Search | Walks) -> bool:
+    def _seconds_for_undecided(self, run: Search | Walks) -> float:
+        if not run.earlier_work:
+            return QUICK_SECONDS
+        if self.schedule is None:
+            return FIXED_BOUNDS_SECONDS
+        return max(THOROUGH_SECONDS, self.schedule.deadline.seconds if self.schedule.deadline else 0.0)
+
+    def _is_spent(self, run: Search | Walks, work: float) -> bool:
         deadline = self.schedule.deadline if self.schedule else None
-        if deadline is not None and deadline.is_over and work_done() > LEAST_SECONDS:
+        # A repetition has to get as far as the undecided states.
+        if deadline is not None and deadline.is_over and work > max(LEAST_SECONDS, run.earlier_work):
             return True
-        return work_done() > run.allowance
+        return work > run.allowance
 
     def _explore(self, run: Search | Walks, problem: CompiledProblem, options: Options) -> SearchResult:
         if isinstance(run, Walks):
@@ -246,11 +266,8 @@ def _may_be_excused(checker: RecoveryChecker, state: State) -> bool:
     stuck = checker.find_stuck(state)
     if stuck is None or not stuck.meets_failure:
         return False
-    work = checker.with_wider_ranges.work
     try:
         stuck = checker.with_wider_ranges.find_stuck(state)
     except (Undecided, PropertyFailed):
         return True
-    finally:
-        charge(SECONDS_PER_STEP * (checker.with_wider_ranges.work - work))
     return stuck is None or stuck.search.system.failure is not None

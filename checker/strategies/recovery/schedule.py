@@ -19,6 +19,7 @@ from ..auto_bounds.required import plan_walks
 from ..auto_bounds.table import ROUNDS, VALUES, WalkRow
 from ..bounds.choices import Bounds
 from ..scheduler import Schedule
+from .undecided import is_undecided, merge_repetitions, repeat_if_undecided
 
 RAISES = (1, 1, 2)
 """The amounts by which each bound rises, in turns. Clusters grow afterwards, since each size costs a compilation."""
@@ -78,7 +79,15 @@ class RecoverySchedule:
 
     def schedule(self, goal: str) -> Schedule:
         """Yield the searches and, beside them, the walks."""
-        yield [self._search(goal), self._walk()]
+        walked: list[Outcome] = []
+        outcomes = merge_repetitions((yield [self._search(goal), self._walk(walked)]))
+        if any(is_undecided(outcome) for outcome in outcomes if isinstance(outcome.run, Search)):
+            return  # a search has done the work that the undecided states of the walks would get
+        while is_undecided(walked[-1]):
+            walked[-1] = yield from repeat_if_undecided(walked[-1])
+            if is_undecided(walked[-1]):
+                return
+            yield from self._walk(walked)
 
     def is_cut_short(self, outcomes: Sequence[Outcome]) -> bool:
         """Return whether the deadline left less than the runs that a default check always has."""
@@ -94,7 +103,8 @@ class RecoverySchedule:
 
     def _search(self, goal: str) -> Schedule:
         allowance = RECOVERY_INITIAL_SECONDS if self.deadline is None else math.inf
-        best: Outcome = yield Search(self._bounds.given, goal, is_initial=True, allowance=allowance)
+        first = yield Search(self._bounds.given, goal, is_initial=True, allowance=allowance)
+        best: Outcome = yield from repeat_if_undecided(first)
         outcomes, too_large = [best], list[str]()
         last = total_cost(outcomes) + RECOVERY_RAISING_SECONDS / self._goals
         for name, amount in self._list_raises():
@@ -105,7 +115,10 @@ class RecoverySchedule:
             if higher is not None:
                 # What one bound leaves may suffice for the others.
                 allowance = max(left / 2, min(left, LEAST_SEARCH_SECONDS)) if self.deadline is None else math.inf
-                outcomes.append((yield Search(higher, goal, allowance=allowance)))
+                first = yield Search(higher, goal, allowance=allowance)
+                outcomes.append((yield from repeat_if_undecided(first)))
+                if is_undecided(outcomes[-1]):
+                    return
                 if _covers_its_bounds(outcomes[-1]):
                     best = outcomes[-1]
                 else:
@@ -131,17 +144,17 @@ class RecoverySchedule:
         lowered = {name: most for name, most in self._limits.items() if parameters[name] > most}
         return self._bounds.update(parameters, lowered) if lowered else parameters
 
-    def _walk(self) -> Schedule:
-        outcomes: list[Outcome] = []
-        numbers = range(len(self._walks)) if self.deadline is None else count()
+    def _walk(self, outcomes: list[Outcome]) -> Schedule:
+        """Yield the walks that follow those with these `outcomes`, and add theirs, until a state is undecided."""
+        numbers = range(len(outcomes), len(self._walks)) if self.deadline is None else count(len(outcomes))
         for number in numbers:
             has_time = self._has_time(RECOVERY_WALKS_SECONDS / self._goals - total_cost(outcomes))
-            # More walks would only add to the undecided states, each of which takes long.
-            has_time &= not any(outcome.detail and outcome.detail.undecided for outcome in outcomes)
             if not has_time and number >= (REQUIRED_WALKS if self.deadline is None else 1):
                 return
             run = replace(self._walks[number % len(self._walks)], seed=(self._seed << 32) + number)
             outcomes.append((yield run))
+            if is_undecided(outcomes[-1]):
+                return
             if self.deadline is not None and _is_fruitless(outcomes[-len(self._walks) :], len(self._walks)):
                 return
 

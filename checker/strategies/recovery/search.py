@@ -8,6 +8,8 @@ from dataclasses import replace
 from ....models.language.diagnostics import ENGINE_FALLBACKS, Code, Diagnostic, distinct_causes, select_warnings
 from ....models.language.limits import declared_bounds
 from ....models.semantics import System
+from ....models.semantics.recovery.checker import HEADROOM
+from ....traces import Trace
 from ....traces.recovery import recovery_checker
 from ....traces.show import pluralise
 from ...core import (
@@ -23,6 +25,7 @@ from ...core import (
     decide,
     verify_and_explain,
 )
+from ...core.counterexamples.reconstruction import is_explained, without_explanation
 from ...core.results.claims import highest
 from ...core.results.recovery import RecoveryResult
 from ...core.results.search_result import collect_pruned
@@ -31,7 +34,7 @@ from ...core.runs import Log, Outcome, Run, Search, Walks
 from ...core.symmetry.canonical import Symmetry
 from ..scheduler import Schedule, is_violation
 from .runs import Checked, GoalRunner
-from .undecided import ADVICE
+from .undecided import advise, merge_repetitions, repeat_if_undecided
 
 SHORTENING_SECONDS = 2.0
 """The allowance of the search for a shorter trace than a walk has found."""
@@ -48,7 +51,8 @@ class StuckSearch:
     def schedule(self) -> Schedule:
         """Yield the runs."""
         if self._runner.schedule is None:
-            yield Search(self._runner.query.protocol.parameters, self._name, is_initial=True)
+            first = yield Search(self._runner.query.protocol.parameters, self._name, is_initial=True)
+            yield from repeat_if_undecided(first)
         else:
             yield from self._runner.schedule.schedule(self._name)
 
@@ -63,7 +67,7 @@ class StuckSearch:
         Raises: `ModelFailed`. If the check `follows_violation`, a step that fails at raised bounds is no news.
         """
         query = self._runner.query
-        outcomes = log.outcomes or [Outcome(Search({}, ""), stop=log.stop)]
+        outcomes = merge_repetitions(log.outcomes) or [Outcome(Search({}, ""), stop=log.stop)]
         initial = outcomes[0].result
         if initial is None:
             problem = query.problem_at(query.protocol.parameters).problem
@@ -109,14 +113,23 @@ class StuckSearch:
         return replace(as_sample(initial), warnings=fallbacks, recovery=(report,), pruned=pruned)
 
     def _report_stuck(self, initial: SearchResult, outcomes: Sequence[Outcome], found: Outcome) -> SearchResult:
-        name, trace = self._name, verify_and_explain(found.detail.found)
-        assert found.result is not None
-        is_shortest = found.result.violations[0].shortest
+        violation = self._to_violation(found)
+        name, trace = self._name, violation.trace
         # A violation ends the other runs wherever they happen to be, so their counts would vary with the load.
         result = self._summarise(initial, outcomes[:1])
         result = replace(result, parameters=dict(trace.system.protocol.parameters), reason=f"{name} is violated")
         result = replace(result, properties={}, stop_reason=StopReason.VIOLATION, interrupted=False)
-        return decide(result.with_violations([Violation(name, "stuck", trace, is_shortest)]))
+        report = replace(result.recovery[0], parameters=result.parameters, exhaustive=False)
+        result = replace(result, recovery=(replace(report, certain=False, headroom=2 * HEADROOM),))
+        return decide(result.with_violations([violation]))
+
+    def _to_violation(self, outcome: Outcome) -> Violation:
+        """Return the stuck state of a run. Its explanation repeats the searches, so only the last trace gets one."""
+        assert outcome.result is not None
+        found: Trace = outcome.detail.found
+        trace = without_explanation(replace(found, system=System(found.system.protocol)))
+        is_shortest = outcome.result.violations[0].shortest and not outcome.detail.undecided
+        return Violation(self._name, "stuck", trace, is_shortest)
 
     def find_shorter(self, result: SearchResult) -> SearchResult | None:
         """Return the result with a shorter trace, if a brief search at the bounds of its stuck state finds one."""
@@ -128,7 +141,7 @@ class StuckSearch:
         found = _checked(outcome).found
         if outcome.result is None or found is None or found.length > violation.trace.length:
             return None
-        shorter = Violation(self._name, "stuck", verify_and_explain(found), outcome.result.violations[0].shortest)
+        shorter = self._to_violation(outcome)
         return replace(result, violations=(shorter,), parameters=dict(found.system.protocol.parameters))
 
     def _conclude(self, initial: SearchResult, outcomes: Sequence[Outcome], log: Log) -> SearchResult:
@@ -139,7 +152,8 @@ class StuckSearch:
         if report.undecided:
             first = next(checked for checked in map(_checked, outcomes) if checked.undecided)
             states = pluralise(report.undecided, "state")
-            reason = f"no recovery to {name} was found in {states}, nor could it be ruled out; {ADVICE}"
+            advice = advise(first.example_trace, first.raised)
+            reason = f"no recovery to {name} was found in {states}, nor could it be ruled out; {advice}"
             doubt = Doubt(reason, trace=first.example_trace)
             return decide(replace(result, warnings=(*result.warnings, Diagnostic(first.example, Code.DOUBT))), [doubt])
         if stop:
@@ -220,8 +234,14 @@ def is_answer(outcome: Outcome) -> bool:
 
 
 def describe_stuck(result: SearchResult) -> SearchResult:
-    """Add the certainty of a result's stuck state, which shrinking may have changed, to its recovery report."""
-    trace = result.violations[0].trace
+    """Explain a result's stuck state, which shrinking may have changed, and add its certainty to the report."""
+    violation = result.violations[0]
+    trace = violation.trace
+    if not is_explained(trace):
+        trace = verify_and_explain(trace)
+        result = replace(result, violations=(replace(violation, found=trace),))
+    if not is_explained(trace):  # a limit or an interrupt has come
+        return result
     state = trace.moments[-1].state
     stuck = state and recovery_checker(trace.system, trace.violated, trace.recovery).find_stuck(state)
     assert stuck

@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from random import Random
 
 from ....models.language import ModelError
-from ....models.semantics import System
+from ....models.semantics import State, Step, System
 from ....traces import Trace
 from ....traces.partial_replay import PartialReplayer, plan_steps, rename_steps
-from ...core import Limits, Parameters, Statistics
+from ....traces.violations import ExpectedViolation
+from ...core import Parameters
+from ...core.property_price import PropertyPrice
+from ...runtime.meter import charge, check_allowance
 from .edits import (
     FEW_VALUES,
     Plan,
@@ -22,6 +25,9 @@ from .edits import (
 
 MAX_WORK = 40_000
 """The replayed steps after which no more edits are tried. They take a few seconds."""
+
+SECONDS_PER_STEP = 100e-6
+"""The nominal price of a replayed step."""
 
 RUNS_PER_STEP = 4
 """The calls of model code that cost as much as a step. Listing the enabled actions of a process may take hundreds."""
@@ -36,11 +42,30 @@ EDITS_PER_DELETION = 6
 """The random edits between two attempts to delete each step."""
 
 
+class _MeteredViolation(ExpectedViolation):
+    """A test that charges for a costly property. If it `keeps_end`, only the last state of the trace is stuck."""
+
+    def __init__(self, system: System, trace: Trace, *, keeps_end: bool) -> None:
+        super().__init__(system, trace.kind, trace.violated, trace.recovery)
+        self._price = PropertyPrice()
+        self._end = trace.moments[-1].state if keeps_end else None
+
+    def occurs(self, before: State | None, step: Step, after: State) -> bool:
+        if self._recovery is None:
+            with self._price:
+                return super().occurs(before, step, after)
+        if self._end is not None:
+            return self._recovery.identify(after) == self._recovery.identify(self._end)
+        return super().occurs(before, step, after)
+
+
 class LocalSearch:
     """Edits of the `best` counterexample, which keep its first `fixed` steps after the initial one.
 
     The parameters in `lowest` are lowered as far as their values there. Those in `capacities` come last, since a tight
-    network needs steps that only make room. Its methods raise `LimitExceeded` and `KeyboardInterrupt`.
+    network needs steps that only make room. It calls `poll` before each replay, and its methods raise what that does.
+
+    It replays `effort` times the usual steps. If it `keeps_end`, a stuck state stays, and needs no new search.
     """
 
     def __init__(
@@ -50,16 +75,19 @@ class LocalSearch:
         capacities: Iterable[str],
         without: tuple[str, ...],
         fixed: int | None,
-        limits: Limits,
+        poll: Callable[[], None],
+        effort: int = 1,
+        *,
+        keeps_end: bool = False,
     ) -> None:
         self._original = self.best = found
         self._lowest, self._capacities = lowest, tuple(capacities)
         self._without = without
         self._fixed = fixed
         self._first = (fixed or 0) + 1
-        self._limits = limits
+        self._poll, self._max_work, self._keeps_end = poll, effort * MAX_WORK, keeps_end
         self._replayers: dict[str, PartialReplayer] = {}
-        self._other_work = 0
+        self._other_work = self._charged = 0
 
     def run(self) -> None:
         """Delete steps, lower parameters and weaken faults, with random edits in between."""
@@ -130,15 +158,20 @@ class LocalSearch:
                 system = System(protocol, self._without)
                 if system.nodes and current.nodes:
                     system.nodes.share_replies(current.nodes)
-                self._replayers[key] = PartialReplayer(system, self.best)
+                expected = _MeteredViolation(system, self.best, keeps_end=self._keeps_end)
+                self._replayers[key] = PartialReplayer(system, self.best, expected)
         except ModelError:
             return None
         return self._replayers[key]
 
     def _replay(self, plan: Plan, replayer: PartialReplayer | None = None, *, is_loose: bool = False) -> Trace | None:
-        self._limits.check(Statistics())
+        work = self._work
+        charge(SECONDS_PER_STEP * (work - self._charged))
+        self._charged = work
+        check_allowance()
+        self._poll()
         if replayer is None:
-            if self._work > MAX_WORK:
+            if work > self._max_work:
                 return None
             replayer = self._replayers.get(repr(self.best.system.protocol.parameters)) or self._find_replayer({})
             assert replayer is not None
@@ -183,7 +216,7 @@ class LocalSearch:
         while self._first < self.best.length:
             length = self.best.length
             patience = min(MAX_PATIENCE, PATIENCE * (length - self._first + 1) ** 2)
-            if self._work > min(MAX_WORK, last_gain + patience):
+            if self._work > min(self._max_work, last_gain + patience):
                 return
             runs = current.system.moves.runs
             plan = edit_at_random(current, self._first, random)

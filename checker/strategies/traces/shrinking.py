@@ -24,15 +24,18 @@ from ...core import (
     Statistics,
     TracePrefix,
     Violation,
-    run_until_stopped,
     state_graph,
     verify_and_explain,
 )
+from ...core.counterexamples.keeping import keep_violation
+from ...core.counterexamples.reconstruction import without_explanation
 from ...core.runs import covers
+from ...core.stages import EXPLAINING, SHRINKING, reporting_stages, stage
 from ...frontend import compile_model
 from ...ir.roles import ParameterRole
 from ...nodes.lifetime import asking_until, closing_nodes
 from ...runtime.cache import caching_on_disk
+from ...runtime.meter import allowing, check_allowance
 from ..bounds.choices import Bounds
 from .edits import FEW_VALUES
 from .local_search import LocalSearch
@@ -41,8 +44,14 @@ from .shortest_trace import ShortestTraceResult, find_any, find_shortest
 SHRINKABLE_KINDS = ("invariant", "step invariant", "assertion", "stuck")
 """Deadlocks and model errors are not shrunk."""
 
-SEARCH_SECONDS = 1.5
-"""The nominal seconds of work for each search. A count keeps the result independent of machine speed."""
+ALLOWANCE_SECONDS, SEARCH_SECONDS = 10.0, 1.5
+"""The nominal seconds for each counterexample of a check, and for each search. The result depends on no clock."""
+
+STUCK_SHARES = 0.3, 0.2, 0.5
+"""The parts of the former for the three passes over a trace to a stuck state."""
+
+EXPLICIT_EFFORT = 8
+"""The factor on all of this work if the user has asked for shrinking."""
 
 SHRINK_SECONDS = 8.0
 """Time limit for shrinking each counterexample of real code, or of a check that has a time limit itself."""
@@ -61,15 +70,17 @@ def shrink(
 ) -> Violation:
     """Find a shorter counterexample to the same property, at lower parameters: `shrink(result.violation)`.
 
-    No parameter goes below `lowest`, which defaults to the model's defaults. On reaching a limit or an interrupt,
-    return the best counterexample so far, which is never worse than `found`. `begin` is a prefix to preserve.
-    `without`, `threads` and `cached` are as in `check`.
+    It does up to eight times the work that a check gives to shrinking. No parameter goes below `lowest`, which
+    defaults to the model's defaults. On reaching a limit or an interrupt, return the best counterexample so far, which
+    is never worse than `found`. `begin` is a prefix to preserve. `without`, `threads` and `cached` are as in `check`.
 
     Raises: `ValueError` if the trace violates nothing.
     """
     violation = found if isinstance(found, Violation) else _to_violation(found)
-    options = Options(limits or Limits(), progress=progress, threads=threads, cached=cached)
-    return _Shrinker(violation, lowest, tuple(without), options, TracePrefix.of(begin), ()).shrink()
+    with reporting_stages(progress) as stages:
+        options = Options(limits or Limits(), progress=stages, threads=threads, cached=cached)
+        shrinker = _Shrinker(violation, lowest, tuple(without), options, TracePrefix.of(begin), (), EXPLICIT_EFFORT)
+        return shrinker.shrink()
 
 
 def shrink_result(
@@ -78,6 +89,8 @@ def shrink_result(
     """Return the result with its counterexamples shrunk and its parameters lowered to match.
 
     With several counterexamples the parameters stay unchanged, so that one command reproduces them all.
+
+    Raises: `KeyboardInterrupt`, once it has kept the best counterexample so far.
     """
     if not all(violation.found for violation in result.violations) or not result.violations:
         return result
@@ -90,17 +103,34 @@ def shrink_result(
     limits = Limits(seconds=SHRINK_SECONDS if is_timed else None)
     options = Options(limits, progress=options.progress, threads=options.threads, cached=options.cached)
     passed = _list_passed(result, first_trace)
-    shrinkers = (_Shrinker(found, lowest, result.without, options, begin, passed) for found in result.violations)
-    violations = tuple(shrinker.shrink() for shrinker in shrinkers)
+    violations = [
+        shrink_violation(found, lowest, options, result.without, begin, passed) for found in result.violations
+    ]
     protocol = violations[0].trace.system.protocol
     first = begin.on(protocol).state if begin else None
     return replace(
         result,
-        violations=violations,
+        violations=tuple(violations),
         parameters=dict(protocol.parameters),
         elapsed_seconds=result.elapsed_seconds + time.monotonic() - started,
         draw=partial(state_graph, protocol, result.without, first=first),
     )
+
+
+def shrink_violation(
+    found: Violation,
+    lowest: Parameters,
+    options: Options,
+    without: tuple[str, ...] = (),
+    begin: TracePrefix | None = None,
+    passed: Sequence[Parameters] = (),
+) -> Violation:
+    """Shrink one counterexample of a check, which has `passed` at some bounds. Raises: as `shrink_result`."""
+    shrinker = _Shrinker(found, lowest, without, options, begin, passed)
+    shrunk = shrinker.shrink()
+    if shrinker.interrupt is not None:
+        raise shrinker.interrupt
+    return shrunk
 
 
 def _list_passed(result: SearchResult, trace: Trace) -> list[Parameters]:
@@ -121,7 +151,7 @@ class _Shrinker:
     """The order of the edits and searches, and the best counterexample so far.
 
     `passed` has bounds at which the violation is known to be absent, and `_shortest` a trace that is known to be
-    shortest at its bounds.
+    shortest at its bounds. It does `effort` times the usual work.
     """
 
     def __init__(
@@ -132,8 +162,10 @@ class _Shrinker:
         options: Options,
         begin: TracePrefix | None,
         passed: Sequence[Parameters],
+        effort: int = 1,
     ) -> None:
-        self._original = found.trace
+        self._found, self._original, self._effort = found, found.trace, effort
+        self.interrupt: KeyboardInterrupt | None = None
         self._lowest = type(self._original.system.protocol)().parameters if lowest is None else lowest
         self._without = without
         self._options = replace(options, limits=options.limits.begun())
@@ -141,7 +173,7 @@ class _Shrinker:
         self._passed = list(passed)
         self._undecided: list[Parameters] = []
         self._shortest = found.trace if found.shortest else None
-        self._edits = LocalSearch(found.trace, {}, (), without, None, self._options.limits)
+        self._edits = LocalSearch(found.trace, {}, (), without, None, self._poll)
 
     @property
     def _best(self) -> Trace:
@@ -150,11 +182,35 @@ class _Shrinker:
     def shrink(self) -> Violation:
         """Return the best counterexample when nothing makes progress, or at a limit or an interrupt."""
         with caching_on_disk(self._options.cached), closing_nodes():
-            with asking_until(self._options.limits.deadline):
-                run_until_stopped(self.run)
-            with suppress(LimitExceeded, KeyboardInterrupt):
-                return self.result()
-            return self.result()
+            try:
+                with suppress(LimitExceeded), stage(SHRINKING), asking_until(self._options.limits.deadline):
+                    self.run()
+            except KeyboardInterrupt as interrupt:
+                self.interrupt = interrupt
+            finally:
+                keep_violation(self._unexplained())
+            violation = self._explain()
+            keep_violation(violation)
+            return violation
+
+    def _explain(self) -> Violation:
+        # After a stop, another search for a recovery or another run of real code would keep the user waiting.
+        is_costly = self._best.kind == "stuck" or self._best.system.nodes is not None
+        if self.interrupt is None:
+            try:
+                with suppress(LimitExceeded), stage(EXPLAINING):
+                    return self.result()
+            except KeyboardInterrupt as interrupt:
+                self.interrupt = interrupt
+        return self._unexplained() if is_costly else self.result()
+
+    def _unexplained(self) -> Violation:
+        """Return the best counterexample as the edits have replayed it."""
+        best = self._best
+        if best is self._original:
+            return self._found
+        system = best.system if best.system.nodes else System(best.system.protocol)  # the former has the nodes' replies
+        return _to_violation(without_explanation(replace(best, system=system, model=self._original.model)))
 
     def result(self) -> Violation:
         """Verify and return the best counterexample. Raises: `SelfCheckFailed`."""
@@ -164,25 +220,55 @@ class _Shrinker:
         return replace(violation, shortest=self._is_shortest(), requires=requires)
 
     def run(self) -> None:
-        """Shrink until nothing makes progress. Raises: `LimitExceeded`, `KeyboardInterrupt`."""
+        """Shrink until nothing makes progress or the work is done. Raises: `LimitExceeded`, `KeyboardInterrupt`."""
         if self._best.kind not in SHRINKABLE_KINDS or self._best.from_anywhere:
             return
         self._edits = self._edit(self._best)
+        if self._best.kind == "stuck":  # the check of a goal has a search of its own
+            self._shrink_stuck()
+            return
+        with allowing(self._effort * ALLOWANCE_SECONDS):
+            self._run_edits()
+            if not self._best.system.nodes:  # a search of real code by histories merges no states
+                while self._search_lower() or self._search_shorter():
+                    pass
+            self._edits.weaken_faults()
+
+    def _run_edits(self) -> None:
         if self._is_shortest():
             self._edits.lower(self._raised)
         if not self._is_shortest():
             self._edits.run()
-        # A search of real code by histories merges no states, and the check of a goal has a search of its own.
-        if not self._best.system.nodes and self._best.kind != "stuck":
-            while self._search_lower() or self._search_shorter():
-                pass
-        self._edits.weaken_faults()
+
+    def _shrink_stuck(self) -> None:
+        """Edit a trace to a stuck state. If each new state takes long to confirm, first shorten the way to this one."""
+        first, same_end, rest = (share * self._effort * ALLOWANCE_SECONDS for share in STUCK_SHARES)
+        with allowing(first) as allowance:
+            self._run_edits()
+            self._edits.weaken_faults()
+        if not allowance.is_spent:
+            return
+        confirming = self._edits
+        self._edits = LocalSearch(self._best, {}, (), self._without, self._fixed_steps, self._poll, keeps_end=True)
+        with allowing(same_end):
+            self._edits.run()
+        confirming.best, self._edits = self._best, confirming
+        with allowing(rest):
+            self._run_edits()
+
+    @property
+    def _fixed_steps(self) -> int | None:
+        return self._begin.length if self._begin else None
 
     def _edit(self, trace: Trace) -> LocalSearch:
         lowest = {name: self._lowest[name] for name in self._raised}
         capacities = self._bounds.names_with_role(ParameterRole.CAPACITY) if lowest and not trace.system.nodes else ()
-        fixed = self._begin.length if self._begin else None
-        return LocalSearch(trace, lowest, capacities, self._without, fixed, self._options.limits)
+        return LocalSearch(trace, lowest, capacities, self._without, self._fixed_steps, self._poll, self._effort)
+
+    def _poll(self) -> None:
+        statistics = Statistics()
+        self._options.limits.check(statistics)
+        self._options.progress(statistics)
 
     def _is_shortest(self) -> bool:
         """Return whether the best trace is as short as one that was shortest at bounds which cover its own."""
@@ -241,6 +327,7 @@ class _Shrinker:
             system = self._find_next_lower(name)
             if system is None or self._has_passed(system) or system.protocol.parameters in self._undecided:
                 continue
+            check_allowance()
             # With less room in the network, there is nearly always a longer trace, which is not worth a compilation.
             may_compile = self._bounds.roles[name] is not ParameterRole.CAPACITY
             outcome = find_any(system, self._best, self._search_options, self._begin, may_compile=may_compile)
@@ -258,15 +345,15 @@ class _Shrinker:
         highest = self._best.system.protocol.parameters
         planned = [highest, {**highest, **{name: self._lowest[name] for name in self._raised}}]
         ceiling = Ceiling(self._bounds.program, planned, borrows=True)
-        limits = replace(
-            self._options.limits, work=SEARCH_SECONDS, tracing=2 * SEARCH_SECONDS, patience=SEARCH_SECONDS / 3
-        )
+        seconds = self._effort * SEARCH_SECONDS
+        limits = replace(self._options.limits, work=seconds, tracing=2 * seconds, patience=seconds / 3)
         return replace(self._options, limits=limits, ceiling=ceiling)
 
     def _search_shorter(self) -> bool:
         """Search for a shorter counterexample at the same parameters, and return whether one was found."""
         if self._is_shortest():
             return False
+        check_allowance()
         best, system = self._best, System(self._best.system.protocol, self._without)
         outcome = find_shortest(system, best, best.length - 1, self._search_options, self._begin)
         if outcome.certain and not (outcome.found and outcome.found.is_impossible):
@@ -275,18 +362,19 @@ class _Shrinker:
 
     def _consider(self, outcome: ShortestTraceResult) -> bool:
         """Shrink the trace of a search, and adopt it unless it stays longer. Return whether it was adopted."""
-        self._options.limits.check(Statistics())
+        self._poll()
         found = outcome.found
         if found is None or not self._edits.is_valid(found):
             return False
         if type(found.system.protocol) is not type(self._best.system.protocol):  # it exceeds a literal capacity
             return False
         edits = self._edit(found)
-        if found is self._shortest:
-            edits.lower(self._raised)
-        else:
-            edits.run()
-        if edits.best.length > self._best.length:
-            return False
-        self._edits = edits
-        return True
+        try:
+            if found is self._shortest:
+                edits.lower(self._raised)
+            else:
+                edits.run()
+        finally:  # neither a stop nor the end of the allowance may lose a better trace
+            if edits.best.length <= self._best.length:
+                self._edits = edits
+        return self._edits is edits

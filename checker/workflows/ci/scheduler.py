@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 import pickle
+import time
 from collections.abc import Callable, Generator, Hashable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
@@ -15,6 +16,7 @@ from ....models.semantics import PropertyEvaluator, System
 from ....models.semantics.properties import properties
 from ...core import FinishedRun, Options, Problem, Result, Statistics, Stop, StopReason, symmetry_of
 from ...core.results.proof import Proof
+from ...pipeline.budget import REPORT_SECONDS
 from ...pipeline.building import build_result
 from ...pipeline.phases import CheckLog
 from ...reporting.formats import CaseOutcome, ChangeReview, ReportCase
@@ -22,11 +24,12 @@ from ...runtime.pool import WorkerPool
 from ...runtime.resources import divide_memory
 from ...strategies.problem import add_never_property
 from .entry import ConfiguredCheck
+from .notice import StageNotice
 from .regression_traces import identify_replay, replay_saved_traces
 from .task import CheckTask, ResourceShare
 
 RunningCallback = Callable[[Sequence[str]], None]
-"""A callback that regularly receives the names of the running checks."""
+"""A callback that regularly receives the names of the running checks, each with its stage."""
 
 
 def run_configured_checks(
@@ -111,6 +114,7 @@ class _CheckScheduler:
         self._cores, self._memory_per_core = divide_memory(None, Options().workers)
         self._waiting = list(range(len(tasks)))
         self._busy: dict[int, int] = {}
+        self._notices = [StageNotice() for _ in tasks]
 
     def cases(self) -> Iterator[ReportCase]:
         """Run the checks and yield their outcomes in order of completion."""
@@ -118,9 +122,27 @@ class _CheckScheduler:
             while self._waiting or self._busy:
                 while threads := self._next_threads():
                     self._start_next(pool, threads)
-                for done in pool.collect(math.inf, self._report_progress):
+                try:
+                    finished = pool.collect(math.inf, self._report_progress)
+                except KeyboardInterrupt:
+                    yield from self._collect_violations(pool)
+                    raise
+                for done in finished:
                     del self._busy[done.number]
                     yield self._case(done)
+
+    def _collect_violations(self, pool: WorkerPool[_TaskResult]) -> Iterator[ReportCase]:
+        """Interrupt the running checks, and yield those that had already confirmed a violation."""
+        pool.interrupt()
+        end = time.monotonic() + REPORT_SECONDS
+        while any(self._notices[number].has_violation for number in self._busy):
+            finished = pool.collect(end, self._report_progress)
+            if not finished:
+                return
+            for done in finished:
+                del self._busy[done.number]
+                if (case := self._case(done)).outcome is CaseOutcome.VIOLATED:
+                    yield case
 
     def _next_threads(self) -> int:
         min_threads = [min(self._cores, self._tasks[number].min_threads) for number in self._waiting]
@@ -131,10 +153,11 @@ class _CheckScheduler:
         self._busy[number] = threads
         task, share = self._tasks[number], ResourceShare(threads, self._memory_per_core * threads)
         with task.entry.imported.activate():
-            pool.submit(number, partial(_run_task, number, task, share), lost=_TaskResult(number, None))
+            run = partial(_run_task, number, task, share, self._notices[number])
+            pool.submit(number, run, lost=_TaskResult(number, None))
 
     def _report_progress(self) -> None:
-        self._progress([self._tasks[number].entry.name for number in self._busy])
+        self._progress([self._notices[number].describe(self._tasks[number].entry.name) for number in self._busy])
 
     def _case(self, done: _TaskResult) -> ReportCase:
         task = self._tasks[done.number]
@@ -145,8 +168,8 @@ class _CheckScheduler:
             return _lost_case(task) if is_terminated and case.outcome is not CaseOutcome.VIOLATED else case
 
 
-def _run_task(number: int, task: CheckTask, share: ResourceShare) -> _TaskResult:
-    return _TaskResult(number, task.run(share))
+def _run_task(number: int, task: CheckTask, share: ResourceShare, notice: StageNotice) -> _TaskResult:
+    return _TaskResult(number, task.run(share, notice))
 
 
 def _lost_case(task: CheckTask) -> ReportCase:

@@ -67,6 +67,8 @@ class RecoveryChecker:
             self._kept |= scope.bounds.limits - self._raised
         self.needed: set[str] = set()
         self.used_up: frozenset[str] = frozenset()
+        self.last_suspect: Down = ()
+        """The processes that stay down in the latest complete search."""
         self._on_senders = self._find_bounds_on_senders()
         self._unnamed = self._on_senders - self._raised
         self._searches: dict[tuple[int, frozenset[str], frozenset[str]], RecoverySearch] = {}
@@ -84,13 +86,18 @@ class RecoveryChecker:
 
     @cached_property
     def with_wider_ranges(self) -> RecoveryChecker:
-        """The same test with room above each literal range. Machine code has none, so it uses the reference engine."""
-        return RecoveryChecker(self.system, self.goal, self.scope, slack=2 * HEADROOM)
+        """The same test with room above each literal range."""
+        return RecoveryChecker(self.system, self.goal, self.scope, self._make_search, slack=2 * HEADROOM)
 
     @property
     def work(self) -> int:
         """The `work` of all searches so far."""
         return self._earlier_work + sum(search.work for search in self._searches.values())
+
+    @property
+    def raised(self) -> frozenset[str]:
+        """The bounds that every search raises by now."""
+        return frozenset(self._raised)
 
     @property
     def reads_network(self) -> bool:
@@ -104,9 +111,13 @@ class RecoveryChecker:
             searches.append(self._search_with(HEADROOM, self.needed))
         return searches
 
+    def identify(self, state: State) -> tuple[object, ...]:
+        """Return the parts of a state on which its recovery depends."""
+        return state.shared, state.processes, state.faults, state.network if self.reads_network else None
+
     def find_stuck(self, state: State) -> Stuck | None:
         """Return evidence that the state is stuck, or None if it recovers. Raises: `Undecided`, `PropertyFailed`."""
-        key = state.shared, state.processes, state.faults, state.network if self.reads_network else None
+        key = self.identify(state)
         if key not in self._known:
             try:
                 self._known[key] = self._decide(state)
@@ -118,6 +129,7 @@ class RecoveryChecker:
 
     def _decide(self, state: State) -> tuple[Stuck | None, bool]:
         """Return the evidence, and whether the state meets the precondition."""
+        self.last_suspect = ()
         starts = self._list_starts(self._search_with(HEADROOM), state, self.list_choices_of_down(state))
         if self.used_up or not self._unnamed:
             stuck = self._examine(state, self._list_suspects(state, starts))
@@ -192,6 +204,7 @@ class RecoveryChecker:
         for effort in self.efforts:
             undecided = []
             for down in suspects:
+                self.last_suspect = down
                 try:
                     if stuck := self._confirm(state, down, effort):
                         return stuck

@@ -77,7 +77,7 @@ class RecoverySearch:
         self.system.pruned.clear()
         if effort is not Effort.SEPARATE:
             return self._search_completely(start, effort)
-        self.closure = rules_out_separately(self.system, start)
+        self.closure = rules_out_separately(self.system, start, self._count_step)
         if not self.closure:
             raise Undecided
         return False

@@ -10,7 +10,7 @@ states, in none of which it answers the other job.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 from ...language import ModelError
 from ..inbox import Guarded, Inbox, audible
@@ -27,14 +27,14 @@ MAX_COMBINATIONS = 20_000
 """The same for the evaluations of the goal."""
 
 
-def rules_out_separately(system: RecoverySystem, start: Point) -> int:
+def rules_out_separately(system: RecoverySystem, start: Point, count_step: Callable[[], None] = lambda: None) -> int:
     """Return the number of local states if none of their combinations meets the goal, or else 0.
 
-    It adds to `system.pruned` the bounds that limited them.
+    It adds to `system.pruned` the bounds that limited them, and calls `count_step` for each state and combination.
     """
     if system.steps[-1]:  # an action of the protocol reads all processes at once
         return 0
-    analysis = _LocalStates(system, start)
+    analysis = _LocalStates(system, start, count_step)
     next_test = 0
     try:
         while analysis.grow():
@@ -52,8 +52,9 @@ def rules_out_separately(system: RecoverySystem, start: Point) -> int:
 class _LocalStates:
     """The local states that were `reached`, by process, each with the number of messages that it was offered."""
 
-    def __init__(self, system: RecoverySystem, start: Point) -> None:
+    def __init__(self, system: RecoverySystem, start: Point, count_step: Callable[[], None]) -> None:
         node, queue = start
+        self._count_step = count_step
         self._system, self._moves = system, system.system.moves
         self._down, self._faulty = system.down(node), system.system.faulty(system.decode(node))
         self._absent = {*self._down, *self._faulty}
@@ -98,6 +99,8 @@ class _LocalStates:
             if self.steps > MAX_STEPS:
                 self._is_growing = True
                 return
+            if offered != len(inbox):
+                self._count_step()
             if offered is None:
                 for action in self._system.steps[number]:
                     attempt = self._moves.attempt(action.step, number, fields)
@@ -134,6 +137,7 @@ class _LocalStates:
         for _ in range(MAX_COMBINATIONS):
             if not remaining:
                 return False
+            self._count_step()
             choices = remaining.pop()
             chosen = [states[0] for states in choices]
             predicates.take_reads()

@@ -48,6 +48,13 @@ def run_cancellable(work: CancellableTask, options: Options, statistics: Statist
         work.count()
 
 
+def check_cancellation() -> None:
+    """Raise the exception that has cancelled the work of this thread, if any. It is for long callbacks of a search."""
+    thread = threading.current_thread()
+    if isinstance(thread, _WorkThread) and thread.cancellation is not None:
+        raise thread.cancellation
+
+
 def _throttle(poll: Callable[[], None]) -> Callable[[], None]:
     """Rate-limit `poll`, so that it is cheap to call for every state."""
     due = time.monotonic() + _POLL_SECONDS
@@ -68,6 +75,7 @@ def _run_in_thread(work: CancellableTask, poll: Callable[[], None]) -> None:
         while not thread.over.wait(_POLL_SECONDS):
             poll()
     except BaseException as why:
+        thread.cancellation = why
         work.stop(why)
         raise
     finally:
@@ -82,6 +90,7 @@ class _WorkThread(threading.Thread):
         self._work = work
         self.over = threading.Event()
         self.failure: BaseException | None = None
+        self.cancellation: BaseException | None = None
 
     def run(self) -> None:
         try:

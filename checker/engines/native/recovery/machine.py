@@ -11,7 +11,8 @@ from .....models.semantics.recovery.system import FAILED_STEP, Point, RecoverySy
 from ....codegen.interfaces import recovery_steps as note
 from ....codegen.interfaces.packed_steps import LOCAL_CUT, LOCAL_DISABLED, LOCAL_FAILED, LOCAL_UNSURE
 from ....core import Options, Statistics
-from ....runtime.meter import charge
+from ....runtime.meter import charge, check_allowance
+from ..base.cancellation import check_cancellation
 from . import cells
 from .crosscheck import CrossCheck
 from .encoding import Encoding, NotEncodable
@@ -24,6 +25,9 @@ SECONDS_PER_WORK = 4e-9
 SECONDS_PER_REQUEST = 50e-6
 SECONDS_PER_REPLAY = 1.5e-3
 """The nominal prices of a unit of `Workspace.work`, of an answer from Python, and of a dive's replay."""
+
+LARGE_SEARCH_FACTOR = 3
+"""The factor on the price of work in a search with thousands of points, whose tables no longer fit the caches."""
 
 SECONDS_PER_POINT, MAX_SEARCH_SECONDS = 200e-6, 4.0
 """The most work for each point of a search's budget, and in all. A point with many messages costs far more."""
@@ -90,12 +94,15 @@ class Machine:
         except (PropertyFailed, NotEncodable):  # the reference engine reports the error, if a run has it
             return None
         finally:
-            work = workspace.work
-            charge(SECONDS_PER_WORK * (work - self._charged))
-            self._charged = work
+            self._charge_work()
         if workspace.c[cells.HAS_IDLE_REQUEST]:
             self.system.has_idle_request = True
         return None if workspace.c[cells.STOPPED] else result
+
+    def _charge_work(self, factor: int = 1) -> None:
+        work = self.workspace.work
+        charge(factor * SECONDS_PER_WORK * (work - self._charged))
+        self._charged = work
 
     def _load(self, start: Point) -> int | None:
         """Make a point the current one, and return its address."""
@@ -126,6 +133,7 @@ class Machine:
         for mode in (cells.POOLED, cells.SYNCHRONOUS, cells.INTERLEAVED):
             if mode == cells.POOLED and self.system.is_ordered:
                 continue
+            check_allowance()
             result = self.search(start, mode, budget, is_symmetric=is_symmetric)
             if result is None:
                 return None
@@ -177,9 +185,15 @@ class Machine:
             self.on_replay(start)
             self._crosscheck.replay_dive(start)
         else:
-            self._options.limits.time.check(Statistics())
-            self._options.progress(Statistics(within="recovery"))
+            self._poll()
         return 0
+
+    def _poll(self) -> None:
+        self._charge_work(LARGE_SEARCH_FACTOR)
+        check_allowance()
+        check_cancellation()
+        self._options.limits.time.check(Statistics())
+        self._options.progress(Statistics(within="recovery"))
 
     def _list_silenced(self, point: int, number: int) -> int:
         charge(2 * SECONDS_PER_REQUEST)
