@@ -34,12 +34,15 @@ pytest.register_assert_rewrite(f"{__package__}.support")
 
 settings.register_profile("thorough", derandomize=True, deadline=None, suppress_health_check=list(HealthCheck))
 settings.register_profile("usual", settings.get_profile("thorough"), max_examples=30)
+settings.register_profile("landing", settings.get_profile("thorough"), max_examples=15)
 settings.load_profile("usual")
 
 CLONE = Path(__file__).resolve().with_name("clone")
 
 
 def pytest_configure(config):
+    if config.option.markexpr == "not slow" and not config.getoption("hypothesis_profile"):
+        settings.load_profile("landing")
     os.environ["QUORATE_CACHE_DIR"] = os.environ.get(
         "QUORATE_TEST_CACHE", str(config.rootpath / ".pytest_cache/compiled")
     )
@@ -94,3 +97,7 @@ def pytest_collection_finish():
     os.unsetenv("COLUMNS")  # readline sets it behind Python's back
     # Spare later collections, and forked workers, from visiting everything that was imported.
     gc.freeze()
+
+
+def pytest_sessionfinish():
+    gc.freeze()  # pytest and Python would collect several times before they exit, which takes seconds

@@ -49,7 +49,7 @@ def test_no_two_files_have_one_name():
     assert [name for name, count in counts.items() if count > 1] == []
 
 
-@thin("README.md", "docs/how-it-works.md")
+@thin("README.md")
 @pytest.mark.parametrize("page", GUIDES)
 def test_commands_print_the_documented_output(page):
     assert_console_examples(page)

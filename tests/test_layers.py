@@ -2,6 +2,7 @@
 
 import ast
 import re
+from functools import cache
 from pathlib import Path
 
 import networkx
@@ -52,8 +53,21 @@ def package_of(file):
     return FACADES.get(file) or max((package for package in LAYER if file.startswith(f"{package}/")), key=len)
 
 
+@cache
 def resolve(path):
     return next((file for file in (path.with_suffix(".py"), path / "__init__.py") if file.is_file()), None)
+
+
+def parse_imports(file):
+    """Return the statements `from ... import` of a file. It visits no expression, since none can hold one."""
+    found, pending = [], [ast.parse(file.read_bytes())]
+    while pending:
+        node = pending.pop()
+        if isinstance(node, ast.ImportFrom):
+            found.append(node)
+        for field in ("body", "orelse", "finalbody", "handlers", "cases"):
+            pending += getattr(node, field, ())
+    return found
 
 
 @pytest.fixture(scope="module")
@@ -61,7 +75,7 @@ def imports():
     graph = networkx.DiGraph(absolute=[])
     for top in sorted({package.partition("/")[0] for package in LAYER}):
         for file in (ROOT / top).rglob("*.py"):
-            for node in ast.walk(ast.parse(file.read_bytes())):
+            for node in parse_imports(file):
                 if isinstance(node, ast.ImportFrom) and node.level:
                     base = file.parents[node.level - 1].joinpath(*(node.module or "").split("."))
                     for target in {resolve(base / alias.name) or resolve(base) for alias in node.names} - {file}:

@@ -50,6 +50,7 @@ def test_commands_print_the_documented_output():
     assert_console_examples(PAGE)
 
 
+@pytest.mark.slow
 def test_code_passes_strict_mypy(files, tmp_path_factory):
     require_package("mypy")
     packages = tmp_path_factory.mktemp("packages")

@@ -62,6 +62,7 @@ def test_planted_bug_is_found_and_its_trace_guards_the_library(bug, etcd_node, q
         assert (status, report["traces"][0]["outcome"]) == expected
 
 
+@pytest.mark.slow
 def test_etcd_holds_at_the_smallest_bounds(etcd_node, quorate):
     status, result = quorate("check", "raft.external", "--node", etcd_node(), "--exactly")
     assert (status, result["verdict"]) == (0, "holds")

@@ -65,6 +65,7 @@ def test_the_guide_leads_from_the_bug_to_the_fix(run_quorate, monkeypatch):
         assert_matches(expected, run_quorate(*with_this_python(arguments)).stdout)
 
 
+@pytest.mark.slow
 def test_the_guide_checks_an_object_of_the_user(run_quorate):
     save("counters.py")
     counts = "class Program(Node):\n    async def main(self): self.count = 0\n    async def add_one(self):\n"
@@ -104,7 +105,7 @@ def test_a_check_without_answers_is_vacuous(run_quorate, edit, reason):
     assert f"the check is vacuous: {reason}" in done.stdout
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("statement", "circumstance"),
     [
@@ -130,6 +131,7 @@ def test_a_write_may_return_something_and_a_wrong_number_is_a_violation():
     assert "got -1 for Read()" in str(result)
 
 
+@pytest.mark.slow
 def test_a_vacuous_check_shows_why_operations_end():
     node = write_adapter(
         SERVER.replace('await self.call(self.hosts[0], "put", value=value)', 'raise OSError("no leader")')

@@ -162,6 +162,7 @@ def count_states(file, description=None):
     yield check(model(), exactly=True, engine="reference").distinct_states
 
 
+@pytest.mark.slow
 def test_an_edited_file_has_the_states_of_the_edit_in_memory(tmp_path):
     original = tmp_path / "models/edited_counter.py"
     original.parent.mkdir()

@@ -2,11 +2,14 @@
 
 from functools import partial
 
+import pytest
+
 from quorate.benchmarks import stages
 from quorate.benchmarks.releases.models import list_models
 from quorate.checker.runtime.pool import run_forked
 
 
+@pytest.mark.slow
 def test_a_row_has_the_stages_of_the_workers_and_of_the_check():
     model = next(model for model in list_models(0, 0) if model.name == "fragment_out_of_order")
     (row,) = run_forked(partial(stages.measure, model))

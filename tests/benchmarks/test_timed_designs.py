@@ -20,7 +20,7 @@ with pytest.MonkeyPatch.context() as patch:
 CASES = [each for each in (*timers.BUGS, *timers.DESIGNS) if " -p " in each and not each.startswith("raft")]
 
 
-@thin("watchdog*")
+@thin(sample=1)
 @pytest.mark.parametrize("case", CASES)
 def test_steps_and_states_are_as_recorded(case, monkeypatch):
     monkeypatch.chdir(timers.MODELS)

@@ -11,7 +11,6 @@ from quorate.checker.reporting.formats import REPORTS
 from quorate.traces.show import printable
 
 from ..reports.cases import all_cases, holds, hostile
-from ..tiers import thin
 from .conftest import NARROW, WIDE, find_accessibility_issues, show
 
 if TYPE_CHECKING:
@@ -37,7 +36,7 @@ def test_passing_run_has_no_viewer(page: Page, tmp_path: Path) -> None:
     assert page.locator("#stage").count() == 0
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize("width", [WIDE, NARROW])
 def test_page_is_accessible(page: Page, tmp_path: Path, width: int) -> None:
     page.set_viewport_size({"width": width, "height": 800})

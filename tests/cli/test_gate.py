@@ -9,6 +9,7 @@ import pytest
 
 from ..compare.sources import FORGETS, PRINTER
 from ..support.commands import git
+from ..tiers import thin
 from .repository import CHECK, GATE, accept, begin, commit, configure, edit, expect, save_and_fix
 
 QUICK = *GATE, "--only-kept"
@@ -21,6 +22,7 @@ def office(folder):
     begin(PRINTER)
 
 
+@pytest.mark.slow
 def test_one_command_checks_and_compares(quorate, office):
     expect(quorate(*GATE), 0, "PASSED office against main no weakening", "PASSED office the whole state space")
     edit(*WEAKEN)
@@ -69,6 +71,7 @@ def test_a_default_proof_must_not_cover_less(quorate, office):
     expect(quorate(*QUICK), 1, "changed the key prove", "changed the key unbounded")
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("command", [QUICK, ("compare", "main:model.py", "--exactly", "--fail-on-weakening")])
 def test_a_shared_rule_may_change_if_that_fixes_a_bug_of_the_base(quorate, office, command):
     edit("require(self.done_up_to < self.sent_up_to)", "require(not self.is_idle())")
@@ -166,6 +169,7 @@ def test_a_trace_may_move_but_not_go_or_stop_sooner(quorate, folder):
     expect(quorate(*QUICK), 1, "deleted the trace reprint.json")
 
 
+@pytest.mark.slow
 def test_a_migrated_trace_is_not_deleted(quorate, folder):
     trace = save_and_fix(quorate, PRINTER, FORGETS)
     edit("prints_once", "is_safe", "resubmit", "again", "Submit", "Job", "printers", "devices", "printed", "seen")

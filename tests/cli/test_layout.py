@@ -68,6 +68,7 @@ def test_layout_depends_on_parameters(quorate: Quorate) -> None:
     assert wide["bits"] > narrow["bits"]
 
 
+@pytest.mark.slow
 def test_oversized_field_suggests_the_reference_engine(quorate: Quorate) -> None:
     result = quorate("layout", "voting", "-p", "ballots=2049")
     assert result.exit_code == 2

@@ -319,7 +319,7 @@ DEAD_ENDS = {
 }
 
 
-@thin(sample=2)
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("reason", "source"), [*DEAD_ENDS.items(), ("every property is vacuous", TEMPORAL)], ids=[*DEAD_ENDS, "temporal"]
 )

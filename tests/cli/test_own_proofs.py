@@ -204,7 +204,7 @@ NESTED = NESTED.replace("colour: bool = shared(False)", "phase: Phase = shared(P
 NESTED = NESTED.replace("self.received = self.shipped", "self.received = 1 if self.phase is Relay.Phase.ON else 0")
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "text",
     [
@@ -266,6 +266,7 @@ def test_saved_lemmas_survive_a_renaming(edit, warning, saved, run):
     assert (again["outcome"], again["warnings"]) == ("proved", [])
 
 
+@pytest.mark.slow
 def test_a_false_saved_lemma_is_dropped_with_a_warning(saved, run):
     saved(RELAY, ("shipped = self.made", "shipped = self.made + 1"), ("= self.shipped", "= self.made"))
     found = run("prove", "--no-infer")
@@ -273,7 +274,7 @@ def test_a_false_saved_lemma_is_dropped_with_a_warning(saved, run):
     assert ["is false in a reachable state" in each for each in found["warnings"]] == [True]
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize("divisor", ["self.made", "(2 - self.made)"], ids=["at-once", "later"])
 def test_a_saved_lemma_that_raises_is_dropped(divisor, saved, run):
     with saved().open("a") as file:

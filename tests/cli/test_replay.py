@@ -46,6 +46,7 @@ def test_violation_reproduces_on_a_named_model(quorate: Quorate, counted: str) -
     assert mentions(result.stdout, "counted.json: reproduced: ", "small", 6)
 
 
+@pytest.mark.slow
 def test_derived_parameters_are_recomputed(quorate: Quorate) -> None:
     result = quorate("check", "mutant:flexible-paxos-has-disjoint-quorums", "--trace", "apart.json")
     assert result.exit_code == 1

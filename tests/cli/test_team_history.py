@@ -120,6 +120,7 @@ def saved(quorate):
     return lambda *options: quorate("traces", "update", "traces/contest", "--model", "contest.py", *options)
 
 
+@pytest.mark.slow
 def test_each_pull_request_gets_the_right_exit_status(quorate):
     expect(quorate("init"), 0)
     assert "strict = true" in Path("quorate.toml").read_text()

@@ -116,6 +116,7 @@ def test_an_older_trace_is_stale_if_its_goal_now_holds_where_it_was_stuck(quorat
     expect(quorate(*REPLAY), 2, "finishes holds only because it has changed")
 
 
+@pytest.mark.slow
 def test_a_fix_may_delete_the_faulty_action_and_its_trace_guards_against_the_return(quorate):
     begin(edited(CACHE, *GUESSES))
     expect(quorate("ci"), 1, "guess")

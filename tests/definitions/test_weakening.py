@@ -13,6 +13,7 @@ from quorate.checker.workflows.compare.version import Version
 from ..compare.pairs import edited, review, weakenings
 from ..compare.sources import ANSWERS_ONCE, CACHE, FORGETS, GUESSES, PRINTER, REPRINTS
 from ..support.edited_models import models
+from ..tiers import thin
 from ..traces.faulty_toys import AtomicVoter, CarefulVoter, Votes
 
 COUNTER = """\
@@ -366,6 +367,7 @@ RENAMES = {
 }
 
 
+@thin(sample=4)
 @pytest.mark.parametrize("changes", RENAMES.values(), ids=RENAMES)
 def test_a_rename_is_no_weakening_and_hides_none(tmp_path, changes):
     assert weakenings(*models(tmp_path, PRINTER, edited(PRINTER, *changes))) == []
@@ -406,6 +408,7 @@ HARMLESS = {
 }
 
 
+@thin(sample=5)
 @pytest.mark.parametrize("changes", HARMLESS.values(), ids=HARMLESS)
 def test_ordinary_work_on_a_protocol_is_no_weakening(tmp_path, changes):
     assert weakenings(*models(tmp_path, PRINTER, edited(PRINTER, *changes))) == []

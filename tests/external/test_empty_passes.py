@@ -315,6 +315,7 @@ def test_a_change_that_only_shifts_the_steps_is_no_fix(lost_entry, edits):
     assert replay(lost_entry, raft(*edits)).outcome is Replay.FIXED
 
 
+@pytest.mark.slow
 def test_a_trace_outlives_a_change_of_version(lost_entry):
     assert replay(lost_entry, raft(*VERSION_1, ANY_LOG)).outcome is Replay.REPRODUCED
     assert replay(lost_entry, raft(*VERSION_1)).outcome is Replay.FIXED

@@ -88,6 +88,7 @@ def test_the_pytest_assertions_check_and_replay(tmp_path):
     testing.replay(tmp_path, type(election()))
 
 
+@pytest.mark.slow
 def test_the_commands_work_on_a_program(quorate):
     good, bad = command("good.py", RAFT), command("bad.py", RAFT, RAFT_BUGS["votes-twice"])
     checked = quorate("check", "raft.external", "--node", bad, "--exactly", "--threads", 1, "--trace", "t.json")

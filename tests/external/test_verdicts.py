@@ -334,6 +334,7 @@ def test_bounds_leave_room_for_what_a_node_starts_with():
     assert error_of(model(entries=1)).code == "no-initial-state"
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("model", [ExternalRaft, ExternalFifoRaft])
 def test_the_tutorial_server_holds(model):
     result = full_check(with_node(model, function(RAFT))())

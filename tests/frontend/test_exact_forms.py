@@ -14,6 +14,7 @@ from quorate.models.semantics.domains import OutOfDomainError
 from ..codegen.lower.harness import load
 from ..fuzz.differential import compare
 from ..support.everyday import source_of
+from ..tiers import thin
 
 
 def read_cases(topic):
@@ -25,6 +26,7 @@ TOPICS = ("accumulation", "equality", "evaluation", "links")
 CASES = {name: case for topic in TOPICS for name, case in read_cases(topic).items()}
 
 
+@thin(sample=48)
 @pytest.mark.parametrize("name", [name for name, case in CASES.items() if "#!" not in case])
 def test_engines_match_cpython(name, tmp_path):
     source = source_of(CASES[name])

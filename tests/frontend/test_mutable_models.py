@@ -16,6 +16,7 @@ from quorate.traces.values import decode, encode
 
 from ..codegen.lower.harness import load
 from ..support.everyday import source_of
+from ..tiers import thin
 
 GOSSIP = """\
 require(len(log) < 2)
@@ -39,6 +40,7 @@ def counts(protocol, **options):
     return result.verdict.value, result.distinct_states, result.generated_states, result.depth
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("parameters", "options"),
     [

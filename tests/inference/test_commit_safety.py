@@ -37,7 +37,7 @@ def derive(protocol):
     return CommitArgument.derive(model, invariants, [bound.name for bound in model.program.parameters], seed=0)
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("model", "role", "meaning"),
     [
@@ -91,6 +91,7 @@ def test_a_bug_beyond_every_sample_is_not_proved(seed, fault, broken, argument_a
     assert broken in proof.argument.broken
 
 
+@pytest.mark.slow
 def test_samples_that_refute_a_lemma_are_shown_as_a_run(argument_alone, tmp_path):
     source = write_model(0, "commits_alone", first_round=0)
     source = source[: source.index("        return all(node.commit")]
@@ -117,6 +118,7 @@ class Boastful(textbook_commit.Node):
         return self.term if index > 0 else 0
 
 
+@pytest.mark.slow
 def test_a_field_without_its_usual_meaning_is_named():
     argument = derive(textbook_commit.TextbookCommit.with_process(Boastful)()).argument
     assert "Stored.length is not a length that its sender holds" in argument.doubts

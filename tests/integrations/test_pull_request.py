@@ -57,6 +57,7 @@ def commit(repository: Path, message: str) -> None:
     run(repository, "git", *identity, "commit", "--message", message)
 
 
+@pytest.mark.slow
 def test_bug_fails_the_workflow_and_its_trace_is_replayed_after_the_fix(tmp_path: Path) -> None:
     repository, machine = tmp_path / "our protocols", tmp_path / "machine"
     (repository / "protocol").mkdir(parents=True)

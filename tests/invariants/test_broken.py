@@ -57,7 +57,7 @@ BROKEN: list[tuple[str, Protocol, int]] = [
 ]
 
 
-@thin(sample=10)
+@thin(sample=5)
 @pytest.mark.parametrize(
     ("name", "protocol", "steps"), BROKEN, ids=[f"{name}-{type(protocol).__name__}" for name, protocol, _ in BROKEN]
 )

@@ -40,6 +40,7 @@ def test_without_failures_nothing_is_repaired() -> None:
     assert not REPAIRS & {name for name, times in result.actions.items() if times}
 
 
+@pytest.mark.slow
 def test_two_servers_need_only_head_and_tail_repairs() -> None:
     result = check(Chain(servers=2, operations=2))
     assert result.verdict is Verdict.HOLDS

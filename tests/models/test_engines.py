@@ -39,7 +39,10 @@ FAMILIES = (
     *("abd", "epaxos", "kafka", "lease_lock", "paxos", "pbft", "peterson", "raft"),
     *("refinements.two_phase_commit", "toys:ToyRaft", "two_phase_commit", "two_phase_sites", "viewstamped", "zab"),
 )
-"""One protocol of each family. The comparisons of the others are slow."""
+"""One protocol of each family."""
+
+BRIEF_REFERENCE_STATES, BRIEF_NATIVE_STATES = 500, 5_000
+"""The same two limits for those in a landing."""
 
 ALL_MUTANTS = {**MUTANTS, **STUCK_MUTANTS}
 
@@ -98,22 +101,34 @@ def first_levels(summary, states):
     return Limits(depth=sum(total < states for total in reached))
 
 
-def check_searches(name, symmetry):
+def check_searches(name, symmetry, reference_states=REFERENCE_STATES, native_states=NATIVE_STATES):
     """Compare packed states with the reference engine, and interned states with packed states.
 
     Return the summary and the options of the larger search.
     """
     protocol, packed = model(name), {"engine": "native", "symmetry": symmetry}
-    start = summarise_check(protocol, limits=Limits(states=NATIVE_STATES), **packed)
-    check(protocol, threads=[1, 3], symmetry=symmetry, limits=first_levels(start, REFERENCE_STATES))
-    limits = first_levels(start, NATIVE_STATES)
+    start = summarise_check(protocol, limits=Limits(states=native_states), **packed)
+    check(protocol, threads=[1, 3], symmetry=symmetry, limits=first_levels(start, reference_states))
+    limits = first_levels(start, native_states)
     expected = summarise_check(protocol, limits=limits, **packed)
     is_interned = check_interned(protocol, expected, symmetry=symmetry, limits=limits)
     assert is_interned or name not in INTERNED
     return expected, {"symmetry": symmetry, "limits": limits}
 
 
-@thin(*FAMILIES)
+@pytest.mark.parametrize("name", FAMILIES)
+def test_engines_agree_on_the_first_states_of_each_family(name, one_diagnosis):
+    cls = MODELS[name].model
+    check_translation(cls)
+    symmetry = bool(symmetry_of(System(model(name)), compile_once(cls).asymmetric).names)
+    expected, options = check_searches(name, symmetry, BRIEF_REFERENCE_STATES, BRIEF_NATIVE_STATES)
+    check_sharded(model(name), expected, **options)
+    assert not check_with_walks(cls(), 20, slots=64).asked
+    symbolic = EnginePair(cls())
+    symbolic.agree(symbolic.sample(Random(name), 60, 2))
+
+
+@thin("paxos")
 @pytest.mark.parametrize("name", MODELS)
 def test_engines_agree_on_protocol(name, one_diagnosis):
     cls = MODELS[name].model
@@ -134,7 +149,7 @@ def test_engines_agree_on_protocol(name, one_diagnosis):
     symbolic.agree(symbolic.sample(Random(name), 60, 3))
 
 
-@thin(sample=5)
+@thin(sample=3)
 @pytest.mark.parametrize("name", ALL_MUTANTS)
 def test_engines_agree_on_mutant(name):
     mutant = ALL_MUTANTS[name]

@@ -39,6 +39,7 @@ class UncheckedFastPaxos(FastPaxos):
         return True
 
 
+@pytest.mark.slow
 def test_two_fast_quorums_and_a_classic_quorum_must_intersect() -> None:
     result = check(UncheckedFastPaxos(acceptors=3, fast_quorum=1))
     assert result.violation is not None

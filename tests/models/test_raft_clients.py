@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import pytest
+
 from quorate.checker import Verdict, check
 from quorate.models.mutants import MUTANTS
 from quorate.models.raft.clients import ClientsRaft
 
 
+@pytest.mark.slow
 def test_every_action_is_covered() -> None:
     result = check(ClientsRaft(), exactly=True)
     assert result.verdict is Verdict.HOLDS

@@ -10,11 +10,10 @@ from quorate.models.raft.check_quorum import CheckQuorumRaft
 from quorate.models.raft.pre_vote import PreVoteRaft
 from quorate.models.raft.steady import SteadyRaft
 
-from ..tiers import thin
 from .goals import raft_pre_vote_begins_term, steps_to
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize("protocol", [PreVoteRaft, CheckQuorumRaft, SteadyRaft])
 def test_holds_and_covers_every_action(protocol: type[Protocol]) -> None:
     result = check(protocol(), exactly=True)

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import pytest
+
 from quorate.checker import Verdict, check
 from quorate.models.raft.steady_transfer import SteadyTransferRaft
 from quorate.models.raft.transfer import TransferRaft
 
 
+@pytest.mark.slow
 def test_holds_and_covers_every_action() -> None:
     result = check(TransferRaft(), exactly=True)
     assert result.verdict is Verdict.HOLDS

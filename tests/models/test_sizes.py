@@ -11,7 +11,7 @@ from .explored import check_size
 SIZED = {each.name: each.model for each in everything() if any(size.name == "small" for size in each.model.sizes)}
 
 
-@thin("paxos", "raft")
+@thin(sample=1)
 @pytest.mark.parametrize("model", SIZED.values(), ids=SIZED)
 def test_state_counts_match_the_recorded_size(model):
     size = model.size_named("small")

@@ -56,6 +56,7 @@ def test_large_message_bound_prunes_only_views_and_operations() -> None:
     assert set(result.cut) == {"views", "operations"}
 
 
+@pytest.mark.slow
 def test_two_crashes_break_the_protocol_of_the_paper() -> None:
     violation = check(ViewstampedReplication(messages=8, crashes=2), properties=["leader_completeness"]).violation
     assert violation

@@ -14,6 +14,7 @@ from .explored import check_size
 from .scripts import Script
 
 
+@pytest.mark.slow
 def test_every_action_is_covered() -> None:
     result = check(Election(), exactly=True)
     assert result.verdict is Verdict.HOLDS

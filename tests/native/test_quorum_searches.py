@@ -48,6 +48,7 @@ def test_a_sharded_search_resumes_from_a_checkpoint(name, tmp_path):
     assert (resumed.distinct_states, resumed.properties) == (wanted.distinct_states, wanted.properties)
 
 
+@thin("StraightQueues-*", "LyingBag-*")
 @pytest.mark.parametrize(
     ("model", "states"),
     [(StraightBag, "interned"), (StraightQueues, "interned"), (Wiped, "interned"), (LyingBag, "packed")],

@@ -182,7 +182,7 @@ ENTRY_POINTS = {
 }
 
 
-@thin(sample=2)
+@thin(sample=1)
 @pytest.mark.parametrize("entry_point", ENTRY_POINTS)
 def test_every_entry_point_shows_the_diagnosis(project, monkeypatch, entry_point):
     monkeypatch.setattr(plan, "Limits", lambda *_: Limits(states=50))  # some entry points can only limit time

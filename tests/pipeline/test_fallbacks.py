@@ -14,6 +14,7 @@ from quorate.models.language import ModelError
 from .ballot import Election
 
 
+@pytest.mark.slow
 def test_killed_compiler_is_not_a_model_error(monkeypatch):
     monkeypatch.setattr(CompilerProcess, "_send", lambda self, data: os.kill(self._worker.pid, signal.SIGKILL))
     assert check(Election(), cached=False).engine == "reference"

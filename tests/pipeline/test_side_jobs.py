@@ -43,6 +43,7 @@ def test_a_later_job_takes_the_spare_core_and_keeps_its_error_until_it_is_needed
             failing.result(jobs.heartbeat)
 
 
+@pytest.mark.slow
 def test_lemmas_that_a_worker_has_inferred_prove_the_model(monkeypatch):
     def in_a_worker(job, heartbeat):
         job.start()

@@ -5,7 +5,6 @@ import pytest
 from quorate.checker import ModelFailed, check_for
 
 from ..codegen.lower.harness import load
-from ..tiers import thin
 
 SOURCE = """\
 from __future__ import annotations
@@ -57,7 +56,7 @@ class Model(Protocol):
 """
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize(("down", "needed", "extra"), [(1, 1, False), (0, 2, True)])
 def test_two_voters_raise_no_alarm_for_a_design_that_needs_three(down, needed, extra, tmp_path):
     source = SOURCE.format(asks=True, down=down, needed=needed, extra=extra)

@@ -87,6 +87,7 @@ def test_a_suspect_is_shown_and_all_its_work_is_counted():
     assert 0.5 < cost.seconds < 2
 
 
+@pytest.mark.slow
 def test_a_default_check_shows_it_too():
     result = check_for(Maze())
     assert (result.verdict, result.unconfirmed.moments[1].step.name) == ("inconclusive", "get_lost")

@@ -87,7 +87,7 @@ def test_overflowing_moves_and_crashes_give_the_same_reduction(monkeypatch: pyte
     assert any(native.dead[2].values())
 
 
-@thin(sample=3)
+@thin(sample=1)
 @pytest.mark.parametrize(
     "name", ["raft", "paxos", "viewstamped", "abd", "multi_paxos", "raft.reads", "raft.membership"]
 )

@@ -121,7 +121,7 @@ def test_unpredicted_message_fails_the_self_check() -> None:
         run_search(replace(problem, reduction=fewer))
 
 
-@thin(sample=3)
+@thin(sample=1)
 @pytest.mark.parametrize(
     "name",
     [

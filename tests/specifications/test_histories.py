@@ -137,7 +137,7 @@ def test_a_verdict_is_in_the_words_of_the_object(model, options, status, text):
     assert "\N{MIDDLE DOT}" not in output
 
 
-@thin(sample=5)
+@thin(sample=3)
 @KINDS
 @pytest.mark.parametrize(
     ("edits", "verdict"),
@@ -179,6 +179,7 @@ def test_a_history_with_nothing_to_compare_has_a_warning(edits, warning, tmp_pat
     assert any(warning in text for text in check_store(edits, tmp_path).warnings)
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     "edits",
     [
@@ -219,6 +220,7 @@ def test_a_change_of_the_object_is_a_weakening(tmp_path):
     assert "Cell.get" in weakening
 
 
+@pytest.mark.slow
 def test_a_comparison_follows_the_operations_of_the_clients(tmp_path):
     base, candidate = tmp_path / "base_store.py", tmp_path / "candidate_store.py"
     base.write_text(edited(STORE, *AS_REGISTER))
@@ -295,6 +297,7 @@ def test_the_page_draws_the_operations(tmp_path):
     assert "conflict" in page.read_text()
 
 
+@pytest.mark.slow
 def test_a_jepsen_history_has_the_failed_write(tmp_path):
     trace = check_store((*AS_REGISTER, *REFUSES_LATE), tmp_path).violation.trace
     events = [(event["type"], event["f"]) for event in json.loads(export_history_json(trace))]
@@ -303,6 +306,7 @@ def test_a_jepsen_history_has_the_failed_write(tmp_path):
         export_history_json(check_store(REFUSES_LATE, tmp_path).violation.trace)
 
 
+@thin("*VIOLATED")
 @pytest.mark.usefixtures("given_bounds")
 @pytest.mark.parametrize(("edits", "status", "text"), [((), 0, "operations=any"), (TIRES, 1, "VIOLATED")])
 def test_the_default_check_covers_any_number_of_operations(edits, status, text, tmp_path):

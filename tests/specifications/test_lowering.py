@@ -38,6 +38,7 @@ def compare_functions(module):
         assert before == fields_of(system.new_view().load(state))
 
 
+@thin(sample=16)
 @pytest.mark.parametrize("seed", range(40))
 def test_a_generated_function_does_what_the_method_does(seed, tmp_path):
     compare_functions(load_source(write_source(seed), tmp_path / "generated.py"))

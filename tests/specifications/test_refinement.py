@@ -216,6 +216,7 @@ def test_a_mapping_in_a_plain_base_class_is_checked(tmp_path):
     assert check(load(tmp_path, source).Both()).violation.name == "is_pool"
 
 
+@pytest.mark.slow
 def test_a_specification_with_a_history_and_a_refinement_of_its_own(tmp_path):
     source = POOL + (
         "\n    grabs: Small = ghost(0)\n\n"

@@ -15,6 +15,7 @@ from quorate.models.semantics import System
 from ..codegen.lower.harness import load
 from ..compare.pairs import edited
 from ..support.history_sources import STORE, TWO_LISTS
+from ..tiers import thin
 
 SOURCE = """\
 from __future__ import annotations
@@ -143,6 +144,7 @@ def run_both(module):
     return (spec.count, spec.rows), generated
 
 
+@thin(sample=20)
 @pytest.mark.parametrize("name", STALE)
 def test_a_name_that_would_miss_the_change_is_rejected(name, tmp_path):
     module = load_with(tmp_path, STALE[name])
@@ -153,6 +155,7 @@ def test_a_name_that_would_miss_the_change_is_rejected(name, tmp_path):
     assert not any(mark in str(raised.value) for mark in ("\N{MIDDLE DOT}", "result."))
 
 
+@thin(sample=8)
 @pytest.mark.parametrize("name", EXACT)
 def test_a_name_that_cannot_see_the_change_is_accepted(name, tmp_path):
     module = load_with(tmp_path, EXACT[name])

@@ -1,6 +1,7 @@
 """One function gives every verdict and all coverage, from a log of runs."""
 
 import ast
+import re
 from dataclasses import replace
 from functools import cache
 from pathlib import Path
@@ -19,11 +20,16 @@ from .plans import NO_MEMORY, bounds_of
 CHECKER = Path(quorate.checker.__file__).parent
 
 
+@cache
 def calls():
+    """Return the calls in the checker that could build or change a result."""
+    found = []
     for path in CHECKER.rglob("*.py"):
-        for node in ast.walk(ast.parse(path.read_text("utf-8"))):
-            if isinstance(node, ast.Call):
-                yield path.relative_to(CHECKER).as_posix(), ast.unparse(node.func), node
+        text = path.read_text("utf-8")
+        if re.search("verdict|doubts|exhaustive|Result|Coverage", text):
+            nodes = (node for node in ast.walk(ast.parse(text)) if isinstance(node, ast.Call))
+            found += [(path.relative_to(CHECKER).as_posix(), ast.unparse(node.func), node) for node in nodes]
+    return found
 
 
 def test_no_other_file_sets_a_verdict_or_builds_coverage():

@@ -8,7 +8,6 @@ from quorate.checker import Answer, check, prove
 from quorate.models.language import ModelError
 
 from ..support.expression_models import load
-from ..tiers import thin
 
 SOURCE = """
 from __future__ import annotations
@@ -62,7 +61,7 @@ def proof(folder, leads="self.is_quorum(self.votes)", network="MessageSet()", fa
     return prove(load(folder, text).Election(), ["one_leader"], **options)
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "leads",
     [

@@ -91,6 +91,7 @@ def test_random_expressions_match_the_evaluator(seed: int, free: frozenset[str],
             symbolic.require(own, run_concrete(context, own, name, REFS[0]))
 
 
+@thin(sample=8)
 @pytest.mark.parametrize("seed", range(20))
 def test_random_expressions_fold_on_constant_fields(seed: int, tmp_path: Path) -> None:
     context, names = random_context(seed, tmp_path)

@@ -85,7 +85,7 @@ SHIPPED: list[tuple[Protocol, str, dict[str, Any]]] = [
 ]
 
 
-@thin("protocol0-*")
+@pytest.mark.slow
 @pytest.mark.parametrize(("protocol", "invariant", "options"), SHIPPED)
 def test_bundled_protocols_are_proved(protocol: Protocol, invariant: str, options: dict[str, Any]) -> None:
     # The default time limit could expire on a busy machine.
@@ -321,6 +321,7 @@ def test_oversized_domain_is_rejected(snapshot) -> None:
     assert raised.value.what == snapshot
 
 
+@pytest.mark.slow
 def test_unselected_unsupported_properties_do_not_block_a_proof() -> None:
     found = proof(UnsupportedConstructs(), "befriends", unbounded=["top"], any=["members"])
     assert found.answer is PROVED
@@ -341,6 +342,7 @@ def test_houdini_drops_a_true_but_non_inductive_lemma(snapshot) -> None:
     assert found.dropped == snapshot
 
 
+@pytest.mark.slow
 def test_solver_timeout_exits_with_status_3() -> None:
     command = "prove paxos_sets --invariant agreement --unbounded ballots,values --time-limit 0.01s --jobs 1 -q"
     answer = CliRunner().invoke(main, command.split())

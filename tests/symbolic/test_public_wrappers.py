@@ -3,6 +3,8 @@
 import subprocess
 import sys
 
+import pytest
+
 PROGRAM = """
 import z3
 def hide(wrapper):
@@ -17,6 +19,7 @@ print(terms.AND.__name__, bool(prove(TwoPhaseCommit(), jobs=1)))
 """
 
 
+@pytest.mark.slow
 def test_a_proof_falls_back_to_the_public_wrappers():
     done = subprocess.run([sys.executable, "-c", PROGRAM], capture_output=True, text=True, check=False)
     assert (done.stdout, done.stderr) == ("call True\n", "")

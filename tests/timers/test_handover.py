@@ -64,6 +64,7 @@ def test_they_find_the_stale_read_of_a_published_bug(changed, monkeypatch):
     assert (last.run.purpose, last.run.focus.guides, last.result.violation.name) == ("handover", (), "read_current")
     for search in ("_search_lower", "_search_shorter"):  # deleting steps must suffice
         monkeypatch.setattr(shrinking._Shrinker, search, lambda self: False)
+    monkeypatch.setattr(shrinking, "EXPLICIT_EFFORT", 1)  # as in a check
     assert not shrinking.shrink(last.result.violation, lowest=last.run.parameters).trace.is_impossible
 
 

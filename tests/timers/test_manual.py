@@ -9,7 +9,6 @@ import pytest
 from click.testing import CliRunner
 
 from ..manual import FILES, main, run
-from ..tiers import thin
 
 CACHE, LATE = FILES["cache.py"], FILES["late.py"]
 BUG = "cache.py", "--with", "late.py"
@@ -37,6 +36,7 @@ def test_lease_is_safe_exactly_up_to_the_drift(lease, drift, status):
     assert run("check", "cache.py", *SMALL, "-p", f"lease_time={lease}", "-p", f"drift={drift}")[0] == status
 
 
+@pytest.mark.slow
 def test_unit_does_not_affect_the_states():
     Path("nanoseconds.py").write_text(CACHE.replace("Timer(10)", f"Timer({10**10})").replace("= 9", f"= {9 * 10**9}"))
     files = "cache.py", "nanoseconds.py"
@@ -63,7 +63,7 @@ def test_replay_respects_durations(saved):
         assert (status, "another timer must expire first" in output) == (0, True)
 
 
-@thin("simulate *")
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "status"),
     [

@@ -81,7 +81,7 @@ def test_ties_restarts_and_stops(steps, expected, build):
     assert verdict(build(*steps, never=LONG_ENDS_FIRST.format(len(steps)))) == expected
 
 
-@thin(sample=2)
+@thin(sample=1)
 @ENGINES
 @pytest.mark.parametrize("duration", ["2 * self.tries", "min(self.tries * 2, 100)", "(2, 4, 6, 8)[self.tries - 1]"])
 def test_backoff_is_safe_until_it_exceeds_the_other_timer(duration, engine, build):
@@ -118,7 +118,7 @@ def test_invalid_duration_is_an_error(duration, engine, build):
     assert (raised.value.code, raised.value.place.line) == ("timer-duration", 12)
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @ENGINES
 def test_class_in_two_clusters(engine, build):
     protocol = """
@@ -233,6 +233,7 @@ def test_recovery_says_that_it_ignores_durations(build):
     assert any("ignores durations" in each for each in result.warnings)
 
 
+@pytest.mark.slow
 def test_lemma_about_deadlines_is_inferred(build):
     proof = prove(build("self.short, self.long = Timer(4), Timer(5)", never=LONG_ENDS_FIRST.format(1)), jobs=1)
     assert proof

@@ -83,7 +83,7 @@ class RecoverySchedule:
         outcomes = merge_repetitions((yield [self._search(goal), self._walk(walked)]))
         if any(is_undecided(outcome) for outcome in outcomes if isinstance(outcome.run, Search)):
             return  # a search has done the work that the undecided states of the walks would get
-        while is_undecided(walked[-1]):
+        while walked and is_undecided(walked[-1]):
             walked[-1] = yield from repeat_if_undecided(walked[-1])
             if is_undecided(walked[-1]):
                 return

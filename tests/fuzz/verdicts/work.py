@@ -77,8 +77,9 @@ def counted_work():
         for module in (exhaustive, perform, probes):
             patch.setattr(module, "run_on_engine", on_reference)
         # Shrinking changes no verdict. For a stuck state it would also change the bounds at which the oracle looks.
-        for module in (safety_check, goal_check, proof_search):
+        for module in (safety_check, goal_check):
             patch.setattr(module, "shrink_result", lambda result, *_: result)
+        patch.setattr(proof_search, "shrink_violation", lambda violation, *_: violation)
         patch.setattr(building, "diagnose", lambda *_: None)
         patch.setitem(reviews.REVIEWS, reviews.find_vacuous_properties, reviews.Occasion(0))  # it has a mode of its own
         # For a tiny model, reading its classes again in each mode would take most of the time.

@@ -72,6 +72,7 @@ def compare_pooled_steps(protocol: Protocol, length: int, slots: int = 16) -> Po
     return harness
 
 
+@thin(sample=4)
 @pytest.mark.parametrize(("number", "asked"), list(enumerate(QUEUE_QUERIES)))
 @pytest.mark.parametrize("disconnects", [False, True])
 def test_queues_that_share_slots_give_the_reference_steps(

@@ -86,7 +86,7 @@ def test_steps_of_one_action_are_equally_likely(walked: Walked) -> None:
     assert 900 < walker.statistics.actions["run"] < 1100
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @both_engines
 def test_numerous_steps_do_not_crowd_out_rare_ones(walked: Walked) -> None:
     crowd = Graph([Node((*map(Edge, range(1, 51)), Edge(51, "run"))), *[Node()] * 51])
@@ -95,6 +95,7 @@ def test_numerous_steps_do_not_crowd_out_rare_ones(walked: Walked) -> None:
     assert 280 < walker.statistics.actions["run"] < 440
 
 
+@thin(sample=1)
 @both_engines
 def test_action_weights_vary_per_walk(walked: Walked) -> None:
     ring = Graph([Node((Edge(1), Edge(1, "run"))), Node((Edge(0), Edge(0, "run")))])

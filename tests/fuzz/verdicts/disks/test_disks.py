@@ -92,7 +92,7 @@ def test_synced_write_that_is_lost_is_noticed(monkeypatch, tmp_path):
     assert failure.what == "wrong pass, misses a violation"
 
 
-@thin("small-*", "large-exactly")
+@thin("small-exactly", "small-symmetry", "small-unbounded", "small-any-crashes", "small-native*")
 @pytest.mark.parametrize(
     "mode", ["exactly", "symmetry", "unbounded", "any-crashes", "automatic", "native", "native-sweep"]
 )
