@@ -22,10 +22,12 @@ Spawn = Callable[..., "subprocess.Popen[str]"]
 
 
 def wait_for(stream: str, process: subprocess.Popen[str]) -> str:
-    """Return the first line of a stream, skipping compilation progress."""
+    """Return the first line of a stream, skipping the progress lines that precede a search."""
     pipe = getattr(process, stream)
     line: str = pipe.readline()
-    return wait_for(stream, process) if "  compiling  " in line else line
+    if "  starting  " in line or "  compiling  " in line:
+        return wait_for(stream, process)
+    return line
 
 
 def imported_by(*arguments: str) -> set[str]:
