@@ -22,7 +22,9 @@ from quorate.checker.reporting.formats import CaseOutcome, ReportCase
 from quorate.checker.reporting.result_json import as_json
 from quorate.checker.strategies.traces.local_search import LocalSearch
 from quorate.models.language import (
+    Clocks,
     Cluster,
+    Faults,
     ModelError,
     Process,
     Protocol,
@@ -79,6 +81,16 @@ class Asserts(Jumps):
         self.left += 1
 
 
+class Jams(Dials):
+    def turn_left(self) -> None:
+        require(self.left < 1)
+        self.left += 1
+
+    def turn_right(self) -> None:
+        require(self.right < 1)
+        self.right += 1
+
+
 class Ruled(Dials):
     @design_rule
     @invariant
@@ -107,18 +119,19 @@ class Overfull(Protocol):
 
 
 class Holder(Process):
-    lease: Timer = Timer(10)
+    lease: Timer | None = volatile(None)
     rounds: Annotated[int, Range(0, 2)] = volatile(0)
 
     @action
     def renew(self) -> None:
-        require(self.rounds < 2 and not self.lease.running)
+        require(self.rounds < 2 and self.lease is None)
         self.rounds += 1
-        self.lease.start()
+        self.lease = Timer(10)
 
 
 class Leases(Protocol):
     holders: Cluster[Holder] = cluster(2)
+    faults: Faults = (Clocks(drift=1),)
 
     @invariant
     def renews_once(self) -> bool:
@@ -134,7 +147,7 @@ CHECKS = {
     "step invariant": partial(walk, Jumps),
     "assertion": partial(walk, Asserts),
     "timers": partial(walk, Leases),
-    "deadlock": lambda: check(Dials(top=1), deadlock=True, engine="reference"),
+    "deadlock": lambda: check(Jams(), deadlock=True, engine="reference"),
     "stuck": lambda: check(mirror.Lossy(), recovery=True, engine="reference"),
     "default": lambda: check_for(Dials(top=4)),
     "default stuck": lambda: check_for(mirror.Lossy(), recovery=True),
