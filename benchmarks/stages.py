@@ -27,7 +27,7 @@ from unittest.mock import patch
 from quorate.checker import check_for
 from quorate.checker.core import Statistics
 from quorate.checker.core.runs import Outcome, Run, Search
-from quorate.checker.runtime.meter import measuring, total_work
+from quorate.checker.runtime.meter import Cost, measuring, total_work
 from quorate.checker.runtime.pool import run_forked
 from quorate.checker.strategies.auto_bounds.driver import AutomaticCheck
 from quorate.checker.strategies.recovery.search import StuckSearch
@@ -47,14 +47,17 @@ Perform = Callable[[Any, Run, float], Iterable[Outcome]]
 class StageTimes:
     """The CPU seconds and the nominal seconds of each stage, in a file to which the workers append too."""
 
-    def __init__(self, file: Path) -> None:
-        self._file = file
-        self._stage, self._cpu, self._work = "", time.process_time(), total_work()
+    def __init__(self, file: Path, own_cost: Cost) -> None:
+        self._file, self._own_cost = file, own_cost
+        self._stage, self._cpu, self._work = "", time.process_time(), self._own_work()
+
+    def _own_work(self) -> float:
+        return total_work() + sum(self._own_cost.builds.values())
 
     def follow(self, statistics: Statistics) -> None:
         """Note the stage that the check's own process has reached."""
         if statistics.stage != self._stage:
-            cpu, work = time.process_time(), total_work()
+            cpu, work = time.process_time(), self._own_work()
             self._add(self._stage or "scheduling", cpu - self._cpu, work - self._work)
             self._stage, self._cpu, self._work = statistics.stage, cpu, work
 
@@ -86,10 +89,10 @@ class StageTimes:
 
 def measure(model: Model) -> Iterator[Row]:
     """Check one model in this process, and yield its row."""
-    with tempfile.TemporaryDirectory() as folder:
+    with tempfile.TemporaryDirectory() as folder, measuring() as own_cost:
         os.environ["QUORATE_CACHE_DIR"] = folder
         protocol = load_arguments(model.arguments)()
-        times = StageTimes(Path(folder, "stages.jsonl"))
+        times = StageTimes(Path(folder, "stages.jsonl"), own_cost)
         with (
             patch.object(AutomaticCheck, "perform", times.timing("safety", AutomaticCheck.perform)),
             patch.object(StuckSearch, "perform", times.timing("recovery", StuckSearch.perform)),

@@ -234,7 +234,9 @@ def _violations(ranking: Ranking) -> tuple[Violation, ...]:
     by_name = {violation.name: violation for violation in ranking.deciding.result.violations}
     for finished in ranking.ran:
         for violation in finished.result.violations:
-            by_name.setdefault(violation.name, replace(violation, follow_up=finished.commands.follow_up))
+            known = by_name.get(violation.name)
+            if known is None or (known.found is None and violation.found is not None):
+                by_name[violation.name] = replace(violation, follow_up=finished.commands.follow_up)
     return tuple(by_name.values())
 
 

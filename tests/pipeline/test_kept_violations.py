@@ -200,7 +200,9 @@ class Injection:
 
 
 def assert_replays(found):
-    trace = found.violation.trace
+    # A later search may have found another violation, whose trace the stop left no time to reconstruct.
+    violations = getattr(found, "violations", [found.violation])
+    trace = next(violation.found for violation in violations if violation.found)
     verify(trace)
     assert replay(trace.export("json"), type(trace.system.protocol)).outcome == "reproduced"
 
