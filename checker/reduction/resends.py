@@ -15,6 +15,7 @@ from ...models.semantics.traversal import BreadthFirst
 from ...models.semantics.walks import candidate_steps
 from ...traces import Moment, Trace
 from ...traces.partial_replay import PartialReplayer
+from ..runtime.meter import STEP_SECONDS, charge
 
 REPLAYABLE_KINDS = "invariant", "step invariant", "assertion"
 """The kinds of trace whose violation can be looked for after other steps."""
@@ -39,6 +40,7 @@ def insert_resends(trace: Trace, list_duplicates: ListDuplicates) -> Trace:
     inserter = _Inserter(list_duplicates)
     while (better := inserter.save_duplicate(trace, None, MAX_CHAIN)) is not None:
         trace = better
+    charge(STEP_SECONDS * inserter.steps_tried)
     return trace
 
 
@@ -46,6 +48,11 @@ class _Inserter:
     def __init__(self, list_duplicates: ListDuplicates) -> None:
         self._list_duplicates = list_duplicates
         self._steps_left = MAX_STEPS
+
+    @property
+    def steps_tried(self) -> int:
+        """The steps that it has taken or replayed so far."""
+        return MAX_STEPS - self._steps_left
 
     def save_duplicate(self, trace: Trace, among: Collection[Envelope] | None, chain: int) -> Trace | None:
         """Return a trace with fewer duplicates, after a resend of any message or of one `among` these."""

@@ -25,6 +25,7 @@ from .fields import (
 from .hints import annotated_names, is_class_variable, type_hints
 from .inheritance import expand_members, merge_property_lists, reject_unsuited_properties
 from .limits import take_kind_declarations
+from .memo import remember
 from .networks import Bag, Fifo, Network
 from .never import NeverInvariant
 from .parameter_constraints import validate_parameters
@@ -101,7 +102,8 @@ class ProcessesOf:
         if protocol is None:
             return self
         # Annotations cannot be read here: while two versions are compared, the module of neither is installed.
-        processes = (process for name in owner._clusters for process in getattr(protocol, name))
+        clusters = remember((ProcessesOf, owner), lambda: owner._clusters)
+        processes = (process for name in clusters for process in getattr(protocol, name))
         return tuple(process for process in processes if isinstance(process, self.cls))
 
 

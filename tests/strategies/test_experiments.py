@@ -7,6 +7,7 @@ import pytest
 
 from quorate.checker import ModelFailed, check_for
 from quorate.checker.core.runs import Search
+from quorate.checker.reduction import resends
 from quorate.checker.strategies.bounds import failures, remainders
 from quorate.checker.strategies.perform import perform
 from quorate.checker.strategies.recovery import schedule
@@ -172,6 +173,13 @@ def search_echo(folder, clock, network, may_ask="self.ticks < 4"):
 def test_a_resend_takes_the_place_of_a_duplicate(clock, network, tmp_path):
     trace = search_echo(tmp_path, CLOCKS[clock], network).result.violation.trace
     assert Kind.DUPLICATE not in [moment.step.kind for moment in trace.moments]
+
+
+def test_the_search_for_resends_counts_as_work(tmp_path, monkeypatch):
+    charged = []
+    monkeypatch.setattr(resends, "charge", charged.append)
+    search_echo(tmp_path, CLOCKS["action"], "Bag()")
+    assert sum(charged) > 0
 
 
 def test_a_message_that_is_sent_once_still_needs_a_duplicate(tmp_path):
