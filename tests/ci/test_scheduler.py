@@ -35,7 +35,7 @@ def test_threads_are_divided_among_startable_tasks(needs: Sequence[int], free: i
 def run_with_fault(fault: Callable[[], object], monkeypatch: pytest.MonkeyPatch, folder: Path) -> list[ReportCase]:
     """Run one check whose worker calls `fault`."""
 
-    def inject(task: CheckTask, share: ResourceShare) -> Result:
+    def inject(task: CheckTask, share: ResourceShare, notice: object) -> Result:
         fault()
         raise AssertionError("the fault did not stop the worker")
 
