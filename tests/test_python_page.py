@@ -46,6 +46,7 @@ def run_cell(block: str, session: dict[str, Any]) -> str:
     return printed.getvalue()
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("until_decided")
 def test_examples_match(folder: Path) -> None:
     session: dict[str, Any] = {}

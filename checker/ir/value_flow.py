@@ -9,6 +9,8 @@ from typing import NamedTuple
 from ...models.semantics.traversal import BreadthFirst
 from .. import ir
 
+_DEFINING = (ir.Assign, ir.Call, ir.MakeRecord, ir.Replace, ir.Return, ir.Pattern, ir.For, ir.Generator)
+
 
 class Value(NamedTuple):
     """An expression in a function."""
@@ -32,7 +34,8 @@ class ValueFlow:
         """The values that each field of a process or record is given."""
         for function in program.functions.values():
             for node in ir.walk(*function.body):
-                self._note(program, function, node)
+                if isinstance(node, _DEFINING):  # most nodes are not, and one test is far quicker than a match
+                    self._note(program, function, node)
         self._processes = list(dict.fromkeys(owner for owner, _ in self.stored if isinstance(owner, ir.ProcessT)))
 
     def _note(self, program: ir.Program, function: ir.Function, node: ir.Node) -> None:

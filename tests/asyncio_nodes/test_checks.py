@@ -85,7 +85,7 @@ def test_the_configuration_of_the_guide_passes_only_nodes_that_work(run_quorate)
     assert run_quorate("ci").exit_code == 3
 
 
-@thin(sample=2)
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("edit", "reason"),
     [
@@ -170,6 +170,7 @@ def test_a_result_says_what_ran(run_quorate):
     assert (again.exit_code, json.loads(again.stdout)["workload"]) == (3, result["workload"])
 
 
+@pytest.mark.slow
 def test_a_real_socket_late_in_a_run_is_a_usage_error(run_quorate):
     node = write_adapter(SERVER.replace('if method == "put":', 'if method == "put" and __import__("socket").socket():'))
     done = run_quorate("check", "black_box.register", "--node", node)
@@ -187,6 +188,7 @@ def test_a_failed_assertion_in_a_timer_is_a_violation():
     assert "program.py" in str(result)
 
 
+@pytest.mark.slow
 def test_code_that_does_not_repeat_itself_is_named(run_quorate):
     node = write_adapter(SERVER.replace('"get", value=None', '"get", value=time.process_time_ns()'))
     done = run_quorate("check", "black_box.register", "--node", node)

@@ -2,6 +2,8 @@
 
 import pytest
 
+from ..tiers import thin
+
 RUNS = """
     import socket, subprocess, threading
     class Program(Node):
@@ -14,6 +16,7 @@ RUNS = """
 """
 
 
+@thin(sample=4)
 @pytest.mark.parametrize(
     ("statement", "what"),
     [
@@ -40,6 +43,7 @@ def test_a_blocked_loop_is_an_error_with_its_line(start):
     assert start(source).last[0]["error"].startswith("program.py:7: the program has blocked the event loop")
 
 
+@thin(sample=2)
 @pytest.mark.parametrize(
     ("members", "what"),
     [

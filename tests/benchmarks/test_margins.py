@@ -26,6 +26,7 @@ def test_each_standalone_model_compiles_and_is_a_bug_unless_it_is_fixed(file):
     assert (file.stem in BUGS) != file.stem.endswith("_fixed")
 
 
+@pytest.mark.slow
 def test_a_bug_that_a_search_finds_needs_no_seeds(tmp_path):
     row = margins.complete(str(tmp_path), 5, (BUGS["retry_taken_for_duplicate"], {"seeds": []}))
     assert row == {"search": "initial bounds", "seeds": []}

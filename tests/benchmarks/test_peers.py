@@ -65,6 +65,7 @@ def test_speed_up_compares_each_tool_at_its_best_thread_count(tmp_path: Path) ->
     assert "3 times as fast (threads: quorate 2, spin 1)" in markdown(found)
 
 
+@pytest.mark.slow
 def test_missing_tools_are_reported(rows: list[dict[str, Any]]) -> None:
     missing = {
         (row["case"], row["tool"]): {"--tlc", "cargo", "spin"} & {*row["missing"].split()}

@@ -38,6 +38,7 @@ def test_a_deep_bug_is_found_after_a_rewrite(bug, rewrite, needed, tmp_path):
     assert needed.items() <= result.parameters.items()
 
 
+@thin(sample=2)
 @pytest.mark.parametrize("rewrite", ["constant", "subtraction", "helper", "outnumbering", "derived"])
 def test_a_rewrite_of_the_code_changes_no_run(rewrite, tmp_path):
     def runs(source):

@@ -32,6 +32,7 @@ def test_json_plot_and_traces_are_written(quorate: Quorate) -> None:
     assert "6 multi_paxos" in texts
 
 
+@pytest.mark.slow
 def test_table_has_a_row_per_protocol(quorate: Quorate) -> None:
     result = quorate("cost", "paxos", "abd", "two-phase-commit", "--processes", "3", "--states", "80")
     assert result.exit_code == 0

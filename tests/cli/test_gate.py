@@ -30,6 +30,7 @@ def test_one_command_checks_and_compares(quorate, office):
     expect(quorate(*GATE), 1, "WEAKENED office against main changed property prints_once", "office the whole")
 
 
+@thin(sample=6)
 @pytest.mark.parametrize(
     ("old", "new", "expected"),
     [

@@ -61,6 +61,7 @@ def assert_saved(quorate):
     assert "is_low" in Path("report.xml").read_text()
 
 
+@thin(sample=6)
 @pytest.mark.usefixtures("given_bounds", "reporting_internal_errors")
 @pytest.mark.parametrize("command", ["check", "simulate"])
 @pytest.mark.parametrize("stage", ["shrinking", "explaining"])
@@ -84,7 +85,7 @@ def test_the_trace_and_the_files_outlast_a_stage(quorate, monkeypatch, command, 
     assert_saved(quorate)
 
 
-@thin("ci", "watch")
+@thin(sample=1)
 @pytest.mark.parametrize("command", ["check", "ci", "watch"])
 def test_ctrl_c_during_shrinking_prints_the_trace(folder, command):
     arguments = [] if command == "ci" else ["low.py", "--keep", "kept"]

@@ -266,6 +266,7 @@ def test_a_bundled_protocol_has_every_kind_of_edit():
     assert not any(each.lacks_fault for each in edits)
 
 
+@pytest.mark.slow
 def test_only_a_candidate_change_is_edited(quorate):
     Path("vote.py").write_text(MODEL)
     Path("strict.py").write_text(CHANGE)
@@ -281,6 +282,7 @@ def test_only_a_candidate_change_is_edited(quorate):
     assert (done.exit_code, found["check"]["verdict"]) == (1, "holds")
 
 
+@pytest.mark.slow
 def test_a_model_with_only_a_recovery_goal_skips_the_short_search(tmp_path):
     (tmp_path / "lamp.py").write_text(LAMP)
     result = mutate(load(str(tmp_path / "lamp.py")).model())

@@ -129,6 +129,7 @@ def test_a_mark_excuses_its_statement_or_its_own_part():
     assert found["`issued` is lost in a crash"].place.source().startswith("    issued: Number")
 
 
+@pytest.mark.slow
 def test_an_override_gets_both_results_even_if_that_removes_its_last_super(quorate):
     found = fates(quorate, "--with", "careful.py")
     assert {edit: fate for edit, (fate, _) in found.items()} == {

@@ -104,6 +104,7 @@ def test_saving_keeps_every_line_of_the_file(content, folder, run):
     assert (again["outcome"], again["inferred"], (folder / "own.py").read_bytes()) == ("proved", None, saved)
 
 
+@pytest.mark.slow
 def test_a_name_that_the_encoding_lacks_is_reported(folder, quorate):
     # Python reads the micro sign as a Greek letter, which Latin-1 does not have.
     content = f"# coding: latin-1\n{RELAY}".replace("shipped", "\xb5_shipped").encode("latin-1")
@@ -132,6 +133,7 @@ def test_lemmas_that_cannot_be_saved_are_refused_before_the_proof(arguments, quo
     assert "--save-lemmas" in result.stderr
 
 
+@pytest.mark.slow
 def test_a_failure_shows_the_fields_that_matter_and_what_was_never_reached(folder, quorate):
     (folder / "own.py").write_text(RELAY)
     short = quorate("prove", "own.py", "--no-infer").stdout
@@ -175,6 +177,7 @@ def test_a_failure_lists_the_proved_invariants_and_shows_where_inference_stopped
     assert re.search(r"proved +safe\n.*limit +inference cannot express arithmetic", result.stdout, re.DOTALL)
 
 
+@pytest.mark.slow
 def test_a_failure_shows_a_dict_as_traces_do(folder, quorate):
     changed = RELAY.replace("colour: bool = shared(False)", "log: dict[Count, bool] = shared({})")
     (folder / "own.py").write_text(changed.replace("<= self.made", "<= self.made or 0 in self.log"))
@@ -219,6 +222,7 @@ def test_saved_lemmas_name_what_they_mean(text, saved, run):
     assert (found["outcome"], found["warnings"]) == ("proved", [])
 
 
+@pytest.mark.slow
 def test_lemmas_are_saved_before_the_code_that_runs_and_other_line_ends_stay(folder, run):
     main = b'\n\nif __name__ == "__main__":\n    print(Relay())\n'
     (folder / "own.py").write_bytes(RELAY.replace("\n", "\r\n", 1).encode() + main)

@@ -78,16 +78,17 @@ def test_each_edit_is_a_weakening_even_beside_a_fix(tmp_path, source, name, coun
     assert [description for description, texts in found.items() if not texts] == []
 
 
-@thin("crash")
+@thin("crash-4")
+@pytest.mark.parametrize("stride", [4, 1])
 @pytest.mark.parametrize(
     ("source", "bug"),
     [(PRINTER, FORGETS), (PRINTER, REPRINTS), (PRINTER, ANSWERS_ONCE), (CACHE, DROPS_WRITES)],
     ids=["crash", "comparison", "stall", "history"],
 )
-def test_the_gate_is_never_green_with_the_bug_back(quorate, source, bug):
+def test_the_gate_is_never_green_with_the_bug_back(quorate, source, bug, stride):
     save_and_fix(quorate, source, bug)
     statuses = {}
-    for description, text in list_pull_requests(edited(source, *bug)):
+    for description, text in list(list_pull_requests(edited(source, *bug)))[::stride]:
         Path("model.py").write_text(text)
         statuses[description] = quorate(*GATE, "--only-kept").exit_code
     assert statuses

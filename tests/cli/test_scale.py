@@ -95,6 +95,7 @@ def test_a_local_cluster_listens_only_on_the_loopback(folder, tmp_path_factory, 
     assert {each.removeprefix("::ffff:") for each in addresses} <= {"127.0.0.1", "::1"}
 
 
+@pytest.mark.slow
 def test_documented_python_runs(folder: Path) -> None:
     exec(compile(blocks(PAGE, "python")[0], PAGE, "exec"), {})
 

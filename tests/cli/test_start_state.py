@@ -128,6 +128,7 @@ def test_errors_point_into_the_expression(quorate, expression, expected):
     assert mentions(result.stderr, *expected)
 
 
+@pytest.mark.slow
 def test_never_sees_names_of_the_model_and_the_candidate_change(quorate: Quorate, folder: Path) -> None:
     (folder / "eager.py").write_text(
         '"""Votes for anybody."""\n\nfrom quorate.models.raft import RequestVote, Server\n\nLAST = 1\n'

@@ -65,7 +65,7 @@ finally:
 """
 
 
-@thin(sample=3)
+@thin(sample=1)
 @pytest.mark.parametrize("words", FORBIDDEN)
 def test_command_avoids_unneeded_imports(words: str) -> None:
     command = [sys.executable, "-c", PROGRAM, ",".join(FORBIDDEN[words]), *words.split()]

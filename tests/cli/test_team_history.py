@@ -240,6 +240,7 @@ SHIFTS = {
 }
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("changes", SHIFTS.values(), ids=SHIFTS)
 def test_a_shifted_bug_is_not_fixed(quorate, saved, changes):
     edit(*changes)
@@ -326,6 +327,7 @@ SHARED_RULE = [
 ]
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("change", "status", "outcome"),
     [

@@ -41,7 +41,7 @@ def imported_by(*arguments: str) -> set[str]:
     return set(finished.stderr.splitlines())
 
 
-@thin(sample=2)
+@thin(sample=1)
 @pytest.mark.parametrize("arguments", [("--help",), ("list",), ("check", "--help"), ("prove", "--help")])
 def test_help_and_list_import_no_heavy_libraries(arguments: tuple[str, ...]) -> None:
     heavy = {"networkx", "jsonschema", "numpy", "rich", "llvmlite", "z3"}
@@ -109,6 +109,7 @@ ANNOUNCE_IMPORT = "import sys\nprint('here', file=sys.stderr, flush=True)\n"
 """Source that announces on stderr when its module is imported."""
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("how", [signal.SIGINT, signal.SIGTERM])
 @pytest.mark.parametrize("loaded", ["click.py", "slow.py"])
 def test_interrupt_during_imports_exits_with_130(spawn: Spawn, folder: Path, how: signal.Signals, loaded: str) -> None:
@@ -134,7 +135,7 @@ def test_limits_apply_while_the_model_loads(spawn: Spawn, folder: Path, limit: t
     assert mentions(err, "inconclusive: ", expected, "loading")
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ["check", "simulate"])
 def test_enumerating_initial_states_can_be_interrupted(spawn: Spawn, command: str) -> None:
     process = spawn(command, "starts.py", "-v")
@@ -178,6 +179,7 @@ def test_closed_streams_keep_the_status_and_trace(folder: Path) -> None:
     assert (folder / "it.json").exists()
 
 
+@pytest.mark.slow
 def test_unencodable_name_is_escaped(folder: Path) -> None:
     (folder / "λ.py").write_text((folder / "counter.py").read_text())
     command = [sys.executable, "-m", "quorate.checker", "check", "λ.py", "--exactly", "-q"]

@@ -19,6 +19,7 @@ WEAKEN = "ticket > 0 and ticket", "ticket > 2 and ticket"
 STOPS_SOONER = "require(self.done_up_to < self.sent_up_to)", "require(self.done_up_to + 1 < self.sent_up_to)"
 
 
+@thin("helper", "monitor", "filter")
 @pytest.mark.parametrize(
     ("source", "bug", "weakening", "cause"),
     [
@@ -141,6 +142,7 @@ def test_a_removal_beside_a_new_action_must_be_named(quorate):
     expect(quorate(*UPDATE, "--removed", "guess"), 0, "fixed by the removal of users.guess")
 
 
+@pytest.mark.slow
 def test_the_record_of_stops_follows_a_renamed_check(quorate):
     save_and_fix(quorate, PRINTER, FORGETS)
     configure('name = "office"', 'name = "shop"\ntraces = "traces/office"')
@@ -149,6 +151,7 @@ def test_the_record_of_stops_follows_a_renamed_check(quorate):
     assert '"office"' not in Path("traces/office/.stops").read_text()
 
 
+@pytest.mark.slow
 def test_a_second_check_of_the_same_model_shares_the_record(quorate):
     save_and_fix(quorate, PRINTER, FORGETS)
     with Path("quorate.toml").open("a") as file:
@@ -157,6 +160,7 @@ def test_a_second_check_of_the_same_model_shares_the_record(quorate):
     expect(quorate(*REPLAY), 2, "but took 5 before")
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("variable", ["CI", "PRE_COMMIT"])
 def test_a_record_that_would_be_discarded_is_a_warning(quorate, monkeypatch, variable):
     save_and_fix(quorate, PRINTER, FORGETS)
@@ -166,6 +170,7 @@ def test_a_record_that_would_be_discarded_is_a_warning(quorate, monkeypatch, var
     expect(quorate(*REPLAY), 2, ".stops had no line")
 
 
+@pytest.mark.slow
 def test_a_record_that_is_nested_too_deeply_is_named(quorate):
     save_and_fix(quorate, PRINTER, FORGETS)
     Path("traces/office/.stops").write_text("a.b = " + "[" * 5000)

@@ -7,6 +7,8 @@ import pytest
 
 from quorate.checker.reporting.trace_files import FORMATS_BY_SUFFIX
 
+from ..tiers import thin
+
 CHECK = ("check", "counter.py", "-p", "limit=7", "--engine", "reference")
 MINE = "my notes on not_seven\n"
 
@@ -35,6 +37,7 @@ def test_a_log_is_not_replaced_by_its_verdict(quorate, option):
     assert (result.exit_code, "error[unwritable]" in result.stderr, Path("run.jsonl").read_text()) == (2, True, MINE)
 
 
+@thin(sample=5)
 @pytest.mark.parametrize("suffix", FORMATS_BY_SUFFIX)
 def test_a_derived_name_replaces_only_an_earlier_trace(quorate, suffix):
     Path(f"it-not_seven{suffix}").write_text(MINE)
@@ -56,6 +59,7 @@ def test_a_kept_trace_is_not_written_through_a_link(quorate):
     assert (Path("notes.txt").read_text(), len([*Path("kept").iterdir()])) == (MINE, 2)
 
 
+@thin(sample=5)
 @pytest.mark.parametrize(
     "name",
     [

@@ -10,6 +10,8 @@ import pytest
 
 from quorate.checker.runtime.resources import list_processes
 
+from ..tiers import thin
+
 MODEL = """
 from typing import Annotated
 
@@ -97,6 +99,7 @@ def test_a_bug_in_an_imported_constant_is_found_replayed_and_fixed(start, tmp_pa
     assert "the last violation" not in watch.after("limits.py", "TOP = 1\n")
 
 
+@pytest.mark.slow
 def test_it_survives_a_syntax_error_a_deleted_file_and_a_missing_import(start, tmp_path):
     watch = start("--exactly")
     watch.read_until(WAITING)
@@ -144,6 +147,7 @@ def test_the_first_result_comes_before_the_verdict_and_is_no_pass(start, tmp_pat
     assert output.index(line) < output.index("HOLDS")
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("model", ["two-phase-commit", "missing.py"])
 def test_a_model_without_a_file_is_an_error(model, tmp_path):
     command = [sys.executable, "-m", "quorate.checker", "watch", model, "--exactly"]

@@ -140,5 +140,6 @@ def test_error_in_the_base_protocol_keeps_its_location(quorate: Quorate, folder:
     assert mentions(result.stderr, "stair.py:19:1: error[unknown-name]", "Steper")
 
 
+@pytest.mark.slow
 def test_candidate_change_as_model_suggests_with(quorate: Quorate) -> None:
     assert "MODEL --with hasty.py\n" in quorate("check", "hasty.py").stderr

@@ -42,7 +42,7 @@ def test_variant_matches_measurements(model: str) -> None:
     assert VARIANT_ROWS[model] == [[cell] for cell in measure_row(model, 3)]
 
 
-@thin("paxos")
+@pytest.mark.slow
 @pytest.mark.parametrize("model", ROWS)
 def test_table_matches_measurements(model: str) -> None:
     few, many = measure_row(model, 3), measure_row(model, 7)

@@ -22,6 +22,8 @@ from quorate.models.semantics import Kind, Outcome, State, System
 from quorate.models.two_phase_commit import Local
 from quorate.models.two_phase_sites import Decided, Site, TwoPhaseSites
 
+from ..tiers import thin
+
 
 class Deputy(Site):
     """Variant in which the last site may also abort, so blocking takes two crashes."""
@@ -122,6 +124,7 @@ def test_exhaustive_flag_requires_every_state(states: int, are_all: bool) -> Non
     assert (found.states, found.is_exhaustive) == (states, are_all)
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("protocol", [Raft(terms=1), MultiPaxos(ballots=1)], ids=["raft", "multi_paxos"])
 def test_exhausted_term_bound_does_not_block(protocol: Protocol) -> None:
     assert str(measure_cost(protocol, protocol.parameters.keys() - {"messages"}, states=50).tolerance) == "1"

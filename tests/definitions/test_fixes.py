@@ -24,7 +24,7 @@ WIDER_PREMISES = {
 """These run the correct code under more faults, or ask more of it. To undo that is a weakening, not a fix."""
 
 
-@thin(sample=2)
+@thin(sample=1)
 @pytest.mark.parametrize("name", [name for name, mutant in ALL.items() if mutant.breaks])
 def test_the_fix_of_a_mutant_is_no_weakening(name):
     mutant = ALL[name]

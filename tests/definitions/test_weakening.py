@@ -50,6 +50,7 @@ ASSUMPTION = "    @assume\n    def is_low(self) -> bool:\n        return self.to
 CRASH = "crash of nodes[0], which restarts"
 
 
+@thin(sample=14)
 @pytest.mark.parametrize(
     ("old", "new", "expected"),
     [
@@ -122,6 +123,7 @@ WEAKER = {
 }
 
 
+@thin(sample=7)
 @pytest.mark.parametrize("changes", WEAKER.values(), ids=WEAKER)
 def test_the_writes_of_a_ghost_field_are_a_part_of_its_property(tmp_path, changes):
     found = weakenings(*models(tmp_path, PRINTER, edited(PRINTER, *changes)), bug="prints_once")
@@ -209,6 +211,7 @@ def test_a_monitor_must_not_move_into_another_branch(tmp_path):
     assert len(weakenings(*models(tmp_path, base, edited(base, NOTE[4:] + branch, branch + NOTE)))) == 1
 
 
+@thin(sample=6)
 @pytest.mark.parametrize(
     ("changes", "expected"),
     [
@@ -290,6 +293,7 @@ BUGS = {
 }
 
 
+@thin(sample=3)
 @pytest.mark.parametrize("bug", BUGS.values(), ids=BUGS)
 def test_a_fix_around_a_monitor_is_no_weakening(tmp_path, bug):
     assert weakenings(*models(tmp_path, edited(PRINTER, *bug), PRINTER)) == []
@@ -311,6 +315,7 @@ def test_a_shared_rule_may_change_only_in_a_fix(tmp_path):
     )
 
 
+@thin(sample=3)
 @pytest.mark.parametrize(
     ("base", "candidate", "count"),
     [
@@ -367,7 +372,7 @@ RENAMES = {
 }
 
 
-@thin(sample=4)
+@thin(sample=2)
 @pytest.mark.parametrize("changes", RENAMES.values(), ids=RENAMES)
 def test_a_rename_is_no_weakening_and_hides_none(tmp_path, changes):
     assert weakenings(*models(tmp_path, PRINTER, edited(PRINTER, *changes))) == []

@@ -26,6 +26,7 @@ from quorate.models.raft.external import ExternalRaft
 from quorate.traces import Replay
 
 from ..support.external_nodes import BOOTSTRAPS
+from ..tiers import thin
 from .nodes import ALWAYS_YES, RAFT, RAFT_BUGS, VERSION_1, Election, Voter, election, function
 
 ANY_LOG = RAFT_BUGS["votes-for-any-log"]
@@ -46,6 +47,7 @@ def raft(*edits):
     return with_node(ExternalRaft, function(RAFT, *edits))
 
 
+@thin(sample=4)
 @pytest.mark.parametrize(
     ("edits", "words"),
     [
@@ -68,6 +70,7 @@ def test_a_node_that_omits_something_is_inconclusive(edits, words):
     assert words in result.reason
 
 
+@thin(sample=2)
 @pytest.mark.parametrize("options", [{"without": ["crash"]}, {"properties": ["log_terms"]}])
 @pytest.mark.parametrize("edit", [MUTE, NO_COMMIT])
 def test_a_selection_does_not_excuse_a_lack_of_progress(edit, options):
@@ -286,6 +289,7 @@ def lost_entry():
 LATER_SEND = "value})\n        self.heartbeat()", "value})"
 
 
+@thin("edits[01]-*")
 @pytest.mark.parametrize(
     ("edits", "words"),
     [
@@ -308,6 +312,7 @@ TWO_TIMEOUTS = [
 ]
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("edits", [[LATER_SEND], TWO_TIMEOUTS], ids=["later send", "two timeouts"])
 def test_a_change_that_only_shifts_the_steps_is_no_fix(lost_entry, edits):
     replayed = replay(lost_entry, raft(ANY_LOG, *edits))

@@ -76,6 +76,7 @@ def test_a_bad_opt_in_is_an_error(member, code):
     assert error_of(election((RETURN, f"    return {{**answer, {member}}}"))).code == code
 
 
+@thin(sample=3)
 @pytest.mark.parametrize(
     ("edit", "code"),
     [
@@ -132,6 +133,7 @@ def test_full_pipes_block_neither_side(tmp_path):
         assert len(node.ask([START + " " * 100_000] * 5)) == 5
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("ending", ['sys.exit("out of votes")', 'print("out of votes", file=sys.stderr); sys.exit(0)'])
 def test_an_exit_is_a_violation_with_the_standard_error(tmp_path, ending):
     violation = check(program_of(tmp_path, on_ask(ending)), threads=1).violation
@@ -166,6 +168,7 @@ with open({str(pids)!r}, "a") as file:
     return "import json, sys", start
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("threads", [1, 2])
 def test_no_process_outlives_a_check(tmp_path, threads):
     result = check(program_of(tmp_path, with_child(tmp_path / "pids")), threads=threads)
@@ -173,6 +176,7 @@ def test_no_process_outlives_a_check(tmp_path, threads):
     wait_until(lambda: not any(is_running(int(pid)) for pid in (tmp_path / "pids").read_text().split()))
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(("stop", "status"), [(signal.SIGINT, 130), (signal.SIGKILL, -signal.SIGKILL)])
 def test_a_hanging_node_ends_with_the_command(tmp_path, stop, status, request):
     before = signal.signal(signal.SIGINT, signal.default_int_handler)  # background jobs inherit SIG_IGN

@@ -9,6 +9,7 @@ from quorate.checker.engines.external import node_table
 from quorate.checker.strategies.external.check import _Check
 from quorate.models.language import ModelError
 
+from ..tiers import thin
 from .nodes import ALWAYS_YES, ELECTION, RETURN, Election, command, function
 
 SEARCH, WALKS, ROUNDS = -1, 0, 1
@@ -40,6 +41,7 @@ def sometimes(rare, *edits):
     return with_node(Election, reply)()
 
 
+@thin(sample=5)
 @pytest.mark.parametrize("first_run", [SEARCH, WALKS, ROUNDS], ids=["search", "walks", "rounds"], indirect=True)
 @pytest.mark.parametrize("numbers", [{0}, {0, 1}, {2}, {5}])
 def test_a_rare_reply_is_shown_and_never_passes_once_it_is_seen(numbers):

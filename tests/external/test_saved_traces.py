@@ -167,6 +167,7 @@ def test_a_node_always_counts_as_changed(folder):
     assert [entry.name for entry in changed_since("HEAD", load_configuration(folder))] == ["n0"]
 
 
+@pytest.mark.slow
 def test_a_rebuilt_program_runs_again(tmp_path, saved):
     model = with_node(Election, command(tmp_path / "node.py", ELECTION))
     assert check(model(), threads=1)

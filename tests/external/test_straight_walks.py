@@ -161,6 +161,7 @@ def lease_node(extra=0):
     return reply
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("network", [MessageSet(), Bag(loses=True, duplicates=1), Fifo(loses=True)], ids=type)
 def test_waits_agree_with_the_reference(network):
     class Stopping(Leases):
@@ -180,6 +181,7 @@ def test_a_lease_without_any_margin_is_no_false_alarm(monkeypatch):
     assert "clocks that run at one rate" in result.assumptions
 
 
+@pytest.mark.slow
 def test_a_trace_with_waits_shrinks_saves_and_replays():
     broken = with_node(Leases, lease_node(extra=50))
     violation = check_for(broken(), threads=1).violation

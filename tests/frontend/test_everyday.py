@@ -20,7 +20,7 @@ CASES = dict(zip(_PARTS[::2], _PARTS[1::2], strict=True))
 LEFT_TO_CPYTHON = ("list-argument", "dict-key-briefly-beyond")
 
 
-@thin(sample=40)
+@thin(sample=20)
 @pytest.mark.parametrize("name", [name for name, case in CASES.items() if "#!" not in case])
 def test_engines_match_cpython(name, tmp_path):
     source = source_of(CASES[name])

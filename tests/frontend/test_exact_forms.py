@@ -26,7 +26,7 @@ TOPICS = ("accumulation", "equality", "evaluation", "links")
 CASES = {name: case for topic in TOPICS for name, case in read_cases(topic).items()}
 
 
-@thin(sample=48)
+@thin(sample=24)
 @pytest.mark.parametrize("name", [name for name, case in CASES.items() if "#!" not in case])
 def test_engines_match_cpython(name, tmp_path):
     source = source_of(CASES[name])

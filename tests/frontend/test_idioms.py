@@ -16,7 +16,7 @@ _, *_PARTS = re.split(r"^=== (.*)\n", Path(__file__).with_name("idioms.txt").rea
 CASES = dict(zip(_PARTS[::2], _PARTS[1::2], strict=True))
 
 
-@thin(sample=40)
+@thin(sample=20)
 @pytest.mark.parametrize("name", [name for name, case in CASES.items() if "#!" not in case])
 def test_engines_match_cpython(name, tmp_path):
     source = source_of(CASES[name])

@@ -25,7 +25,7 @@ def compile_error(model):
     return raised.value
 
 
-@thin(sample=6)
+@thin(sample=2)
 @pytest.mark.parametrize(
     ("body", "overridden", "code"),
     [

@@ -17,6 +17,8 @@ from quorate.checker.runtime.stop import Stop
 from quorate.models.language import Cluster, Process, Protocol, cluster, restart, volatile
 from quorate.models.raft import Raft, RequestVote, Server
 
+from ..tiers import thin
+
 CANDIDATE = """\
 from __future__ import annotations
 
@@ -54,6 +56,7 @@ SETTING = "class Hasty(Raft):\n"
 METHOD = "class HastyServer(Server):\n"
 
 
+@thin(sample=3)
 @pytest.mark.parametrize(
     ("old", "new", "what", "instead"),
     [
@@ -112,6 +115,7 @@ def test_a_class_that_only_shares_a_name_with_one_in_a_hook_is_reported(tmp_path
     assert warning.startswith("LeaseServer ")
 
 
+@thin(sample=2)
 @pytest.mark.parametrize("run", [check, simulate, lambda p: bmc(p, 1), lambda p: prove(p, ["vote_once"])])
 def test_every_entry_point_rejects_a_misspelt_override(
     candidate: Callable[..., type[Protocol]], run: Callable[[Protocol], Any]

@@ -55,6 +55,7 @@ def test_inferred_lemmas_prove_a_protocol_without_bounds(protocol, unbounded, le
     assert set(proof.unbounded) == set(unbounded)
 
 
+@pytest.mark.slow
 def test_the_clauses_about_items_mean_the_same_in_python_and_hold_for_raft():
     protocol = textbook.Textbook(terms=3, entries=3, crashes=1)
     clusters = subjects_of(protocol)

@@ -15,6 +15,7 @@ from quorate.models.registers.abd import ABD
 
 from ..examples import examples
 from ..support.histories import History, Operation, is_legal_register_history, orders
+from ..tiers import thin
 
 
 @st.composite
@@ -83,6 +84,7 @@ def test_replicated_register_is_linearizable() -> None:
     assert not [warning for warning in result.warnings if "rank" not in warning]
 
 
+@thin("abd-takes-half")
 @pytest.mark.parametrize("name", ["abd-only-reads", "abd-takes-half"])
 def test_stale_read_is_a_violation(name: str) -> None:
     result = check(MUTANTS[name].instance(), properties=["linearizable_register"], symmetry=True)

@@ -81,6 +81,7 @@ def test_rule_still_applies_to_an_ordinary_crash():
     assert [moment.step.name for moment in result.violation.trace.moments[1:]] == ["timeout", "crash"]
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("fault", FAULTS)
 def test_first_violation_is_of_a_guarantee(fault):
     protocol = with_fault(Raft, FAULTS[fault])(terms=1, messages=4)

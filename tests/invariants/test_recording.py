@@ -14,6 +14,7 @@ from quorate.models.language import Cluster, ModelError, Protocol, action, clust
 from quorate.models.semantics import System
 
 from ..support.recorded_clients import Anything, Caller, Key, Value
+from ..tiers import thin
 
 
 def history_after(*calls):
@@ -96,6 +97,7 @@ def test_the_error_for_a_missing_history_says_what_to_record(prop):
     assert ("`begun`" in caught.value.instead, caught.value.place.file) == (True, __file__)
 
 
+@thin(sample=2)
 @pytest.mark.parametrize(
     "declare",
     [

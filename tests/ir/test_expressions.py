@@ -35,7 +35,7 @@ def by_evaluator(program: Program, system: System, state: State, name: str) -> A
         return ModelError
 
 
-@thin(sample=20)
+@thin(sample=10)
 @pytest.mark.parametrize("seed", range(60))
 def test_python_and_the_evaluator_give_the_same_value(seed: int, tmp_path: Path) -> None:
     chooser = Random(seed)

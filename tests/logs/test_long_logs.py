@@ -96,6 +96,7 @@ def test_lost_writes_get_the_same_verdict(net):
     assert len(seen) > 2
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("eager")
 def test_etcd_logs_get_the_same_verdict():
     sizes = {"members": 5, "changes-at-once": 5}

@@ -72,6 +72,7 @@ def can_recover(run):
     return RecoveryChecker(run.system, goal).find_stuck(run.state) is None
 
 
+@pytest.mark.slow
 def test_tendermint_recovers_after_a_faulty_validator_has_caused_different_locks():
     v, w = values(tendermint)
     run = Script(Tendermint(), faulty=[0])

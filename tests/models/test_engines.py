@@ -26,6 +26,8 @@ from ..tiers import thin
 from ..zoo.agreement import check, check_interned, check_sharded, comparable_fields, summarise_check
 from .catalog import BUGS, MODELS, model
 
+pytestmark = pytest.mark.usefixtures("unchanging")
+
 REFERENCE_STATES = 2_000
 """The most states on which the native engine is compared with the reference engine."""
 
@@ -128,7 +130,7 @@ def test_engines_agree_on_the_first_states_of_each_family(name, one_diagnosis):
     symbolic.agree(symbolic.sample(Random(name), 60, 2))
 
 
-@thin("paxos")
+@pytest.mark.slow
 @pytest.mark.parametrize("name", MODELS)
 def test_engines_agree_on_protocol(name, one_diagnosis):
     cls = MODELS[name].model

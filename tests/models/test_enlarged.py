@@ -52,7 +52,7 @@ def test_enlarged_protocol_has_valid_initial_states(model: bundled.BundledModel)
         assert not initial_violations(protocol), protocol.parameters
 
 
-@thin(sample=2)
+@thin(sample=1)
 @pytest.mark.parametrize("model", CLUSTERS, ids=lambda m: m.name)
 def test_simulation_with_larger_clusters_finds_no_violation(model: bundled.BundledModel) -> None:
     protocol = model.model()

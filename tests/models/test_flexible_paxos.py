@@ -37,6 +37,7 @@ def test_invalid_quorum_sizes_are_rejected_with_a_suggestion(acceptors: int, one
     assert re.findall(r"-p (\w+=\d+)", caught.value.instead) == [instead]
 
 
+@pytest.mark.slow
 def test_majority_quorums_give_the_state_counts_of_paxos() -> None:
     flexible = check(FlexiblePaxos(acceptors=3, quorum_one=2, quorum_two=2), symmetry=True)
     paxos = check(Paxos(), symmetry=True)

@@ -4,11 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from ..tiers import thin
 from .goals import GOALS, steps_to
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize("name", GOALS)
 def test_goal_is_reached_at_the_recorded_depth(name: str) -> None:
     assert steps_to(GOALS[name].protocol) == GOALS[name].length

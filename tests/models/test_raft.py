@@ -72,6 +72,7 @@ def test_holds_with_two_values() -> None:
     assert result.verdict is Verdict.HOLDS
 
 
+@pytest.mark.slow
 def test_a_batch_saves_messages() -> None:
     one, two = (raft_commit_batch(servers=2, terms=1, entries=2, requests=2, batch=size) for size in (1, 2))
     assert (steps_to(one), steps_to(two)) == (13, 10)

@@ -22,6 +22,7 @@ def test_every_action_is_covered() -> None:
     assert set(result.cut) == {"timeouts"}
 
 
+@pytest.mark.slow
 def test_state_counts_match_with_one_round() -> None:
     result = check_size(Election, "small", symmetry=False)
     assert result.verdict is Verdict.HOLDS

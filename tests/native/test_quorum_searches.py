@@ -37,7 +37,7 @@ def test_engines_agree(name, symmetry):
     assert result.distinct_states > 20
 
 
-@thin(sample=2)
+@thin(sample=1)
 @pytest.mark.parametrize("name", MODELS)
 def test_a_sharded_search_resumes_from_a_checkpoint(name, tmp_path):
     options = {"symmetry": True, "exactly": True, "go_on": True}
@@ -48,7 +48,7 @@ def test_a_sharded_search_resumes_from_a_checkpoint(name, tmp_path):
     assert (resumed.distinct_states, resumed.properties) == (wanted.distinct_states, wanted.properties)
 
 
-@thin("StraightQueues-*", "LyingBag-*")
+@thin("StraightQueues-*")
 @pytest.mark.parametrize(
     ("model", "states"),
     [(StraightBag, "interned"), (StraightQueues, "interned"), (Wiped, "interned"), (LyingBag, "packed")],

@@ -86,7 +86,7 @@ def python(model, change, parameters):
     return str(check_for(load(model, [change]).model(**parameters)))
 
 
-@thin("crash-*", "duplicate-cli", "assert-cli")
+@thin("crash-c*", "crash-assertion", "duplicate-cli", "assert-cli")
 @pytest.mark.parametrize("entry_point", [cli, deadlock, compare, ci, plugin, assertion, python])
 @pytest.mark.parametrize("bug", BUGS)
 def test_every_entry_point_finds_the_bug_and_its_command_reproduces_it(bug, entry_point):

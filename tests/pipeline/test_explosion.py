@@ -199,6 +199,7 @@ def test_json_has_the_documented_keys(project):
     assert Path("large.py").read_text().splitlines()[symmetry["line"] - 1].endswith("# Ranked")
 
 
+@pytest.mark.slow
 def test_documented_example_matches():
     words, expected = commands("docs/large-models.md")[0]
     assert_matches(expected, run_example(words))

@@ -298,7 +298,7 @@ def test_a_witness_is_not_kept_as_a_violation():
     assert set(news) == {""}
 
 
-@pytest.mark.usefixtures("given_bounds")
+@pytest.mark.usefixtures("given_bounds", "no_walks")  # a walk may break the guarantee first, and spare its check
 def test_each_stage_is_named():
     named = []
     check_for(Ruled(top=4), progress=lambda statistics: named.append(statistics.stage))

@@ -13,6 +13,7 @@ from quorate.models.language import action, invariant
 
 from ..recovery import mirror
 from ..support.commands import quorate
+from ..tiers import thin
 from .staged import PHASES, STOPS, Stage, violated_name
 
 TABLES = Path(__file__).with_name("phase_outcomes")
@@ -85,6 +86,7 @@ OPTIONS = {
 }
 
 
+@thin("default", "all")
 @pytest.mark.parametrize("options", OPTIONS)
 def test_undecided_phase_never_passes(stage, options):
     failing = [phase for phase in PHASES if phase != "guarantees"]  # it only runs once the check has failed

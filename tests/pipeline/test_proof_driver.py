@@ -43,6 +43,7 @@ from quorate.models.language.protocol import explicit_parameters
 from quorate.traces import verify
 
 from ..language.errors import mentions, raises_code
+from ..tiers import thin
 from .proof_models import Careless, Counted, Crowded, Declared, Fencing, Forgetful, Late, Store, Token
 
 __all__ = ["Asserting", "Checked", "Raising"]
@@ -312,6 +313,7 @@ def test_the_bound_of_a_ghost_field_does_not_hide_a_violation() -> None:
     assert proof(Climbs(leases=3, marks=1)).outcome is ProofOutcome.VIOLATED
 
 
+@thin(sample=2)
 @pytest.mark.parametrize(
     ("model", "options", "expected"),
     [

@@ -18,7 +18,7 @@ STATUS = {
 }
 
 
-@thin("check *", "graph *", "list *", "prove transaction*")
+@thin("check relay*", "graph *", "prove transaction*")
 @pytest.mark.parametrize("command", STATUS)
 def test_exit_status(model, command):
     done = subprocess.run([sys.executable, "-m", "quorate.checker", *command.split()], capture_output=True, text=True)

@@ -16,7 +16,6 @@ from quorate.models.semantics import System
 from quorate.models.semantics.retransmissions import declared_retransmissions, with_retransmissions
 from quorate.traces import Replay
 
-from ..tiers import thin
 from . import tills
 from .tills import Shop
 
@@ -93,7 +92,7 @@ def test_a_true_repeat_reaches_a_handler_that_is_not_idempotent(network):
     assert replay(violation.trace, model).outcome is Replay.REPRODUCED
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize("any_messages", [False, True])
 def test_automatic_bounds_finish_on_a_network_without_bounds(any_messages):
     result = check_for(Shop.with_network(Fifo())(banks=1, most=1), any_messages=any_messages)

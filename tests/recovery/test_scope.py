@@ -41,6 +41,7 @@ from quorate.models.semantics import System
 from quorate.models.two_phase_sites import TwoPhaseSites
 
 from ..support.recovery_warnings import own_warnings
+from ..tiers import thin
 from . import mirror
 from .mirror import Mirroring
 
@@ -341,6 +342,7 @@ def test_expected_violation_does_not_hide_a_stuck_state():
     assert [each.name for each in run_check(ExpectedToLag(), request).violations] == ["catches_up", "is_unwritten"]
 
 
+@pytest.mark.slow
 def test_sampler_leaves_the_step_out():
     model = changed(mirror.PausesAtTwo)()
     assert check_for(model, properties=["catches_up"], without=["writers.toggle"]).verdict == "holds"
@@ -356,6 +358,7 @@ def test_small_model_is_sampled_well_above_its_bounds():
     assert check_for(Jams(), properties=["sells"]).parameters == {"tickets": 5}
 
 
+@thin("Mirroring-*")
 @pytest.mark.parametrize(("model", "goal"), [(Mirroring, "catches_up"), (TwoPhaseSites, "all_decide")])
 def test_partial_check_of_the_initial_bounds_warns_also_if_they_are_bundled(model, goal, monkeypatch):
     monkeypatch.setattr(schedule, "RECOVERY_INITIAL_SECONDS", runs.SETUP_SECONDS)

@@ -11,6 +11,7 @@ from quorate.checker.strategies.recovery import machine_code, schedule
 from quorate.models.semantics.recovery import search, separate
 
 from ..codegen.lower.harness import load
+from ..tiers import thin
 from . import mirror
 
 HEAD = """\
@@ -161,6 +162,7 @@ def test_all_states_are_checked_at_raised_bounds(monkeypatch, tmp_path):
     assert (result.violation.length, result.parameters) == (4, {"releases": 4})
 
 
+@pytest.mark.slow
 def test_summary_says_that_safety_was_searched_higher(monkeypatch, tmp_path):
     monkeypatch.setattr(schedule, "WALKS", ())
     result = check_for(load(tmp_path, HEAD + BEHIND.format(gap=1000)).Model())
@@ -215,6 +217,7 @@ class Model(Protocol):
 """
 
 
+@thin("majority down")
 @pytest.mark.parametrize(("stays_down", "warnings"), [(True, 0), (False, 1)], ids=["majority down", "literal range"])
 def test_raised_bounds_give_no_false_alarm(stays_down, warnings, tmp_path):
     result = check_for(load(tmp_path, HEAD + RESTARTS.format(stays_down=stays_down)).Model())

@@ -56,6 +56,7 @@ def test_other_entry_points_check_recovery_by_default(with_recovery):
         assert_holds(Mirroring.with_process(mirror.Pausing)())
 
 
+@thin(sample=2)
 @pytest.mark.parametrize(
     ("keys", "status"),
     [("no-recovery = true", 0), ('expect = "violated: catches_up"', 0), ("exactly = true\nrecovery = true", 1)],
@@ -122,7 +123,7 @@ def test_stuck_mutant_is_safe_and_gets_stuck(name):
     assert (report["violation"]["property"], report["violation"]["length"]) == (known.breaks, known.length)
 
 
-@thin("paxos", "raft")
+@thin(sample=1)
 @pytest.mark.parametrize(
     "bundled", [each for each in everything() if recovery_goals(each.model)], ids=lambda each: each.name
 )
@@ -171,6 +172,7 @@ def test_result_does_not_depend_on_the_number_of_threads(process):
     assert (report.sampled > 0) == (alone.verdict == "holds")
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("number", [signal.SIGKILL, signal.SIGTERM])
 def test_lost_sampling_worker_is_inconclusive(number, monkeypatch):
     monkeypatch.setattr(runs, "run_on_engine", lambda *arguments, kernels: signal.raise_signal(number))

@@ -32,6 +32,7 @@ from quorate.models.language import (
 )
 from quorate.models.semantics import System
 
+from ..tiers import thin
 from ..zoo.agreement import check
 
 
@@ -91,6 +92,7 @@ class Votes(Protocol):
         return sum(1 for p in self.voters if p.leads()) < 2
 
 
+@thin(sample=7)
 @pytest.mark.parametrize("symmetry", [False, True], ids=["plain", "symmetric"])
 @pytest.mark.parametrize(
     ("parameters", "verdict"),

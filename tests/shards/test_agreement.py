@@ -145,7 +145,7 @@ BROKEN = {
 }
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize("rule", BROKEN)
 def test_kernel_mutation_is_detected(rule: str, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     expected, (right, wrong) = summarise_unbounded(Raft()), BROKEN[rule]

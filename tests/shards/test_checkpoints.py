@@ -175,6 +175,7 @@ def test_repeated_shard_loss_stops_search(tmp_path: Path, monkeypatch: pytest.Mo
     assert "it died" in result.reason
 
 
+@thin(sample=3)
 @pytest.mark.parametrize(
     ("options", "why"),
     [
@@ -208,6 +209,7 @@ DAMAGE: dict[str, Callable[[bytes], bytes]] = {
 }
 
 
+@thin(sample=5)
 @pytest.mark.parametrize("how", DAMAGE)
 @pytest.mark.parametrize("names", ["*.json", "*.states"])
 def test_damaged_file_is_rejected(tmp_path: Path, names: str, how: str) -> None:

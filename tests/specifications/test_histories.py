@@ -168,6 +168,7 @@ def test_the_object_starts_with_what_initial_has_completed(edits, verdict, tmp_p
     assert check_store((*FILLED, *edits), tmp_path).verdict is verdict
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("edits", "warning"),
     [
@@ -179,7 +180,7 @@ def test_a_history_with_nothing_to_compare_has_a_warning(edits, warning, tmp_pat
     assert any(warning in text for text in check_store(edits, tmp_path).warnings)
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "edits",
     [
@@ -229,7 +230,7 @@ def test_a_comparison_follows_the_operations_of_the_clients(tmp_path):
     assert "Refusal()" in output
 
 
-@thin(sample=2)
+@thin(sample=1)
 @pytest.mark.parametrize(
     "edits", [WITH_ROWS, (*TWO_LISTS, "pass  # put", "self.old, self.new = self.new, []")], ids=["nested", "moved"]
 )
@@ -290,6 +291,7 @@ def test_operations_survive_pickling(tmp_path):
     assert pickle.loads(pickle.dumps(past)) == past
 
 
+@pytest.mark.slow
 def test_the_page_draws_the_operations(tmp_path):
     page = tmp_path / "trace.html"
     status, output = run("check", write_store(REFUSES_LATE, tmp_path), "--exactly", "--trace", str(page))

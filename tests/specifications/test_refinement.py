@@ -11,6 +11,7 @@ from quorate.models.language import ModelError
 from ..codegen.lower.harness import load
 from ..compare.pairs import edited, weakenings
 from ..manual import run
+from ..tiers import thin
 
 POOL = """\
 from __future__ import annotations
@@ -91,6 +92,7 @@ def because(result):
     return result.violation.trace.why[0].sentence
 
 
+@thin(sample=9)
 @pytest.mark.parametrize("engine", ["reference", "native"])
 @pytest.mark.parametrize(
     ("edits", "sentence"),

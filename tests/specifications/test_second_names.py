@@ -144,7 +144,7 @@ def run_both(module):
     return (spec.count, spec.rows), generated
 
 
-@thin(sample=20)
+@thin(sample=10)
 @pytest.mark.parametrize("name", STALE)
 def test_a_name_that_would_miss_the_change_is_rejected(name, tmp_path):
     module = load_with(tmp_path, STALE[name])
@@ -225,6 +225,7 @@ def test_a_second_name_of_any_type_can_be_read_only_before_the_change(annotation
         compile_with("self.change()", f"self.is_seen = {read}")
 
 
+@thin("native")
 @pytest.mark.parametrize("engine", ["reference", "native"])
 def test_a_sequential_object_has_the_same_rule(engine, tmp_path):
     helper = "    def keep(self, value: Value) -> None:\n        self.new.append(value)\n\n    def get("
@@ -260,14 +261,16 @@ def is_accepted(module):
     return True
 
 
-def test_a_random_action_is_rejected_or_exact(tmp_path):
+@thin("24")
+@pytest.mark.parametrize("actions", [24, 60])
+def test_a_random_action_is_rejected_or_exact(actions, tmp_path):
     accepted = differing = 0
-    for seed in range(60):
+    for seed in range(actions):
         module = load_with(tmp_path, draw_body(seed))
         in_python, generated = run_both(module)
         differing += in_python != generated
         if is_accepted(module):
             accepted += 1
             assert in_python == generated, draw_body(seed)
-    assert accepted >= 20
-    assert differing >= 5
+    assert accepted >= actions // 3
+    assert differing >= actions // 12

@@ -39,6 +39,7 @@ from quorate.models.paxos.multi_paxos import MultiPaxos, Replica
 from quorate.models.raft import Raft
 from quorate.models.semantics.retransmissions import takes_retransmissions
 
+from ..tiers import thin
 from .plans import at_most_walks, bounds_of, keep_only, plan
 
 Count = Annotated[int, Range(0, "jobs")]
@@ -136,6 +137,7 @@ def test_a_guard_covers_no_lower_value_in_a_search_for_deadlocks():
     assert set(replace(bounds_of(Guarded()), deadlock=True).scope().only_pruning) == {"jobs"}
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("model", [Wraps, Saturates, InProperty])
 def test_searches_keep_a_declared_value_while_the_others_rise(model, monkeypatch):
     at_most_walks(monkeypatch, 0)

@@ -14,6 +14,7 @@ from quorate.checker.strategies.vacuity import histories
 from quorate.invariants import ClientHistory, RecordedClient, linearizable, read_your_writes
 from quorate.models.language import Cluster, action, cluster, durable, fits, invariant, require
 
+from ..tiers import thin
 from .plans import bounds_of
 
 
@@ -79,6 +80,7 @@ def test_a_hint_is_about_the_size_after_shrinking(monkeypatch):
     assert (result.parameters["clients"], result.warnings) == (2, ())
 
 
+@thin("1-*")
 @pytest.mark.parametrize(
     ("clients", "name", "walks", "is_warned"),
     [

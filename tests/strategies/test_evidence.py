@@ -182,6 +182,7 @@ def test_walks_count_past_a_fixed_size(is_literal, tmp_path, monkeypatch):
     assert check_for(load(tmp_path, source).Model()).violation.length == 10
 
 
+@pytest.mark.slow
 def test_a_step_that_only_a_single_node_takes_keeps_its_warning(variant, quickly):
     lonely = "    @action\n    def rule(self) -> None:\n        require(self.is_quorum({self.id}))\n"
     lonely += "        self.is_chosen = True\n\n    def is_sound"
@@ -225,6 +226,7 @@ def test_an_override_keeps_its_witness_unless_it_has_its_own(decorators, verdict
     assert check(load(tmp_path, WITNESSED.replace("DECORATORS", decorators)).Model(), engine=engine).verdict == verdict
 
 
+@pytest.mark.slow
 def test_a_pass_on_the_reference_engine_names_the_work_that_it_lost(variant, quickly):
     result = check_for(variant("rounds", ("not self.has_old_answer", "True"))(nodes=3))
     summary = brief.report(result, str)

@@ -459,6 +459,7 @@ def test_the_queues_keep_their_budget_if_the_trials_use_up_theirs(monkeypatch):
     assert all(parameters in searched(after, "declared") for parameters in searched(before, "declared"))
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("no_walks")
 def test_a_protocol_that_needs_order_at_higher_bounds_says_so_without_a_warning():
     result = check_for(SortedLater())

@@ -218,6 +218,7 @@ def test_undecided_witness_does_not_hold(monkeypatch):
     assert any(text.startswith("serves_payers may be vacuous") for text in result.warnings)
 
 
+@pytest.mark.slow
 def test_unfinished_native_probe_confirms_a_witness(monkeypatch):
     _use_probes(monkeypatch, Probe("native", 2_000))
     result = unbounded(Resending.with_network(Bag(copies=10**6))(coins=2))

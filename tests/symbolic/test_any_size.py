@@ -8,6 +8,7 @@ from quorate.checker import Answer, check, prove
 from quorate.models.language import ModelError
 
 from ..support.expression_models import load
+from ..tiers import thin
 
 SOURCE = """
 from __future__ import annotations
@@ -133,6 +134,7 @@ class Started(Protocol):
 MEMBERS = "frozenset[Ref[Node]]", "frozenset()"
 
 
+@thin(sample=3)
 @pytest.mark.parametrize(
     ("annotation", "default", "right", "wrong", "claim"),
     [

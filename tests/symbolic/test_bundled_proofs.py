@@ -148,7 +148,7 @@ def breaks_default_proof(mutant):
     return declared is not None and mutant.breaks in declared.invariants
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize("name", [name for name, mutant in MUTANTS.items() if breaks_default_proof(mutant)])
 def test_step_of_a_mutant_is_a_counterexample_to_induction(name):
     """The step starts in a state that satisfies the whole hypothesis, so Z3 must find it there."""

@@ -80,6 +80,7 @@ def random_process(context: EncodingContext, rng: Random) -> Plain:
     return dict(zip(names, drawn_node(rng), strict=True))
 
 
+@thin(sample=6)
 @pytest.mark.parametrize("free", [frozenset(), frozenset({"top"})], ids=["bounded", "open"])
 @pytest.mark.parametrize("seed", range(6))
 def test_random_expressions_match_the_evaluator(seed: int, free: frozenset[str], tmp_path: Path) -> None:

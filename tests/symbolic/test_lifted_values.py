@@ -242,7 +242,7 @@ def pinned(model, number):
     return solver
 
 
-@thin(sample=14)
+@thin(sample=8)
 @pytest.mark.parametrize("body", BODIES)
 def test_a_step_has_exactly_the_outcome_of_the_reference_engine(model, body):
     title, taken = encode(model, body)

@@ -9,9 +9,11 @@ from quorate.checker import Answer, bmc, prove
 from quorate.traces import verify
 
 from ..examples import examples
+from ..tiers import thin
 from .machines import Machine, machines
 
 
+@thin("2")
 @pytest.mark.parametrize("k", [1, 2, 3])
 @given(machine=machines())
 @examples(12)

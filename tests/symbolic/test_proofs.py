@@ -189,6 +189,7 @@ def test_base_case_covers_step_invariants(k: int) -> None:
     assert proof(Stuck(), "slow", k=k).answer is PROVED
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("k", [1, 2, 3])
 def test_between_crashes_exempts_crash_steps(k: int) -> None:
     assert proof(Crashing(), "remembers_otherwise", k=k).answer is PROVED

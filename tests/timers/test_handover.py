@@ -22,6 +22,8 @@ from ..strategies.plans import bounds_of, ended, perform_only, query_of, runs_of
 from ..support.walks import walk
 from ..tiers import thin
 
+pytestmark = pytest.mark.usefixtures("unchanging")
+
 
 def handovers(model, *earlier):
     return LongWalks(query_of(model()), bounds_of(model()), 0).pursue(earlier)
@@ -39,6 +41,7 @@ def test_a_model_without_timers_takes_no_such_walks():
     assert runs_of(handovers(LeaseRaft), Outcome) == []
 
 
+@thin(sample=2)
 @pytest.mark.parametrize(
     ("servers", "exhaustive", "any_messages", "crashes"),
     [(3, True, True, {1, 3}), (3, False, True, {0, 1, 3}), (3, True, False, {0, 1, 3}), (4, True, True, {0, 1, 3})],

@@ -9,6 +9,9 @@ import pytest
 from click.testing import CliRunner
 
 from ..manual import FILES, main, run
+from ..tiers import thin
+
+pytestmark = pytest.mark.usefixtures("unchanging")
 
 CACHE, LATE = FILES["cache.py"], FILES["late.py"]
 BUG = "cache.py", "--with", "late.py"
@@ -31,6 +34,7 @@ def saved():
     return "bug.json"
 
 
+@thin(sample=3)
 @pytest.mark.parametrize(("lease", "drift", "status"), [(9, 11, 0), (9, 12, 1), (10, 0, 0), (11, 0, 1), (5, 100, 0)])
 def test_lease_is_safe_exactly_up_to_the_drift(lease, drift, status):
     assert run("check", "cache.py", *SMALL, "-p", f"lease_time={lease}", "-p", f"drift={drift}")[0] == status

@@ -10,6 +10,9 @@ from quorate.traces import Replay
 from quorate.traces.verify import verify
 
 from ..codegen.lower.harness import load
+from ..tiers import thin
+
+pytestmark = pytest.mark.usefixtures("unchanging")
 
 SOURCE = """
 from __future__ import annotations
@@ -92,6 +95,7 @@ def saved(tmp_path_factory):
     return save(model(tmp_path_factory.mktemp("bug"), BUG)())
 
 
+@thin(sample=2)
 @pytest.mark.parametrize("edits", HARMLESS.values(), ids=HARMLESS)
 def test_only_the_fix_fixes_a_trace(saved, edits, tmp_path):
     replayed = replay(saved, model(tmp_path, BUG, *edits))

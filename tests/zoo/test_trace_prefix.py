@@ -58,7 +58,7 @@ def distances(model: Protocol, first: State | None, *without: str) -> dict[State
     return {state: steps for state, steps in found.items() if state}
 
 
-@thin(sample=3)
+@thin(sample=1)
 @pytest.mark.parametrize("steps", [1, 4])
 @pytest.mark.parametrize("model", MODELS, ids=lambda model: type(model).__name__)
 def test_both_engines_explore_the_states_reachable_from_a_prefix(model: Protocol, steps: int) -> None:

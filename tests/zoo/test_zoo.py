@@ -26,6 +26,8 @@ from .symmetry import Painters
 from .unions import Annexed
 from .values import Keepers
 
+pytestmark = pytest.mark.usefixtures("unchanging")
+
 SENDING = (Annexed, Backups, Crashing, Gone, InSet, Keepers, Painters, Parted, Poll)
 NETWORKS = (MessageSet(), Bag(capacity=2, duplicates=1), Bag(copies=1, capacity=2), Fifo(capacity=1, loses=True))
 

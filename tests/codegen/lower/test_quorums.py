@@ -14,6 +14,7 @@ from quorate.models.semantics import System
 from ...examples import examples
 from ...programs import compile_once
 from ...support.cut_store import Store
+from ...tiers import thin
 from .harness import LoweringHarness, RoomyHarness, load
 from .quorum_models import LyingBag, LyingQueues, LyingSet, Operated, Reporting, Storage, Voting, Whispering, Wiped
 from .quorum_sources import sources
@@ -46,6 +47,7 @@ def check_walks(harness, walks=4):
     assert harness.compared > 5 * len(harness.asked)
 
 
+@thin(sample=13)
 @pytest.mark.parametrize("walks", [False, True], ids=["search", "walks"])
 @pytest.mark.parametrize("name", MODELS)
 def test_steps_match_the_reference_engine(name, walks):

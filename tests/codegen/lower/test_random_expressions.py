@@ -60,7 +60,7 @@ def with_invariants(rng: Random, count: int) -> str:
     return model
 
 
-@thin(sample=20)
+@thin(sample=10)
 @pytest.mark.parametrize("seed", range(40))
 def test_random_expressions_match_reference(seed: int, tmp_path: Path) -> None:
     rng = Random(seed)

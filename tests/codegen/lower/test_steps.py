@@ -17,7 +17,7 @@ def test_networks_match_reference(network: str, asked: str, tmp_path: Path) -> N
     assert harness.compared > len(harness.asked)  # a state that overflows the message slots falls back
 
 
-@thin(sample=5)
+@thin(sample=3)
 @pytest.mark.parametrize("faults", FAULTS)
 @pytest.mark.parametrize("network", ["MessageSet()", "Bag(capacity=3)", "Fifo(capacity=2)"])
 def test_faults_match_reference(faults: str, network: str, tmp_path: Path) -> None:
@@ -34,7 +34,7 @@ def test_restarts_match_reference(faults: str, network: str, tmp_path: Path) -> 
     assert harness.compared > len(harness.asked)  # a state that overflows the message slots falls back
 
 
-@thin(sample=3)
+@thin(sample=2)
 @pytest.mark.parametrize("asked", MESSAGE_QUERIES)
 @pytest.mark.parametrize("network", ["MessageSet()", "Fifo()"])
 def test_message_domains_too_large_for_a_bit_set_match_reference(network: str, asked: str, tmp_path: Path) -> None:

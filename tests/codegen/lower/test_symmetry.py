@@ -246,7 +246,7 @@ def test_representatives_match_reference_for_every_value_type(number: int) -> No
     assert_canonical(canon, [randomise_fields(canon, s, rng) for s in random_walk(canon, 120, rng)], rng)
 
 
-@thin("*'nodes': 3,*-network faults sent")
+@thin("In[SB]*'nodes': 3,*-network faults sent")
 @pytest.mark.parametrize("kept", [("network", "faults", "sent"), ("faults", "sent"), ("sent",)], ids=" ".join)
 @pytest.mark.parametrize("number", range(len(KINDS)), ids=lambda n: f"{type(KINDS[n]).__name__}{KINDS[n].parameters}")
 def test_network_faults_and_history_break_ties(number: int, kept: tuple[str, ...]) -> None:

@@ -29,6 +29,7 @@ def test_no_twin_turns_a_violation_into_a_pass(trap, expected):
     assert (failures, counts) == ({}, {"models": 1, **expected})
 
 
+@thin("tie")
 @pytest.mark.parametrize("trap", ["resend", "tie"])
 def test_no_violation_that_a_run_found_vanishes(trap):
     source, run = source_of(trap), cache(checking.run)

@@ -25,7 +25,6 @@ from quorate.checker.engines.native.walks.search import RandomWalks
 from quorate.checker.engines.native.walks.simulation import NativeWalker
 from quorate.checker.engines.reference import Walker
 
-from ...tiers import thin
 from ..engine_toys import Counters, Edge, Graph, GraphEvaluator, Link, Node, for_walks, grid, native_model, state_of
 from ..linking import compile_program, interpret_program
 
@@ -95,7 +94,7 @@ def test_numerous_steps_do_not_crowd_out_rare_ones(walked: Walked) -> None:
     assert 280 < walker.statistics.actions["run"] < 440
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @both_engines
 def test_action_weights_vary_per_walk(walked: Walked) -> None:
     ring = Graph([Node((Edge(1), Edge(1, "run"))), Node((Edge(0), Edge(0, "run")))])

@@ -15,6 +15,7 @@ from quorate.checker.strategies.auto_bounds.required import Required
 from quorate.models.semantics import lineage
 
 from ....support.verdict_samples import assert_mostly_decided
+from ....tiers import thin
 from ..comparison import compare
 from .generator import TRAPS, generate
 
@@ -91,6 +92,7 @@ def errors_are_monotonic(patch):
     patch.setattr(MonotonicityScope, "hidden_failure", lambda *_, **__: None)
 
 
+@thin("errors_are*", "patches_are*", "progress_needs*", "assertions_are*")
 @pytest.mark.parametrize(
     ("undo", "trap", "mode", "kind"),
     [

@@ -15,6 +15,7 @@ from quorate.models.semantics import Outcome
 
 from ....support.verdict_samples import assert_mostly_decided
 from ....symbolic.successors import EnginePair, solver_of
+from ....tiers import thin
 from ..case import Case
 from ..comparison import compare
 from .generator import generate
@@ -49,6 +50,7 @@ def test_the_encoding_has_the_same_initial_states_and_symmetry_keeps_them(tmp_pa
     assert counts["asymmetric"], counts
 
 
+@thin("*unbounded", "symmetry")
 @pytest.mark.parametrize("mode", ["symmetry", "unbounded", "native-unbounded", "prove-any"])
 def test_verdicts_match_the_oracle(mode, tmp_path):
     counts = Counter()

@@ -75,13 +75,16 @@ def test_verdicts_match_the_integer_clock(seeds, tmp_path):
     assert counts["exactly: violated"] > 0
 
 
-def test_progress_matches_the_integer_clock(tmp_path):
+@thin("few")
+@pytest.mark.parametrize("seeds", [(2, 4), (1, 3, 9)], ids=["few", "more"])
+def test_progress_matches_the_integer_clock(seeds, tmp_path):
     counts = Counter()
-    for seed in (1, 2, 3, 4, 9):
+    for seed in seeds:
         counts += compare_progress(generate_steps(seed), seed, tmp_path, "native" if seed == 2 else "reference")
     assert set(counts) == {(kind, each, True) for kind in ("temporal", "recovery") for each in ("holds", "violated")}
 
 
+@pytest.mark.slow
 def test_integer_clock_notices_a_forced_expiry(monkeypatch, tmp_path):
     monkeypatch.setattr(TemporalSpecification, "with_timer", lambda self, state, step: step)
     with pytest.raises(AssertionError, match="temporal_"):

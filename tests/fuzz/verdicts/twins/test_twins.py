@@ -81,6 +81,7 @@ def test_faulty_processes_may_rise_only_with_their_cluster(tmp_path):
         case.confirm_resilience(case.raised({}, ["f"], 1))
 
 
+@pytest.mark.slow
 def test_spoilt_outputs_are_noticed(tmp_path):
     model, trace = tmp_path / "spoilt_outputs.py", tmp_path / "trace.json"
     model.write_text(VIOLATED)
