@@ -171,6 +171,7 @@ def test_readme_has_install_command_and_ci_marker() -> None:
     assert "<!-- the test command -->\n```sh\n" + test in (ROOT / "README.md").read_text()
 
 
+@pytest.mark.slow
 def test_module_entry_point_checks_raft() -> None:
     command = [
         sys.executable,

@@ -92,6 +92,7 @@ def test_a_landing_counts_the_cases_that_it_leaves_out(run_folders):
     assert sorted(run_folders()[1]) == sorted(folders)
 
 
+@pytest.mark.slow
 def test_a_whole_run_repeats_only_the_folders_that_have_not_passed(run_folders, tmp_path):
     (tmp_path / "tests/new/fails").touch()
     done, folders = run_folders("--all", "passed")

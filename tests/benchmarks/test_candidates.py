@@ -28,7 +28,7 @@ def test_each_file_is_in_the_table() -> None:
     assert [each.file for each in CANDIDATES] == files
 
 
-@thin(sample=4)
+@thin(sample=2)
 @pytest.mark.parametrize("candidate", parameters())
 def test_compiles(candidate: Any) -> None:
     assert compile_model(load_candidate(candidate))

@@ -25,6 +25,7 @@ from quorate.models.language.recovery import recovery_goals
 
 from ..budgets import AMPLE
 from ..support.commands import git
+from ..tiers import thin
 
 FILES = {file.stem: str(file) for file in STALLS}
 
@@ -96,6 +97,7 @@ def test_a_bug_must_be_reported_in_less_than_twice_the_time(kind, verdict, cpu, 
     assert find_regression(row) is expected
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("edit", "verdict"),
     [((">= 0", "== 0"), "violated"), (("+= 2", "-= 2"), "model error"), (("self.high", "self.unknown"), "failed")],

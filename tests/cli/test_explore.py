@@ -12,6 +12,7 @@ from urllib.request import urlopen
 import pytest
 
 from ..support.command_line import Quorate, Spawn, mentions
+from ..tiers import thin
 
 
 @pytest.fixture
@@ -32,6 +33,7 @@ def default_sighup() -> Iterator[None]:
     signal.signal(signal.SIGHUP, before)
 
 
+@thin(sample=1)
 @pytest.mark.usefixtures("default_sighup")
 @pytest.mark.parametrize("end", [signal.SIGINT, signal.SIGHUP])
 def test_signal_stops_the_server_with_status_0(spawn: Spawn, end: signal.Signals) -> None:

@@ -72,7 +72,7 @@ def test_a_default_proof_must_not_cover_less(quorate, office):
     expect(quorate(*QUICK), 1, "changed the key prove", "changed the key unbounded")
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize("command", [QUICK, ("compare", "main:model.py", "--exactly", "--fail-on-weakening")])
 def test_a_shared_rule_may_change_if_that_fixes_a_bug_of_the_base(quorate, office, command):
     edit("require(self.done_up_to < self.sent_up_to)", "require(not self.is_idle())")

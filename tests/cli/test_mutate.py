@@ -321,7 +321,7 @@ DEAD_ENDS = {
 }
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("reason", "source"), [*DEAD_ENDS.items(), ("every property is vacuous", TEMPORAL)], ids=[*DEAD_ENDS, "temporal"]
 )

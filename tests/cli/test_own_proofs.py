@@ -143,6 +143,7 @@ def test_a_failure_shows_the_fields_that_matter_and_what_was_never_reached(folde
     assert "colour" in quorate("prove", "own.py", "--no-infer", "-v").stdout
 
 
+@pytest.mark.slow
 def test_a_failure_leaves_lemmas_to_continue_from(folder, quorate, run):
     """The grammar cannot say that a number is even."""
     even = RELAY.replace("+= 1", "+= 2").replace("<= self.made", "<= self.made and self.received % 2 == 0")
@@ -231,6 +232,7 @@ def test_lemmas_are_saved_before_the_code_that_runs_and_other_line_ends_stay(fol
     assert (content.count(b"\r"), content.endswith(main), b"class RelayLemmas" in content) == (1, True, True)
 
 
+@pytest.mark.slow
 def test_lemmas_that_would_not_load_leave_the_file_alone(folder, quorate):
     text = f"{RELAY}\n\nassert 'RelayLemmas' not in globals() or 1 / 0\n"
     (folder / "own.py").write_text(text)

@@ -214,6 +214,7 @@ def test_only_a_strict_check_fails_on_a_warning(quorate, folder):
     assert (done.returncode, "warning: one_owner is vacuous" in done.stdout) == (1, True), done.stdout
 
 
+@pytest.mark.slow
 def test_a_replay_takes_constants_from_its_check(quorate, saved):
     edit(("cluster(1)", "cluster(2)"), ("needed: int = 1", "needed: int = 2"))
     used = (
@@ -280,7 +281,7 @@ RENAMES = {
 }
 
 
-@thin(sample=3)
+@thin(sample=1)
 @pytest.mark.parametrize("changes", RENAMES.values(), ids=RENAMES)
 def test_a_fixed_trace_follows_a_rename_and_still_guards_its_bug(quorate, saved, changes):
     edit(FIX, *changes)

@@ -163,6 +163,7 @@ def test_broken_pipe_keeps_the_exit_status(folder: Path) -> None:
     assert (finished.returncode, finished.stderr) == (1, "")
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not Path("/dev/full").exists(), reason="no /dev/full")
 def test_full_disk_on_stdout_is_an_error(folder: Path) -> None:
     command = [sys.executable, "-m", "quorate.checker", "check", "peterson", "--progress", "off"]
@@ -188,6 +189,7 @@ def test_unencodable_name_is_escaped(folder: Path) -> None:
     assert (finished.returncode, finished.stdout[:18]) == (0, "HOLDS  \\u03bb.py: ")
 
 
+@pytest.mark.slow
 def test_plain_lines_in_a_pipe(spawn: Spawn) -> None:
     process = spawn("check", "endless.py", "--exactly")
     first = wait_for("stderr", process)

@@ -49,12 +49,14 @@ def test_a_bug_that_only_a_changed_property_hides_makes_its_trace_stale(quorate,
     expect(quorate(*UPDATE), 2, "undo the fix")
 
 
+@pytest.mark.slow
 def test_a_fix_that_changes_only_ghost_fields_survives_a_stronger_property(quorate):
     save_and_fix(quorate, PRINTER, REPRINTS)
     edit("printer.newest >= 0", "printer.newest >= -1")
     expect(quorate(*REPLAY), 0, "fixed")
 
 
+@pytest.mark.slow
 def test_a_reproduced_trace_takes_on_a_new_definition(quorate):
     save_and_fix(quorate, PRINTER, REPRINTS)
     edit("ticket > 0 and ticket", "ticket >= 0 and ticket")
@@ -75,7 +77,7 @@ def test_a_property_that_changes_after_its_fix_gets_a_warning_until_the_trace_is
     expect(quorate(*REPLAY), 0, "fixed")
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize("bug", [REPRINTS, ANSWERS_ONCE])
 def test_renamed_fields_and_helpers_leave_a_trace_fixed(quorate, bug):
     save_and_fix(quorate, PRINTER, bug)
@@ -94,7 +96,7 @@ def test_renamed_fields_and_helpers_leave_a_trace_fixed(quorate, bug):
     expect(quorate(*REPLAY), 0, "fixed")
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "definition", [None, {"scheme": 0, "parts": []}, {"scheme": 2, "parts": [["?", ":", "a:", "b"]]}]
 )

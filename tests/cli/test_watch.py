@@ -119,6 +119,7 @@ def test_a_missing_module_may_appear_in_a_folder_that_is_no_package(start, tmp_p
     assert "VIOLATED" in watch.after("rules/tops.py", "TOP = 8\n")
 
 
+@pytest.mark.slow
 def test_a_constant_in_a_data_file_is_read_again(start, tmp_path):
     (tmp_path / "top.txt").write_text("3")
     (tmp_path / "limits.py").write_text("from pathlib import Path\n\nTOP = int(Path('top.txt').read_text())\n")

@@ -78,7 +78,7 @@ def test_raft_matches_published_costs() -> None:
     assert (found.quorums.initialise, found.quorums.vote, found.tolerance.crashes) == (2, 2, 1)
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize("second", [1, 3])
 def test_quorum_is_measured_per_phase(second: int) -> None:
     found = measure_cost(FlexiblePaxos(acceptors=4, quorum_two=second), states=1).quorums

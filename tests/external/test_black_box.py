@@ -25,9 +25,11 @@ from quorate.models.language import (
 from quorate.models.semantics import Kind, PropertyEvaluator, Step, System
 
 from ..examples import examples
+from ..tiers import thin
 from .nodes import RAFT, RAFT_BUGS, VERSION_1, function
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("edits", [(), VERSION_1], ids=["version 2", "version 1"])
 def test_the_adapter_of_raft_serves_the_election_as_it_is(edits):
     result = check_for(with_node(Election, function(RAFT, *edits))(), threads=1)

@@ -104,7 +104,7 @@ def test_walks_of_generated_models_are_runs_and_miss_no_violation(seed):
     assert any(compare_generated(tried) for tried in range(seed, seed + 200))
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize("model", [ExternalRaft, ExternalFifoRaft])
 def test_walks_of_raft_elect_leaders_and_crash(model):
     more = {"messages": 8} if model is ExternalFifoRaft else {}

@@ -342,7 +342,7 @@ def test_the_tutorial_server_holds(model):
     assert set(result.properties.values()) == {Verdict.HOLDS}
 
 
-@thin(sample=3)
+@thin(sample=1)
 @pytest.mark.parametrize("bug", RAFT_BUGS)
 def test_walks_find_each_bug_in_the_tutorial_server(bug):
     result = simulate(with_node(ExternalRaft, function(RAFT, RAFT_BUGS[bug]))(), walks=20_000, wider=True, threads=1)

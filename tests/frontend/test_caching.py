@@ -286,7 +286,7 @@ COMMANDS = [
 ]
 
 
-@thin(sample=4)
+@thin(sample=2)
 @pytest.mark.parametrize("command", COMMANDS, ids=lambda command: command.split()[0])
 def test_every_command_uses_the_cache_unless_told_not_to(command, project, monkeypatch):
     def run(words):

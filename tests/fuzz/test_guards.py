@@ -7,6 +7,7 @@ import pytest
 from quorate.checker.frontend.checks.totality import Totality
 from quorate.checker.ir.signs import Signs
 
+from ..tiers import thin
 from .guards import try_model
 
 
@@ -22,6 +23,7 @@ def test_accepted_guards_are_monotone(tmp_path):
     assert counts["refused unsound"] >= 12
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(("owner", "check"), [(Signs, "is_natural"), (Totality, "shows")])
 def test_the_fuzzer_notices_a_check_that_always_passes(owner, check, monkeypatch, tmp_path):
     monkeypatch.setattr(owner, check, lambda *_: True)

@@ -11,6 +11,7 @@ import pytest
 
 from quorate.checker.workflows.ci.templates import WORKFLOW, render_templates
 
+from ..tiers import thin
 from .runner import ROOT, WorkflowResult, install_stub, parse_yaml, run_steps
 
 CONFIGURATION = '[[check]]\nname = "room"\nmodel = "protocol/room.py"\nexactly = true\n'
@@ -94,6 +95,7 @@ def test_bug_fails_the_workflow_and_its_trace_is_replayed_after_the_fix(tmp_path
     assert job.summary.startswith("### quorate: 2 passed\n")
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(("source", "depth"), [("init", []), ("action", ["--depth", "1"])])
 def test_a_pull_request_that_weakens_a_property_fails(tmp_path: Path, source: str, depth: list[str]) -> None:
     origin, clone, machine = tmp_path / "origin", tmp_path / "clone", tmp_path / "machine"

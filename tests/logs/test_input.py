@@ -20,6 +20,7 @@ from quorate.models.language import ModelError
 from quorate.models.raft import Raft
 from quorate.models.raft.etcd import EtcdRaft
 
+from ..tiers import thin
 from .toys import SPEAKER, Talk
 
 GOOD, BAD = (json.dumps({"looks": "speakers[0]", "fields": {"times": times}}) for times in (0, 1))
@@ -161,6 +162,7 @@ def assert_result_or_input_error(logs, protocol):
     assert logs[0].encode() in output.encode()
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("model", SAMPLES)
 @settings(max_examples=40, derandomize=True, deadline=None)
 @given(edits=st.lists(st.tuples(st.integers(0, 10_000), VALUES), min_size=1, max_size=2))

@@ -86,6 +86,7 @@ class CollisionRecovery(FastPaxos):
         return len(first) < 2 or all(v.value in first for v in self.votes() if v.ballot == 1 and self.is_chosen(v))
 
 
+@pytest.mark.slow
 def test_after_a_collision_any_value_may_win() -> None:
     result = check(CollisionRecovery(acceptors=3, values=3), symmetry=True)
     assert result.violation is not None

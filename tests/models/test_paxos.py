@@ -51,7 +51,7 @@ class IndependentPaxos(Paxos):
     network: Network = Bag(copies=1)
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize(("ballots", "states", "depth"), [(2, 4761, 19), (3, 328_509, 28)])
 def test_state_counts_match_an_independent_explorer(ballots: int, states: int, depth: int) -> None:
     # The counts come from a separate C++ program, without symmetry reduction.
@@ -152,6 +152,7 @@ def test_naming_a_value_disables_value_symmetry() -> None:
     assert check(Paxos.with_process(AdoptsGreatest)(ballots=1), symmetry=True).symmetry == ("acceptors",)
 
 
+@pytest.mark.slow
 def test_learner_bugs_do_not_violate_agreement() -> None:
     for learner in (CountsEachAccepted, CountsAcrossBallots):
         candidate = Paxos.with_process(learner)(ballots=2)

@@ -303,6 +303,7 @@ class HeedsLateReplies(Server):
             super().acknowledge(m, sender)
 
 
+@pytest.mark.slow
 def test_phased_walks_deliver_a_reply_after_two_changes_of_leader():
     protocol = Raft.with_process(HeedsLateReplies)(servers=5, terms=15, entries=3, requests=15, messages=25)
     result = walk(protocol, ["match_sound"], Focus(phased=True), walks=3 * 32_768, steps=250)

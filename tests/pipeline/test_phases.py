@@ -68,6 +68,7 @@ def tabulate(stage, phases):
         yield from (f"{' + '.join(pair)}{option} | {row}".rstrip() for row, option in rows.items())
 
 
+@thin(sample=4)
 @pytest.mark.parametrize("phases", PAIRS, ids="+".join)
 def test_combined_result(stage, phases):
     head = "outcomes | verdict | phases run | violations | reason | counts, coverage | end | properties | warnings"

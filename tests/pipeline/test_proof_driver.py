@@ -205,6 +205,7 @@ def test_the_users_bounds_hold_for_the_proof_and_the_search() -> None:
     assert proof(Declared.with_process(Forgetful)(crashes=0), lemmas=()).outcome is ProofOutcome.NOT_PROVED
 
 
+@pytest.mark.slow
 def test_the_native_search_raises_only_the_lifted_bounds(monkeypatch: pytest.MonkeyPatch) -> None:
     def survey(problem, *budget, real=proof_search.survey, **options):
         return real(problem, *budget, **options) if budget else SimpleNamespace(finding=None, exhaustive=False)

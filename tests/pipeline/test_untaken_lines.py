@@ -8,6 +8,7 @@ from quorate.checker import check
 from quorate.models.language.diagnostics import Code, select_warnings
 
 from ..codegen.lower.harness import load
+from ..tiers import thin
 
 MODEL = """\
 from __future__ import annotations
@@ -158,6 +159,7 @@ def test_a_warning_about_what_may_be_an_error_flag_says_so(tmp_path):
     assert "@vacuous_unless" in warning
 
 
+@thin("True-*", sample=3)
 @pytest.mark.parametrize(
     ("test", "can_fail"),
     [

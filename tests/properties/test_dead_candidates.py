@@ -12,6 +12,8 @@ from quorate.models.two_phase_sites import Site, TwoPhaseSites
 from quorate.models.viewstamped import viewstamped
 from quorate.models.zab import zab
 
+from ..tiers import thin
+
 
 class NeverLeads(Server):
     def count_votes(self) -> None:
@@ -74,6 +76,7 @@ def verdict(protocol, **options):
     return result.verdict
 
 
+@thin(sample=5)
 @pytest.mark.parametrize(
     "protocol",
     [

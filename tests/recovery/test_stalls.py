@@ -102,6 +102,7 @@ def small_reference_searches(monkeypatch):
     monkeypatch.setattr(search, "LARGE_BUDGET", 20)
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("engine", ["auto", "reference"])
 def test_stall_with_retries_is_confirmed_on_six_processes(engine, small_reference_searches, tmp_path):
     result = recover(locks(tmp_path, False, 4), engine=engine)

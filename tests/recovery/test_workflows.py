@@ -123,7 +123,7 @@ def test_stuck_mutant_is_safe_and_gets_stuck(name):
     assert (report["violation"]["property"], report["violation"]["length"]) == (known.breaks, known.length)
 
 
-@thin(sample=1)
+@thin("paxos")
 @pytest.mark.parametrize(
     "bundled", [each for each in everything() if recovery_goals(each.model)], ids=lambda each: each.name
 )
@@ -161,7 +161,7 @@ def test_broken_design_rule_does_not_hide_a_stuck_state(with_recovery):
     ]
 
 
-@thin(sample=1)
+@pytest.mark.slow
 @pytest.mark.parametrize("process", [mirror.Resuming, mirror.PausesAtTwo])
 def test_result_does_not_depend_on_the_number_of_threads(process):
     model = Mirroring.with_process(process)()

@@ -102,6 +102,7 @@ def test_interrupt_does_not_trigger_bounded_fallback(
     assert (result.verdict, result.usage.resumed) == (Verdict.VIOLATED, stopped.usage.checkpoint)
 
 
+@pytest.mark.slow
 def test_out_of_memory_search_resumes_with_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     shrink_budget(monkeypatch)
     assert resume(tmp_path).stop_reason is StopReason.MEMORY

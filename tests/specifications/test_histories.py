@@ -239,7 +239,7 @@ def test_an_object_can_keep_its_value_in_collections(edits, server, verdict, tmp
     assert check_store((*edits, *server), tmp_path).verdict is verdict
 
 
-@thin(sample=3)
+@thin(sample=1)
 @pytest.mark.parametrize("edits", [WITH_DICT, WITH_SET, WITH_LIST, WITH_MAP], ids=["dict", "set", "list", "map"])
 @pytest.mark.parametrize(("server", "verdict"), [((), Verdict.HOLDS), (REFUSES_LATE, Verdict.VIOLATED)])
 def test_the_monitor_follows_an_object_with_a_mutable_field(edits, server, verdict, tmp_path):

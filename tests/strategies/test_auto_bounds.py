@@ -80,6 +80,7 @@ def test_initial_state_violation_counts_only_at_the_given_bounds() -> None:
     assert check_for(Shaky(height=4), AMPLE_SECONDS).verdict is Verdict.VIOLATED
 
 
+@pytest.mark.slow
 def test_literal_range_overflow_at_wider_bounds_is_a_warning() -> None:
     result = check_for(Strict(), AMPLE_SECONDS)
     assert (result.verdict, result.parameters) == (Verdict.HOLDS, {"height": 2})

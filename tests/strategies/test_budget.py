@@ -172,6 +172,7 @@ def test_overtime_finds_a_violation():
     assert check_for(FarCorner()).violation.name == "is_natural"
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("small_budget")
 def test_too_large_names_the_bounds_that_pass_and_the_way_on():
     result = check_for(LargeGrid())
@@ -208,6 +209,7 @@ def test_too_large_names_a_smaller_cluster_if_no_bound_can_be_lower():
     assert (result.verdict, result.passing, size < 7) == ("inconclusive", ("-p", f"dials={size}"), True)
 
 
+@pytest.mark.slow
 def test_spare_time_repeats_every_kind_of_long_walk_with_new_seeds():
     automatic = driver.AutomaticCheck(query_of(Raft()), bounds_of(Raft()), 0)
     runs = list(islice(automatic.endless_walks(7), 48))

@@ -272,6 +272,7 @@ class Certified(Protocol):
         return all(each.round >= 0 for each in self.voters)
 
 
+@pytest.mark.slow
 def test_long_walks_take_fewer_rounds_if_a_message_is_too_wide_and_say_so(monkeypatch):
     keep_only(monkeypatch, lambda run: False, walks_far=True)
     at_most_walks(monkeypatch, 64)

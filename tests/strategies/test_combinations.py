@@ -34,6 +34,7 @@ from quorate.traces import Replay
 
 from ..support.realm import Baron, Realm
 from ..support.walks import walk
+from ..tiers import thin
 from .plans import bounds_of, ended, keep_only, runs_of
 
 
@@ -89,6 +90,7 @@ class FifthVoter(Realm):
         return len(self.barons) == 5 and baron.crowned == 3
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(("model", "wanted"), [(ThreeOfEach, {"reigns": 3, "lines": 3}), (FifthVoter, {"barons": 5})])
 def test_a_search_finds_a_bug_that_needs_a_combination(monkeypatch, model, wanted):
     keep_only(monkeypatch, lambda run: run.purpose in (DEEP, FIVE))

@@ -34,6 +34,7 @@ from quorate.models.language import (
     receive,
 )
 
+from ..tiers import thin
 from .models import Climb, Endless
 from .plans import bounds_of, ended, keep_only, plan, query_of
 
@@ -145,6 +146,7 @@ class Brancher(Maker):
         self.serial = min(serial, len(ancestors))
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(("declared", "walked", "is_lowered"), [(2, 9, False), (5, 9, False), (6, 9, True)])
 def test_gradual_walks_reach_nine_with_a_set_of_rounds_and_say_if_they_stay_lower(declared, walked, is_lowered):
     protocol = Factory.with_process(Brancher)(serials=declared)

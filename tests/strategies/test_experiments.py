@@ -16,6 +16,7 @@ from quorate.models.semantics.recovery import search
 
 from ..codegen.lower.harness import load
 from ..fuzz.verdicts.work import counted_work
+from ..tiers import thin
 from .plans import query_of
 
 HEAD = """\
@@ -226,6 +227,7 @@ def check_goal(folder, goal=ANY_LEADS, advance="pass", lead="pass", may_lead="se
         return check_for(load(folder, HEAD + source).Model(), properties=["has_leader"], threads=1)
 
 
+@thin(sample=2)
 @pytest.mark.parametrize(
     ("parts", "shows_trace"),
     [

@@ -111,6 +111,7 @@ def test_initial_bounds_that_allow_a_change_of_leader_need_no_second_search():
     assert not attempts(Council(members=3, eras=2))
 
 
+@pytest.mark.slow
 def test_unsupported_network_first_shortens_logs_and_then_bounds_messages():
     def answer(run):
         return Outcome(run, bounded="too many local states") if run.any_messages else ended(run)
@@ -167,7 +168,7 @@ def test_bundled_protocols_get_three_servers_and_a_second_round(bundled):
         assert next(parameters[name] for name in rounds if name in parameters) >= 2
 
 
-@thin("raft")
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "bundled",
     [each for each in CONSENSUS if hasattr(each.model, "leaders_ever") and each.model is not Election],

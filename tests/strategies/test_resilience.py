@@ -35,6 +35,7 @@ from quorate.models.language import (
     require,
 )
 
+from ..tiers import thin
 from .plans import bounds_of, ended, keep_only, plan, runs_of
 
 
@@ -136,6 +137,7 @@ class Shared(Derived):
     faults = (*Plain.faults, Byzantine(at_most="f", of=Guest))
 
 
+@thin(sample=9)
 @pytest.mark.parametrize(
     ("protocol", "expected"),
     [

@@ -95,7 +95,7 @@ def test_a_search_that_loses_the_unbounded_network_is_repeated_on_the_bounded_on
     assert followed([3, 4], answer) == [(1000, 3), (50, 3), (50, 4)]
 
 
-@thin(sample=2)
+@thin(sample=1)
 @pytest.mark.usefixtures("searches_only")
 @pytest.mark.parametrize(
     ("model", "name", "value"),

@@ -25,6 +25,7 @@ from quorate.models.language import (
 )
 from quorate.models.raft import Raft
 
+from ..tiers import thin
 from .plans import keep_only, plan
 
 Floor = Annotated[int, Range(0, "floors")]
@@ -172,6 +173,7 @@ def searched_sizes(protocol):
     return [run.parameters for run in plan(protocol).runs if isinstance(run, Search)]
 
 
+@thin("Coupled", "Guard", "Argument", "Branch", "Even")
 @pytest.mark.parametrize("model", FAULTY)
 def test_a_required_search_has_the_bug(model):
     declared = check(model(), engine="reference", exactly=True)
@@ -191,6 +193,7 @@ def test_bug_is_found_without_time_or_random_walks(model, monkeypatch):
     assert (result.verdict, result.parameters) == ("violated", model(floors=4).parameters)
 
 
+@thin(sample=1)
 @pytest.mark.usefixtures("until_decided")
 @pytest.mark.parametrize(
     ("model", "complete", "unraised"),

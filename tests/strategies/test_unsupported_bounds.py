@@ -16,6 +16,7 @@ from quorate.checker.strategies.perform import perform
 
 from ..codegen.lower.harness import load
 from ..fuzz.verdicts.work import counted_work
+from ..tiers import thin
 from .plans import query_of
 
 SOURCE = """\
@@ -86,6 +87,7 @@ def test_an_assertion_is_about_the_sizes_if_no_run_can_change_it(statements, exp
     assert sizes_behind_assertion(program, first, excuses_rank=True) == ({"seats"} if expected else set())
 
 
+@thin(sample=10)
 @pytest.mark.parametrize("run", [Search({"seats": 5}, ""), Walks({"seats": 5}, "", count=512)], ids=type)
 @pytest.mark.parametrize(
     ("parts", "violated"),

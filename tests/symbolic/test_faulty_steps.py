@@ -21,6 +21,7 @@ from ..examples import examples
 from ..support.cut_store import Store
 from ..support.expression_models import load
 from ..support.signed_votes import Voting
+from ..tiers import thin
 from .faulty_protocols import sources
 from .successors import EnginePair, solver_of
 
@@ -51,6 +52,7 @@ def assert_same_steps(protocol, rng, states):
     pair.agree(rng.sample(reached, min(states, len(reached))))
 
 
+@thin(sample=1)
 @pytest.mark.parametrize("model", [Voting, Store])
 def test_successors_match(model):
     assert_same_steps(model(), Random(0), 5)

@@ -124,7 +124,7 @@ def test_steps_record_what_the_reference_engine_records(model):
     pair.agree(states)
 
 
-@thin(sample=2)
+@thin(sample=1)
 @pytest.mark.parametrize("model", MODELS)
 @pytest.mark.parametrize("unbounded", [(), ("most", "room")])
 def test_a_delivered_message_stays_in_the_history(model, unbounded):

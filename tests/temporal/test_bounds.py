@@ -6,6 +6,7 @@ from quorate.checker import Verdict, check, check_for
 from quorate.checker.strategies.temporal import beyond_bounds
 
 from ..codegen.lower.harness import load
+from ..tiers import thin
 from . import bounded
 
 CUT_OFF = [
@@ -66,6 +67,7 @@ def test_a_lasso_that_no_bound_explains_is_preferred():
     assert (result.violation.trace.moments[-1].step.name, result.warnings) == ("walk_out", ())
 
 
+@thin(sample=8)
 @pytest.mark.parametrize("protocol", [*CUT_OFF, *CORRECT, *STALLED, bounded.AuctionWithWalkout()], ids=name)
 def test_engines_agree(protocol):
     native, reference = explore(protocol, "native"), explore(protocol)

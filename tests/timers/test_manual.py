@@ -60,6 +60,7 @@ def test_exports_have_times_and_no_generated_fields(saved):
     assert [time for _, time in networkx.read_graphml("graphml").nodes(data="time")] == [0, 0, 1, 2.1, 11, 12]
 
 
+@pytest.mark.slow
 def test_replay_respects_durations(saved):
     assert run("replay", saved, "--model", *BUG)[0] == 1
     for fix in (["cache.py"], [*BUG, "-p", "lease_time=4"]):

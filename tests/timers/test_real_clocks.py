@@ -12,6 +12,7 @@ from quorate.traces import real_clocks
 from ..codegen.lower.harness import load
 from ..fuzz.verdicts.work import counted_work
 from ..strategies.plans import bounds_of
+from ..tiers import thin
 
 HEADER = """\
 from __future__ import annotations
@@ -65,6 +66,7 @@ def test_the_clocks_of_two_processes_may_differ(oven):
     assert judge(oven(start, every_oven(late), "Clocks(drift=10)", size=2)) == "violated"
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("wait", "condition", "expected"),
     [
@@ -163,6 +165,7 @@ def test_a_stuck_state_names_no_generated_code(oven):
     assert ("step0" in text, "<timers" in text, "_timing_" in text) == (True, False, False)
 
 
+@pytest.mark.slow
 def test_every_command_warns_of_downtime_at_a_sync_point(oven):
     process = (
         stage(0, "sync(self)\n    self.stage = 2") + "@restart\ndef resume(self) -> None:\n    self.bake = Timer(3)"

@@ -204,6 +204,7 @@ RENEWS = """
 """
 
 
+@thin(sample=3)
 @ENGINES
 @pytest.mark.parametrize(
     ("options", "expected"),

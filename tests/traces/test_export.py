@@ -37,6 +37,7 @@ def violation() -> Trace:
     return explained(find(TwoLeaders()))
 
 
+@thin(sample=28)
 @pytest.mark.parametrize("form", [form for form in EXPORTERS if not form.startswith("history")])
 @pytest.mark.parametrize("protocol", PROTOCOLS)
 def test_export_is_deterministic(form: str, protocol: type[Protocol]) -> None:

@@ -9,7 +9,7 @@ from ...tiers import thin
 from .harness import HEAD, check_lowering, check_with_walks, load
 
 
-@thin("*-under way", sample=1)
+@thin("*()-under way", "Fifo(capacity=2, loses=True)-under way", sample=1)
 @pytest.mark.parametrize("asked", MESSAGE_QUERIES)
 @pytest.mark.parametrize("network", NETWORKS)
 def test_networks_match_reference(network: str, asked: str, tmp_path: Path) -> None:

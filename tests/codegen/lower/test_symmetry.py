@@ -239,7 +239,7 @@ def canon_of_kinds(number: int) -> Canon:
     return Canon(KINDS[number], slots=128)
 
 
-@thin("*'nodes': 3,*")
+@thin("In[SQ]*'nodes': 3,*")
 @pytest.mark.parametrize("number", range(len(KINDS)), ids=lambda n: f"{type(KINDS[n]).__name__}{KINDS[n].parameters}")
 def test_representatives_match_reference_for_every_value_type(number: int) -> None:
     canon, rng = canon_of_kinds(number), random.Random(7)

@@ -10,6 +10,7 @@ import pytest
 from quorate.checker import check
 from quorate.checker.codegen.lower.errors import NotNative
 
+from ...tiers import thin
 from .harness import HEAD, LoweringHarness, load
 
 COUNTER = """
@@ -107,6 +108,7 @@ def lowering_error(folder: Path, text: str) -> NotNative | None:
     return None
 
 
+@thin(sample=1)
 @pytest.mark.parametrize(
     ("claim", "fits", "too_many"),
     [(ON_STEP, (1, 30, 31), (32, 33, 64, 65)), (INVARIANT, (1, 31, 32, 33, 59, 60), (61, 62, 63, 64, 65))],

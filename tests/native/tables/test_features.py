@@ -402,6 +402,7 @@ class Idling(Quorum):
         return all(each.x < 2 for each in self.voters)
 
 
+@pytest.mark.slow
 def test_an_action_that_only_passes_its_guard_counts_as_taken() -> None:
     result = check(Idling(), exactly=True, any_messages=True, engine="native")
     assert result.actions["voters.decide"] > 0

@@ -40,6 +40,7 @@ def test_twin_gets_the_same_verdict(twin, tmp_path):
     assert counts[f"{twin}: same verdict"] == len(SAMPLES[twin]), counts
 
 
+@pytest.mark.slow
 def test_list_in_a_message_goes_through_the_whole_command(tmp_path):
     counts = run("disks", 47, "lists/command", tmp_path)
     assert (counts["command: violated"], counts["lists: same verdict"]) == (2, 1)
