@@ -9,7 +9,7 @@ import pytest
 
 from quorate.checker import check, check_for
 from quorate.checker.core import Limits, ModelFailed, Stop, StopReason
-from quorate.checker.core.focus import Focus
+from quorate.checker.core.focus import Focus, WalkStyle
 from quorate.checker.core.runs import Outcome
 from quorate.checker.frontend import compile_model
 from quorate.checker.reporting import brief, text
@@ -306,5 +306,5 @@ class HeedsLateReplies(Server):
 @pytest.mark.slow
 def test_phased_walks_deliver_a_reply_after_two_changes_of_leader():
     protocol = Raft.with_process(HeedsLateReplies)(servers=5, terms=15, entries=3, requests=15, messages=25)
-    result = walk(protocol, ["match_sound"], Focus(phased=True), walks=3 * 32_768, steps=250)
+    result = walk(protocol, ["match_sound"], Focus(style=WalkStyle.PHASED), walks=3 * 32_768, steps=250)
     assert result.violation.name == "match_sound"

@@ -11,6 +11,7 @@ import pytest
 
 from quorate.checker import check, check_for
 from quorate.checker.core import Options
+from quorate.checker.core.focus import WalkStyle
 from quorate.checker.core.runs import Outcome, Search, Walks
 from quorate.checker.engines.native.base import cancellation
 from quorate.checker.reporting import brief, result_json
@@ -222,4 +223,4 @@ def test_spare_time_repeats_every_kind_of_long_walk_with_new_seeds():
 def test_a_model_that_declares_many_rounds_gets_walks_with_more():
     automatic = driver.AutomaticCheck(query_of(RollCall()), bounds_of(RollCall()), 0)
     [run, *_] = (each for each in islice(automatic.endless_walks(0), 20) if each.purpose == "gradual rounds")
-    assert (run.parameters["calls"], run.focus.is_gradual) == (11, True)
+    assert (run.parameters["calls"], run.focus.style) == (11, WalkStyle.GRADUAL)

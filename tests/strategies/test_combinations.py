@@ -9,7 +9,7 @@ import pytest
 
 from quorate.checker import check_for, replay
 from quorate.checker.core import ModelFailed
-from quorate.checker.core.focus import Focus
+from quorate.checker.core.focus import Focus, WalkStyle
 from quorate.checker.core.runs import Search
 from quorate.checker.engines.native import running
 from quorate.checker.strategies.auto_bounds.combinations import predict_states, search_affordable
@@ -174,12 +174,12 @@ class Safe(Protocol):
 
 
 def test_walks_that_seek_values_find_what_the_kinds_of_steps_do_not_show():
-    assert not walk(Safe(), ["is_shut"], Focus(phased=True), walks=1024).violations
-    assert walk(Safe(), ["is_shut"], Focus(phased=True, seeks_values=True), walks=1024).violation.length == 12
+    assert not walk(Safe(), ["is_shut"], Focus(style=WalkStyle.PHASED), walks=1024).violations
+    assert walk(Safe(), ["is_shut"], Focus(style=WalkStyle.BY_VALUES), walks=1024).violation.length == 12
 
 
 def test_those_walks_end_when_no_value_is_new():
-    focus = Focus(phased=True, seeks_values=True)
+    focus = Focus(style=WalkStyle.BY_VALUES)
     few, many = (walk(Safe(), ["is_short"], focus, walks=count).generated_states for count in (8192, 32_768))
     assert few == many > 0
 

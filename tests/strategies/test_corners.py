@@ -10,6 +10,7 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import check_for
+from quorate.checker.core.focus import WalkStyle
 from quorate.checker.core.results.claims import build_coverage
 from quorate.checker.core.runs import Log, Search, Walks
 from quorate.checker.reporting import brief, coverage_text, result_json, text
@@ -109,7 +110,9 @@ def test_it_gets_every_style_of_walk_but_no_smaller_cluster():
 
 
 def test_rows_that_come_to_the_same_bounds_keep_the_most_walks():
-    [high] = (run for run in plan(Climb()).walks if run.parameters["height"] == 15 and not run.focus.seeks_values)
+    [high] = (
+        run for run in plan(Climb()).walks if run.parameters["height"] == 15 and run.focus.style < WalkStyle.BY_VALUES
+    )
     assert high.count == 32_768
 
 

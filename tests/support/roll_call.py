@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Annotated
 
-from quorate.checker.core.focus import Focus
+from quorate.checker.core.focus import Focus, WalkStyle
 from quorate.models.language import (
     Bag,
     Cluster,
@@ -21,7 +21,7 @@ from quorate.models.language import (
 )
 
 Number = Annotated[int, Range(0, "calls")]
-BY_ROUNDS = Focus(phased=True, seeks_values=True, by_rounds=True, prunes_overflow=True)
+BY_ROUNDS = Focus(style=WalkStyle.BY_ROUNDS, prunes_overflow=True)
 
 
 @message

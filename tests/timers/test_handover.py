@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from quorate.checker.core import ANY
-from quorate.checker.core.focus import Focus
+from quorate.checker.core.focus import Focus, WalkStyle
 from quorate.checker.core.runs import Outcome, Search
 from quorate.checker.strategies.auto_bounds.budget import within
 from quorate.checker.strategies.auto_bounds.driver import AutomaticCheck
@@ -81,5 +81,5 @@ class KeepsFirstPromise(TimedLeaseServer):
 
 def test_values_are_told_apart_by_the_timers_of_their_process():
     protocol = TimedLeaseRaft.with_process(KeepsFirstPromise)(servers=3, entries=2, requests=2, messages=9, crashes=1)
-    result = walk(protocol, ["read_current"], Focus(phased=True, seeks_values=True), HANDOVER.walks, 250)
+    result = walk(protocol, ["read_current"], Focus(style=WalkStyle.BY_VALUES), HANDOVER.walks, 250)
     assert result.violation.name == "read_current"

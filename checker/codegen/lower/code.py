@@ -49,7 +49,7 @@ def lower_model(
 
     `graph_kernels` generates the additional kernels of a search that stores its edges, for which steps are labelled.
     `isolated` adds those of a search on interned states, if the model allows one. `brief` specialises fewer actions.
-    `prunes_overflow`, `counters` and `is_gradual` are those of a `Focus`, and `may_pool` is that of `network_layout`.
+    `prunes_overflow`, `counters` and `is_gradual` come from a `Focus`, and `may_pool` is that of `network_layout`.
     Raises: the model error `NotNative` or `NoLayout` if the model is unsupported.
     """
     for _, place in program.doubtful_guards:

@@ -23,6 +23,7 @@ from ...codegen.lower.packed_code import Code
 from ...codegen.reuse import shared_code
 from ...codegen.tiering import BackgroundOptimiser, load_code
 from ...core import Options, Problem, Runner
+from ...core.focus import WalkStyle
 from ...ir.features import constant_invariants
 from ...runtime.stop import Stop
 from .base.fallbacks import FALLBACK_CODES as FALLBACK_CODES
@@ -144,7 +145,7 @@ def _model_code(program: ir.Program, problem: Problem, options: Options, slots: 
         "brief": options.ceiling is not None,
         "prunes_overflow": walks and options.focus.prunes_overflow,
         "counters": options.focus.counters if walks else (),
-        "is_gradual": walks and options.focus.is_gradual,
+        "is_gradual": walks and options.focus.style is WalkStyle.GRADUAL,
         "may_pool": may_pool,
     }
 

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from ...core.focus import Focus
+from ...core.focus import Focus, WalkStyle
 from ...core.results.leading_search import LEADER_CHANGE
 from .corners import FIT, HIGH, Corner
 
@@ -114,10 +114,10 @@ class Style(NamedTuple):
 
 STYLES = {
     WIDER: Style(None, 60, 0),
-    CORNER: Style(Focus(phased=True), 250, 3),
-    VALUES: Style(Focus(phased=True, seeks_values=True), 250, 3),
-    PHASES: Style(Focus(phased=True), 250, 5),
-    ROUNDS: Style(Focus(phased=True, seeks_values=True, by_rounds=True), 250, 3),
-    GRADUAL: Style(Focus(phased=True, seeks_values=True, by_rounds=True, is_gradual=True), 250, 3),
+    CORNER: Style(Focus(style=WalkStyle.PHASED), 250, 3),
+    VALUES: Style(Focus(style=WalkStyle.BY_VALUES), 250, 3),
+    PHASES: Style(Focus(style=WalkStyle.PHASED), 250, 5),
+    ROUNDS: Style(Focus(style=WalkStyle.BY_ROUNDS), 250, 3),
+    GRADUAL: Style(Focus(style=WalkStyle.GRADUAL), 250, 3),
 }
 """A long walk has enough steps for several elections on five servers."""

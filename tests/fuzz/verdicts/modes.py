@@ -14,7 +14,7 @@ from unittest.mock import patch
 from quorate.checker import check, check_for, prove, replay
 from quorate.checker.codegen.layout import network
 from quorate.checker.core import Ceiling, Limits, NotReducible, Options, Verdict, WalkOptions
-from quorate.checker.core.focus import Focus
+from quorate.checker.core.focus import Focus, WalkStyle
 from quorate.checker.core.results.coverage import OVERTIME
 from quorate.checker.core.results.proof import Answer
 from quorate.checker.engines.native import running
@@ -115,13 +115,13 @@ def sampled(case, bounds):
 def walks(case, bounds):
     """Take each kind of walk that seeks values, in a small bag. They may miss a violation, but not invent one."""
     problem = build_problem(compile_model(case.model), case.model(**bounds), None)
-    plain = Focus(phased=True, seeks_values=True, prunes_overflow=True, counters=tuple(case.numbers))
-    by_rounds = replace(plain, by_rounds=True)
+    plain = Focus(style=WalkStyle.BY_VALUES, prunes_overflow=True, counters=tuple(case.numbers))
+    by_rounds = replace(plain, style=WalkStyle.BY_ROUNDS)
     # Every other set of messages is kept in slots, behind a filter.
     names = "MAX_BIT_STORE_SIZE", "BITS_PER_BROADCAST", "MAX_WIDE_BIT_STORE_SIZE"
     limits = {name: getattr(network, name) if len(case.source) % 2 else 0 for name in names}
     # Only the second family of gradual walks imitates.
-    for focus, count in ((replace(by_rounds, is_gradual=True), 2 * GRADUAL_FAMILY), (by_rounds, 512), (plain, 512)):
+    for focus, count in ((replace(plain, style=WalkStyle.GRADUAL), 2 * GRADUAL_FAMILY), (by_rounds, 512), (plain, 512)):
         walker = partial(NativeWalker, walks=WalkOptions(count, 60))
         options = Options(threads=1, brief=True, focus=focus)
         with patch.object(running, "MAX_WALK_SLOTS", 3), patch.multiple(network, **limits):

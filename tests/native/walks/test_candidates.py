@@ -8,7 +8,7 @@ from hypothesis import Phase, given, settings
 from quorate.checker.codegen import reuse
 from quorate.checker.codegen.lower.steps import moves
 from quorate.checker.core import Options, WalkOptions
-from quorate.checker.core.focus import Focus
+from quorate.checker.core.focus import Focus, WalkStyle
 from quorate.checker.engines.native.walks.linking import WALK_KERNELS
 from quorate.checker.engines.native.walks.simulation import NativeWalker
 from quorate.checker.frontend import compile_model
@@ -40,7 +40,7 @@ def compare_walks(protocol, focus):
 
 @pytest.mark.parametrize("model", [Voting, Reporting, LyingQueues])
 def test_walks_are_the_same_without_the_cache(model):
-    compare_walks(model(), Focus(phased=True))
+    compare_walks(model(), Focus(style=WalkStyle.PHASED))
 
 
 @settings(max_examples=3, deadline=None, derandomize=True, phases=[Phase.generate])

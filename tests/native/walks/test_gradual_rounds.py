@@ -6,6 +6,7 @@ from dataclasses import replace
 
 import pytest
 
+from quorate.checker.core.focus import WalkStyle
 from quorate.checker.core.runs import Outcome, Walks
 from quorate.checker.strategies.auto_bounds.driver import AutomaticCheck
 from quorate.models.byzantine.hotstuff import HotStuff
@@ -20,7 +21,7 @@ from ...support.roll_call import BY_ROUNDS, Call, Number, Pupil, RollCall, Teach
 from ...support.walks import walk
 from ...tiers import thin
 
-GRADUAL = replace(BY_ROUNDS, is_gradual=True, counters=("calls",))
+GRADUAL = replace(BY_ROUNDS, style=WalkStyle.GRADUAL, counters=("calls",))
 
 
 def load_standalone(name):

@@ -8,7 +8,7 @@ from .....models.language import MessageSet
 from .....models.semantics import System
 from .....models.semantics.faults import ByzantineSemantics
 from ....codegen.interfaces.packed_steps import NAME_BITS, STATES_AT, STEPS_AT, CodeText, names_in
-from ....core.focus import Focus
+from ....core.focus import Focus, WalkStyle
 from ..base.memory import RegionAllocator
 from . import cells as layout
 
@@ -22,9 +22,11 @@ PHASED_NODES = 4
 
 def family_size(focus: Focus) -> int:
     """Return the number of consecutive walks that share an archive."""
-    if focus.is_gradual:
+    if focus.style is WalkStyle.GRADUAL:
         return layout.GRADUAL_FAMILY
-    return layout.FAMILY * (PHASED_WALKS if focus.phased else 1)
+    if focus.style is WalkStyle.PLAIN:
+        return layout.FAMILY
+    return layout.FAMILY * PHASED_WALKS
 
 
 class WalkArchive:
@@ -32,18 +34,21 @@ class WalkArchive:
 
     def __init__(self, code: CodeText, system: System, memory: RegionAllocator, steps: int, focus: Focus) -> None:
         self._code = code
+        is_phased = focus.style >= WalkStyle.PHASED
+        seeks_values = focus.style >= WalkStyle.BY_VALUES
+        is_by_rounds = focus.style >= WalkStyle.BY_ROUNDS
         node = layout.NODE_HEAD + code.words
-        nodes = min(MAX_NODES, MAX_NODE_CELLS // node) * (PHASED_NODES if focus.phased else 1)
-        stages = min(layout.STAGES, len(focus.guides) + 1 + focus.phased)
-        if focus.seeks_values:
+        nodes = min(MAX_NODES, MAX_NODE_CELLS // node) * (PHASED_NODES if is_phased else 1)
+        stages = min(layout.STAGES, len(focus.guides) + 1 + is_phased)
+        if seeks_values:
             stages = layout.STAGES
-        features = layout.VALUE_FEATURES if focus.seeks_values else layout.FEATURES
+        features = layout.VALUE_FEATURES if seeks_values else layout.FEATURES
         goals = layout.HITS + stages * features
         first_node = goals + layout.GOAL_CELLS * stages * nodes
         marks = first_node + nodes * node
         favoured = marks + layout.MARK_CELLS * (steps + 1)
         held = favoured + len(code.titles)
-        self.region = memory.take(held + (2**NAME_BITS if focus.by_rounds else 0), "paths")
+        self.region = memory.take(held + (2**NAME_BITS if is_by_rounds else 0), "paths")
         self.region.write(favoured, [title in focus.titles for title in code.titles])
         cells = self.region.cells
         cells[layout.NODE_LIMIT], cells[layout.GOALS_AT], cells[layout.NODES_AT] = nodes, goals, first_node
@@ -51,12 +56,12 @@ class WalkArchive:
         cells[layout.FAMILY_SIZE], cells[layout.STAGES_USED] = family_size(focus), stages
         cells[layout.STATE_GUIDES] = _mask(code.properties, focus) << STATES_AT
         cells[layout.STEP_GUIDES] = _mask(code.step_properties, focus) << STEPS_AT
-        cells[layout.SKIPS_ERRORS], cells[layout.PHASED] = focus.skips_errors, focus.phased
-        cells[layout.SEEKS_VALUES], cells[layout.TABLE_SIZE] = focus.seeks_values, features
+        cells[layout.SKIPS_ERRORS], cells[layout.PHASED] = focus.skips_errors, is_phased
+        cells[layout.SEEKS_VALUES], cells[layout.TABLE_SIZE] = seeks_values, features
         cells[layout.KEEPS_MESSAGES] = isinstance(type(system.protocol).network, MessageSet)
-        if focus.is_gradual:
+        if focus.style is WalkStyle.GRADUAL:
             cells[layout.GRADUAL], cells[layout.MOST_LEFT_OUT] = 1, _count_spare_processes(system)
-        cells[layout.HELD_AT] = held if focus.by_rounds else 0
+        cells[layout.HELD_AT] = held if is_by_rounds else 0
 
     def pruning_bounds(self) -> list[str]:
         """Return the bounds that have pruned a step of some walk."""

@@ -13,7 +13,7 @@ from .....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, St
 from ....codegen.interfaces.packed_steps import CUT, FAILURE, KIND, NUMBER_AT, WITHIN, FallbackRequired, undecided_error
 from ....core import Finding, LimitExceeded, Options, Statistics, WalkOptions, erase_loops, failed_step, first_violation
 from ....core.counterexamples.finding import is_known_failure, name_by_place
-from ....core.focus import ALL_STATES
+from ....core.focus import ALL_STATES, WalkStyle
 from ....core.stored_state import StoredState
 from ....runtime.meter import COUNTER, PER_SECOND, uncounted
 from ....runtime.stop import Stop
@@ -106,7 +106,8 @@ class RandomWalks:
         self._model = model
         self._limits = options.limits
         self._known_assertion = options.known_assertion
-        self._guides, self._is_phased = options.focus.guides, options.focus.phased
+        self._guides = options.focus.guides
+        self._is_phased = options.focus.style >= WalkStyle.PHASED
         # One thread can pause within a family, since it also runs the rest of it.
         is_alone = options.ceiling is not None and threads == 1 and options.limits.states is None
         self._is_target = options.is_target
