@@ -28,6 +28,7 @@ from functools import partial
 from pathlib import Path
 
 from quorate.checker.core import Options
+from quorate.checker.core.run_kinds import SearchKind
 from quorate.checker.core.runs import Outcome, Run, Search, Walks
 from quorate.checker.frontend import compile_model
 from quorate.checker.runtime.meter import Cost
@@ -96,7 +97,7 @@ def find_violating(case: BoundsCase, outcomes: Sequence[Outcome]) -> Outcome | N
 
 def find_by_search(case: BoundsCase, protocol: Protocol) -> str | None:
     """Return the purpose of the search that finds a bug, or None if it is deep."""
-    outcomes = run_some(case, protocol, 0, lambda run: isinstance(run, Search) and not run.is_overtime)
+    outcomes = run_some(case, protocol, 0, lambda run: isinstance(run, Search) and run.kind is not SearchKind.OVERTIME)
     found = find_violating(case, outcomes)
     return found.run.purpose if found else None
 

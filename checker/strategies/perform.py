@@ -23,6 +23,7 @@ from ..core import (
     decide,
     verify_and_explain,
 )
+from ..core.run_kinds import SearchKind, WalkEngine
 from ..core.runs import SLOW_ANALYSIS, TOO_MANY_STATES, Outcome, Run, Search, Walks
 from ..engines.native.walks.linking import WALK_KERNELS
 from ..engines.native.walks.simulation import NativeWalker
@@ -158,13 +159,13 @@ def _judge(query: SearchQuery) -> FailureJudge:
 
 def _is_stopped_in_analysis(query: SearchQuery, run: Run, result: SearchResult) -> bool:
     """Return whether a search at raised bounds has covered nothing, so that a bounded network would do more."""
-    if not isinstance(run, Search) or not run.any_messages or run.is_decisive:
+    if not isinstance(run, Search) or not run.any_messages or run.has_own_allowance:
         return False
     return query.options.limits.is_out_of_work and not (result.generated_states or result.violations)
 
 
 def _is_brief(run: Run) -> bool:
-    return not isinstance(run, Search) or (run.limit > 0 and not run.is_overtime)
+    return not isinstance(run, Search) or (run.limit > 0 and run.kind is not SearchKind.OVERTIME)
 
 
 def _confirm_on_declared_clusters(query: SearchQuery, run: Search, result: SearchResult) -> Outcome:
@@ -198,12 +199,12 @@ def _walk(run: Run, problem: CompiledProblem, options: Options) -> tuple[SearchR
     walks = WalkOptions(run.count, run.steps, run.seed)
 
     def reference(given: Problem, options: Options) -> Runner:
-        if run.needs_native:
+        if run.engine is WalkEngine.NATIVE:
             raise _NeedsReference
         given.evaluator.assume_constant(constant_invariants(problem.program))
         return Walker(given, options, walks)
 
-    engine: Engine = "reference" if run.on_reference else "auto"
+    engine: Engine = "reference" if run.engine is WalkEngine.REFERENCE else "auto"
     finished = run_on_engine(
         engine, problem, options, reference, partial(NativeWalker, walks=walks), kernels=WALK_KERNELS
     )

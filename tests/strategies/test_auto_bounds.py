@@ -14,6 +14,7 @@ import pytest
 
 from quorate.checker import Limits, ModelFailed, Result, Verdict, check, check_for, simulate
 from quorate.checker.core import NotSymmetric, Statistics
+from quorate.checker.core.run_kinds import SearchKind
 from quorate.checker.core.runs import Outcome, Search, Walks
 from quorate.checker.strategies.auto_bounds import driver
 from quorate.checker.strategies.auto_bounds.required import Required
@@ -196,7 +197,7 @@ def test_model_error_names_the_raised_bounds() -> None:
 
 def test_only_other_cluster_sizes_are_searched_if_no_bound_can_add_a_state(monkeypatch) -> None:
     protocol = Forgetful()
-    initial = Search(protocol.parameters, "initial", is_initial=True)
+    initial = Search(protocol.parameters, "initial", kind=SearchKind.INITIAL)
     higher = Search({**protocol.parameters, "crashes": 1}, "higher")
     resized = Search({**protocol.parameters, "voters": 1}, "resized")
     monkeypatch.setattr(Bounds, "frontier", lambda *_: Frontier({}, ()))

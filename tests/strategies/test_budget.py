@@ -12,6 +12,7 @@ import pytest
 from quorate.checker import check, check_for
 from quorate.checker.core import Options
 from quorate.checker.core.focus import WalkStyle
+from quorate.checker.core.run_kinds import SearchKind, SearchNetwork
 from quorate.checker.core.runs import Outcome, Search, Walks
 from quorate.checker.engines.native.base import cancellation
 from quorate.checker.reporting import brief, result_json
@@ -75,7 +76,10 @@ def run_once(protocol, run):
 RUNS = {
     "states": (Grid(top=9), Search({"top": 9}, "", limit=200_000, allowance=100)),
     "work": (Grid(top=9), Search({"top": 9}, "", allowance=0.1)),
-    "tables": (Paxos(ballots=3), Search(Paxos(ballots=3).parameters, "", any_messages=True, allowance=0.2)),
+    "tables": (
+        Paxos(ballots=3),
+        Search(Paxos(ballots=3).parameters, "", network=SearchNetwork.UNBOUNDED, allowance=0.2),
+    ),
     "walks": (Grid(top=9), Walks({"top": 9}, "", count=10**6, allowance=0.1)),
 }
 
@@ -142,7 +146,7 @@ def test_an_empty_budget_skips_searches_but_not_walks_or_a_decisive_search():
     def schedule():
         yield LARGE
         yield walks
-        yield replace(LARGE, is_decisive=True, allowance=7)
+        yield replace(LARGE, kind=SearchKind.INITIAL, allowance=7)
 
     assert allowances(schedule(), 0, lambda run: Cost()) == [0, budget.LEAST_WALKS_SHARE * usual_allowance(walks), 7]
     assert run_once(Grid(), replace(LARGE, allowance=0)).is_skipped

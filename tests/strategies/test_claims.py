@@ -10,6 +10,7 @@ import pytest
 
 from quorate.checker import check, check_for, replay
 from quorate.checker.core import ANY
+from quorate.checker.core.run_kinds import SearchKind
 from quorate.checker.core.runs import Search
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir.features import constant_invariants
@@ -237,7 +238,9 @@ def test_a_counterexample_that_stays_unconfirmed_is_shown(monkeypatch):
 
 
 def give_up(first):
-    return (yield Search(first.run.parameters, "initial bounds", is_initial=True, limit=1, capacity=first.needs))
+    return (
+        yield Search(first.run.parameters, "initial bounds", kind=SearchKind.INITIAL, limit=1, capacity=first.needs)
+    )
 
 
 Round = Annotated[int, Range(0, "rounds")]

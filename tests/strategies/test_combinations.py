@@ -10,6 +10,7 @@ import pytest
 from quorate.checker import check_for, replay
 from quorate.checker.core import ModelFailed
 from quorate.checker.core.focus import Focus, WalkStyle
+from quorate.checker.core.run_kinds import SearchNetwork
 from quorate.checker.core.runs import Search
 from quorate.checker.engines.native import running
 from quorate.checker.strategies.auto_bounds.combinations import predict_states, search_affordable
@@ -39,7 +40,7 @@ from .plans import bounds_of, ended, keep_only, runs_of
 
 
 def at(limit=10_000, **parameters):
-    return Search(Realm(**parameters).parameters, "", any_messages=True, limit=limit)
+    return Search(Realm(**parameters).parameters, "", network=SearchNetwork.UNBOUNDED, limit=limit)
 
 
 MEASURED = [ended(at(), 10), ended(at(reigns=2), 50), ended(at(reigns=2, lines=2), 150)]
@@ -66,7 +67,7 @@ def test_combinations_are_searched_as_far_as_their_budget_is_predicted_to_last(l
         (ended(at(reigns=2)), at(), False),
         (ended(at(lines=2)), at(), True),
         (ended(at()), replace(at(), any_crashes=True), True),
-        (ended(replace(at(), any_messages=False)), at(), True),
+        (ended(replace(at(), network=SearchNetwork.OWN)), at(), True),
         (ended(at(), exhaustive=False), at(), False),
         (ended(at(10), exhaustive=False), at(), True),
         (ended(at(reigns=2), exhaustive=False), at(), True),

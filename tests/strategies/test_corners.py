@@ -12,6 +12,7 @@ import pytest
 from quorate.checker import check_for
 from quorate.checker.core.focus import WalkStyle
 from quorate.checker.core.results.claims import build_coverage
+from quorate.checker.core.run_kinds import SearchKind
 from quorate.checker.core.runs import Log, Search, Walks
 from quorate.checker.reporting import brief, coverage_text, result_json, text
 from quorate.checker.strategies.auto_bounds.corners import is_costly
@@ -110,9 +111,8 @@ def test_it_gets_every_style_of_walk_but_no_smaller_cluster():
 
 
 def test_rows_that_come_to_the_same_bounds_keep_the_most_walks():
-    [high] = (
-        run for run in plan(Climb()).walks if run.parameters["height"] == 15 and run.focus.style < WalkStyle.BY_VALUES
-    )
+    at_fifteen = [run for run in plan(Climb()).walks if run.parameters["height"] == 15]
+    [high] = (run for run in at_fifteen if run.focus.style < WalkStyle.BY_VALUES)
     assert high.count == 32_768
 
 
@@ -181,7 +181,7 @@ def test_walks_within_an_exhaustive_search_do_not_count_as_beyond_it(monkeypatch
     keep_only(monkeypatch, lambda run: True)
     result = check_for(Endless())
     low, high = (Walks({**result.parameters, "width": width}, "") for width in (1, 99))
-    searched = replace(ended(Search(result.parameters, "", is_initial=True)), result=result)
+    searched = replace(ended(Search(result.parameters, "", kind=SearchKind.INITIAL)), result=result)
     walked = [replace(ended(run), result=replace(result, generated_states=10)) for run in (low, high)]
     coverage = build_coverage(Log([searched, *walked]), bounds_of(Endless()).scope())
     assert (coverage.walked, coverage.walked_beyond) == (20, 10)

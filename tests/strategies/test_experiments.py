@@ -6,6 +6,7 @@ from textwrap import indent
 import pytest
 
 from quorate.checker import ModelFailed, check_for
+from quorate.checker.core.run_kinds import SearchNetwork
 from quorate.checker.core.runs import Search
 from quorate.checker.reduction import resends
 from quorate.checker.strategies.bounds import failures, remainders
@@ -166,7 +167,9 @@ CLOCKS = {
 def search_echo(folder, clock, network, may_ask="self.ticks < 4"):
     model = load(folder, HEAD + ECHO.format(clock=indent(clock, "    "), network=network, may_ask=may_ask)).Model
     with counted_work():
-        return perform(query_of(model()), Search({"clocks": 1, "counters": 1}, "", any_messages=True), math.inf)
+        return perform(
+            query_of(model()), Search({"clocks": 1, "counters": 1}, "", network=SearchNetwork.UNBOUNDED), math.inf
+        )
 
 
 @pytest.mark.parametrize("network", ["Bag()", "Bag(copies=1, capacity=1)"])

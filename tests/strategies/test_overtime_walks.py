@@ -12,6 +12,7 @@ import pytest
 from quorate.checker import check_for
 from quorate.checker.cli.progress import format_progress
 from quorate.checker.core import Statistics
+from quorate.checker.core.run_kinds import SearchKind
 from quorate.checker.core.runs import Outcome, Search, Walks
 from quorate.checker.runtime.meter import Cost
 from quorate.checker.strategies.auto_bounds import driver, initial, overtime
@@ -25,7 +26,7 @@ from ..budgets import nothing
 from ..support.grid import Grid
 
 LIMIT = 4000
-SEARCH = Search({}, "overtime", is_initial=True, is_overtime=True, limit=LIMIT)
+SEARCH = Search({}, "overtime", kind=SearchKind.OVERTIME, limit=LIMIT)
 WALKS = Walks({}, "long walks", count=100_000)
 
 

@@ -7,6 +7,7 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import check
+from quorate.checker.core.run_kinds import SearchNetwork
 from quorate.checker.core.runs import Search, Walks
 from quorate.checker.pipeline.execute import run_check
 from quorate.checker.pipeline.request import CheckRequest
@@ -241,6 +242,9 @@ def test_no_search_is_planned_twice():
 
 @pytest.mark.parametrize(("generated", "is_searched"), [(1_000, True), (500_000, False)])
 def test_walks_replace_a_search_that_cannot_finish(generated, is_searched):
-    initial = ended(Search({"rounds": 2}, "", any_messages=True), generated)
-    search, walks = Search({"rounds": 3}, "", any_messages=True, limit=1_200_000), Walks({"rounds": 3}, "")
+    initial = ended(Search({"rounds": 2}, "", network=SearchNetwork.UNBOUNDED), generated)
+    search, walks = (
+        Search({"rounds": 3}, "", network=SearchNetwork.UNBOUNDED, limit=1_200_000),
+        Walks({"rounds": 3}, ""),
+    )
     assert runs_of(follow([search, walks], bounds_of(Plain()), initial), ended) == [search if is_searched else walks]

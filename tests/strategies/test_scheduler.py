@@ -9,6 +9,7 @@ from types import SimpleNamespace
 import pytest
 
 from quorate.checker.core import Limits, Stop, StopReason
+from quorate.checker.core.run_kinds import SearchKind
 from quorate.checker.core.runs import Outcome, Run, Search, Walks
 from quorate.checker.runtime import pulse
 from quorate.checker.runtime.deadline import Deadline
@@ -68,7 +69,7 @@ def test_a_violation_waits_for_the_initial_search(tmp_path):
         return Outcome(run, VIOLATED)
 
     def schedule():
-        yield [alone(Search({}, "initial", is_initial=True)), alone(Walks({}, "walks"))]
+        yield [alone(Search({}, "initial", kind=SearchKind.INITIAL)), alone(Walks({}, "walks"))]
 
     def heartbeat(running):
         if work.is_ended:

@@ -7,6 +7,7 @@ from itertools import islice
 import pytest
 
 from quorate.checker import check_for
+from quorate.checker.core.run_kinds import SearchNetwork, WalkKind
 from quorate.checker.core.runs import Outcome, Search, Walks
 from quorate.checker.reporting.coverage_text import list_others
 from quorate.checker.strategies import scheduler
@@ -46,7 +47,9 @@ def searched(**parameters):
 
 def followed(reigns, answer):
     """Return the kind and the bound of each run of a series of searches that ends with walks."""
-    runs = [Search({"reigns": each}, "", any_messages=True, limit=1000, bounded_limit=50) for each in reigns]
+    runs = [
+        Search({"reigns": each}, "", network=SearchNetwork.UNBOUNDED, limit=1000, bounded_limit=50) for each in reigns
+    ]
     done = runs_of(follow([*runs, Walks({"reigns": max(reigns)}, "")], bounds_of(Realm())), answer)
     return [("walks" if isinstance(each, Walks) else each.limit, each.parameters["reigns"]) for each in done]
 
@@ -129,7 +132,9 @@ def test_a_spare_worker_walks_while_the_initial_search_stalls(monkeypatch):
     monkeypatch.setattr(scheduler, "INITIAL_WAIT_SECONDS", 0.0)
     intercept(
         monkeypatch,
-        lambda run, do: signal.pause() if isinstance(run, Search) else do() if run.is_spare else Outcome(run),
+        lambda run, do: (
+            signal.pause() if isinstance(run, Search) else do() if run.kind is WalkKind.SPARE else Outcome(run)
+        ),
     )
     result = check_for(Stalls(), threads=2)
     assert (result.verdict, result.violation.requires, result.coverage.seen) == ("violated", (), None)
@@ -141,7 +146,7 @@ def test_spare_walks_do_not_wait_for_every_required_batch(monkeypatch):
     def stall(run, do):
         if isinstance(run, Walks) and run.seed in quick:
             return Outcome(run)
-        if isinstance(run, Search) or not run.is_spare:
+        if isinstance(run, Search) or run.kind is not WalkKind.SPARE:
             signal.pause()
         return do()
 

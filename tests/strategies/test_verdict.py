@@ -12,6 +12,7 @@ import quorate.checker
 from quorate.checker import check
 from quorate.checker.core import Doubt, Limits, Statistics, Stop, StopReason, decide
 from quorate.checker.core.results.verdict import as_finished, as_sample, restate
+from quorate.checker.core.run_kinds import SearchKind, SearchNetwork
 from quorate.checker.core.runs import Log, Outcome, Search, Walks
 
 from .models import Climb, Endless
@@ -83,7 +84,7 @@ def explored(height):
 
 
 def decided(*others, is_timed=False):
-    first = Outcome(Search({"height": 2}, "initial", is_initial=True), explored(2))
+    first = Outcome(Search({"height": 2}, "initial", kind=SearchKind.INITIAL), explored(2))
     return decide(explored(2), (), Log([first, *others], is_timed=is_timed), bounds_of(Endless()).scope())
 
 
@@ -116,7 +117,10 @@ def test_skipped_and_weakened_runs_are_warnings():
 def test_only_a_search_at_its_bounds_with_enough_room_refutes_a_counterexample(capacity, height, verdict):
     trace = check(Climb(height=6), engine="reference").violation.trace
     spurious = Outcome(
-        Search({"height": 3}, "", any_messages=True, is_initial=True), bounded="spurious", unconfirmed=trace, needs=5
+        Search({"height": 3}, "", network=SearchNetwork.UNBOUNDED, kind=SearchKind.INITIAL),
+        bounded="spurious",
+        unconfirmed=trace,
+        needs=5,
     )
     result = decided(spurious, Outcome(Search({"height": height}, "", capacity=capacity), explored(height)))
     assert (result.verdict, result.unconfirmed is trace) == (verdict, verdict != "holds")
@@ -124,7 +128,9 @@ def test_only_a_search_at_its_bounds_with_enough_room_refutes_a_counterexample(c
 
 def test_at_raised_bounds_such_a_counterexample_is_a_warning_with_its_steps():
     trace = check(Climb(height=6), engine="reference").violation.trace
-    result = decided(Outcome(Search({"height": 3}, "", any_messages=True), bounded="spurious", unconfirmed=trace))
+    result = decided(
+        Outcome(Search({"height": 3}, "", network=SearchNetwork.UNBOUNDED), bounded="spurious", unconfirmed=trace)
+    )
     assert result.verdict == "holds"
     (warning,) = [warning for warning in result.warnings if "if the network can repeat messages" in warning]
     assert warning.startswith("skipped these bounds: low fails (with height=3)")

@@ -8,6 +8,7 @@ import pytest
 
 from quorate.checker.core import ANY
 from quorate.checker.core.focus import Focus, WalkStyle
+from quorate.checker.core.run_kinds import SearchNetwork
 from quorate.checker.core.runs import Outcome, Search
 from quorate.checker.strategies.auto_bounds.budget import within
 from quorate.checker.strategies.auto_bounds.driver import AutomaticCheck
@@ -48,7 +49,8 @@ def test_a_model_without_timers_takes_no_such_walks():
 )
 def test_only_a_search_that_covers_them_replaces_them(servers, exhaustive, any_messages, crashes):
     parameters = TimedLeaseRaft(servers=servers, entries=2, requests=2, batch=2, reads=2).parameters
-    earlier = ended(Search(parameters, "", any_messages=any_messages), exhaustive=exhaustive)
+    network = SearchNetwork.UNBOUNDED if any_messages else SearchNetwork.OWN
+    earlier = ended(Search(parameters, "", network=network), exhaustive=exhaustive)
     if any_messages:
         parameters = {**parameters, "messages": ANY, "duplicates": ANY}
     vars(earlier.result).update(actions={}, reached=(), parameters=parameters)

@@ -8,6 +8,7 @@ from dataclasses import replace
 from ....models.language.diagnostics import Code, drop_warnings, select_warnings
 from ....traces.show import format_bounds
 from ..focus import ALL_STATES
+from ..run_kinds import WalkEngine, WalkKind
 from ..runs import Frontier, Log, Outcome, Scope, Search, Walks, covers, is_within, reached_by
 from .coverage import ANY, Coverage, NetworkLevel, Parameters, PartialSearch, RunSummary, includes
 from .leading_search import LEADER_CHANGE, main_search
@@ -35,7 +36,9 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
     ran = [(outcome.run, outcome.result) for outcome in log.outcomes if outcome.result is not None]
     searches = [result for run, result in ran if isinstance(run, Search)]
     walks = [(run, result) for run, result in ran if isinstance(run, Walks) and result.distinct_states]
-    walks = [(run, result) for run, result in walks if not run.on_reference]  # too few to count as coverage
+    walks = [
+        (run, result) for run, result in walks if run.engine is not WalkEngine.REFERENCE
+    ]  # too few to count as coverage
     explored = [search for search in searches if search.exhaustive and not search.violations]
     stopped = {
         str(search.parameters): search for search in searches if not search.exhaustive and search.distinct_states
@@ -61,7 +64,7 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
         next=frontier.next,
         untried=tuple(name for name in frontier.next if not any(name in search.changed for search in begun)),
         fixed=scope.fixed,
-        on_cluster=sum(result.generated_states for run, result in walks if run.on_cluster),
+        on_cluster=sum(result.generated_states for run, result in walks if run.kind is WalkKind.ON_CLUSTER),
         cluster_sizes={
             name: tuple(sorted({run.parameters[name] for run, _ in walks})) for name in scope.clusters if walks
         },

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
+from ..run_kinds import SearchKind
 from ..runs import Outcome, Search, is_within
 from .coverage import Parameters
 from .search_result import SearchResult, Verdict
@@ -36,7 +37,7 @@ def main_search(outcomes: Sequence[Outcome]) -> SearchResult | None:
     rivals = [own for own in searches if not own.run.any_messages and own.result and is_further(own.result.parameters)]
     if not rivals:
         return highest
-    return max(rivals, key=lambda own: (own.run.may_be_main, own.result.distinct_states)).result
+    return max(rivals, key=lambda own: (own.run.kind is SearchKind.LEADING, own.result.distinct_states)).result
 
 
 def highest_search(outcomes: Iterable[Outcome]) -> SearchResult | None:
@@ -68,7 +69,7 @@ def _choose(initial: SearchResult, later: Sequence[_Searched]) -> SearchResult:
             continue
         passed.append(result)
         is_preferred = run.purpose == LEADER_CHANGE and result.any_messages == highest.any_messages
-        if run.may_be_main and (is_preferred or is_within(highest.parameters, result.parameters)):
+        if run.kind is SearchKind.LEADING and (is_preferred or is_within(highest.parameters, result.parameters)):
             highest = result
     return _with_most_states(highest, passed)
 

@@ -14,6 +14,7 @@ from ....traces import Trace
 from ....traces.formatting import format_encoded_step
 from ....traces.show import format_bounds, format_changes
 from ....traces.steps import encode_step
+from ..run_kinds import WalkEngine
 from ..runs import MAX_MEMBERS, Log, Outcome, Scope, Search, Walks, covers, find_plateaus, is_within
 from .coverage import ANY, Coverage, Parameters
 
@@ -219,7 +220,7 @@ def _list_reduced_runs(log: Log) -> Iterator[str]:
         run, result = outcome.run, outcome.result
         if result is None or not run.is_required:
             continue
-        if isinstance(run, Walks) and not result.violations and not run.on_reference:
+        if isinstance(run, Walks) and not result.violations and run.engine is not WalkEngine.REFERENCE:
             planned += run.count * run.steps
             taken += run.count * run.steps * outcome.share
             is_slow |= result.engine == "reference"

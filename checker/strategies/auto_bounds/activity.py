@@ -7,6 +7,7 @@ from dataclasses import dataclass
 
 from ....traces.show import format_bounds, pluralise
 from ...core import Parameters, Statistics
+from ...core.run_kinds import SearchKind
 from ...core.runs import Outcome, Run, Search
 
 IN_OVERTIME = "the declared bounds need more than the usual minute; going on, since a pass needs them"
@@ -49,6 +50,6 @@ class Activity:
             counts = f"{pluralise(states, 'state')} and {pluralise(self.steps, 'random step')} so far"
             within += f"  {counts}"
         doing = ""
-        if any(search.is_overtime for search in searches):
+        if any(search.kind is SearchKind.OVERTIME for search in searches):
             doing = f"{counts}  {IN_OVERTIME}".strip()
         return Statistics(started=self.since, within=within, doing=doing, so_far=self.first_result)

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Generator, Iterable, Mapping, Sequence
 from dataclasses import replace
-from itertools import filterfalse
 from typing import Any, NamedTuple
 
+from ...core.run_kinds import Payer, WalkEngine
 from ...core.runs import Outcome, Run, Search, Walks
 from ..scheduler import Schedule
 
@@ -87,40 +87,33 @@ def within(seconds: float, series: Series, built: Mapping[str, float] | None = N
             return end.value
         if isinstance(step, Run):
             received = yield _allow(step, seconds)
-            if not _is_extra(received):
+            if _is_charged(received):
                 seconds -= _pay([received], paid)
         elif isinstance(step, Aside):
             received = yield [within(step.seconds, step.series, paid)]
         else:
             total = sum(part.weight for part in step) or 1
             received = yield [within(seconds * part.weight / total, part.series, paid) for part in step]
-            seconds -= _pay(filterfalse(_is_extra, received), paid)
+            seconds -= _pay(filter(_is_charged, received), paid)
 
 
 def total_cost(outcomes: Iterable[Outcome]) -> float:
-    """Return what the budget has paid for some runs."""
-    paid = (outcome for outcome in outcomes if not (_is_extra(outcome) or _is_trial(outcome)))
+    """Return what the budget of the check has paid for some runs."""
+    paid = [outcome for outcome in outcomes if _is_charged(outcome) and outcome.run.payer is not Payer.TRIALS]
     return _pay(paid, {})
 
 
-def _is_trial(outcome: Outcome) -> bool:
-    return isinstance(outcome.run, Search) and outcome.run.is_trial
-
-
-def _is_extra(outcome: Outcome) -> bool:
-    """Return whether a run was beyond the budget, or has to leave its allowance to the protocol's own network."""
-    run = outcome.run
-    if not isinstance(run, Search):
-        return isinstance(run, Walks) and (run.waits_for is not None or run.on_reference)
-    if run.is_trial:
-        return run.is_initial
-    return run.is_overtime or (run.consumption is not None and not outcome.is_exhaustive)
+def _is_charged(outcome: Outcome) -> bool:
+    """Return whether a run reduces what is left for the later ones of its series."""
+    if outcome.run.payer is Payer.CHECK_IF_FINISHED:
+        return outcome.is_exhaustive
+    return outcome.run.payer is not Payer.NOBODY
 
 
 def _allow(run: Run, left: float) -> Run:
-    if isinstance(run, Search) and (run.is_decisive or not run.limit):  # the latter is limited by the user's time
+    if isinstance(run, Search) and (run.has_own_allowance or not run.limit):  # the latter is limited by the user's time
         return run
-    if isinstance(run, Walks) and run.on_reference:
+    if isinstance(run, Walks) and run.engine is WalkEngine.REFERENCE:
         return run
     usual = usual_allowance(run)
     least = LEAST_WALKS_SHARE * usual if isinstance(run, Walks) else 0

@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from ....models.language import MessageSet
 from ...core.results.coverage import OVERTIME
+from ...core.run_kinds import SearchKind, SearchNetwork
 from ...core.runs import Outcome, Search
 from ..bounds.choices import Bounds
 from ..network_levels import FIRST_TRIAL_SECONDS, SECOND_TRIAL_SECONDS
@@ -22,14 +23,17 @@ def search_initial(query: SearchQuery, bounds: Bounds, *, is_timed: bool) -> Ser
     """Search the declared bounds on the first network that can decide them, and return that outcome."""
     network = query.program.network
     is_unbounded = query.any_messages and has_messages(query.program)
-    run = Search(bounds.given, "initial bounds", any_messages=is_unbounded, is_initial=True, is_decisive=True)
+    run = Search(bounds.given, "initial bounds", kind=SearchKind.INITIAL)
+    if is_unbounded:
+        run = replace(run, network=SearchNetwork.UNBOUNDED)
     if not is_timed:
         run = replace(run, allowance=INITIAL_SECONDS)
     elif is_unbounded:  # leave the means to fall back to bounded messages
         run = replace(run, share=TIME_SHARE)
 
     def as_trial(search: Search) -> Search:
-        return replace(search, is_trial=True, allowance=search.allowance if is_timed else FIRST_TRIAL_SECONDS)
+        allowance = search.allowance if is_timed else FIRST_TRIAL_SECONDS
+        return replace(search, network=SearchNetwork.TRIAL, allowance=allowance)
 
     def has_failed(outcome: Outcome) -> bool:
         assert isinstance(outcome.run, Search)
@@ -47,7 +51,7 @@ def search_initial(query: SearchQuery, bounds: Bounds, *, is_timed: bool) -> Ser
     own: Outcome = yield from search_bounded(replace(first, run=replace(run, parameters=first.run.parameters)))
     assert isinstance(last.run, Search)
     if is_too_large(own) and last.run.is_trial and not is_timed and may_finish(last):
-        return (yield replace(last.run, purpose=OVERTIME, allowance=SECOND_TRIAL_SECONDS, is_overtime=True))
+        return (yield replace(last.run, purpose=OVERTIME, allowance=SECOND_TRIAL_SECONDS, kind=SearchKind.OVERTIME))
     return own
 
 

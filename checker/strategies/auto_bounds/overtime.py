@@ -8,6 +8,7 @@ from dataclasses import replace
 from ....models.language import MessageSet
 from ...core import SearchResult, StopReason
 from ...core.results.coverage import OVERTIME
+from ...core.run_kinds import SearchKind
 from ...core.runs import Outcome, Search
 from ...core.trend import WINDOW_LEVELS, growth, remaining_states
 from .budget import Series
@@ -37,7 +38,7 @@ def persist(run: Search, network: object = None) -> Series:
     has_alternative = run.any_messages and not isinstance(network, MessageSet)
     if has_alternative and result.distinct_states >= MAX_UNBOUNDED_STATES:
         return outcome
-    longer = replace(run, purpose=OVERTIME, allowance=OVERTIME_SECONDS, is_overtime=True)
+    longer = replace(run, purpose=OVERTIME, allowance=OVERTIME_SECONDS, kind=SearchKind.OVERTIME)
     if not run.any_messages and result.generated_states:
         # The first attempt has measured the cost of a state. Without the meter, the search can use several threads.
         limit = int(result.generated_states * OVERTIME_SECONDS / INITIAL_SECONDS)

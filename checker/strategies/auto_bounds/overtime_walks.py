@@ -13,6 +13,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from ...core import Statistics
+from ...core.run_kinds import SearchKind, WalkKind
 from ...core.runs import Outcome, Run, Search, Walks
 from ...runtime.meter import work_done
 from ..scheduler import Schedule
@@ -39,13 +40,15 @@ class InitialProgress:
     def report(self, run: Search, statistics: Statistics) -> None:
         """Publish the statistics of the search, in its worker."""
         self._cells[_STATES] = float(statistics.distinct)
-        if run.is_overtime:
+        if run.kind is SearchKind.OVERTIME:
             seconds = _measure_work(run, statistics.generated, work_done()) - UNCOUNTED_SECONDS
             self._cells[_SECONDS] = max(self._cells[_SECONDS], seconds)
 
     def is_due(self, run: Run) -> bool:
         """Return whether a run may start."""
-        return not isinstance(run, Walks) or run.waits_for is None or run.waits_for <= self._cells[_SECONDS]
+        if isinstance(run, Walks) and run.kind is WalkKind.BESIDE_OVERTIME:
+            return run.waits_for <= self._cells[_SECONDS]
+        return True
 
     def accompany(self, schedule: Schedule, walks: Iterator[Walks]) -> Schedule:
         """Yield the steps of a schedule, and some of the `walks` beside each search in overtime."""
@@ -55,7 +58,7 @@ class InitialProgress:
                 step = schedule.send(received)
             except StopIteration as end:
                 return end.value
-            if isinstance(step, Search) and step.is_overtime:
+            if isinstance(step, Search) and step.kind is SearchKind.OVERTIME:
                 self._cells[_STATES] = self._cells[_SECONDS] = 0.0
                 ended: list[Outcome] = []
                 yield [self._search(step, ended), _keep_pace(step, ended, walks)]
@@ -73,7 +76,9 @@ def _keep_pace(search: Search, ended: list[Outcome], walks: Iterator[Walks]) -> 
     most = search.allowance if math.isfinite(search.allowance) else overtime.OVERTIME_SECONDS
     seconds = 0.0
     for run in walks:
-        yield replace(run, is_required=False, allowance=usual_allowance(run), waits_for=seconds)
+        yield replace(
+            run, kind=WalkKind.BESIDE_OVERTIME, is_required=False, allowance=usual_allowance(run), waits_for=seconds
+        )
         if ended:
             result = ended[0].result
             most = min(most, _measure_work(search, result.generated_states if result else 0, ended[0].cost.seconds))

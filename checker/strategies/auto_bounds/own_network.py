@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
+from ...core.run_kinds import SearchKind
 from ...core.runs import Outcome, Search
 from .budget import SEARCH_SETUP_SECONDS, SECONDS_PER_STATE, Series
 from .overtime import INITIAL_SECONDS
@@ -32,10 +33,10 @@ def begin_own_network(trials: Sequence[Outcome]) -> Series:
         outcome: Outcome = yield replace(rival, limit=max(TINY_SEARCH, RIVAL_FACTOR * _count_work(largest)))
         if not outcome.is_exhaustive:
             return None
-    run = Search(initial.parameters, "initial bounds", is_decisive=True, allowance=INITIAL_SECONDS)
+    run = Search(initial.parameters, "initial bounds", kind=SearchKind.AFTER_TRIALS, allowance=INITIAL_SECONDS)
     outcome = yield run
     # It is the first search of its own series, but the log has another initial one.
-    return replace(outcome, run=replace(run, is_initial=True)) if outcome.is_exhaustive else None
+    return replace(outcome, run=replace(run, kind=SearchKind.INITIAL)) if outcome.is_exhaustive else None
 
 
 def _count_work(outcome: Outcome) -> int:

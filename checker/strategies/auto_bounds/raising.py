@@ -10,6 +10,7 @@ from random import Random
 
 from ...core import Parameters, SearchResult
 from ...core.results.leading_search import highest_search
+from ...core.run_kinds import SearchKind, SearchNetwork
 from ...core.runs import MAX_MEMBERS, Outcome, Search, Walks, covers, find_plateaus
 from ...ir.roles import ParameterRole
 from ..bounds.choices import Bounds
@@ -86,8 +87,16 @@ def raise_bounds(
             is_flat = name not in result.cut and name in dict(find_plateaus(_results(seen), [name]))
             parameters = bounds.raise_to(step, {name: MAX_DOUBLED if is_flat else min(2 * current[name], MAX_DOUBLED)})
         may_go_on = not is_main or keeps_majorities(bounds, current, parameters)
-        run = Search(parameters, "higher bounds", not is_timed, any_messages=True, any_crashes=is_main, raises=name)
-        run = replace(run, may_be_main=is_main and may_go_on, share=TIME_SHARE if is_timed else 1.0)
+        run = Search(
+            parameters,
+            "higher bounds",
+            is_required=not is_timed,
+            kind=SearchKind.LEADING if is_main and may_go_on else SearchKind.SIDE,
+            network=SearchNetwork.UNBOUNDED,
+            any_crashes=is_main,
+            raises=name,
+            share=TIME_SHARE if is_timed else 1.0,
+        )
         if Known(seen, bounds.only_pruning, bounds.interchangeable).is_on_plateau(run):
             if is_main or name not in bounds.clusters or current[name] >= MAX_MEMBERS:
                 resting.add(name)

@@ -13,6 +13,7 @@ from ....models.language.memo import once_per_check
 from ....models.language.protocol import explicit_parameters
 from ...core import Parameters
 from ...core.results.leading_search import LEADER_CHANGE
+from ...core.run_kinds import SearchKind, SearchNetwork
 from ...core.runs import WALK_STEPS, Outcome, Run, Search, Walks, covers, is_within
 from ...ir import Program, walk
 from ...ir.features import heard_classes
@@ -133,11 +134,16 @@ def _series(query: SearchQuery, bounds: Bounds, rows: Sequence[SearchRow], starr
         if covers(bounds.given, {**parameters, **ignored}, bounds.only_pruning):
             continue
         limit = 1000 * (row.unbounded if is_unbounded else row.bounded)
-        run = Search(parameters, row.purpose, any_messages=is_unbounded, bounded_limit=1000 * row.bounded)
-        run = replace(run, limit=min(limit, COSTLY_LIMIT) if has_costly_steps(query.program) else limit)
-        is_thorough = is_leader_change or row.purpose == NEXT
-        is_main = is_leader_change or row.purpose == TOGETHER
-        run = replace(run, may_be_main=is_main, any_crashes=row.purpose == TOGETHER, is_thorough=is_thorough)
+        run = Search(
+            parameters,
+            row.purpose,
+            kind=SearchKind.LEADING if row.purpose in (LEADER_CHANGE, TOGETHER) else SearchKind.SIDE,
+            network=SearchNetwork.UNBOUNDED if is_unbounded else SearchNetwork.OWN,
+            any_crashes=row.purpose == TOGETHER,
+            is_thorough=row.purpose in (LEADER_CHANGE, NEXT),
+            limit=min(limit, COSTLY_LIMIT) if has_costly_steps(query.program) else limit,
+            bounded_limit=1000 * row.bounded,
+        )
         # One proposer or client can often play the parts of several, with far fewer states.
         if row.corner.others == 1 and (declared := resolve(bounds, row.corner._replace(others="."))) != parameters:
             if query.options.deadlock or query.options.go_on:  # these say nothing about a larger cluster

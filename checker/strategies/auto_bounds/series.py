@@ -7,6 +7,7 @@ from dataclasses import replace
 from typing import NamedTuple, overload
 
 from ...core import SearchResult, Verdict
+from ...core.run_kinds import SearchKind
 from ...core.runs import Outcome, Run, Search, Walks, covers, find_plateaus, is_within
 from ..bounds.choices import Bounds
 from ..network_levels import CAPACITY_FACTOR
@@ -142,8 +143,8 @@ def search_bounded(first: Outcome) -> Series:
         outcome = yield confirming(run)
     if outcome.is_exhaustive and first.needs:
         # A longer counterexample may have more messages in flight.
-        roomier = replace(run, capacity=CAPACITY_FACTOR * first.needs, is_initial=False, may_be_main=False)
-        yield replace(roomier, limit=run.limit or CONFIRMING_LIMIT // 10, is_decisive=False)
+        roomier = replace(run, capacity=CAPACITY_FACTOR * first.needs, kind=SearchKind.SIDE)
+        yield replace(roomier, limit=run.limit or CONFIRMING_LIMIT // 10)
     return outcome
 
 
@@ -184,7 +185,7 @@ def on_network_of(earlier: Outcome, run: Run) -> Run:
     if consumption is not None and result is not None and result.consumed:
         consumption = consumption.restricted_to(result.consumed)
     confirmed = _list_exercised(result) if done.is_initial and result else done.confirmed
-    return replace(run, consumption=consumption or run.consumption, is_trial=done.is_trial, confirmed=confirmed)
+    return replace(run, consumption=consumption or run.consumption, network=done.network, confirmed=confirmed)
 
 
 def _list_exercised(passed: SearchResult) -> frozenset[str]:

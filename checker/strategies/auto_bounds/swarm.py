@@ -11,6 +11,7 @@ from functools import cached_property
 from ....models.language import ModelError, Protocol
 from ....models.language.diagnostics import Code, Diagnostic
 from ...core import Limits, ModelFailed, Options, verify_and_explain
+from ...core.run_kinds import WalkKind
 from ...core.runs import Outcome, Walks
 from ...frontend import compile_model
 from ...runtime.cache import caching_on_disk
@@ -41,7 +42,7 @@ def run_swarm(query: SearchQuery, walks: Iterable[Walks], end: float) -> Iterato
     from ...engines.distributed.cluster import package_sources, ray_connection
 
     assert query.cluster is not None
-    runs = (replace(walk, on_cluster=True) for walk in walks)
+    runs = (replace(walk, kind=WalkKind.ON_CLUSTER) for walk in walks)
     with package_sources() as sources, ray_connection(query.cluster, sources):
         from ...engines.distributed.cluster.workers import map_on_cluster
 

@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from ....traces.show import format_bounds, pluralise
 from ...core import Coverage, Parameters
+from ...core.run_kinds import SearchNetwork
 from ...core.runs import Outcome, Search
 from ...ir.roles import ParameterRole
 from ..bounds.choices import Bounds
@@ -28,7 +29,8 @@ def search_below(bounds: Bounds, initial: Search) -> Series:
     best = _least(bounds)
     names = [name for name in bounds.order if best[name] < bounds.given[name]]
     names.sort(key=lambda name: bounds.roles[name] is ParameterRole.FAULTS)
-    run = Search(best, "lower bounds", any_messages=initial.any_messages, limit=LOWER_LIMIT, bounded_limit=LOWER_LIMIT)
+    network = SearchNetwork.UNBOUNDED if initial.any_messages else SearchNetwork.OWN
+    run = Search(best, "lower bounds", network=network, limit=LOWER_LIMIT, bounded_limit=LOWER_LIMIT)
     if not names or not (yield from search(run)).is_exhaustive:
         yield from _search_smaller_clusters(bounds, run)
         return

@@ -30,6 +30,7 @@ from ...core.results.claims import highest
 from ...core.results.vacuity import ALL_VACUOUS, describe_idle, describe_vacuous
 from ...core.results.verdict import as_finished, restate
 from ...core.results.workload import Workload
+from ...core.run_kinds import SearchKind
 from ...core.runs import Frontier, Log, Outcome, Run, Scope, Search, Walks
 from ...engines.external.activity import Activity, descriptions_of
 from .bounds import bound_names, raise_bounds, used_at_start
@@ -337,9 +338,10 @@ class Evidence:
         outcomes = []
         for number, status in sorted(self.statuses.items(), key=lambda item: (item[0] < 0, abs(item[0]))):
             run: Run = Walks(status.parameters, "wider bounds")
-            if status.is_search:
-                purpose = "higher bounds" if number else "initial bounds"
-                run = Search(status.parameters, purpose, is_required=not number, is_initial=not number)
+            if status.is_search and number:
+                run = Search(status.parameters, "higher bounds", is_required=False)
+            elif status.is_search:
+                run = Search(status.parameters, "initial bounds", kind=SearchKind.INITIAL)
             ended = Stop(status.stop or _FINISHED, StopReason.STATES)
             result = FinishedRun(ENGINE, problem, status.statistics, (), ended).result()
             is_exhaustive = status.is_search and status.is_done

@@ -11,6 +11,7 @@ from ....models.language import Crash
 from ....models.language.arithmetic import names_in
 from ...core import Ceiling, Parameters
 from ...core.focus import Focus
+from ...core.run_kinds import SearchKind
 from ...core.runs import Outcome, Search, Walks
 from ...runtime.deadline import Deadline
 from ..auto_bounds.budget import RECOVERY_INITIAL_SECONDS, RECOVERY_RAISING_SECONDS, RECOVERY_WALKS_SECONDS, total_cost
@@ -103,7 +104,7 @@ class RecoverySchedule:
 
     def _search(self, goal: str) -> Schedule:
         allowance = RECOVERY_INITIAL_SECONDS if self.deadline is None else math.inf
-        first = yield Search(self._bounds.given, goal, is_initial=True, allowance=allowance)
+        first = yield Search(self._bounds.given, goal, kind=SearchKind.INITIAL, allowance=allowance)
         best: Outcome = yield from repeat_if_undecided(first)
         outcomes, too_large = [best], list[str]()
         last = total_cost(outcomes) + RECOVERY_RAISING_SECONDS / self._goals

@@ -30,6 +30,7 @@ from ...core.results.claims import highest
 from ...core.results.recovery import RecoveryResult
 from ...core.results.search_result import collect_pruned
 from ...core.results.verdict import as_sample
+from ...core.run_kinds import SearchKind
 from ...core.runs import Log, Outcome, Run, Search, Walks
 from ...core.symmetry.canonical import Symmetry
 from ..scheduler import Schedule, is_violation
@@ -51,7 +52,7 @@ class StuckSearch:
     def schedule(self) -> Schedule:
         """Yield the runs."""
         if self._runner.schedule is None:
-            first = yield Search(self._runner.query.protocol.parameters, self._name, is_initial=True)
+            first = yield Search(self._runner.query.protocol.parameters, self._name, kind=SearchKind.INITIAL)
             yield from repeat_if_undecided(first)
         else:
             yield from self._runner.schedule.schedule(self._name)

@@ -9,6 +9,7 @@ from dataclasses import replace
 from ....models.language import ModelError
 from ....models.language.diagnostics import Code, Diagnostic, distinct_causes, select_warnings
 from ...core import Limits, Parameters, SearchResult, Stop, StopReason, Verdict, decide
+from ...core.run_kinds import SearchKind
 from ...core.runs import Outcome, Run, Search
 from ...ir.roles import ParameterRole
 from ...runtime.deadline import Deadline
@@ -73,7 +74,7 @@ class TemporalSearch:
 
     def _schedule(self) -> Schedule:
         given = self._bounds.given
-        first: Outcome = yield Search(given, "initial bounds", is_initial=True)
+        first: Outcome = yield Search(given, "initial bounds", kind=SearchKind.INITIAL)
         self._best = first.result
         if first.result is not None and first.is_exhaustive:
             highest = yield from self._raise(first.result, ())
@@ -147,7 +148,7 @@ class TemporalSearch:
 
 def _as_main(outcome: Outcome) -> Outcome:
     assert isinstance(outcome.run, Search)
-    return replace(outcome, run=replace(outcome.run, may_be_main=True))
+    return replace(outcome, run=replace(outcome.run, kind=SearchKind.LEADING))
 
 
 def _replaces(result: SearchResult, best: SearchResult) -> bool:

@@ -8,6 +8,7 @@ from functools import cache, partial
 
 import pytest
 
+from quorate.checker.core.run_kinds import WalkEngine
 from quorate.checker.core.runs import WALK_STEPS, Walks
 from quorate.checker.pipeline import building, execute, goal_check, reviews, safety_check
 from quorate.checker.pipeline.proving import goal as proof_goal
@@ -28,7 +29,9 @@ GOAL_SECONDS = {"RECOVERY_RAISING_SECONDS": 0.8, "RECOVERY_WALKS_SECONDS": 0.0, 
 
 def _perform_briefly(query, run, end):
     if isinstance(run, Walks):
-        small = replace(run, count=math.ceil(WALKS * min(1, WALK_STEPS / run.steps)), needs_native=False)
+        small = replace(run, count=math.ceil(WALKS * min(1, WALK_STEPS / run.steps)))
+        if run.engine is WalkEngine.NATIVE:
+            small = replace(small, engine=WalkEngine.EITHER)
     else:
         small = replace(run, limit=math.ceil(run.limit / 100))
         query = replace(query, options=replace(query.options, limits=replace(query.options.limits, states=STATES)))
