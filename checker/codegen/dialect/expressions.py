@@ -168,6 +168,8 @@ def _binary(b: FunctionBuilder, node: ast.BinOp) -> str:
 
 
 def _floor_division(b: FunctionBuilder, left: str, right: str) -> str:
+    if _positive(right) and int(right).bit_count() == 1:  # Baseline code would divide.
+        return b.emit(f"ashr i64 {left}, {int(right).bit_length() - 1}")
     if _positive(right):
         quotient, remainder = _divide(b, left, right)
         return b.emit(f"add i64 {quotient}, {b.emit(f'ashr i64 {remainder}, 63')}")
@@ -180,6 +182,8 @@ def _floor_division(b: FunctionBuilder, left: str, right: str) -> str:
 
 
 def _floor_remainder(b: FunctionBuilder, left: str, right: str) -> str:
+    if _positive(right) and int(right).bit_count() == 1:
+        return b.emit(f"and i64 {left}, {int(right) - 1}")
     if _positive(right):
         remainder = b.emit(f"srem i64 {left}, {right}")
         low = b.emit(f"and i64 {b.emit(f'ashr i64 {remainder}, 63')}, {right}")

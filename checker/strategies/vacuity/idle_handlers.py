@@ -70,9 +70,7 @@ def _may_accept_dead(system: System, reduction: Reduction, mask: int) -> bool:
 
 
 def _dead_deliveries(system: System, reduction: Reduction, mask: int) -> Iterator[tuple[Step, int, Locals]]:
-    if not mask:
-        return
-    for number, dead in enumerate(reduction.dead):
-        for fields, ignored in dead.items():
+    for number in sorted({system.number(envelope.target) for envelope in reduction.messages(mask)}):
+        for fields, ignored in reduction.dead[number].items():
             for envelope in reduction.messages(ignored & mask):
                 yield system.moves.delivery_step(number, envelope), number, fields

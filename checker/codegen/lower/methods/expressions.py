@@ -170,7 +170,10 @@ def _unwrap(f: InlineFrame, e: ir.Unwrap) -> Value:
         return zero_value(f, e.type)
     if not isinstance(inner, Flat) or not isinstance(inner.rep, OptionalRep):
         return inner
-    f.fall_back_unless(inner.cells[0], _IS_NONE)
+    if isinstance(e.value, ir.MapItem) and isinstance(e.value.value.type, ir.DictT):
+        f.writer.stop_unless(inner.cells[0], FAILED)  # a KeyError, which is common for a process in isolation
+    else:
+        f.fall_back_unless(inner.cells[0], _IS_NONE)
     return unwrap(inner)
 
 

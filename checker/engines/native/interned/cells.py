@@ -218,6 +218,8 @@ SIDES: tuple[int, ...] = ()
 NEW_NUMBER: tuple[int, ...] = ()
 """For each permutation, the new number of each process. ORDER has the arguments of `permute_state`."""
 ORDER: tuple[int, ...] = ()
+IS_SORTED: tuple[int, ...] = ()
+"""Whether a process has any WEIGHT."""
 WEIGHT: tuple[int, ...] = ()
 """For each pair of processes, what the first adds to the pattern of a state if its signature is the larger."""
 FIRST_SORTING: tuple[int, ...] = ()

@@ -237,6 +237,7 @@ def _symmetry_tables(model: NativeModel) -> dict[str, Sequence[int]]:
         "NEW_NUMBER": new_numbers,
         "ORDER": arguments,
         "WEIGHT": weights,
+        "IS_SORTED": [int(process in digit) for process in range(count)],
         "FIRST_SORTING": firsts,
         "SORTING": listed,
     }

@@ -14,6 +14,7 @@ from ..cells import (
     IMAGE,
     IMAGES,
     INDEX_BITS,
+    IS_SORTED,
     LOCALS,
     LOW,
     MESSAGE_PART,
@@ -57,8 +58,9 @@ def sort_state(s: Words, m: Words) -> Word:
     for p in range(PROCESSES):
         signatures[p] = t[(t[LOCALS + lane(s, p)] & LOW) + SIGNATURE]
     pattern = 0
-    for pair in range(PROCESSES * PROCESSES):
-        pattern += WEIGHT[pair] * (signatures[pair % PROCESSES] < signatures[pair // PROCESSES])
+    for p in range(PROCESSES):
+        for q in range(PROCESSES if IS_SORTED[p] else 0):
+            pattern += WEIGHT[p * PROCESSES + q] * (signatures[q] < signatures[p])
     i = FIRST_SORTING[pattern]
     if SORTING[i] == 0 and SORTING[i + 1] < 0:
         return 0
