@@ -118,7 +118,9 @@ def _describe_simulation(result: Result) -> str:
     steps = pluralise(result.generated_states, "step")
     if not widest:
         return steps
-    return f"{steps}, {'at' if widest == result.parameters else 'up to'} {format_bounds(widest)}"
+    if result.coverage and widest != result.parameters:
+        return f"{steps}, up to {result.coverage.format_widest()}"
+    return f"{steps}, at {format_bounds(widest)}"
 
 
 def _describe_recovery(recovery: RecoveryResult, safety: Parameters) -> str:

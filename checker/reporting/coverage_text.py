@@ -64,7 +64,7 @@ def describe_walks(coverage: Coverage) -> str:
     """Say how far the walks went beyond the exhaustive searches, with the highest value that each bound had."""
     numbers = {name: value for name, value in coverage.widest.items() if type(value) is int}
     raisable = {name: value for name, value in numbers.items() if name not in coverage.reasons}
-    highest = format_bounds(raisable or numbers)
+    highest = coverage.format_widest(raisable or numbers)
     if not coverage.walked_beyond:
         return f"{pluralise(coverage.walked, 'step')} within the exhaustive bounds, up to {highest}"
     return f"{pluralise(coverage.walked_beyond, 'step')} at other bounds, up to {highest} (not exhaustive)"

@@ -74,7 +74,7 @@ def describe_guarantees(guarantees: Result | None) -> str:
     if coverage:
         parts += [f"also {search}" for search in coverage_text.list_others(coverage)]
     if coverage and coverage.walked:
-        parts.append(f"no violation in {coverage.walked:,} random steps up to {format_bounds(coverage.widest)}")
+        parts.append(f"no violation in {coverage.walked:,} random steps up to {coverage.format_widest()}")
     return "; ".join(parts)
 
 

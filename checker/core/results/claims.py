@@ -87,6 +87,7 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
         network_level=level,
         on_messages=tuple(scope.on_messages),
         passed=tuple((search.parameters, search.network_level) for search in explored),
+        sparse=_find_sparse([run.parameters for run, _ in walks], [search.parameters for search in explored], scope),
         is_found_by_walks=any(isinstance(run, Walks) and result.violations for run, result in ran),
     )
 
@@ -149,6 +150,21 @@ def highest(bounds: Sequence[Parameters]) -> Parameters:
         name: max(parameters[name] for parameters in bounds) if type(value) is int else value
         for name, value in bounds[0].items()
     }
+
+
+def _find_sparse(
+    walked: Sequence[Parameters], explored: Sequence[Parameters], scope: Scope
+) -> dict[str, tuple[int, ...]]:
+    """Return the values that ran, for each parameter that has skipped one on its way up."""
+    sparse = {}
+    for name, widest in highest([scope.given, *walked]).items():
+        if type(widest) is not int or name in scope.only_pruning or name in scope.on_messages:
+            continue
+        wanted = range(scope.given[name], widest + 1)
+        ran = {parameters[name] for parameters in (scope.given, *walked, *explored)}
+        if any(value not in ran for value in wanted):
+            sparse[name] = tuple(value for value in wanted if value in ran)
+    return sparse
 
 
 def _frontier(main: SearchResult, log: Log, scope: Scope) -> Frontier:

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from enum import Enum
 from typing import Any, Final, Literal, NamedTuple, get_args
 
 from ....models.language import Protocol
 from ....models.semantics import State
+from ....traces.show import format_bounds
 
 Parameters = Mapping[str, Any]
 """A value for each parameter of a protocol, and the size of each cluster."""
@@ -128,8 +129,20 @@ class Coverage:
     """Internal: the parameters that only bound messages."""
     passed: tuple[tuple[Parameters, NetworkLevel], ...] = field(default=(), compare=False, repr=False, kw_only=True)
     """Internal: the bounds and the network of each exhaustive search that found no violation."""
+    sparse: Mapping[str, tuple[int, ...]] = field(default_factory=dict, compare=False, repr=False, kw_only=True)
+    """Internal: the values that ran, of each parameter with a gap below `widest` that no higher value covers."""
     is_found_by_walks: bool = field(default=False, compare=False, repr=False)
     """Internal: whether random walks found a violation."""
+
+    def format_widest(self, names: Iterable[str] | None = None) -> str:
+        """Format the highest bounds of the walks, to follow "up to". With a gap below it, a bound lists its values."""
+        shown = []
+        for name in self.widest if names is None else names:
+            if name in self.sparse:
+                shown.append(f"{name}={','.join(map(str, self.sparse[name]))}")
+            else:
+                shown.append(format_bounds({name: self.widest[name]}))
+        return " ".join(shown)
 
     @property
     def complete(self) -> bool:

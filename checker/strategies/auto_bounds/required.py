@@ -14,7 +14,7 @@ from ....models.language.protocol import explicit_parameters
 from ...core import Parameters
 from ...core.results.leading_search import LEADER_CHANGE
 from ...core.run_kinds import SearchKind, SearchNetwork
-from ...core.runs import WALK_STEPS, Outcome, Run, Search, Walks, covers, is_within
+from ...core.runs import MAX_MEMBERS, WALK_STEPS, Outcome, Run, Search, Walks, covers, is_within
 from ...ir import Program, walk
 from ...ir.features import heard_classes
 from ..bounds.choices import Bounds
@@ -33,10 +33,13 @@ from .corners import (
     with_room,
 )
 from .series import Known, descend
-from .table import CORNER, DEEP, FIVE, NEXT, PHASES, ROUNDS, STYLES, TOGETHER, WIDER, SearchRow, WalkRow
+from .table import BETWEEN, CORNER, DEEP, FIVE, NEXT, PHASES, ROUNDS, STYLES, TOGETHER, WIDER, SearchRow, WalkRow
 
 COSTLY_LIMIT = 1_200_000
 """The highest limit of a search whose steps are costly."""
+
+BETWEEN_LIMIT = 600_000
+"""The limit of a search at a size between those of a Byzantine cluster."""
 
 SMALL_MODEL_NODES = 800
 """The IR nodes up to which a model compiles fast. Paxos has about 1,000."""
@@ -100,6 +103,7 @@ def plan_required(query: SearchQuery, bounds: Bounds, seed: int) -> Required:
     [leader_change], [together] = by_purpose.pop(LEADER_CHANGE), by_purpose.pop(TOGETHER)
     combinations = [*by_purpose.pop(DEEP), *by_purpose.pop(FIVE)]
     others = [series for group in by_purpose.values() for series in group if series]
+    others += ([run] for run in _search_between(query, bounds))
     return Required(seeded_walks, leader_change, others, together, combinations)
 
 
@@ -116,7 +120,8 @@ def _repeats(run: Run, earlier: Run, is_costly: bool) -> bool:
 
 def _series(query: SearchQuery, bounds: Bounds, rows: Sequence[SearchRow], starred: str) -> Iterator[Run]:
     """Yield the searches of some rows that the initial one does not cover, and then the walks that stand in."""
-    is_unbounded = query.any_messages and has_messages(query.program)
+    network = _first_network(query)
+    is_unbounded = network is SearchNetwork.UNBOUNDED
     # Many protocols on a `Fifo` need it, and then its capacity is a bound like any other.
     ignores_capacity = is_unbounded and not isinstance(query.program.network, Fifo)
     ignored = {name: bounds.given[name] for name in bounds.on_messages if ignores_capacity}
@@ -138,7 +143,7 @@ def _series(query: SearchQuery, bounds: Bounds, rows: Sequence[SearchRow], starr
             parameters,
             row.purpose,
             kind=SearchKind.LEADING if row.purpose in (LEADER_CHANGE, TOGETHER) else SearchKind.SIDE,
-            network=SearchNetwork.UNBOUNDED if is_unbounded else SearchNetwork.OWN,
+            network=network,
             any_crashes=row.purpose == TOGETHER,
             is_thorough=row.purpose in (LEADER_CHANGE, NEXT),
             limit=min(limit, COSTLY_LIMIT) if has_costly_steps(query.program) else limit,
@@ -175,12 +180,37 @@ def _walks(query: SearchQuery, bounds: Bounds) -> Iterator[Walks]:
         if row.corner.ranges == HIGH:
             for kept in dict.fromkeys([*((name,) for name in bounds.computed), tuple(bounds.computed)]):
                 yield plan_walks(bounds.keeping(kept), row)
-    # A cluster with Byzantine members has only the sizes that its thresholds are meant for.
+    # The rows leave a cluster with Byzantine members as it is.
     usual = resolve(bounds, table.WALKS[1].corner._replace(voters="."))
     for name in filter(bounds.byzantine.__contains__, bounds.clusters):
-        for larger in (bounds.byzantine[name].padded(type(bounds.protocol), usual), bounds.increase(usual, name)):
-            parameters, left_out = afford(bounds, larger, 0)
-            yield Walks(parameters, WIDER, count=table.WALKS[0].walks, left_out=left_out)
+        for size in (usual[name], *_list_sizes_between(bounds, name)):
+            yield _walk_briefly(bounds, bounds.pad(usual, name, size))
+        yield _walk_briefly(bounds, bounds.increase(usual, name))
+
+
+def _walk_briefly(bounds: Bounds, wanted: Parameters) -> Walks:
+    parameters, left_out = afford(bounds, wanted, 0)
+    return Walks(parameters, WIDER, count=table.WALKS[0].walks, left_out=left_out)
+
+
+def _list_sizes_between(bounds: Bounds, cluster: str) -> list[int]:
+    return bounds.byzantine[cluster].list_between(type(bounds.protocol), bounds.given)
+
+
+def _search_between(query: SearchQuery, bounds: Bounds) -> Iterator[Search]:
+    """Yield the searches with more correct processes. Quorums that do not intersect show within one round."""
+    least = bounds.without_faults(bounds.lowest(1))
+    for name in filter(bounds.byzantine.__contains__, bounds.clusters):
+        for size in _list_sizes_between(bounds, name):
+            if size <= MAX_MEMBERS:
+                run = Search(bounds.pad(least, name, size), BETWEEN, network=_first_network(query), is_thorough=True)
+                yield replace(run, limit=BETWEEN_LIMIT, bounded_limit=BETWEEN_LIMIT)
+
+
+def _first_network(query: SearchQuery) -> SearchNetwork:
+    if query.any_messages and has_messages(query.program):
+        return SearchNetwork.UNBOUNDED
+    return SearchNetwork.OWN
 
 
 def afford(bounds: Bounds, parameters: Parameters, messages: int) -> tuple[Parameters, str]:

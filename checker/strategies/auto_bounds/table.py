@@ -19,6 +19,8 @@ TOGETHER, ALONE, NEXT = "bounds together", "one bound at a time", "next sizes"
 DEEP, FIVE = "rounds and items", "five voters"
 WIDER, VALUES, PHASES, ROUNDS, CORNER = "wider bounds", "new values", "long walks", "by rounds", "high bounds"
 GRADUAL = "gradual rounds"
+NEAREST = "nearest bounds"
+BETWEEN = "sizes between"
 
 
 class SearchRow(NamedTuple):

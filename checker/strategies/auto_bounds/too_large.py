@@ -77,7 +77,7 @@ def describe_too_large(coverage: Coverage) -> str:
             f"exhaustive with {format_bounds({name: lower[name] for name in names})}",
         ]
     if coverage.walked:
-        raised = {name: value for name, value in coverage.widest.items() if value != given[name]}
+        raised = [name for name, value in coverage.widest.items() if value != given[name]]
         steps = pluralise(coverage.walked, "random step")
-        parts.append(f"{steps}, up to {format_bounds(raised)}" if raised else steps)
+        parts.append(f"{steps}, up to {coverage.format_widest(raised)}" if raised else steps)
     return "; ".join(parts)

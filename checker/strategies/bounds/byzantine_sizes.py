@@ -1,7 +1,8 @@
 """The sizes of a cluster that has Byzantine members.
 
 A quorum of 2f + 1 is safe for 3f + 1 processes and for no more. Such a cluster therefore grows only together with its
-number of faulty members, unless a `@fits` constraint declares the sizes in between.
+number of faulty members. The sizes in between are tried too, but a failure there counts only if a `@fits` constraint
+says that the protocol is meant for them.
 """
 
 from __future__ import annotations
@@ -50,10 +51,18 @@ class Resilience(NamedTuple):
         spare = size - least[faulty] if faulty > 0 else 0
         return valid.get(least.get(faulty + 1, -size) + spare, current)
 
-    def padded(self, model: type[Protocol], current: Parameters) -> Parameters:
-        """Return `current` with one more correct process, if the model declares that it works at that size."""
-        wanted = _with(model, current, {self.cluster: current[self.cluster] + 1}) if self.is_declared else None
-        return wanted or current
+    def list_between(self, model: type[Protocol], current: Parameters) -> list[int]:
+        """Return the larger sizes that the model allows, short of the one that has one more faulty process."""
+        size = current[self.cluster]
+        end = self.larger(model, current)[self.cluster]
+        if self.is_declared:  # one more correct process is worth a try even if a faulty one needs no room
+            end = max(end, size + 2)
+        return [n for n in range(size + 1, end) if _with(model, current, {self.cluster: n})]
+
+    def is_unclaimed(self, given: Parameters, parameters: Parameters) -> bool:
+        """Return whether the cluster has grown without its faulty members, and no `@fits` constraint decides that."""
+        has_grown = parameters[self.cluster] > given[self.cluster]
+        return has_grown and not self.is_declared and self.faulty(parameters) == self.faulty(given)
 
     def faulty(self, parameters: Parameters) -> int:
         """Return the most faulty processes that these parameters allow."""

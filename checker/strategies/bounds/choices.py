@@ -274,6 +274,12 @@ class Bounds:
             }
         return self.update(current, others)
 
+    def pad(self, current: Parameters, cluster: str, size: int) -> Parameters:
+        """Return `current` with more correct processes in a Byzantine cluster, and room for their messages."""
+        added = size - current[cluster]
+        room = {name: current[name] + added for name in self.names_with_role(ParameterRole.CAPACITY)}
+        return self.update(self.update(current, {cluster: size}), room)
+
     def resize(self, current: Parameters, clusters: Collection[str], size: int) -> Parameters:
         """Return `current` with each of the clusters at `size`, where the model allows it."""
         return reduce(lambda resized, name: self._set_one(resized, name, size), clusters, current)

@@ -93,6 +93,8 @@ class FailureJudge:
         changed = format_changes(run.parameters, self.bounds.given)
         if not changed:
             return None
+        if dismissal := self._dismiss_unclaimed_size(failure, run.parameters, changed):
+            return dismissal
         if isinstance(failure, Violation):
             return self._dismiss_violation(failure, changed)
         if not isinstance(failure, ModelFailed):  # the model cannot even be built
@@ -121,6 +123,24 @@ class FailureJudge:
         if not dismissals or (has_counting and has_assertion):
             return None
         return Dismissal(dismissals[0].warning, tuple(trace for dismissal in dismissals for trace in dismissal.traces))
+
+    def _dismiss_unclaimed_size(self, failure: Failure, parameters: Parameters, changed: str) -> Dismissal | None:
+        """Make a warning of a failure with, say, five validators, since only the user knows if that size is meant."""
+        clusters = self.bounds.byzantine.values()
+        unclaimed = [growth for growth in clusters if growth.is_unclaimed(self.bounds.given, parameters)]
+        if not unclaimed or not isinstance(failure, Violation | ModelFailed):
+            return None
+        cluster = unclaimed[0].cluster
+        if isinstance(failure, ModelFailed):
+            what, subject = f"{failure.what}{changed}", f"{cluster}:error"
+        elif failure.name == self.ignored:
+            return None
+        else:
+            what, subject = f"{failure.name} fails{changed}", f"{cluster}:{failure.name}"
+        advice = f"if it has to work with {parameters[cluster]} {cluster} it has a bug, and otherwise say so with @fits"
+        if failure.found is None:
+            return _skip(f"{what}; {advice}", subject)
+        return Dismissal(describe_undecided(what, failure.found, advice, subject))
 
     def _dismiss_violation(self, violation: Violation, changed: str) -> Dismissal | None:
         trace = violation.found
