@@ -14,6 +14,8 @@ class SearchKind(Enum):
     """It repeats an initial search that ran out of work."""
     AFTER_TRIALS = auto()
     """It has the declared bounds on the protocol's own network, after the trials have decided them."""
+    NEAREST = auto()
+    """It has the declared bounds, with one of them a step higher."""
     LEADING = auto()
     """It has other bounds, and the result may report it as the main search."""
     SIDE = auto()

@@ -81,14 +81,14 @@ def keep_only(monkeypatch, keep, *, walks_far=False):
     """Restrict automatic bounds to the initial search and the required runs that `keep` accepts."""
 
     def kept(*given):
-        walks, change, series, together, combinations = required.plan_required(*given)
+        walks, change, series, together, combinations, nearest = required.plan_required(*given)
 
         def only(runs):
             return list(filter(keep, runs))
 
         walks = [run for run in walks if (walks_far if run.focus else keep(run))]
         return required.Required(
-            walks, only(change), list(map(only, series)), only(together), list(map(only, combinations))
+            walks, only(change), list(map(only, series)), only(together), list(map(only, combinations)), only(nearest)
         )
 
     monkeypatch.setattr(driver, "plan_required", kept)

@@ -14,7 +14,7 @@ from ....traces import Trace
 from ....traces.formatting import format_encoded_step
 from ....traces.show import format_bounds, format_changes
 from ....traces.steps import encode_step
-from ..run_kinds import WalkEngine
+from ..run_kinds import SearchKind, WalkEngine
 from ..runs import MAX_MEMBERS, Log, Outcome, Scope, Search, Walks, covers, find_plateaus, is_within
 from .coverage import ANY, Coverage, Parameters
 
@@ -189,7 +189,7 @@ def list_left_out(log: Log, scope: Scope, *, is_final: bool) -> Iterator[str]:
 
 def _unexplored(log: Log, scope: Scope, explored: Sequence[Parameters]) -> list[str]:
     """Return the lowest planned searches beyond every explored one, each by the bounds that it raises."""
-    missing: dict[str, Parameters] = {}
+    missing = dict(_list_uncovered_nearest(log, scope, explored))
     skipped = [outcome.run.parameters for outcome in log.outcomes if outcome.invalid]  # these have a warning
     for planned in scope.planned:
         raised = {
@@ -206,6 +206,24 @@ def _unexplored(log: Log, scope: Scope, explored: Sequence[Parameters]) -> list[
         if not any(other is not bounds and is_within(other, bounds) for other in missing.values()):
             lowest.append(text)
     return lowest
+
+
+def _list_uncovered_nearest(log: Log, scope: Scope, explored: Sequence[Parameters]) -> Iterator[tuple[str, Parameters]]:
+    """Yield each step above the declared bounds that a search has tried and none covers, with its text.
+
+    A search with that value does not cover it if another bound is lower than declared.
+    """
+    for outcome in log.outcomes:
+        run = outcome.run
+        if not isinstance(run, Search) or run.kind is not SearchKind.NEAREST:
+            continue
+        if outcome.invalid or run.raises in scope.on_messages:
+            continue
+        numbers = {name: value for name, value in run.parameters.items() if type(value) is int}
+        wanted = {name: value for name, value in numbers.items() if name not in scope.on_messages}
+        if not any(_reaches(parameters, wanted) for parameters in explored):
+            raised = {name: value for name, value in wanted.items() if value > scope.given[name]}
+            yield format_bounds(raised), {**scope.given, **raised}
 
 
 def _reaches(explored: Parameters, wanted: Parameters) -> bool:

@@ -10,7 +10,7 @@ from collections.abc import Generator, Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, NamedTuple
 
-from ...core.run_kinds import Payer, WalkEngine
+from ...core.run_kinds import Payer, SearchKind, WalkEngine
 from ...core.runs import Outcome, Run, Search, Walks
 from ..scheduler import Schedule
 
@@ -33,7 +33,7 @@ WALKS_SETUP_SECONDS, SEARCH_SETUP_SECONDS, THOROUGH_SETUP_SECONDS = 0.5, 1.0, 3.
 """The nominal seconds added to a run's allowance for its set-up: cross-checks and the analysis of each process."""
 
 MAX_SEARCH_SECONDS = 15.0
-"""The most for one search at raised bounds."""
+"""The most for one search at raised bounds, unless they are the nearest."""
 
 LEAST_WALKS_SHARE = 0.5
 """The part of their usual allowance that walks get even if the budget is used up. They cover what no search does."""
@@ -63,12 +63,24 @@ def usual_allowance(run: Run) -> float:
         return WALKS_SETUP_SECONDS + SECONDS_PER_WALK * run.count
     assert isinstance(run, Search)
     setup = THOROUGH_SETUP_SECONDS if run.is_thorough else SEARCH_SETUP_SECONDS
-    return min(setup + SECONDS_PER_STATE * run.limit, MAX_SEARCH_SECONDS)
+    seconds = setup + SECONDS_PER_STATE * run.limit
+    if run.kind is SearchKind.NEAREST:
+        return seconds
+    return min(seconds, MAX_SEARCH_SECONDS)
 
 
 def single(run: Run) -> Series:
     """Return the series of one run."""
     yield run
+
+
+def share_of(share: float, series: Series) -> list[Part]:
+    """Return the step in which a series has a `share` of what is left."""
+
+    def idle() -> Series:
+        yield []
+
+    return [Part(share, series), Part(1 - share, idle())]
 
 
 def weigh(runs: Iterable[Run], series: Series) -> Part:

@@ -7,6 +7,7 @@ from dataclasses import replace
 from itertools import product
 
 from ...core import Parameters
+from ...core.run_kinds import SearchKind
 from ...core.runs import Outcome, Run, Search, is_within
 from ...ir.roles import ParameterRole
 from ..bounds.choices import Bounds
@@ -26,7 +27,7 @@ def search_affordable(attempts: Sequence[Run], bounds: Bounds, known: Known) -> 
                 run = on_network_of(previous, run)
         if known.answer(run) or spent + predict_states(run, bounds, earlier) >= run.limit:
             continue
-        outcome: Outcome = yield from search(replace(run, limit=run.limit - spent))
+        outcome: Outcome = yield from search(replace(run, limit=run.limit - spent), known)
         if outcome.needs_declared and run.stands_for is not None:
             declared = replace(run, parameters=run.stands_for, stands_for=None)
             outcome = yield from search(confirming(declared))
@@ -49,6 +50,8 @@ def predict_states(run: Search, bounds: Bounds, earlier: Sequence[Outcome]) -> f
     for outcome in earlier:
         done, result = outcome.run, outcome.result
         if isinstance(done, Search) and result is not None and done.any_messages == run.any_messages:
+            if result.exhaustive and done.kind is SearchKind.NEAREST:
+                continue  # alone, a bound often adds no state, so its growth would be far too low
             if result.exhaustive:
                 finished[_sizes(bounds, done.parameters)] = max(1, result.generated_states)
             else:  # its own count depends on the machine

@@ -17,6 +17,7 @@ from ...core.run_kinds import SearchKind, SearchNetwork
 from ...core.runs import MAX_MEMBERS, WALK_STEPS, Outcome, Run, Search, Walks, covers, is_within
 from ...ir import Program, walk
 from ...ir.features import heard_classes
+from ...ir.roles import ParameterRole
 from ..bounds.choices import Bounds
 from ..query import SearchQuery
 from ..unbounded_network import has_messages
@@ -33,10 +34,27 @@ from .corners import (
     with_room,
 )
 from .series import Known, descend
-from .table import BETWEEN, CORNER, DEEP, FIVE, NEXT, PHASES, ROUNDS, STYLES, TOGETHER, WIDER, SearchRow, WalkRow
+from .table import (
+    BETWEEN,
+    CORNER,
+    DEEP,
+    FIVE,
+    NEAREST,
+    NEXT,
+    PHASES,
+    ROUNDS,
+    STYLES,
+    TOGETHER,
+    WIDER,
+    SearchRow,
+    WalkRow,
+)
 
 COSTLY_LIMIT = 1_200_000
 """The highest limit of a search whose steps are costly."""
+
+NEAREST_RANGE_LIMIT, NEAREST_LIMIT = 8_000_000, 1_200_000
+"""The limits of a search with one higher range, and with more faults or messages."""
 
 BETWEEN_LIMIT = 600_000
 """The limit of a search at a size between those of a Byzantine cluster."""
@@ -61,11 +79,13 @@ class Required(NamedTuple):
     """The series that raises faults, rounds and lengths. It goes before the others, since it covers parts of them."""
     combinations: Sequence[Sequence[Run]] = ()
     """Further series, which go as far as the growth of the other searches allows."""
+    nearest: Sequence[Run] = ()
+    """The searches that raise one bound by one step. They go first."""
 
     @property
     def runs(self) -> list[Run]:
         """All of them."""
-        groups = self.walks, self.leader_change, self.together, *self.series, *self.combinations
+        groups = self.walks, self.nearest, self.leader_change, self.together, *self.series, *self.combinations
         return [run for runs in groups for run in runs]
 
     def left_by(self, trials: Known) -> Required:
@@ -78,7 +98,8 @@ class Required(NamedTuple):
             return list(filter(is_open, runs))
 
         series, combinations = ([*map(keep_open, group)] for group in (self.series, self.combinations))
-        return Required((), [*takewhile(is_open, self.leader_change)], series, keep_open(self.together), combinations)
+        leader_change = list(takewhile(is_open, self.leader_change))
+        return Required((), leader_change, series, keep_open(self.together), combinations, keep_open(self.nearest))
 
 
 def plan_required(query: SearchQuery, bounds: Bounds, seed: int) -> Required:
@@ -104,7 +125,26 @@ def plan_required(query: SearchQuery, bounds: Bounds, seed: int) -> Required:
     combinations = [*by_purpose.pop(DEEP), *by_purpose.pop(FIVE)]
     others = [series for group in by_purpose.values() for series in group if series]
     others += ([run] for run in _search_between(query, bounds))
-    return Required(seeded_walks, leader_change, others, together, combinations)
+    return Required(seeded_walks, leader_change, others, together, combinations, list(_plan_nearest(query, bounds)))
+
+
+def _plan_nearest(query: SearchQuery, bounds: Bounds) -> Iterator[Search]:
+    """Yield a search for each bound. More processes or symbols are left to the rows, which lower the other bounds."""
+    for name in bounds.order:
+        parameters = bounds.increase(bounds.given, name)
+        if bounds.roles[name] in (ParameterRole.CLUSTER, ParameterRole.SYMBOLS) or parameters == bounds.given:
+            continue
+        limit = NEAREST_RANGE_LIMIT if bounds.roles[name] is ParameterRole.BOUND else NEAREST_LIMIT
+        yield Search(
+            parameters,
+            NEAREST,
+            kind=SearchKind.NEAREST,
+            network=_first_network(query),
+            is_thorough=True,
+            limit=limit,
+            bounded_limit=limit,
+            raises=name,
+        )
 
 
 def _repeats(run: Run, earlier: Run, is_costly: bool) -> bool:

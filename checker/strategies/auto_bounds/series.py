@@ -8,10 +8,10 @@ from typing import NamedTuple, overload
 
 from ...core import SearchResult, Verdict
 from ...core.run_kinds import SearchKind
-from ...core.runs import Outcome, Run, Search, Walks, covers, find_plateaus, is_within
+from ...core.runs import SLOW_ANALYSIS, Outcome, Run, Search, Walks, covers, find_plateaus, is_within
 from ..bounds.choices import Bounds
 from ..network_levels import CAPACITY_FACTOR
-from .budget import Series
+from .budget import Series, usual_allowance
 from .overtime import is_too_large, persist
 
 GROWTH = 12
@@ -66,6 +66,22 @@ class Known(NamedTuple):
         )
         return any(part is not None and part.exhaustive and part.generated_states > 2 * run.limit for part in parts)
 
+    def find_abandoned(self, run: Search) -> Outcome | None:
+        """Return a search that had a part of the states of this one, and did not finish with as much work."""
+        for outcome in self.outcomes:
+            done = outcome.run
+            if not isinstance(done, Search) or not (is_too_large(outcome) or outcome.bounded == SLOW_ANALYSIS):
+                continue
+            if (done.network, done.consumption) != (run.network, run.consumption) or done.capacity > run.capacity:
+                continue
+            if done.any_messages and done.any_crashes and not run.any_crashes:
+                continue
+            generated = outcome.result.generated_states if outcome.result is not None else 0
+            had_as_much = generated >= run.limit or outcome.cost.seconds >= usual_allowance(run)
+            if run.limit and had_as_much and covers(run.parameters, done.parameters, self.only_pruning):
+                return outcome
+        return None
+
     def find_failed_trial(self, run: Search) -> Outcome | None:
         """Return a trial that failed at lower bounds, for a reason that the limit of this one would not remove."""
         if not run.is_trial:
@@ -103,6 +119,10 @@ def search(run: Search, known: Known = NOTHING_KNOWN) -> Series:
     if earlier := known.answer(run):
         return earlier
     if earlier := known.find_failed_trial(run):
+        return earlier
+    if earlier := known.find_abandoned(run):
+        if earlier.bounded and not run.is_trial:  # the protocol's own network needs no analysis
+            return (yield from search(run.on_own_network(), known))
         return earlier
     return (yield from descend((yield run)))
 
