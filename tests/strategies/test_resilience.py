@@ -146,14 +146,14 @@ class Shared(Derived):
         (Plain(voters=3), {(3, 1), (5, 2)}),
         (Derived(), {(4, 1), (7, 2)}),
         (Derived(voters=5), {(5, 1), (8, 2)}),
-        (AnySize(), {(4, 1), (5, 1), (7, 2)}),
+        (AnySize(), {(4, 1), (5, 1), (6, 1), (7, 2)}),
         (Derived(f=2), {(4, 2)}),
         (Literal(), {(4, 1)}),
         (Unrelated(), {(4, 1)}),
         (InRange(), {(4, 1), (7, 2)}),
         (DerivedInRange(), {(4, 1), (7, 2)}),
         (InBudget(), {(4, 1), (7, 2)}),
-        (Renamed(), {(4, 1), (5, 1), (7, 2)}),
+        (Renamed(), {(4, 1), (5, 1), (6, 1), (7, 2)}),
         (OneMore(), {(4, 1)}),
         (NoneYet(), {(3, 0), (4, 0), (4, 1)}),
         (NoneYet(voters=4), {(4, 0), (5, 0), (4, 1)}),
@@ -162,12 +162,14 @@ class Shared(Derived):
         (Shared(), {(4, 1)}),
     ],
 )
-def test_required_runs_have_only_sizes_that_the_thresholds_are_meant_for(protocol, expected):
+def test_a_failure_counts_only_at_the_sizes_that_the_thresholds_are_meant_for(protocol, expected):
     bounds = bounds_of(protocol)
     tried = [run.parameters for run in plan(protocol).runs] + [bounds.widen(2), bounds.widen_to_even()]
     tried += [bounds.increase(bounds.given, name) for name in bounds.order]
     tried += islice(bounds.widenings(Random(0)), 20)
-    assert {(each["voters"], each["f"]) for each in tried} == expected
+    growth = bounds.byzantine.values()
+    counting = [each for each in tried if not any(cluster.is_unclaimed(bounds.given, each) for cluster in growth)]
+    assert {(each["voters"], each["f"]) for each in counting} == expected
     assert "f" not in bounds.scope().only_pruning
 
 

@@ -15,6 +15,7 @@ declare i64 @llvm.ctpop.i64(i64)
 declare i64 @llvm.cttz.i64(i64, i1)
 declare i64 @llvm.ctlz.i64(i64, i1)
 declare void @llvm.prefetch.p0(ptr, i32, i32, i32)
+declare void @llvm.memset.p0.i64(ptr, i8, i64, i1)
 declare void @llvm.memcpy.p0.p0.i64(ptr, ptr, i64, i1)
 """
 CELL = 8  # bytes
@@ -129,6 +130,14 @@ def _copy(b: FunctionBuilder, node: ast.Call) -> str:
     return "0"
 
 
+def _zero_fill(b: FunctionBuilder, node: ast.Call) -> str:
+    address, count = _address(b, node, 1)
+    size = binary(b, node, ast.Mult(), count, str(CELL))
+    b.charge(int(size) / 16 if size.isdigit() else 16)
+    b.lines.append(f"call void @llvm.memset.p0.i64(ptr align 8 {address}, i8 0, i64 {size}, i1 false)")
+    return "0"
+
+
 def _invoke(b: FunctionBuilder, node: ast.Call) -> str:
     if not node.args:
         raise b.illegal(node, "expected an address")
@@ -169,6 +178,7 @@ CALLS: Mapping[str, Call] = {
     "cas": _cas,
     "fetch_add": _fetch_add,
     "copy": _copy,
+    "zero_fill": _zero_fill,
     "invoke": _invoke,
     "pointer": _pointers_only,
     "cells": _pointers_only,

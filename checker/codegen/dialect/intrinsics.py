@@ -167,6 +167,13 @@ def copy(dst: Words, src: Words, n: Word) -> Word:
     return 0
 
 
+def zero_fill(p: Words, i: Word, n: Word) -> Word:
+    """Set `n` cells from index `i` to zero. Return 0."""
+    for cell in range(i, i + n):
+        p[cell] = 0
+    return 0
+
+
 def _count(n: int) -> int:
     if not 0 <= n < BITS:
         raise ValueError(f"invalid shift count {n}")
@@ -180,5 +187,5 @@ def _natural(x: int) -> int:
 
 
 _WORDS = (wrap, lshr, ult, mul, popcount, ctz, clz, udiv, urem)
-_MEMORY = (cells, at, prefetch, load, store, cas, fetch_add, copy, pointer, invoke)
+_MEMORY = (cells, at, prefetch, load, store, cas, fetch_add, copy, zero_fill, pointer, invoke)
 INTRINSICS: dict[str, Callable[..., object]] = {f.__name__: f for f in (*_WORDS, *_MEMORY, meter_reading)}

@@ -182,20 +182,20 @@ class Packing:
 
     def text(self) -> str:
         """Generate the kernels `unpack(s, u)` (words to cells) and `pack(u, s)` (cells to words)."""
-        return "\n".join([*self._unpack(), "", "", *self._pack(), ""])
+        return "\n".join([*self.unpack_lines(), "    return 0", "", "", *self._pack(), ""])
 
-    def _by_word(self) -> list[list[tuple[BitField, str]]]:
+    def _by_word(self, omitted: Collection[int] = ()) -> list[list[tuple[BitField, str]]]:
         """Group bit fields and their cell expressions by word, skipping zero-width fields."""
         result: list[list[tuple[BitField, str]]] = [[] for _ in range(self.words)]
         for number, place in enumerate(self.places):
-            if place.bits:
+            if place.bits and number not in omitted:
                 result[place.word].append((place, f"u[{number}]"))
         return result
 
     def word_text(self, word: int, cells: str) -> str:
         """Return an expression that packs one word from the cell array named `cells`."""
         places = [(number, place) for number, place in enumerate(self.places) if place.bits and place.word == word]
-        return " | ".join(_to_word(place, f"{cells}[{number}]") for number, place in places) or "0"
+        return " | ".join(to_word(place, f"{cells}[{number}]") for number, place in places) or "0"
 
     def changed_word_text(self, word: int, changed: Collection[int], old: str, cells: str, first: int) -> str:
         """Return an expression that repacks the `changed` cells of a word and copies its other bits from `old`.
@@ -204,23 +204,23 @@ class Packing:
         """
         kept = [(n, place) for n, place in enumerate(self.places) if place.bits and place.word == word]
         new = [(n, place) for n, place in kept if n in changed]
-        text = " | ".join(_to_word(place, f"{cells}[{first + n}]") for n, place in new)
+        text = " | ".join(to_word(place, f"{cells}[{first + n}]") for n, place in new)
         stays = sum(place.mask << place.shift for n, place in kept if n not in changed)
         return f"({old}[{word}] & {stays}) | {text}" if stays else text
 
-    def _unpack(self) -> Iterator[str]:
+    def unpack_lines(self, omitted: Collection[int] = ()) -> Iterator[str]:
+        """Generate `unpack` up to its `return`. It leaves the `omitted` cells to the lines that follow."""
         yield "def unpack(s: Words, u: Words) -> Word:"
-        for word, cells in enumerate(self._by_word()):
+        for word, cells in enumerate(self._by_word(omitted)):
             if cells:
                 yield f"    w = s[{word}]"
             yield from (f"    {cell} = {_from_word(place)}" for place, cell in cells)
         yield from (f"    u[{number}] = {place.lo}" for number, place in enumerate(self.places) if not place.bits)
-        yield "    return 0"
 
     def _pack(self) -> Iterator[str]:
         yield "def pack(u: Words, s: Words) -> Word:"
         for word, cells in enumerate(self._by_word()):
-            yield f"    s[{word}] = {' | '.join(_to_word(place, cell) for place, cell in cells) or 0}"
+            yield f"    s[{word}] = {' | '.join(to_word(place, cell) for place, cell in cells) or 0}"
         yield "    return 0"
 
 
@@ -236,7 +236,7 @@ def _from_word(place: BitField) -> str:
     return _plus(f"({shifted} & {place.mask})" if place.lo else f"{shifted} & {place.mask}", place.lo)
 
 
-def _to_word(place: BitField, cell: str) -> str:
+def to_word(place: BitField, cell: str) -> str:
     """Return an expression that shifts a cell into its bit field."""
     value = _plus(cell, -place.lo)
     if not place.shift:

@@ -16,6 +16,7 @@ from .errors import NotNative
 from .kernel.context import Context
 from .kernel.sites import SITE
 from .packed_code import Code
+from .parts import Parts
 from .properties import collect_properties, property_kernels
 from .rounds import gradual_kernels, stale_timer_kernel
 from .steps.isolated import isolate
@@ -48,7 +49,7 @@ def lower_model(
     """Lower a model to kernel source, for a search or only for random `walks`.
 
     `graph_kernels` generates the additional kernels of a search that stores its edges, for which steps are labelled.
-    `isolated` adds those of a search on interned states, if the model allows one. `brief` specialises fewer actions.
+    `isolated` adds those of a search on interned states, if the model allows one. `brief` code compiles sooner.
     `prunes_overflow`, `counters` and `is_gradual` come from a `Focus`, and `may_pool` is that of `network_layout`.
     Raises: the model error `NotNative` or `NoLayout` if the model is unsupported.
     """
@@ -59,13 +60,15 @@ def lower_model(
     layout = StateLayout(system, program, slots, reduction.envelopes if reduction else None, may_pool=may_pool)
     packing = Packing(layout)
     context = Context(program, system, layout, compact=walks, prunes_overflow=prunes_overflow)
+    context.packs_parts = walks or (brief and bool(layout.envelopes.blocks))
     asked = collect_properties(program, evaluator)
     if walks:
         asked = replace(asked, witnesses=())
     try:
         given = context, packing, len(asked.on_steps)
         steps = MoveBuilder(*given) if walks else StepBuilder(*given, labelled=graph_kernels is not None, brief=brief)
-        lines = [packing.text(), *network_kernels(context), *property_kernels(context, packing, asked), *steps.text()]
+        packs = Parts(context, packing).text() if context.packs_parts else packing.text()
+        lines = [packs, *network_kernels(context), *property_kernels(context, packing, asked), *steps.text()]
         if graph_kernels:
             lines += graph_kernels(context)
     except RecursionError:

@@ -111,10 +111,16 @@ def raise_bounds(
                 continue
             patience = max(LEAST_PATIENCE, PATIENCE_FACTOR * start.cost.seconds if is_main else 0)
             run = replace(run, limit=int(2 * affordable), bounded_limit=int(2 * affordable), patience=patience)
+        run = on_network_of(start, run)
+        if Known(earlier, bounds.only_pruning).find_abandoned(run):
+            if parameters == step:
+                rising.remove(name)
+            careful.add(name)
+            continue
         # A search that is higher in other bounds too says little about the cost of the next value.
         alike = [known for known in earlier if _is_alike(bounds, known.run.parameters, parameters, name)]
         usable = [known for known in alike if not (is_main and known.is_exhaustive)]
-        outcome: Outcome = yield from search(on_network_of(start, run), Known(usable, bounds.only_pruning))
+        outcome: Outcome = yield from search(run, Known(usable, bounds.only_pruning))
         seen.append(outcome)
         if outcome.is_skipped and not outcome.run.left_out:
             break

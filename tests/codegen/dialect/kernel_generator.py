@@ -82,7 +82,7 @@ class Writer:
         calls = [
             f"store({place}, {self.word(1)})", f"prefetch({place})", f"cas({place}, {self.word(1)}, {self.word(1)})",
             f"fetch_add({place}, {self.word(1)})", f"copy(q, p, {self.index(1)})", "pass",
-            f"copy(at(p, 4), q, {self.index(1)} & 3)",
+            f"copy(at(p, 4), q, {self.index(1)} & 3)", f"zero_fill(p, {self.index(1)} & 3, {self.index(1)} & 3)",
         ]  # fmt: skip
         self.add(depth, self.pick(*calls))
 

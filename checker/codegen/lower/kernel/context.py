@@ -50,6 +50,8 @@ class Context:
         prunes_overflow: bool = False,
     ) -> None:
         self.compact = compact
+        self.packs_parts = False
+        """Whether all steps share an epilogue, which compiles much sooner than one for each write set."""
         self.prunes_overflow = prunes_overflow
         self.program, self.cuts = with_cut_steps(program) if system.shape.syncs else (program, ())
         self.system = system

@@ -17,7 +17,7 @@ from ..kernel.writer import Writer
 from ..methods.kernels import new_frame, new_kernel
 from ..status import DISABLED
 from .actions import StepKernel, lower_assumptions, lower_history
-from .outcomes import EpilogueBuilder
+from .outcomes import EpilogueBuilder, SharedEpilogue
 
 
 class StepEmitter:
@@ -39,7 +39,8 @@ class StepEmitter:
         self.history = lower_history(context) if context.program.histories else None
         assumed = lower_assumptions(context) if context.program.assumptions else None
         self.endings = [kernel for kernel in (self.history, assumed) if kernel]
-        self._outcomes = EpilogueBuilder(context, packing, self.endings, step_invariants > 0)
+        builder = SharedEpilogue if context.packs_parts else EpilogueBuilder
+        self._outcomes = builder(context, packing, self.endings, step_invariants > 0)
         self._kernels: dict[str, StepKernel] = {kernel.name: kernel for kernel in self.endings}
         self.titles: list[str] = []
         self.most = 0
@@ -61,12 +62,12 @@ class StepEmitter:
     ) -> None:
         """Emit the epilogue call for a step with the write set `changed`."""
         writer = self._f.writer
-        outcome = self._outcomes.name(changed)
+        outcome = self._outcomes.call(changed, f"s, m, out, tags, n, {status}, {title}, {crash}")
         with writer.nest(f"if {status} != {DISABLED}:"):
             if self._sites:
                 writer.emit(f"tags[LABELS + 2 * n] = {add(variant, next(self._sites))}")
                 writer.emit(f"tags[LABELS + 2 * n + 1] = {choice}")
-            writer.emit(f"n = {outcome}(s, m, out, tags, n, {status}, {title}, {crash})")
+            writer.emit(f"n = {outcome}")
             self._return_if_deferred()
 
     def _return_if_deferred(self) -> None:

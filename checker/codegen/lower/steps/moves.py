@@ -45,6 +45,7 @@ from ..kernel.cells import Cell, add, bit, bit_and, call, multiply, sub, udiv, u
 from ..kernel.context import Context
 from ..methods.kernels import new_frame, new_kernel
 from ..operations.messages import block_codes, code_table, decode_endpoints, decode_kind, decode_message
+from ..parts import ALL_PARTS
 from ..payload_filter import reserve_filter
 from ..signals import signal_kernels
 from .actions import lower_protocol_action
@@ -58,6 +59,7 @@ from .candidates import (
 )
 from .crashes import declaration
 from .emitter import argument_rows
+from .outcomes import SharedEpilogue
 from .step import StepBuilder, argument_tuples
 
 _SPREAD = 0x2545F4914F6CDD1D
@@ -87,6 +89,8 @@ class MoveBuilder(StepBuilder):
     `fixed` lists each action's title and section, as `fixed_move` returns them. If it `shuffles`, `attempt` takes a
     random number from bit `LUCK_AT` of the move, or zero for all alternatives in order.
     """
+
+    _outcomes: SharedEpilogue
 
     def __init__(self, context: Context, packing: Packing, step_invariants: int) -> None:
         self.fixed: list[int] = []
@@ -128,10 +132,9 @@ class MoveBuilder(StepBuilder):
     def _outcome(
         self, status: str, title: int, changed: frozenset[int], crash: int = 0, choice: Cell = 0, variant: Cell = 0
     ) -> None:
-        # One epilogue for all steps compiles much sooner, and a walk runs it only once per state.
         writer, probes = self._f.writer, self._context.probes
         first = writer.variable("n") if probes.watched else None
-        super()._outcome(status, title, frozenset(range(self._context.layout.cells)), crash)
+        super()._outcome(status, title, changed, crash)
         if first is not None:
             with writer.nest(f"if n > {first}:"):
                 writer.emit(f"tags[{first}] |= urem(m[{probes.path}], 13) << {BRANCHES_AT}")
@@ -142,9 +145,11 @@ class MoveBuilder(StepBuilder):
         if self.shuffles:
             self._f.writer.emit(f"luck = move >> {LUCK_AT}")
             self._f.writer.emit(f"move &= {(1 << LUCK_AT) - 1}")
+        self._outcomes.more_parts = ALL_PARTS  # the actions of the protocol have no write sets here
         self._protocol_moves()
         for cluster in self._context.layout.clusters:
             self._cluster_moves(cluster)
+        self._outcomes.more_parts = "0"
         self._delivery_moves()
         self._forged_moves()
         if self._can_lose():
@@ -318,6 +323,7 @@ class MoveBuilder(StepBuilder):
         with self._moves(len(numbers) * len(titles)) as index:
             position, own = writer.let(udiv(index, len(titles))), writer.let(urem(index, len(titles)))
             me = writer.let(context.lookup(numbers, position))
+            self._outcomes.more_parts = self._outcomes.parts.mask_of_step(me)
             record = writer.let(context.lookup([context.after + context.layout.base(n) for n in numbers], position))
             with writer.nest(f"if {self._is_up(str(me)) or 1}:"):
                 first = 0

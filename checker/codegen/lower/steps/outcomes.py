@@ -9,6 +9,7 @@ from functools import cached_property
 from ...interfaces import packed_steps
 from ...layout.pack import Packing
 from ..kernel.context import Context
+from ..parts import Parts, consecutive_runs
 from ..status import CUT, DONE, FAILED, FALLBACK
 from .actions import StepKernel
 
@@ -25,6 +26,8 @@ class EpilogueBuilder:
     set are copied. The kernels in `endings` run in order after every completed step.
     """
 
+    _parameters = _PARAMETERS
+
     def __init__(
         self, context: Context, packing: Packing, endings: Sequence[StepKernel], step_invariants: bool
     ) -> None:
@@ -35,16 +38,17 @@ class EpilogueBuilder:
         self._names: dict[frozenset[int], str] = {}
         self._ghosts = frozenset(context.layout.shared + cell for kernel in endings for cell in kernel.cells)
 
-    def name(self, changed: frozenset[int]) -> str:
-        """Return the name of the epilogue for a write set."""
-        return self._names.setdefault(changed | self._ghosts, f"outcome{len(self._names)}")
+    def call(self, changed: frozenset[int], arguments: str) -> str:
+        """Build the call of the epilogue for a write set."""
+        name = self._names.setdefault(changed | self._ghosts, f"outcome{len(self._names)}")
+        return f"{name}({arguments})"
 
     def text(self) -> Iterator[str]:
         """Yield the source of all epilogues."""
         for words, name in self._outlined.items():
             yield from self._outlined_kernel(words, name)
         for changed, name in self._names.items():
-            yield f"def {name}({_PARAMETERS}) -> Word:"
+            yield f"def {name}({self._parameters}) -> Word:"
             yield from self._finish_step()
             yield f"    if st == {DONE}:"
             yield from (f"        {line}" for line in self._entry(changed))
@@ -92,8 +96,8 @@ class EpilogueBuilder:
         yield "        return -1"
         yield from self._context.probes.trigger(self._packing.words)
 
-    def _entry(self, changed: frozenset[int]) -> Iterator[str]:
-        """Generate code that outputs the successor's words and tag."""
+    def _pack(self, changed: frozenset[int]) -> Iterator[str]:
+        """Generate code that outputs the successor's words, and sets `o` and `same`."""
         positions = self._packing.places
         touched = sorted({positions[cell].word for cell in changed if positions[cell].bits})
         together = {name: words for words, name in self._outlined.items() if set(words) <= set(touched)}
@@ -112,6 +116,10 @@ class EpilogueBuilder:
             or "1"
         )
         yield f"same = {packed_steps.SAME} if {same} else 0"
+
+    def _entry(self, changed: frozenset[int]) -> Iterator[str]:
+        """Generate code that outputs the successor's words and tag."""
+        yield from self._pack(changed)
         yield "laws = on_step(s, at(out, o), m, crash)" if self._has_step_invariants else "laws = 0"
         yield "if laws == -2:"
         yield "    return -1"
@@ -122,7 +130,7 @@ class EpilogueBuilder:
     def _roll_back(self, changed: frozenset[int]) -> Iterator[str]:
         """Generate code that rolls back the changed cells."""
         after = self._context.after
-        for first, count in _consecutive_runs(changed):
+        for first, count in consecutive_runs(changed):
             if count == 1:
                 yield f"m[{after + first}] = m[{first}]"
             else:
@@ -131,15 +139,33 @@ class EpilogueBuilder:
             yield f"m[{self._context.outbox}] = 0"
 
 
-def _consecutive_runs(cells: frozenset[int]) -> Iterator[tuple[int, int]]:
-    """Yield `(start, length)` for each run of consecutive cells."""
-    first, count = -1, 0
-    for cell in sorted(cells):
-        if count and cell == first + count:
-            count += 1
-        else:
-            if count:
-                yield first, count
-            first, count = cell, 1
-    if count:
-        yield first, count
+class SharedEpilogue(EpilogueBuilder):
+    """Generator of one epilogue for all steps, which also takes the mask of the `parts` that the step may change.
+
+    `more_parts` is the mask of those that the next steps change besides their write sets.
+    """
+
+    _parameters = f"{_PARAMETERS}, parts: Word"
+    more_parts = "0"
+
+    @cached_property
+    def parts(self) -> Parts:
+        """The division of the state."""
+        return Parts(self._context, self._packing)
+
+    def call(self, changed: frozenset[int], arguments: str) -> str:
+        mask = self.parts.mask(changed | self._ghosts)
+        return super().call(frozenset(), f"{arguments}, {mask} | {self.more_parts}")
+
+    def _pack(self, changed: frozenset[int]) -> Iterator[str]:
+        words = self._packing.words
+        differences = " | ".join(f"new[{word}] ^ s[{word}]" for word in range(words))
+        yield f"o = n * {words}"
+        yield "new = at(out, o)"
+        yield f"copy(new, s, {words})"
+        yield f"repack(at(m, {self._context.after}), new, parts)"
+        yield f"same = 0 if {differences} else {packed_steps.SAME}"
+
+    def _roll_back(self, changed: frozenset[int]) -> Iterator[str]:
+        yield f"copy(at(m, {self._context.after}), m, {self._context.layout.cells})"
+        yield from super()._roll_back(frozenset())

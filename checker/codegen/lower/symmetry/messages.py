@@ -264,11 +264,15 @@ def _permute_queues(w: Writer, perm: OrbitPermutation, queues: FifoLayout, code:
     count = perm.context.layout.envelopes.processes
     channels = {(c.source, c.target): c.base for c in queues.channels}
     bases = [channels.get((source, target), 0) for source in range(count) for target in range(count)]
-    for old in queues.channels:
-        ends = add(multiply(_permute_endpoint(w, perm, old.source), count), _permute_endpoint(w, perm, old.target))
-        new = w.let(perm.context.lookup(bases, w.let(ends)))
-        w.emit(f"{V[new]} = {U[old.count]}")
-        number = w.fresh("i")
-        with w.nest(f"for {number} in range({queues.slots}):"):
-            renamed = f"{code}({U[add(number, old.first)]}, p) if {number} < {U[old.count]} else 0"
-            w.emit(f"{V[add(add(new, number), 1)]} = {renamed}")
+    lookup = perm.context.lookup
+    queue, number = w.fresh("i"), w.fresh("i")
+    w.emit(f"zero_fill(v, {queues.base}, {queues.cells})")
+    with w.nest(f"for {queue} in range({len(channels)}):"):
+        old = w.let(lookup(list(channels.values()), queue))
+        with w.nest(f"if {U[old]}:"):
+            source = _permute_endpoint(w, perm, lookup([sender for sender, _ in channels], queue))
+            target = _permute_endpoint(w, perm, lookup([receiver for _, receiver in channels], queue))
+            new = w.let(lookup(bases, w.let(add(multiply(source, count), target))))
+            w.emit(f"{V[new]} = {U[old]}")
+            with w.nest(f"for {number} in range(1, 1 + {U[old]}):"):
+                w.emit(f"{V[add(new, number)]} = {code}({U[add(old, number)]}, p)")

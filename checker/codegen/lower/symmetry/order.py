@@ -90,8 +90,9 @@ def _compare_network(w: Writer, context: Context) -> None:
         case SetLayout(posted=store) | BagLayout(posted=store):
             _compare_stores(w, store)
         case FifoLayout(slots=slots, channels=channels):
-            for channel in channels:
-                _compare_queues(w, channel.base, slots)
+            queue = w.fresh("i")
+            with w.nest(f"for {queue} in range({len(channels)}):"):
+                _compare_queues(w, w.variable(f"{context.layout.network.base} + {queue} * {1 + slots}"))
 
 
 def _compare_stores(w: Writer, store: BitStore | SlotStore) -> None:
@@ -123,11 +124,10 @@ def _compare_sides(w: Writer, cell: int) -> None:
         w.emit(f"return (a[{cell}] & -{low}) == 0")
 
 
-def _compare_queues(w: Writer, base: int, slots: int) -> None:
+def _compare_queues(w: Writer, base: str) -> None:
     """Compare queues message by message. If one is a prefix of the other, the longer one is smaller."""
     position = w.fresh("i")
-    with w.nest(f"for {position} in range({base + 1}, {base + 1 + slots}):"):
-        present = [f"({position} - {base} <= {side}[{base}])" for side in "ab"]
-        with w.nest(f"if {present[0]} and {present[1]}:"):
-            _return_if_different(w, position)
-    _return_if_different(w, str(base), f"a[{base}] > b[{base}]")
+    shorter = w.variable(f"a[{base}] if a[{base}] < b[{base}] else b[{base}]")
+    with w.nest(f"for {position} in range({base} + 1, {base} + 1 + {shorter}):"):
+        _return_if_different(w, position)
+    _return_if_different(w, base, f"a[{base}] > b[{base}]")
