@@ -111,12 +111,17 @@ def plan_required(query: SearchQuery, bounds: Bounds, seed: int) -> Required:
         if key not in walks or walks[key].count < batch.count:
             walks[key] = batch
     seeded_walks = [replace(run, seed=next(seeds)) for run in walks.values()]
+    nearest = list(_plan_nearest(query, bounds))
     planned: list[Run] = []
     by_purpose: dict[str, list[list[Run]]] = {}
     for rows in table.SEARCHES:
         for starred in list_starred(bounds, rows[0].corner):
             series: list[Run] = []
             for run in _series(query, bounds, rows, starred):
+                if same := _find_same_search(run, nearest):
+                    # The row can lead the result, so it takes the place and the limits of the other.
+                    nearest.remove(same)
+                    run = _with_limits_of(run, same)
                 if not any(_repeats(run, earlier, has_costly_steps(query.program)) for earlier in planned):
                     series.append(replace(run, seed=next(seeds)) if isinstance(run, Walks) else run)
                     planned.append(run)
@@ -125,7 +130,19 @@ def plan_required(query: SearchQuery, bounds: Bounds, seed: int) -> Required:
     combinations = [*by_purpose.pop(DEEP), *by_purpose.pop(FIVE)]
     others = [series for group in by_purpose.values() for series in group if series]
     others += ([run] for run in _search_between(query, bounds))
-    return Required(seeded_walks, leader_change, others, together, combinations, list(_plan_nearest(query, bounds)))
+    return Required(seeded_walks, leader_change, others, together, combinations, nearest)
+
+
+def _find_same_search(run: Run, nearest: Iterable[Search]) -> Search | None:
+    """Return the nearest search with the bounds of a leading one, if there is one."""
+    if not isinstance(run, Search) or run.kind is not SearchKind.LEADING:
+        return None
+    return next((search for search in nearest if search.parameters == run.parameters), None)
+
+
+def _with_limits_of(run: Run, other: Search) -> Search:
+    assert isinstance(run, Search)
+    return replace(run, limit=max(run.limit, other.limit), bounded_limit=max(run.bounded_limit, other.bounded_limit))
 
 
 def _plan_nearest(query: SearchQuery, bounds: Bounds) -> Iterator[Search]:
