@@ -1,6 +1,6 @@
 """Compare this checkout's speed with that of another one.
 
-    python -m benchmarks.baseline OTHER [--only NAME] [--all] [--defaults] [--runs N]
+    python -m benchmarks.baseline OTHER [--only NAME] [--all] [--defaults] [--twins] [--runs N]
 
 OTHER is a checkout with a `.venv`, or a `quorate` executable. Each case runs on both in turn, first with an empty cache
 (cold) and then, if it has warm measures, again with that cache. Every gain is the median over the pairs, and is above 1
@@ -24,10 +24,11 @@ from .peers.process import MeasuredProcess, last_line, run
 
 
 class Run(NamedTuple):
-    """A finished command and its JSON result."""
+    """A finished command, its JSON result, and the number of times that code has been generated for its cache."""
 
     process: MeasuredProcess
     result: dict[str, Any]
+    builds: int
 
 
 class Series(NamedTuple):
@@ -40,6 +41,7 @@ class Series(NamedTuple):
 COSTS: dict[str, Callable[[Series], float]] = {
     "cold CPU s": lambda runs: runs.cold.process.cpu,
     "cold wall s": lambda runs: runs.cold.process.seconds,
+    "builds": lambda runs: runs.cold.builds,
     "warm CPU s": lambda runs: runs.warm.process.cpu,
     "warm wall s": lambda runs: runs.warm.process.seconds,
     "search s": lambda runs: runs.warm.result["elapsed_seconds"],
@@ -68,6 +70,8 @@ class Case:
     """The factor on `--runs`, for a case that is short and therefore noisy."""
     against: str = ""
     """If set, the baseline is this command in this checkout."""
+    model: Path | None = None
+    """The file whose path follows the command, if any."""
 
 
 SEARCH = ("search s", "warm CPU s", "cold CPU s", "bytes per state")
@@ -109,6 +113,30 @@ MORE_CASES = (
 )
 """The cases that run only on request."""
 
+STANDALONE = Path(__file__).absolute().with_name("standalone")
+
+
+def twin_case(bug: str) -> Case:
+    """Return the default check of the corrected twin of a public bug, which is written as a user would write it."""
+    return Case(f"{bug}_fixed", "check", ("cold CPU s", "builds", "steps"), model=STANDALONE / f"{bug}_fixed.py")
+
+
+TUNING_TWINS = (
+    twin_case("early_checkpoint"),
+    twin_case("causal_reverse"),
+    twin_case("version_reused"),
+    twin_case("casper_surround_vote"),
+    twin_case("diem_skipped_rounds"),
+    twin_case("jolteon_any_two_chain"),
+    twin_case("streamlet_two_epochs"),
+)
+TWINS_SET_ASIDE = (
+    twin_case("slot_has_two_owners"),
+    twin_case("fetch_outlives_invalidation"),
+    twin_case("retry_taken_for_duplicate"),
+)
+"""Do not profile or tune on these: they show what a change does for a new model."""
+
 
 def default_checks(other: Path) -> list[Case]:
     """Return a case for each bundled protocol of the other checkout."""
@@ -118,7 +146,10 @@ def default_checks(other: Path) -> list[Case]:
 
 def run_case(python: Path, case: Case) -> Series:
     """Run a case in an empty folder. Raises: `SystemExit` if it gives no result."""
-    command = [str(python), "-m", "quorate.checker", *case.command.split(), "--format", "json", "--progress", "off"]
+    arguments = case.command.split()
+    if case.model is not None:
+        arguments.append(str(case.model))
+    command = [str(python), "-m", "quorate.checker", *arguments, "--format", "json", "--progress", "off"]
     runs = []
     with tempfile.TemporaryDirectory() as folder:
         environment = {**os.environ, "QUORATE_CACHE_DIR": f"{folder}/cache"}
@@ -126,7 +157,8 @@ def run_case(python: Path, case: Case) -> Series:
             process = run(command, Path(folder), environment)
             if process.status not in (0, 1, 3) or not process.output:
                 raise SystemExit(f"{' '.join(command)} failed: {last_line(process.errors)}")
-            runs.append(Run(process, json.loads(process.output)))
+            builds = len(list(Path(folder, "cache").rglob("*-source.native")))
+            runs.append(Run(process, json.loads(process.output), builds))
     return Series(runs[0], runs[-1])
 
 
@@ -160,7 +192,8 @@ def rows(case: Case, pairs: Sequence[tuple[Series, Series]]) -> Iterator[str]:
 
 
 def _format(value: float) -> str:
-    return f"{value:,.{0 if value >= 100 else 2}f}"
+    is_whole = value >= 100 or isinstance(value, int)
+    return f"{value:,.{0 if is_whole else 2}f}"
 
 
 def counts_differ(pairs: Sequence[tuple[Series, Series]]) -> bool:
@@ -174,12 +207,14 @@ def counts_differ(pairs: Sequence[tuple[Series, Series]]) -> bool:
 
 def main() -> int:
     """Print the table."""
-    known = (*CASES, *MORE_CASES)
+    twins = (*TUNING_TWINS, *TWINS_SET_ASIDE)
+    known = (*CASES, *MORE_CASES, *twins)
     parser = argparse.ArgumentParser(description=(__doc__ or "").split("\n")[0])
     parser.add_argument("other", metavar="OTHER", type=Path, help="a checkout with a .venv, or a quorate executable")
     parser.add_argument("--only", action="append", choices=[case.name for case in known], help="select a case")
     parser.add_argument("--all", action="store_true", help="add simulation and Raft's extensions")
     parser.add_argument("--defaults", action="store_true", help="run the default check of each protocol that both have")
+    parser.add_argument("--twins", action="store_true", help="run the default check of ten models like those of users")
     parser.add_argument("--runs", type=int, default=1, metavar="N", help="report the median of N pairs")
     args = parser.parse_args()
     other = (args.other / ".venv" / "bin" if args.other.is_dir() else args.other.parent).absolute() / "python"
@@ -187,7 +222,13 @@ def main() -> int:
         parser.error(f"{other} does not exist; in that checkout, run: python3 -m venv .venv && .venv/bin/pip install .")
     print("| case | measure | here | baseline | gain | result here | result of baseline |", f"|{'---|' * 7}", sep="\n")
     differing = []
-    chosen = [case for case in known if case.name in (args.only or ())] or (known if args.all else CASES)
+    chosen: Sequence[Case] = CASES
+    if args.only:
+        chosen = [case for case in known if case.name in args.only]
+    elif args.twins:
+        chosen = twins
+    elif args.all:
+        chosen = (*CASES, *MORE_CASES)
     for case in default_checks(other) if args.defaults else chosen:
         pairs = [run_pair(case, other) for _ in range(args.runs * case.pairs)]
         print(*rows(case, pairs), sep="\n", flush=True)

@@ -5,6 +5,7 @@ import sys
 from pathlib import Path
 
 import pytest
+from quorate.benchmarks.baseline import TUNING_TWINS, TWINS_SET_ASIDE
 
 ROOT = Path(__file__).parent.parent.parent
 
@@ -25,3 +26,8 @@ def test_a_case_runs_on_both_programs() -> None:
 
 def test_a_checkout_without_an_environment_is_a_usage_error(tmp_path: Path) -> None:
     assert baseline(str(tmp_path)).returncode == 2
+
+
+def test_every_twin_has_a_model_and_one_group() -> None:
+    twins = (*TUNING_TWINS, *TWINS_SET_ASIDE)
+    assert len({case.model for case in twins if case.model.is_file()}) == 10
