@@ -298,8 +298,16 @@ def test_a_witness_is_not_kept_as_a_violation():
     assert set(news) == {""}
 
 
-@pytest.mark.usefixtures("given_bounds", "no_walks")  # a walk may break the guarantee first, and spare its check
+class RuleFirst(Ruled):
+    """Every run breaks the rule before the guarantee, so whichever ends first, the guarantee needs its own check."""
+
+    def turn_left(self) -> None:
+        require(self.right >= 2)
+        self.left += 1
+
+
+@pytest.mark.usefixtures("given_bounds")
 def test_each_stage_is_named():
     named = []
-    check_for(Ruled(top=4), progress=lambda statistics: named.append(statistics.stage))
+    check_for(RuleFirst(top=4), progress=lambda statistics: named.append(statistics.stage))
     assert {"shrinking the trace", "explaining the trace", "doing the guarantee check"} <= set(named)
