@@ -5,6 +5,7 @@ import sys
 from pathlib import Path
 
 import pytest
+
 from quorate.benchmarks.baseline import TUNING_TWINS, TWINS_SET_ASIDE
 
 ROOT = Path(__file__).parent.parent.parent
