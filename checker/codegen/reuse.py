@@ -67,6 +67,7 @@ def lowered(
 
     wide = raise_to_ceiling(system, ceiling, options.room) if ceiling and not options.sharded else None
     if wide is not None and (code := shared(wide, wide.spans, partial(_try, lower, wide))) is not None:
+        wide.searched = system.protocol.parameters
         return Lowered(code, wide, {BOUNDS: wide.values(system)})
     own = CeilingSystem(system, options.room, {}, ()) if options.room else system
     code = shared(own, None, partial(lower, own))

@@ -46,6 +46,8 @@ class Cost:
 
     seconds: float = 0.0
     builds: dict[str, float] = field(default_factory=dict)
+    room: dict[str, int] = field(default_factory=dict)
+    """The levels of `Room` with which its machine code ran in the end."""
 
 
 _open: list[Cost] = []
@@ -55,6 +57,12 @@ def note_build(key: str, seconds: float) -> None:
     """Record that the current run needs a build."""
     for cost in _open:
         cost.builds[key] = seconds
+
+
+def note_room(room: dict[str, int]) -> None:
+    """Record the room of the current run."""
+    for cost in _open:
+        cost.room = room
 
 
 @contextmanager

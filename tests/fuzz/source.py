@@ -92,7 +92,7 @@ def annotate(type_, ints="int", length=None):
         ints = "Signed"
     spelled = [annotate(part, ints, length) for part in parts]
     if head in ("map", "mdict") and length:
-        spelled[0] = annotate(parts[0], "Small")
+        spelled[0] = annotate(parts[0], "Bounded" if (head, ints) == ("mdict", "Bounded") else "Small")
     text = SPELLINGS[head][0].format(*spelled)
     return f"Annotated[{text}, AtMost({length})]" if head in ("seq", "list") and length else text
 

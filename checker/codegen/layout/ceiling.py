@@ -33,6 +33,8 @@ class CeilingSystem(System):
         self, like: System, room: Mapping[str, int], spans: Mapping[str, tuple[int, int]], limits: Iterable[str]
     ) -> None:
         self.room = room
+        self.searched: Mapping[str, int] | None = None
+        """The parameters of the search. They are unknown during lowering, since code must not depend on them."""
         self.spans = spans
         self.rules = tuple(dict.fromkeys([*spans, *(rule for rule in limits if spans.keys() & set(names_in(rule)))]))
         super().__init__(_at_highest(like.protocol, spans), like.without)

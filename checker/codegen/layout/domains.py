@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
 from ....models.language import Ref
+from ....models.language.arithmetic import evaluate_bound
 from ....models.language.enums import enum_members
 from ....models.semantics import domains as d
 from ... import ir
@@ -29,11 +31,16 @@ from .reps import (
 from .room import LENGTHS, Room
 
 
-def rep_for_domain(domain: d.Domain, refs: tuple[Ref[Any], ...], room: Room | None = None) -> Rep:
-    """Return the representation of a domain, or raise `NoLayout`. `refs` lists all processes."""
+def rep_for_domain(
+    domain: d.Domain, refs: tuple[Ref[Any], ...], room: Room | None = None, searched: Mapping[str, int] | None = None
+) -> Rep:
+    """Return the representation of a domain, or raise `NoLayout`. `refs` lists all processes.
+
+    `searched` has the parameters of the search, if the domain is that of higher ones.
+    """
 
     def every(items: Sequence[d.Domain]) -> tuple[Rep, ...]:
-        return tuple(rep_for_domain(item, refs, room) for item in items)
+        return tuple(rep_for_domain(item, refs, room, searched) for item in items)
 
     match domain:
         case d.BoolDomain():
@@ -49,7 +56,7 @@ def rep_for_domain(domain: d.Domain, refs: tuple[Ref[Any], ...], room: Room | No
         case d.SymbolDomain(cls, size):
             return Scalar(0, size - 1, "symbol", cls)
         case d.OptionalDomain(item):
-            return OptionalRep(rep_for_domain(item, refs, room))
+            return OptionalRep(rep_for_domain(item, refs, room, searched))
         case d.TupleDomain(items):
             return ProductRep(every(items))
         case d.RecordDomain(cls, items):
@@ -57,12 +64,15 @@ def rep_for_domain(domain: d.Domain, refs: tuple[Ref[Any], ...], room: Room | No
         case d.UnionDomain(items):
             return UnionRep(tuple(map(OptionalRep, reversed(every(items)))))
         case d.SequenceDomain(item, most):
-            return ArrayRep(rep_for_domain(item, refs, room), max(0, most))
+            return ArrayRep(rep_for_domain(item, refs, room, searched), max(0, most))
         case d.SetDomain(item):
-            member = rep_for_domain(item, refs, room)
+            member = rep_for_domain(item, refs, room, searched)
             return _set_rep(domain, room.enlarge("members", member) if room else member)
         case d.MapDomain(index, item):
             rep = _map_rep(domain, *every((index, item)))
+            if searched and isinstance(index, d.IntDomain) and isinstance(index.rule, str):
+                highest_key = evaluate_bound(index.rule, searched)
+                rep = replace(rep, keys_in_use=max(0, highest_key - index.lo + 1))
             return _with_spare_keys(domain, rep, room.enlarge("keys", rep.key)) if room else rep
     raise AssertionError(domain)
 
@@ -87,7 +97,7 @@ def _with_spare_keys(domain: d.MapDomain, rep: MapRep, key: Rep) -> MapRep:
     if key.size is None or key.size > (len(known) + CELL_BITS if has_mask else MAX_SET_BITS) or not rep.value.cells:
         raise NoLayout(f"a Map has too many keys beyond {domain.index}", "each takes room during a step")
     spare = [value for cells in enumerate_values(key) if (value := key.unflatten(cells)) not in known]
-    return MapRep(key, (*rep.keys, *spare), rep.value, len(spare), has_mask)
+    return MapRep(key, (*rep.keys, *spare), rep.value, len(spare), has_mask, rep.keys_in_use)
 
 
 def _ref_rep(numbers: Sequence[int], refs: tuple[Any, ...]) -> Scalar:
@@ -110,8 +120,15 @@ class _Instance(Instance):
 class RepCache:
     """Cache of a model instance's representations, keyed by domain or IR type."""
 
-    def __init__(self, instance: Instance, spare: int = 1, room: Mapping[str, int] | None = None) -> None:
+    def __init__(
+        self,
+        instance: Instance,
+        spare: int = 1,
+        room: Mapping[str, int] | None = None,
+        searched: Mapping[str, int] | None = None,
+    ) -> None:
         self.room = Room(room or {})
+        self._searched = searched
         self._spare = spare + self.room.extra(LENGTHS)
         self._instance = _Instance(instance.program, instance.parameters)
         self._domains: dict[d.Domain, Rep] = {}
@@ -120,7 +137,7 @@ class RepCache:
     def of(self, domain: d.Domain) -> Rep:
         """Return the representation of a domain, or raise `NoLayout`."""
         if domain not in self._domains:
-            self._domains[domain] = rep_for_domain(domain, self._instance.refs, self.room)
+            self._domains[domain] = rep_for_domain(domain, self._instance.refs, self.room, self._searched)
         return self._domains[domain]
 
     def is_enlarged(self, domain: d.Domain) -> bool:

@@ -434,6 +434,8 @@ class MapRep(Rep):
     value: Rep
     spare: int = 0
     has_mask: bool = False
+    keys_in_use: int | None = dataclasses.field(default=None, repr=False)
+    """The number of keys that the Python values of a dict have, if its layout is that of higher bounds."""
 
     @cached_property
     def cells(self) -> int:
@@ -495,12 +497,12 @@ class MapRep(Rep):
         return [cell for cells in result for cell in cells]
 
     def flatten(self, value: Any) -> list[int]:
-        cells = [cell for key in self.stored.keys for cell in self.value.flatten(value[key])]
+        cells = [cell for key in self.stored.keys[: self.keys_in_use] for cell in self.value.flatten(value[key])]
         return cells + [0] * (self.cells - len(cells))
 
     def unflatten(self, cells: Sequence[int]) -> Any:
-        parts = self._split(cells)
-        return Map({key: self.value.unflatten(part) for key, part in zip(self.stored.keys, parts, strict=True)})
+        pairs = list(zip(self.stored.keys, self._split(cells), strict=True))[: self.keys_in_use]
+        return Map({key: self.value.unflatten(part) for key, part in pairs})
 
     def cell_ranges(self) -> list[CellRange]:
         return self.value.cell_ranges() * self.count + [(0, 0)] * (self.cells - self.stored.cells)

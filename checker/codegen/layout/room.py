@@ -35,7 +35,7 @@ class Room:
 
     def enlarge(self, role: str, rep: Rep) -> Rep:
         """Return the representation to use for the "members" of a set or the "keys" of a map."""
-        need = f"{role} {rep!r}"
+        need = f"{role} {_outline(rep)}"
         result = _enlarge(rep, self.extra(need))
         if _enlarge(rep, 1) != rep:
             for part in (result, *_sequences(result)):
@@ -45,6 +45,13 @@ class Room:
     def needs(self, role: str, rep: Rep) -> tuple[str, ...]:
         """Return the needs that would enlarge a result of `enlarge`, or a sequence in it."""
         return tuple(sorted(self._needs.get((role, rep), ())))
+
+
+def _outline(rep: Rep) -> str:
+    """Describe a representation without its upper ends, so that a need has the same name at all bounds."""
+    if isinstance(rep, Scalar):
+        return f"int from {rep.lo}" if rep.kind == "int" else rep.kind
+    return f"{type(rep).__name__}({', '.join(map(_outline, rep.parts))})"
 
 
 def _enlarge(rep: Rep, extra: int) -> Rep:

@@ -106,7 +106,10 @@ class StateLayout:
     ) -> None:
         self.system = system
         instance = Instance(program, system.protocol.parameters)
-        self.reps = RepCache(instance, spare, system.room if isinstance(system, CeilingSystem) else None)
+        if isinstance(system, CeilingSystem):
+            self.reps = RepCache(instance, spare, system.room, system.searched)
+        else:
+            self.reps = RepCache(instance, spare)
         self.envelopes = EnvelopeCodec(system, instance, self.reps, listed)
         shape = system.shape
         fields = {name: process.fields for name, process in shape.shapes.items()} | {"": shape.fields}

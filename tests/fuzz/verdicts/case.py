@@ -143,20 +143,23 @@ class Case:
     def _with_capacity(self, own, capacity):
         return type(self)(self.original.replace(f"capacity={own}", f"capacity={capacity}"), self.folder)
 
-    def confirm(self, result):
-        """Compare the safety verdict of a check with the oracle's, at the bounds that the result names."""
+    def confirm(self, result, *, is_reviewed=True):
+        """Compare the safety verdict of a check with the oracle's, at the bounds that the result names.
+
+        Only the review of a whole check turns a required witness that is missing into a verdict.
+        """
         for violation in result.violations:
             if violation.kind != "stuck":
                 self.confirm_violation(violation, result.parameters)
         if result.verdict is Verdict.HOLDS:
             self.confirm_pass(result.parameters)
-            self._confirm_witnesses(result)
+            self._confirm_witnesses(result, is_reviewed)
 
-    def _confirm_witnesses(self, result):
+    def _confirm_witnesses(self, result, is_reviewed):
         free = [name for name, value in result.parameters.items() if type(value) is not int]
         truth = self.truth(self.raised(result.parameters, free, 3))
         for name, is_required in truth.vacuous.items() if truth.exhaustive else ():
-            if is_required or result.properties.get(name) is Verdict.HOLDS:
+            if (is_required and is_reviewed) or result.properties.get(name) is Verdict.HOLDS:
                 raise MismatchError("wrong pass, vacuous", f"no state at {show(result.parameters)} exercises {name}")
 
     def confirm_count(self, result):

@@ -159,7 +159,7 @@ def ceiling(case, bounds):
     options = Options(limits, threads=1, ceiling=Ceiling(program, [each.parameters for each in protocols]))
     results = [explore("native", build_problem(program, each, None), options) for each in protocols]
     for result in results:
-        case.confirm(without_impossible(result))
+        case.confirm(without_impossible(result), is_reviewed=False)
         case.confirm_count(result)
     return results[-1].verdict.value
 

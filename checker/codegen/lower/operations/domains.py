@@ -52,7 +52,7 @@ def check(f: InlineFrame, domain: d.Domain, value: Flat) -> None:
         case d.MapDomain(item=inner), MapRep(value=kept, count=count) as rep:
             if rep.has_mask:
                 f.writer.stop_unless(eq(value.cells[-1], 0), FAILED)
-            elif rep.spare:
+            elif rep.spare or _is_variable(f, domain.index):
                 _abort_by_rank(f, domain, _Excess(f, domain).of_keys(domain, value))
             if _needs_check(f, inner):
                 _check_items(
@@ -111,7 +111,9 @@ class _Excess:
                 emit_loop(f, value, lambda one: self._lower(least, self.of(inner, materialise(f, one))))
                 return least
             case d.MapDomain(item=inner), MapRep(value=kept, count=count):
-                return self._first(self.of(inner, select_element(f, value, 0, kept, count, n)) for n in range(count))
+                keys = self.of_keys(domain, value) if _is_variable(f, domain.index) else self.none
+                items = [self.of(inner, select_element(f, value, 0, kept, count, n)) for n in range(count)]
+                return self._first([keys, *items])
         return self.none
 
     def of_keys(self, domain: d.MapDomain, value: Flat) -> Cell:
@@ -119,7 +121,8 @@ class _Excess:
         rep = value.rep
         assert isinstance(rep, MapRep)
         least: Cell = self.none
-        for position, key in enumerate(rep.keys[rep.count :], rep.count):
+        first = 0 if _is_variable(self._f, domain.index) else rep.count
+        for position, key in enumerate(rep.keys[first:], first):
             rank = self.of(domain.index, Flat(rep.key, tuple(rep.key.flatten(key))))
             is_present = compare(value.cells[position * rep.value.cells], "!=", 0)
             least = self._f.writer.let(minimum(least, self._f.writer.let(select(is_present, rank, self.none))))

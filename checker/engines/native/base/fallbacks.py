@@ -13,6 +13,7 @@ from ....codegen.layout.network import SlotOverflow
 from ....codegen.layout.room import MESSAGES
 from ....codegen.lower.kernel.sites import FallbackSite
 from ....core import Options
+from ....runtime.meter import note_room
 
 T = TypeVar("T")
 
@@ -58,6 +59,7 @@ def with_enough_room(options: Options, run: Callable[[Attempt], T], slots: int =
     """
     attempt, earlier = Attempt(options, slots, not options.sharded), None
     while True:
+        note_room(dict(attempt.options.room))
         try:
             return run(attempt)
         except SlotOverflow:
@@ -66,9 +68,14 @@ def with_enough_room(options: Options, run: Callable[[Attempt], T], slots: int =
             options, earlier = replace(attempt.options, room=need.room), attempt.options
             attempt = Attempt(options, attempt.slots, sum(need.room.values()) < MAX_LEVELS)
         except ModelError as error:
-            if earlier is None or error.code not in FALLBACK_CODES:
+            if error.code not in FALLBACK_CODES:
                 raise
-            attempt, earlier = Attempt(earlier, attempt.slots, False), None
+            if earlier is not None:
+                attempt, earlier = Attempt(earlier, attempt.slots, False), None
+            elif attempt.may_restart and options.room:  # that room was found at other bounds
+                return with_enough_room(replace(options, room={}), run, slots)
+            else:
+                raise
 
 
 class FallbackLog:
