@@ -9,10 +9,25 @@ from quorate.checker import check_for
 from quorate.checker.core.run_kinds import SearchKind, SearchNetwork
 from quorate.checker.core.runs import SLOW_ANALYSIS, Outcome, Search
 from quorate.checker.runtime.meter import Cost
+from quorate.checker.strategies.auto_bounds.budget import within
 from quorate.checker.strategies.auto_bounds.series import Known, search
-from quorate.models.language import Protocol, Range, action, invariant, require, shared
+from quorate.models.language import (
+    Bag,
+    Cluster,
+    Process,
+    Protocol,
+    Range,
+    action,
+    cluster,
+    durable,
+    invariant,
+    message,
+    receive,
+    require,
+    shared,
+)
 
-from .plans import ended, intercept, keep_only, runs_of
+from .plans import ended, intercept, keep_only, plan, runs_of
 
 
 class Ledger(Protocol):
@@ -43,6 +58,35 @@ class Guarded(Overfull):
     def turn(self) -> None:
         require(self.page < self.pages)
         self.page += 1
+
+
+@message
+class Campaign:
+    term: Annotated[int, Range(0, "terms")]
+
+
+class Voter(Process):
+    term: Annotated[int, Range(0, "terms")] = durable(0)
+
+    @action
+    def time_out(self) -> None:
+        self.term += 1
+        self.broadcast(Campaign(self.term))
+
+    @receive
+    def on_campaign(self, m: Campaign) -> None:
+        require(m.term > self.term)
+        self.term = m.term
+
+
+class Terms(Protocol):
+    nodes: Cluster[Voter] = cluster(2)
+    terms: int = 1
+    network = Bag(capacity=2)
+
+    @invariant
+    def is_bounded(self) -> bool:
+        return 2 * sum(node.term > 99 for node in self.nodes) <= len(self.nodes)
 
 
 def is_nearest(run):
@@ -104,3 +148,25 @@ def test_after_a_slow_analysis_a_higher_search_begins_on_the_declared_network():
     slow = Outcome(at(3, 2, network=SearchNetwork.UNBOUNDED), bounded=SLOW_ANALYSIS, cost=Cost(20))
     later = at(3, 3, network=SearchNetwork.UNBOUNDED)
     assert runs_of(search(later, Known([slow], ("pages", "stamps"))), ended) == [at(3, 3)]
+
+
+@pytest.mark.parametrize(("left", "starts"), [(2.0, False), (4.0, True)])
+def test_a_higher_limit_is_no_reason_to_start_with_less_work_than_the_abandoned_search(left, starts):
+    abandoned = replace(ended(at(3, 2), 1000, exhaustive=False), cost=Cost(3.0))
+    series = search(at(3, 3, limit=5_000_000), Known([abandoned], ("pages", "stamps")))
+    assert (next(within(left, series), None) is not None) is starts
+
+
+@pytest.mark.usefixtures("no_walks")
+def test_rows_that_come_to_the_same_bounds_do_not_abandon_them_twice(monkeypatch):
+    def abandon_all_but_the_first(run, do):
+        if not isinstance(run, Search) or run.is_initial:
+            return do()
+        outcome = do()
+        partial = replace(outcome.result, exhaustive=False, stop_reason=ended(run, exhaustive=False).result.stop_reason)
+        return replace(outcome, result=partial, cost=Cost(run.allowance))
+
+    assert plan(Terms()).repeats_leader_change
+    intercept(monkeypatch, abandon_all_but_the_first)
+    searches = [run.parameters for run in check_for(Terms()).coverage.runs if run.kind == "search"]
+    assert searches.count({"nodes": 3, "terms": 2}) == 1

@@ -53,7 +53,13 @@ class Aside(NamedTuple):
     series: Series
 
 
-Series = Generator[Run | Aside | Sequence[Part], Any, Any]
+class Quote(NamedTuple):
+    """A request for the allowance that a run would get if it started now."""
+
+    run: Run
+
+
+Series = Generator[Run | Aside | Quote | Sequence[Part], Any, Any]
 """A `Schedule` whose runs have no allowance yet."""
 
 
@@ -74,13 +80,18 @@ def single(run: Run) -> Series:
     yield run
 
 
-def share_of(share: float, series: Series) -> list[Part]:
-    """Return the step in which a series has a `share` of what is left."""
+def reserve(weight: float) -> Part:
+    """Return a part that does nothing, and so keeps its share for later runs."""
 
     def idle() -> Series:
         yield []
 
-    return [Part(share, series), Part(1 - share, idle())]
+    return Part(weight, idle())
+
+
+def share_of(share: float, series: Series) -> list[Part]:
+    """Return the step in which a series has a `share` of what is left."""
+    return [Part(share, series), reserve(1 - share)]
 
 
 def weigh(runs: Iterable[Run], series: Series) -> Part:
@@ -91,7 +102,7 @@ def weigh(runs: Iterable[Run], series: Series) -> Part:
 def within(seconds: float, series: Series, built: Mapping[str, float] | None = None) -> Schedule:
     """Give the runs of a series their allowances out of `seconds`. The builds in `built` have been paid for."""
     paid = dict(built or {})
-    received = None
+    received: Any = None
     while True:
         try:
             step = series.send(received)
@@ -101,6 +112,8 @@ def within(seconds: float, series: Series, built: Mapping[str, float] | None = N
             received = yield _allow(step, seconds)
             if _is_charged(received):
                 seconds -= _pay([received], paid)
+        elif isinstance(step, Quote):
+            received = _allow(step.run, seconds).allowance
         elif isinstance(step, Aside):
             received = yield [within(step.seconds, step.series, paid)]
         else:

@@ -93,7 +93,7 @@ def raise_bounds(
             is_required=not is_timed,
             kind=SearchKind.LEADING if is_main and may_go_on else SearchKind.SIDE,
             network=SearchNetwork.UNBOUNDED,
-            any_crashes=is_main,
+            any_crashes=is_main and bool(bounds.program.faults),
             raises=name,
             share=TIME_SHARE if is_timed else 1.0,
         )

@@ -88,6 +88,11 @@ class Required(NamedTuple):
         groups = self.walks, self.nearest, self.leader_change, self.together, *self.series, *self.combinations
         return [run for runs in groups for run in runs]
 
+    @property
+    def repeats_leader_change(self) -> bool:
+        """Whether a search of `together` has the bounds of one for a change of leader."""
+        return any(_find_same_search(run, self.leader_change) for run in self.together)
+
     def left_by(self, trials: Known) -> Required:
         """Return the searches that the trials have not covered. The walks that stand in have run beside those."""
 
@@ -122,7 +127,10 @@ def plan_required(query: SearchQuery, bounds: Bounds, seed: int) -> Required:
                     # The row can lead the result, so it takes the place and the limits of the other.
                     nearest.remove(same)
                     run = _with_limits_of(run, same)
-                if not any(_repeats(run, earlier, has_costly_steps(query.program)) for earlier in planned):
+                if run.purpose == LEADER_CHANGE and (same := _find_same_search(run, series)):
+                    # The cheaper way has come to the same bounds, so one attempt gets the higher limits.
+                    series[series.index(same)] = _with_limits_of(same, run)
+                elif not any(_repeats(run, earlier, has_costly_steps(query.program)) for earlier in planned):
                     series.append(replace(run, seed=next(seeds)) if isinstance(run, Walks) else run)
                     planned.append(run)
             by_purpose.setdefault(rows[0].purpose, []).append(series)
@@ -133,15 +141,17 @@ def plan_required(query: SearchQuery, bounds: Bounds, seed: int) -> Required:
     return Required(seeded_walks, leader_change, others, together, combinations, nearest)
 
 
-def _find_same_search(run: Run, nearest: Iterable[Search]) -> Search | None:
-    """Return the nearest search with the bounds of a leading one, if there is one."""
+def _find_same_search(run: Run, others: Iterable[Run]) -> Search | None:
+    """Return the search among `others` that has the bounds of a leading one, if there is one."""
     if not isinstance(run, Search) or run.kind is not SearchKind.LEADING:
         return None
-    return next((search for search in nearest if search.parameters == run.parameters), None)
+    searches = (other for other in others if isinstance(other, Search))
+    return next((search for search in searches if search.parameters == run.parameters), None)
 
 
-def _with_limits_of(run: Run, other: Search) -> Search:
+def _with_limits_of(run: Run, other: Run) -> Search:
     assert isinstance(run, Search)
+    assert isinstance(other, Search)
     return replace(run, limit=max(run.limit, other.limit), bounded_limit=max(run.bounded_limit, other.bounded_limit))
 
 
@@ -201,7 +211,7 @@ def _series(query: SearchQuery, bounds: Bounds, rows: Sequence[SearchRow], starr
             row.purpose,
             kind=SearchKind.LEADING if row.purpose in (LEADER_CHANGE, TOGETHER) else SearchKind.SIDE,
             network=network,
-            any_crashes=row.purpose == TOGETHER,
+            any_crashes=row.purpose == TOGETHER and bool(query.program.faults),
             is_thorough=row.purpose in (LEADER_CHANGE, NEXT),
             limit=min(limit, COSTLY_LIMIT) if has_costly_steps(query.program) else limit,
             bounded_limit=1000 * row.bounded,
@@ -223,11 +233,11 @@ def _series(query: SearchQuery, bounds: Bounds, rows: Sequence[SearchRow], starr
 
 
 def _walks(query: SearchQuery, bounds: Bounds) -> Iterator[Walks]:
-    for row in table.WALKS:
+    for number, row in enumerate(table.WALKS):
         if row.purpose == ROUNDS and not has_messages(query.program):
             continue
         for starred in list_starred(bounds, row.corner):
-            run = plan_walks(bounds, row, starred)
+            run = replace(plan_walks(bounds, row, starred), row=number)
             is_smaller = any(run.parameters[name] < bounds.given[name] for name in bounds.clusters)
             if run.focus and bounds.round_counters and is_byzantine(query.program):
                 run = replace(run, count=min(run.count, BYZANTINE_WALKS))
@@ -236,7 +246,7 @@ def _walks(query: SearchQuery, bounds: Bounds) -> Iterator[Walks]:
         # A higher value of a bound that steps compute with, such as the size of a ring, covers no lower one.
         if row.corner.ranges == HIGH:
             for kept in dict.fromkeys([*((name,) for name in bounds.computed), tuple(bounds.computed)]):
-                yield plan_walks(bounds.keeping(kept), row)
+                yield replace(plan_walks(bounds.keeping(kept), row), row=number)
     # The rows leave a cluster with Byzantine members as it is.
     usual = resolve(bounds, table.WALKS[1].corner._replace(voters="."))
     for name in filter(bounds.byzantine.__contains__, bounds.clusters):

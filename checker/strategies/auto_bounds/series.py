@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import NamedTuple, overload
@@ -11,7 +12,7 @@ from ...core.run_kinds import SearchKind
 from ...core.runs import SLOW_ANALYSIS, Outcome, Run, Search, Walks, covers, find_plateaus, is_within
 from ..bounds.choices import Bounds
 from ..network_levels import CAPACITY_FACTOR
-from .budget import Series, usual_allowance
+from .budget import Quote, Series, usual_allowance
 from .overtime import is_too_large, persist
 
 GROWTH = 12
@@ -66,8 +67,9 @@ class Known(NamedTuple):
         )
         return any(part is not None and part.exhaustive and part.generated_states > 2 * run.limit for part in parts)
 
-    def find_abandoned(self, run: Search) -> Outcome | None:
+    def find_abandoned(self, run: Search, allowance: float = math.inf) -> Outcome | None:
         """Return a search that had a part of the states of this one, and did not finish with as much work."""
+        work = min(allowance, usual_allowance(run))
         for outcome in self.outcomes:
             done = outcome.run
             if not isinstance(done, Search) or not (is_too_large(outcome) or outcome.bounded == SLOW_ANALYSIS):
@@ -77,7 +79,7 @@ class Known(NamedTuple):
             if done.any_messages and done.any_crashes and not run.any_crashes:
                 continue
             generated = outcome.result.generated_states if outcome.result is not None else 0
-            had_as_much = generated >= run.limit or outcome.cost.seconds >= usual_allowance(run)
+            had_as_much = generated >= run.limit or outcome.cost.seconds >= work
             if run.limit and had_as_much and covers(run.parameters, done.parameters, self.only_pruning):
                 return outcome
         return None
@@ -120,7 +122,8 @@ def search(run: Search, known: Known = NOTHING_KNOWN) -> Series:
         return earlier
     if earlier := known.find_failed_trial(run):
         return earlier
-    if earlier := known.find_abandoned(run):
+    allowance: float = yield Quote(run)
+    if earlier := known.find_abandoned(run, allowance):
         if earlier.bounded and not run.is_trial:  # the protocol's own network needs no analysis
             return (yield from search(run.on_own_network(), known))
         return earlier
