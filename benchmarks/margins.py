@@ -9,6 +9,9 @@ finds the bug. Their work is counted, so the figures are the same on every machi
 of that kind, such as "gradual rounds", that had been taken by then. If they all miss the bug, the whole check runs with
 that seed, since its searches may call for further walks.
 
+With `--ablate`, the walks go on after a find, without the row of the table that made it. That shows for every row which
+bugs would be lost without it, since the other rows keep their seeds.
+
 Updates `margins.json` after each bug, skips the work that it already holds, and writes `margins.md`. Exits with 1 if
 fewer than four of the five seeds find some bug.
 """
@@ -21,6 +24,7 @@ import os
 import statistics
 import sys
 import tempfile
+from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from fnmatch import fnmatchcase
@@ -35,6 +39,7 @@ from quorate.checker.runtime.meter import Cost
 from quorate.checker.runtime.pool import map_unordered, run_forked
 from quorate.checker.strategies.auto_bounds.budget import SEARCHES_SECONDS, total_cost
 from quorate.checker.strategies.auto_bounds.driver import AutomaticCheck
+from quorate.checker.strategies.auto_bounds.table import WALKS
 from quorate.checker.strategies.bounds.choices import Bounds
 from quorate.checker.strategies.query import SearchQuery
 from quorate.checker.strategies.scheduler import Scheduler, Work
@@ -68,17 +73,25 @@ def list_bugs() -> list[BoundsCase]:
     return list({case.name: case for case in (*bugs, *without_rules(bugs))}.values())
 
 
-def run_some(case: BoundsCase, protocol: Protocol, seed: int, is_wanted: Callable[[Run], bool]) -> list[Outcome]:
+def run_some(
+    case: BoundsCase, protocol: Protocol, seed: int, is_wanted: Callable[[Run], bool], *, ablates: bool = False
+) -> list[Outcome]:
     """Do the wanted runs of a default check in turn, and return their outcomes. After a find, they are skipped."""
     program = compile_model(protocol)
     query = SearchQuery(program, protocol, None, (), True, Options(), any_messages=True)
     check = AutomaticCheck(query, Bounds.of(program, protocol), seed)
     outcomes: list[Outcome] = []
 
+    def is_needed(run: Run) -> bool:
+        finds = [outcome for outcome in outcomes if own_violation(case, outcome)]
+        if ablates and len(finds) == 1 and row_of(finds[0].run) is not None:
+            return row_of(run) != row_of(finds[0].run)
+        return not finds
+
     def perform(run: Run, end: float) -> Iterator[Outcome]:
         skipped = Outcome(run, share=0.0, is_skipped=True)
         if is_wanted(run):
-            outcomes.extend([skipped] if find_violating(case, outcomes) else check.perform(run, end))
+            outcomes.extend(check.perform(run, end) if is_needed(run) else [skipped])
             yield outcomes[-1]
         elif isinstance(run, Search) and run.is_initial and not run.is_trial:
             # The later walks get what the searches leave, so assume that they leave nothing.
@@ -88,6 +101,11 @@ def run_some(case: BoundsCase, protocol: Protocol, seed: int, is_wanted: Callabl
 
     Scheduler(0).finish(Work(check.required(), perform, ends=lambda outcome: False))
     return outcomes
+
+
+def row_of(run: Run) -> int | None:
+    """Return the position of a run's row in the table of walks, if it has one."""
+    return run.row if isinstance(run, Walks) else None
 
 
 def find_violating(case: BoundsCase, outcomes: Sequence[Outcome]) -> Outcome | None:
@@ -102,12 +120,20 @@ def find_by_search(case: BoundsCase, protocol: Protocol) -> str | None:
     return found.run.purpose if found else None
 
 
-def find_by_walks(case: BoundsCase, protocol: Protocol, seed: int, cache: str) -> Row | None:
+def find_by_walks(case: BoundsCase, protocol: Protocol, seed: int, cache: str, *, ablates: bool = False) -> Row | None:
     """Return the kind of walks that finds a bug, the share of their budget and the work of all walks until then."""
-    outcomes = run_some(case, protocol, seed, lambda run: isinstance(run, Walks))
+    outcomes = run_some(case, protocol, seed, lambda run: isinstance(run, Walks), ablates=ablates)
+    finds = [outcome for outcome in outcomes if own_violation(case, outcome)]
+    if finds:
+        first = finds[0]
+        position = next(number for number, outcome in enumerate(outcomes) if outcome is first)
+        earlier, later = outcomes[: position + 1], outcomes[position + 1 :]
+        share = measure_share(first, [*earlier, *(replace(outcome, is_skipped=True) for outcome in later)])
+        found = {"run": first.run.purpose, "share": round(share, 3), "seconds": round(total_cost(earlier), 1)}
+        if ablates:
+            found["rows"] = [row_of(outcome.run) for outcome in finds]
+        return found
     seconds = round(total_cost(outcomes), 1)
-    if found := find_violating(case, outcomes):
-        return {"run": found.run.purpose, "share": round(measure_share(found, outcomes), 3), "seconds": seconds}
     if measure_command(case, "default", cache, seed)["verdict"] == "violated":
         return {"run": WHOLE_CHECK, "share": 1.0, "seconds": seconds}
     return None
@@ -122,7 +148,7 @@ def measure_share(found: Outcome, outcomes: Sequence[Outcome]) -> float:
     return (earlier + own) / sum(outcome.run.allowance for outcome in alike)
 
 
-def complete(cache: str, seeds: int, job: tuple[BoundsCase, Row]) -> Row:
+def complete(cache: str, seeds: int, job: tuple[BoundsCase, Row], *, ablates: bool = False) -> Row:
     """Add to the row of a bug what it lacks."""
     case, row = job
 
@@ -134,7 +160,7 @@ def complete(cache: str, seeds: int, job: tuple[BoundsCase, Row]) -> Row:
             if "search" not in row:
                 row["search"] = find_by_search(saved, protocol)
             while not is_complete(row, seeds):
-                row["seeds"].append(find_by_walks(saved, protocol, len(row["seeds"]), cache))
+                row["seeds"].append(find_by_walks(saved, protocol, len(row["seeds"]), cache, ablates=ablates))
         yield row
 
     [completed] = run_forked(work)
@@ -174,12 +200,26 @@ def markdown(table: Sequence[Row]) -> str:
     return "\n".join(lines) + "\n"
 
 
+def describe_rows(table: Sequence[Row]) -> str:
+    """Render for each row of the table of walks how often it finds a bug, and the bugs that need it."""
+    lines = ["| row | walks | first to find | second to find | seeds lost without it |", "|--:|---|--:|--:|---|"]
+    finders = [(bug["name"], found.get("rows", [])) for bug in table for found in bug["seeds"] if found]
+    for number, row in enumerate(WALKS):
+        first = sum(rows[:1] == [number] for _, rows in finders)
+        second = sum(rows[1:] == [number] for _, rows in finders)
+        lost = Counter(name for name, rows in finders if rows == [number])
+        losses = ", ".join(f"{seeds} of `{name}`" for name, seeds in lost.most_common())
+        lines.append(f"| {number} | {row.purpose} | {first} | {second} | {losses} |")
+    return "\n".join(lines) + "\n"
+
+
 def main() -> None:
     """Measure what is missing, and write the table."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--only", nargs="+", default=["*"], metavar="PATTERN", help="names to run, such as 'raft-*'")
     parser.add_argument("--seeds", type=int, default=SEEDS, help="seeds for each deep bug; 0 runs only the searches")
     parser.add_argument("--again", action="store_true", help="repeat stored walks, but keep the stored searches")
+    parser.add_argument("--ablate", action="store_true", help="also find the bugs that need each row of walks")
     parser.add_argument("--jobs", type=int, default=1, help="bugs to measure at once")
     parser.add_argument("--out", type=Path, default=Path("margins"), metavar="FILE", help="path without extension")
     args = parser.parse_args()
@@ -194,11 +234,13 @@ def main() -> None:
             if not is_complete(row, args.seeds):
                 jobs.append((case, row))
     with tempfile.TemporaryDirectory() as cache:
-        for row in map_unordered(partial(complete, cache, args.seeds), jobs, args.jobs):
+        for row in map_unordered(partial(complete, cache, args.seeds, ablates=args.ablate), jobs, args.jobs):
             rows[row["name"]] = row
             write(args.out, list(rows.values()))
             print(json.dumps(row), file=sys.stderr)
     text = markdown(list(rows.values()))
+    if args.ablate:
+        text += "\n" + describe_rows(list(rows.values()))
     args.out.with_suffix(".md").write_text(text)
     print(text, end="")
     sys.exit(any(map(is_lost, rows.values())))
