@@ -40,6 +40,9 @@ DELAY_SECONDS = 3.0
 Optimising takes about half as long and saves a third of the rest of the run, so it would slow down a shorter one.
 """
 
+EARLY_GROWTH, EARLY_SHARE = 1.25, 0.25
+"""A search whose levels grow by this factor has most of its work ahead, so it waits for only this part of the delay."""
+
 WANTED_SECONDS = 0.3
 """CPU time after which a run asks the next one with the same code to optimise it at once."""
 
@@ -144,6 +147,8 @@ class BackgroundOptimiser(threading.Thread):
         self._is_repeatable = options.ceiling is None
         self._over = threading.Event()
         self._compiler: CompilerProcess | None = None
+        self.growth: Callable[[], float] = float
+        """A function that returns the current `Statistics.growth` of the run."""
 
     def run(self) -> None:
         """Wait, compile, and switch to the optimised code."""
@@ -156,7 +161,9 @@ class BackgroundOptimiser(threading.Thread):
             for build in builds:
                 build.want_optimised()
         for (build, on_ready), delay in zip(self._upgrades, delays, strict=True):
-            due += delay
+            if self._ends_by(due + EARLY_SHARE * delay):
+                return
+            due += EARLY_SHARE * delay if self.growth() >= EARLY_GROWTH else delay
             if self._ends_by(due):
                 return
             with suppress(ModelError), CompilerProcess(0) as self._compiler:

@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import replace
 from itertools import count
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -152,3 +153,19 @@ def test_optimiser_thread_exits_with_search(monkeypatch: pytest.MonkeyPatch) -> 
     monkeypatch.setattr(tiering, "DELAY_SECONDS", 0)
     check(DieHard())
     assert [thread for thread in threading.enumerate() if isinstance(thread, BackgroundOptimiser)] == []
+
+
+@pytest.mark.parametrize(("growth", "share"), [(0.0, 1.0), (1.1, 1.0), (1.5, tiering.EARLY_SHARE)])
+def test_a_search_whose_levels_grow_fast_optimises_sooner(growth, share, monkeypatch):
+    waits = []
+
+    def wait(optimiser, due):
+        waits.append(due)
+        return len(waits) == 2
+
+    monkeypatch.setattr(BackgroundOptimiser, "_ends_by", wait)
+    monkeypatch.setattr(tiering.time, "process_time", lambda: 0.0)
+    optimiser = BackgroundOptimiser([(SimpleNamespace(lines=1000), None)], Options(ceiling=object()))
+    optimiser.growth = lambda: growth
+    optimiser.run()
+    assert waits[-1] == share * tiering.DELAY_SECONDS

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from contextlib import AbstractContextManager
 from ctypes import c_int64
 from dataclasses import replace
 from functools import partial
@@ -71,6 +70,7 @@ def run_natively(
             runner = make(replace(model, on_fallback=partial(_record_fallback, model, log)), attempt.options)
         if not walks:  # Their course depends on the code, so it must not depend on when they restart.
             log.generated = lambda: runner.statistics.generated
+        optimiser.growth = lambda: runner.statistics.growth
         with optimiser:
             return runner, runner.run(), log.warnings
 
@@ -107,7 +107,7 @@ def _place(program: ir.Program, asked: str) -> Place | None:
 
 def compile_native(
     program: ir.Program, problem: Problem, options: Options, slots: int = SLOTS, kernels: SearchKernels = PACKED_KERNELS
-) -> tuple[NativeModel, AbstractContextManager[object]]:
+) -> tuple[NativeModel, BackgroundOptimiser]:
     """Compile a model with `slots` message slots. Also return a context manager that optimises it in the background.
 
     LLVM has the run's memory limit, by default most of the free memory.

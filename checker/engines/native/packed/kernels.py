@@ -141,7 +141,6 @@ def hash_entries(worker: Words, table: Words, mask: Word) -> Word:
     for j in range(worker[ENTRIES]):  # without a branch, which would often be mispredicted
         tag = worker[TAGS + j]
         bits |= tag
-        worker[FINGERPRINTS + j] = 0
         worker[HASHED + count] = j
         count += tag & (KIND | SAME) == STATE
     for i in range(count):
@@ -260,8 +259,7 @@ def process_entry(worker: Words, block: Words, table: Words, mask: Word, j: Word
             worker[COUNTED] = 1
             return BAD_STEP
     worker[COUNTED] = 0
-    f = worker[FINGERPRINTS + j]
-    if f != 0 and insert(table, mask, f):
+    if tag & SAME == 0 and insert(table, mask, worker[FINGERPRINTS + j]):
         return add_state(worker, block, at(worker, STATES + j * WORDS))
     return DONE
 
@@ -317,8 +315,8 @@ def probe_batch(shared: Words, worker: Words, table: Words) -> Word:
     """Return LIMIT if any entry of the batch is new."""
     hash_entries(worker, table, shared[MASK])
     for j in range(worker[ENTRIES]):
-        f = worker[FINGERPRINTS + j]
-        if f != 0 and contains(table, shared[MASK], f) == 0:
+        is_hashed = worker[TAGS + j] & (KIND | SAME) == STATE
+        if is_hashed and contains(table, shared[MASK], worker[FINGERPRINTS + j]) == 0:
             return LIMIT
     worker[POSITION] += worker[PARENTS]
     return DONE

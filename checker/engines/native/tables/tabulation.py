@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from contextlib import AbstractContextManager
 from dataclasses import dataclass, field, replace
 
 from .....models.language.garbage import gc_disabled
@@ -44,9 +43,7 @@ def tabulate(
     return _analyse(program, problem, _link(program, problem, options), options, budget, sampling)
 
 
-def compile_tables(
-    program: ir.Program, problem: Problem, options: Options
-) -> tuple[TableModel, AbstractContextManager[object]]:
+def compile_tables(program: ir.Program, problem: Problem, options: Options) -> tuple[TableModel, BackgroundOptimiser]:
     """Return a problem with its tables, and a context manager that optimises their code in the background.
 
     The tables of the problem's reduction are used if they fit. Raises: as `tabulate`.
