@@ -14,7 +14,9 @@ from dataclasses import replace
 from ....models.language import ModelError
 from ...core.run_kinds import WalkEngine
 from ...core.runs import Outcome, Walks
+from ...runtime.pool import run_forked
 from ...runtime.shared_store import SharedStore
+from ...runtime.supervisor import WorkerLost
 
 PILOT_WALKS = 256
 PILOT_SECONDS = 0.1
@@ -43,6 +45,8 @@ class Pilot:
         if not self._planned:
             return {}
         walks = replace(self._planned[0], count=PILOT_WALKS, allowance=PILOT_SECONDS, engine=WalkEngine.NATIVE)
-        with suppress(ModelError):  # the planned walks meet it too, and report it
-            return perform(walks).cost.room
+        # In a process of their own, the walks cannot take a search with them. The planned ones report any failure.
+        with suppress(ModelError, MemoryError, WorkerLost):
+            [room] = run_forked(lambda: [perform(walks).cost.room])
+            return room
         return {}
