@@ -170,7 +170,7 @@ def test_the_summary_has_the_highest_bounds_of_the_walks_and_the_reason_for_each
     result = check_for(Factory(), recovery=False)
     rows = [line.partition("  ") for line in brief.report(result, str).splitlines()]
     lines = {label: content.strip() for label, _, content in rows}
-    assert "up to buyers=5 makers=5 serials=15 shifts=15 colours=5 crashes=15 (" in lines["simulated"]
+    assert "up to buyers=2,3,5 makers=2,3,5 serials=15 shifts=15 colours=5 crashes=15 (" in lines["simulated"]
     assert lines["not raised"] == "unused (a constant)"
     assert "fixed     unused (a constant)" in text.report(result).splitlines()
     assert all(f"{name}=" in lines["also"] for name in Factory().parameters)

@@ -57,7 +57,9 @@ class Resilience(NamedTuple):
         end = self.larger(model, current)[self.cluster]
         if self.is_declared:  # one more correct process is worth a try even if a faulty one needs no room
             end = max(end, size + 2)
-        return [n for n in range(size + 1, end) if _with(model, current, {self.cluster: n})]
+        padded = {n: _with(model, current, {self.cluster: n}) for n in range(size + 1, end)}
+        # A derived bound may rise sooner, at a size that lacks the spare processes of the declared one.
+        return [n for n, valid in padded.items() if valid and self.faulty(valid) == self.faulty(current)]
 
     def is_unclaimed(self, given: Parameters, parameters: Parameters) -> bool:
         """Return whether the cluster has grown without its faulty members, and no `@fits` constraint decides that."""
