@@ -5,6 +5,9 @@ inputs:
   changed-since:
     description: Skip checks whose inputs are unchanged since the merge base with this revision, such as origin/main
     default: ""
+  working-directory:
+    description: The folder in which to run `quorate ci`, if the configuration is not at the root of the repository
+    default: .
   arguments:
     description: Extra space-separated arguments for `quorate ci`, such as --keep-going, or --compare= to skip the comparison
     default: ""
@@ -33,6 +36,7 @@ runs:
         pip install "$GITHUB_ACTION_PATH"
     - name: Fetch the history of a pull request
       shell: bash
+      working-directory: ${{ inputs.working-directory }}
       run: |
         if [ -z "$GITHUB_BASE_REF" ] || git merge-base "origin/$GITHUB_BASE_REF" HEAD > /dev/null 2>&1; then
           exit 0
@@ -46,6 +50,7 @@ runs:
           echo "::warning::The history could not be fetched. Give actions/checkout the option fetch-depth: 0."
     - name: Check the protocols
       shell: bash
+      working-directory: ${{ inputs.working-directory }}
       env:
         CHANGED_SINCE: ${{ inputs.changed-since }}
         ARGUMENTS: ${{ inputs.arguments }}

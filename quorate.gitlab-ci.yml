@@ -11,10 +11,11 @@ quorate:
   script:
     - pip install "$QUORATE"
     - set -o noglob # split the arguments on whitespace without expanding wildcards
+    # A pipeline for merged results runs on the target's latest commit, and only it sets the first variable.
+    - BASE=${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-${CI_MERGE_REQUEST_DIFF_BASE_SHA:-}}
     - >-
       quorate ci --report gitlab=quorate.json --report junit=quorate.xml
-      ${CI_MERGE_REQUEST_DIFF_BASE_SHA:+"--compare=$CI_MERGE_REQUEST_DIFF_BASE_SHA"}
-      ${CI_MERGE_REQUEST_DIFF_BASE_SHA:+"--changed-since=$CI_MERGE_REQUEST_DIFF_BASE_SHA"} $QUORATE_ARGUMENTS
+      ${BASE:+"--compare=$BASE"} ${BASE:+"--changed-since=$BASE"} $QUORATE_ARGUMENTS
   artifacts:
     when: always
     paths: [traces/] # new counterexamples: commit them

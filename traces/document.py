@@ -27,6 +27,8 @@ EXTENDED_MEMBERS = ("faulty", "heard", "forged", "crash")
 
 MAX_FILE_BYTES = 256 * 2**20
 
+MAX_PARTS = 5_000
+
 
 def is_extended(steps: Iterable[dict[str, Any]]) -> bool:
     """Return whether encoded steps need version 2 of the format."""
@@ -69,7 +71,9 @@ def _read_text(path: Path) -> str:
 
 def _parse(text: str) -> Json:
     try:
-        data = json.loads(text, object_pairs_hook=_build_object, parse_constant=_reject_constant)
+        data = json.loads(
+            text, object_pairs_hook=_build_object, parse_constant=_reject_constant, parse_float=_parse_float
+        )
         deque(walk(data), maxlen=0)
         json.dumps(data, ensure_ascii=False).encode()
     except json.JSONDecodeError as error:
@@ -97,6 +101,12 @@ def _build_object(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     return members
 
 
+def _parse_float(text: str) -> float | int:
+    """Return a whole number as an integer, which the schema takes it for."""
+    number = float(text)
+    return int(number) if number.is_integer() else number
+
+
 def _reject_constant(name: str) -> NoReturn:
     raise ValueError(f"{name} is not a JSON value")
 
@@ -116,20 +126,27 @@ def _validate(data: Json) -> dict[str, Any]:
     if not isinstance(data, dict):
         raise TraceError(f"expected an object with the member schema, found {abbreviate_json(data)}")
     _require_version(data)
+    _require_few_parts(data)
     from jsonschema.exceptions import best_match
 
     errors = load_validator(data["schema"]).iter_errors(data)
     worst = best_match(islice(errors, 100))  # a damaged file can have millions
     if worst is not None:
         raise TraceError(_describe_error(worst), at=_build_pointer(worst.absolute_path))
-    for name, value in data["parameters"].items():
-        if isinstance(value, float):  # the schema counts 4.0 as an integer
-            data["parameters"][name] = int(value)
     _require_numbers(data)
     _require_assumption(data)
     _require_loop(data)
     _require_suitable_kinds(data)
     return data
+
+
+def _require_few_parts(data: dict[str, Any]) -> None:
+    """Limit the digests of the property, whose comparison takes quadratic time."""
+    definition = data.get("definition")
+    parts = definition.get("parts") if isinstance(definition, dict) else None
+    if isinstance(parts, list) and len(parts) > MAX_PARTS:
+        what = f"more than {MAX_PARTS:,} parts, the limit for a definition"
+        raise TraceError(what, at="/definition/parts", instead="remove the member definition")
 
 
 def _require_version(data: dict[str, Any]) -> None:

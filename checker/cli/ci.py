@@ -9,7 +9,7 @@ from pathlib import Path
 
 import click
 
-from ...models.language import ModelError
+from ...models.language import ModelError, Place
 from ...models.language.diagnostics import Code, select_warnings
 from ...traces.show import printable
 from ..core import Result
@@ -71,7 +71,7 @@ def command(
     if strict:
         entries = [replace(entry, is_strict=True) for entry in entries]
     cases = orphan_traces(configuration)
-    comparisons = _compare_with(base or None, configuration)
+    comparisons = _compare_with(base, configuration)
     try:
         with closing(comparisons):
             _run_checks(entries, cases, keep_going, only_kept, comparisons)
@@ -91,16 +91,20 @@ def command(
 
 def _compare_with(revision: str | None, configuration: Configuration) -> Generator[ReportCase]:
     """Return the comparisons with a revision, which run when they are read. Raises: `ModelError` if it is unknown."""
-    if revision is not None:
+    if revision:
         find_merge_base(find_repository(configuration.file.parent), revision)
 
     def compare() -> Generator[ReportCase]:
         if revision is None:
             return
+        if not revision:  # as from a variable that is not set
+            review = ChangeReview((), ("--compare is empty",), Place(str(configuration.file), 1), is_compared=False)
+            yield ReportCase("against the base", "quorate ci --compare=", review, 0.0)
+            return
         from ..workflows.ci.base import check_out_base  # a run without them starts sooner
         from ..workflows.ci.gate import compare_with_base
 
-        with check_out_base(revision, configuration) as base:
+        with check_out_base(revision, configuration.file.parent) as base:
             yield from compare_with_base(configuration, base)
 
     return compare()
@@ -155,7 +159,7 @@ def _print_diagnostics(case: ReportCase) -> None:
         print_stderr(fit_terminal(f"{warning.label}: {case.name}: {relativise_paths(warning.named)}", stderr=True))
     if isinstance(case.found, ChangeReview) and case.found.is_weakened:
         # Its table is for copying, so no line is wrapped.
-        print_stdout("\n".join([f"{case.name} is weakened\n", *map(printable, case.found.explain()), ""]))
+        print_stdout("\n".join([f"{case.name} is {case.found.label}\n", *map(printable, case.found.explain()), ""]))
     if isinstance(case.found, Result) and case.found.diagnosis:
         print_stdout(fit_terminal(f"{case.name}: {case.found.diagnosis}\n"))
 

@@ -60,7 +60,8 @@ def summary(comparison: Comparison) -> str:
 
 def describe_weakenings(comparison: Comparison) -> str:
     """Return the last lines of a comparison that fails because the change weakens the check."""
-    label = format_label("weakened", ExitStatus.VIOLATED)
+    is_certain = any(weakening.is_certain for weakening in comparison.review.weakenings)
+    label = format_label("weakened" if is_certain else "changed", ExitStatus.VIOLATED)
     details = [f"  {line}" for weakening in comparison.review.weakenings for line in weakening.details]
     return "\n".join([f"{label}  {comparison.candidate.model}: {'; '.join(comparison.weakenings)}", *details])
 

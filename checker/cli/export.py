@@ -10,6 +10,7 @@ import click
 from ...models.language import ModelError
 from ...models.language.external import Implementation
 from ...traces import EXPORTERS, Recording, Trace, read
+from ..reporting.console import print_stderr
 from ..reporting.output import require_not_input, require_writable, write_output
 from ..reporting.trace_files import format_of
 from ..workflows.saved_traces import ModelResolver, read_saved_trace
@@ -64,5 +65,5 @@ def _load(recording: Recording, models: ModelResolver) -> Trace:
         replayed = models.replay(recording, loaded)
         if replayed.trace is None or (replayed.action and replayed.reason):  # some step is not possible
             raise
-        click.echo(f"note: the recorded states do not fit the model; exporting the replay ({replayed})", err=True)
+        print_stderr(f"note: the recorded states do not fit the model; exporting the replay ({replayed})")
         return replace(replayed.trace, model=recording.header.model)

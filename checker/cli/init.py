@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from pathlib import Path
 
 import click
@@ -29,7 +30,22 @@ def command() -> None:
     workflow = root / WORKFLOW
     if workflow.is_file() and wheel.encode() in workflow.read_bytes() and _write_if_missing(root, wheel, build_wheel()):
         print_stdout("       commit it too: the workflow installs this copy of quorate")
+    for advice in _list_outdated(workflow, source or f"./{wheel}"):
+        print_stdout(f"       {WORKFLOW} {advice}")
     print_stdout("\nnext   run the checks with quorate ci, or list them with quorate config")
+
+
+def _list_outdated(workflow: Path, requirement: str) -> Iterator[str]:
+    """Yield what a workflow of an earlier version lacks."""
+    text = workflow.read_text("utf-8", "replace") if workflow.is_file() else ""
+    if "quorate ci" not in text:  # it uses the action, which is always current
+        return
+    if "--compare" not in text:
+        yield "does not pass --compare, so a pull request can weaken a check"
+    if requirement not in text:
+        yield "installs another copy of quorate than this one"
+    if "--compare" not in text or requirement not in text:
+        yield "is written anew if you delete it and run quorate init again"
 
 
 def _target_name(name: str, config_files: list[str]) -> str:

@@ -1,7 +1,7 @@
 """The definitions of one version of a model.
 
 A property is all that decides it: its code, helpers and constants, the settings of its declaration, and the writes of
-the ghost fields that it reads. The comparison is syntactic, so an equivalent rewrite is a change.
+the ghost fields that it reads. Digests tell whether any of that has changed, and `implication` whether it says less.
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ class Definitions:
         self.program = None if is_external(protocol) else compile_model(protocol)
         self.shape = Shape(protocol)
         self._members = Members(self._model, list_stored_classes(self.shape))
-        self._compiled = self.program and CompiledCode(self.program, protocol.parameters)
+        self.compiled = self.program and CompiledCode(self.program, protocol.parameters)
         self._builders = dict(self._list_builders())
         self._built: dict[Key, Definition] = {}
 
@@ -58,7 +58,7 @@ class Definitions:
 
     def _list_budgets(self) -> list[tuple[Key, Callable[[], Iterable[Part]]]]:
         """Return the ghost numbers and sequences that nothing reads. All they can do is prune steps at their bound."""
-        if not self._compiled:
+        if not self.compiled:
             return []
         read = {name for key in self._builders for part in self.get(key).parts for name in part.names}
         budgets: list[tuple[Key, Callable[[], Iterable[Part]]]] = []
@@ -69,38 +69,41 @@ class Definitions:
             declared = self.shape.classes.get(cluster, self._model)._declared  # not the copies of a disk or a timer
             if is_unread_ghost and is_bounded and field.name in declared:
                 budgets.append(
-                    (("ghost budget", ".".join(split_name(name)[1])), partial(self._compiled.list_monitors, [name]))
+                    (("ghost budget", ".".join(split_name(name)[1])), partial(self.compiled.list_monitors, [name]))
                 )
         return budgets
 
     def digest_protocol(self, step: str) -> str:
         """Return a digest of what a step does apart from its ghost writes and assertions."""
-        return self._compiled.digest_protocol(step) if self._compiled else ""
+        return self.compiled.digest_protocol(step) if self.compiled else ""
 
     def get(self, key: Key) -> Definition:
         """Return a definition. One that the model lacks has no parts."""
         if key not in self._built:
-            parts = most_names_first(self._builders[key]() if key in self._builders else ())
-            names = {name for part in parts for name in part.names}
-            self._built[key] = Definition(parts, self.outline.known | names)
+            self._built[key] = self.define(self._builders[key]() if key in self._builders else ())
         return self._built[key]
+
+    def define(self, parts: Iterable[Part]) -> Definition:
+        """Return the definition that consists of some parts of this model."""
+        ordered = most_names_first(parts)
+        return Definition(ordered, self.outline.known.union(*(part.names for part in ordered)))
 
     def list_assertions_of(self, step: str) -> tuple[Part, ...]:
         """Return the parts of the assertions that can fail in a step."""
-        return most_names_first(self._compiled.define_assertions_of(step) if self._compiled else ())
+        return most_names_first(self.compiled.define_assertions_of(step) if self.compiled else ())
 
     def list_steps(self) -> tuple[Part, ...]:
         """Return a part for each action and handler, with a digest of its code."""
-        return tuple(self._compiled.list_steps() if self._compiled else ())
+        return tuple(self.compiled.list_steps() if self.compiled else ())
 
     @cached_property
     def outline(self) -> Definition:
         """The code and the declarations of the whole model, as evidence of renames."""
-        code = most_names_first(self._compiled.list_outline() if self._compiled else ())
+        code = most_names_first(self.compiled.list_outline() if self.compiled else ())
         parts = (*code, *list_declarations(self.shape))
         known = {name for part in parts for name in part.names} | self._members.list_names()
-        if self._compiled:
-            known.update(self._compiled.list_names())
+        if self.compiled:
+            known.update(self.compiled.list_names())
         return Definition(parts, frozenset(known))
 
     @cached_property
@@ -120,14 +123,14 @@ class Definitions:
             yield ("property", name), partial(self._temporal, name)
         for goal in recovery_goals(model):
             yield ("recovery goal", goal.name), partial(self._goal, goal)
-        if self._compiled:
-            for name in self._compiled.list_asserting():
-                yield ("assertion", name), partial(self._compiled.define_assertions, name)
+        if self.compiled:
+            for name in self.compiled.list_asserting():
+                yield ("assertion", name), partial(self.compiled.define_assertions, name)
         else:
             asserting = [method for _, method in self._list_methods() if has_assertion(method)]
             for name in dict.fromkeys(method.__name__ for method in asserting):
                 own = [method for method in asserting if method.__name__ == name]
-                yield ("assertion", name), partial(self._interpreted, own)
+                yield ("assertion", name), partial(self.list_interpreted, own)
         if timing := self.shape.timing:
             yield ("assumption", timing.describe(self.shape.protocol.parameters)), tuple
         for _, conditions in fairness_settings(model):
@@ -152,12 +155,12 @@ class Definitions:
         if declared.witness and self._has_witnesses:
             yield Part(Role.OWN, "", make_form(["required", declared.required]))
             functions.append(declared.witness)
-        if not self._compiled:
-            yield from self._interpreted(functions)
+        if not self.compiled:
+            yield from self.list_interpreted(functions)
             return
-        compiled = next(item for item in self._compiled.program.properties if item.name == declared.name)
+        compiled = next(item for item in self.compiled.program.properties if item.name == declared.name)
         witnesses = [compiled.witness] if compiled.witness and self._has_witnesses else []
-        yield from self._compiled.define([[compiled.function]], witnesses)
+        yield from self.compiled.define([[compiled.function]], witnesses)
 
     def _temporal(self, name: str) -> Iterator[Part]:
         declared = temporal_declarations(self._model)[name]
@@ -166,10 +169,10 @@ class Definitions:
     def _predicates(self, setting: str, methods: Sequence[str]) -> Iterator[Part]:
         """Yield the parts of a definition that consists of methods of the protocol."""
         yield Part(Role.OWN, "", make_form(setting))
-        if self._compiled:
-            yield from self._compiled.define(self._compiled.find_predicates(methods))
+        if self.compiled:
+            yield from self.compiled.define(self.compiled.find_predicates(methods))
         else:
-            yield from self._interpreted([getattr(self._model, name) for name in methods])
+            yield from self.list_interpreted([getattr(self._model, name) for name in methods])
 
     def _goal(self, goal: RecoveryGoal) -> Iterator[Part]:
         functions = []
@@ -182,7 +185,7 @@ class Definitions:
                 value = [encoder.refer(make_name("parameter", bound)) for bound in value]
             if setting.name != "name" and value != setting.default:
                 yield Part(Role.OWN, "", encoder.finish(setting.name, value))
-        yield from self._interpreted(functions)
+        yield from self.list_interpreted(functions)
         for cluster, method in list_choices(self.shape):
             cls = self.shape.classes.get(cluster, self._model)
             role = recovery_roles(cls).get(method.name)
@@ -199,7 +202,7 @@ class Definitions:
         ]
         yield Part(Role.OWN, "", make_form([condition.strong, condition.per], *steps))
 
-    def _interpreted(self, roots: Sequence[object]) -> Iterator[Part]:
+    def list_interpreted(self, roots: Sequence[object]) -> Iterator[Part]:
         """Yield the parts of Python functions and of all that they may use."""
         functions = [root for root in roots if isinstance(root, FunctionType)]
         count, parts, attributes = len(functions), [], set[str]()
@@ -209,19 +212,19 @@ class Definitions:
             if number < count:
                 parts.append(Part(Role.OWN, "", f"{number} {form}"))
             else:
-                role = self._compiled.role_of_method(function.__name__) if self._compiled else Role.OWN
+                role = self.compiled.role_of_method(function.__name__) if self.compiled else Role.OWN
                 parts.append(Part(role, "", make_form("function", function_name(function)), form))
             attributes.update(encoder.attributes)
-            callees = encoder.callees if self._compiled else [*encoder.callees, *self._list_writers(attributes)]
+            callees = encoder.callees if self.compiled else [*encoder.callees, *self._list_writers(attributes)]
             functions += [callee for callee in dict.fromkeys(callees) if callee not in functions[count:]]
         yield from parts
         for name, value in self.shape.protocol.parameters.items():
             if name in attributes:
-                role = self._compiled.role_of(make_name("parameter", name)) if self._compiled else Role.OWN
+                role = self.compiled.role_of(make_name("parameter", name)) if self.compiled else Role.OWN
                 yield constant_part(role, name, value)
-        if self._compiled:
+        if self.compiled:
             read = [name for name in self.storage if split_name(name)[1][-1] in attributes]
-            yield from self._compiled.list_monitors(read)
+            yield from self.compiled.list_monitors(read)
 
     def _list_writers(self, attributes: set[str]) -> Iterator[FunctionType]:
         """Yield the methods that mention one of these ghost fields. Without an IR, each counts as a whole."""

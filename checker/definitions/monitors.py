@@ -20,7 +20,7 @@ from .compiled import (
     source_name,
 )
 from .events import Event, EventKind, is_protocol_code, list_ghosts
-from .parts import Part, Role, digest_of, make_form, make_name, split_name
+from .parts import Part, Role, digest_of, list_names, make_form, make_name, split_name
 from .slices import StepCode, fields_read_by
 
 AssertionFilter = Callable[[StepCode, Event], bool]
@@ -34,7 +34,8 @@ class CompiledCode:
         self._forms: dict[str, str] = {}
 
     @cached_property
-    def _steps(self) -> list[StepCode]:
+    def steps(self) -> list[StepCode]:
+        """The code of each step, of the history methods and of the initial states."""
         program = self.program
         # Every run takes the first two and the restarts, so unlike a step they cannot be new or gone.
         steps = [StepCode(program, "history", program.histories), StepCode(program, "initial", program.initial)]
@@ -49,7 +50,7 @@ class CompiledCode:
     def _helpers(self) -> list[StepCode]:
         """The helpers that have assertions of their own. One that a step overrides has the name of that step."""
         program, helpers = self.program, []
-        roots, steps = (*program.steps, *program.histories), {step.name for step in self._steps}
+        roots, steps = (*program.steps, *program.histories), {step.name for step in self.steps}
         for function in reachable_functions(program, *roots):
             has_assertion = any(isinstance(node, ir.Assert) for node in walk_reachable(program, function))
             if has_assertion and function.name not in roots and is_protocol_code(program, function):
@@ -69,7 +70,7 @@ class CompiledCode:
     @cached_property
     def _shared_names(self) -> frozenset[str]:
         """The functions and parameters that the behaviour of the protocol depends on."""
-        nodes = [node for step in self._steps for node in step.protocol_nodes()]
+        nodes = [node for step in self.steps for node in step.protocol_nodes()]
         return frozenset(list_uses(self.program, walk_reachable(self.program, *nodes)))
 
     def role_of(self, name: str) -> Role:
@@ -105,7 +106,7 @@ class CompiledCode:
     def digest_protocol(self, name: str) -> str:
         """Return a digest of what a step does apart from its monitors. No rename changes it."""
         forms = []
-        for step in self._steps:
+        for step in self.steps:
             if step.name == name:
                 forms += step.list_protocol_forms()
                 forms += [part.test for part in self._list_uses(step.protocol_nodes())]
@@ -121,7 +122,7 @@ class CompiledCode:
 
     def list_asserting(self) -> list[str]:
         """Return the methods with assertions. Those of `RecordedClient` only guard against its misuse."""
-        steps = [*self._steps, *self._helpers]
+        steps = [*self.steps, *self._helpers]
         events = [event for step in steps for event in step.events if event.kind is EventKind.ASSERTION]
         library = clients.__file__, recording.__file__
         own = [event.function for event in events if event.function.place.file not in library]
@@ -137,6 +138,15 @@ class CompiledCode:
 
     def define(self, roots: Sequence[Sequence[str]], witnesses: Sequence[str] = ()) -> list[Part]:
         """Return the parts of a definition whose own functions are `roots`, in the order of their purpose."""
+        functions = [*(name for variants in roots for name in variants), *witnesses]
+        return [*self.define_predicates(roots, witnesses), *self.list_monitors(self.list_read(functions))]
+
+    def list_read(self, functions: Iterable[str]) -> set[str]:
+        """Return the names of the fields that some functions read."""
+        return fields_read_by(self.program, [self.program.functions[name] for name in functions])
+
+    def define_predicates(self, roots: Sequence[Sequence[str]], witnesses: Sequence[str] = ()) -> list[Part]:
+        """Return the parts of such a definition that are no monitors."""
         parts, nodes = [], list[ir.Node]()
         for number, variants in enumerate(roots):
             for function in map(self.program.functions.__getitem__, variants):
@@ -147,7 +157,7 @@ class CompiledCode:
         witnessing = [self.program.functions[name] for name in witnesses]
         parts += self._list_helpers(witnessing)
         nodes += [statement for function in witnessing for statement in function.body]
-        return [*parts, *self._list_uses(nodes), *self.list_monitors(fields_read_by(self.program, nodes))]
+        return [*parts, *self._list_uses(nodes)]
 
     def define_assertions(self, method: str) -> list[Part]:
         """Return the parts of the assertions in one method."""
@@ -159,7 +169,7 @@ class CompiledCode:
 
     def define_assertions_of(self, name: str) -> list[Part]:
         """Return the parts of the assertions in one step, and in the methods that are no step of their own."""
-        steps = [step for step in self._steps if step.name == name or not step.name.startswith("step:")]
+        steps = [step for step in self.steps if step.name == name or not step.name.startswith("step:")]
         roots = [function for step in steps for function in step.functions]
         called = {function.name for function in reachable_functions(self.program, *roots)}
 
@@ -174,8 +184,8 @@ class CompiledCode:
         needed = ghosts.intersection(read)
         while True:
             slices = []
-            for step in (*self._steps, *self._helpers):
-                written = needed if step in self._steps else frozenset()  # the steps have those of their helpers
+            for step in (*self.steps, *self._helpers):
+                written = needed if step in self.steps else frozenset()  # the steps have those of their helpers
                 chosen = []
                 for event in step.events:
                     is_asserted = event.kind is EventKind.ASSERTION and is_wanted and is_wanted(step, event)
@@ -217,6 +227,12 @@ class CompiledCode:
         for function in functions:
             names = function_names(self.program, function)
             yield Part(role or self.role_of(names[0]), "", make_form("function", *names), self._form(function))
+
+
+def list_monitored(parts: Iterable[Part]) -> set[str]:
+    """Return the ghost fields that the parts of some monitors are about. Each has a part for its default."""
+    defaults = [part for part in parts if part.role == Role.OWN and part.test]
+    return {name for part in defaults for name in list_names(part.subject) if name.startswith("field:")}
 
 
 def constant_part(role: Role, parameter: str, value: object) -> Part:

@@ -113,6 +113,12 @@ class Part(NamedTuple):
         """The names in the part, in order."""
         return list_names(*self.content)
 
+    @property
+    def is_setting(self) -> bool:
+        """Whether it stands for an argument of a declaration, and not for code. That of a root starts with a number."""
+        is_digest = len(self.subject.partition(" ")[0]) == DIGEST_DIGITS
+        return self.subject == MARKS or (self.role == Role.OWN and is_digest and not self.test)
+
     def renamed(self, renames: Renames) -> Part:
         """Return the part with new names."""
         forms = (" ".join(renames.get(word, word) for word in form.split()) for form in self.content)

@@ -44,6 +44,11 @@ class StepCode:
             guards = [(number, event) for number, event in enumerate(self.events) if event.kind is EventKind.GUARD]
             self._guards = tuple(as_test(event, number) for number, event in guards)
 
+    @property
+    def has_effects(self) -> bool:
+        """Whether the step changes the protocol's state, or invokes an operation."""
+        return bool(self._effects)
+
     @cached_property
     def _protocol(self) -> list[Event]:
         """The events that the behaviour depends on."""

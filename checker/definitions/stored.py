@@ -13,7 +13,7 @@ from ...traces.data import StoredDefinition
 from .model import Definitions
 from .parts import NO_RENAMES, SCHEME, Changes, Definition, Part, Role, list_changes, make_name, split_name
 
-_KINDS = {"invariant": "property", "step invariant": "property", "temporal": "property", "stuck": "recovery goal"}
+KINDS = {"invariant": "property", "step invariant": "property", "temporal": "property", "stuck": "recovery goal"}
 
 
 class Edits(NamedTuple):
@@ -46,8 +46,8 @@ def _define(protocol: Protocol, kind: str, name: str, last: Step) -> Definition:
         parts = definitions.list_assertions_of(
             make_name("step", last.process.cluster if last.process else "", last.name)
         )
-    elif kind in _KINDS:
-        parts = definitions.get((_KINDS[kind], name)).parts
+    elif kind in KINDS:
+        parts = definitions.get((KINDS[kind], name)).parts
     parts += definitions.list_steps()
     return Definition(parts, definitions.outline.known.union(*(part.names for part in parts)))
 

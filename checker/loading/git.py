@@ -13,7 +13,7 @@ class GitError(Exception):
 
 
 def git(folder: Path, *words: str, given: bytes = b"", environment: Mapping[str, str] | None = None) -> Sequence[str]:
-    """Run git in `folder` with `given` as input, and return its output split at newlines and NULs.
+    """Run git in `folder` with `given` as input, and return its output split at NULs with `-z`, or else at newlines.
 
     Raises: `GitError` if git fails or is not installed.
     """
@@ -25,4 +25,5 @@ def git(folder: Path, *words: str, given: bytes = b"", environment: Mapping[str,
     if done.returncode:
         message = os.fsdecode(done.stderr).strip().removeprefix("fatal: ").splitlines()
         raise GitError(message[0] if message else "")
-    return [entry for entry in os.fsdecode(done.stdout).replace("\n", "\0").split("\0") if entry]
+    separator = "\0" if "-z" in words else "\n"
+    return [entry for entry in os.fsdecode(done.stdout).split(separator) if entry]

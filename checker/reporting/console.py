@@ -17,6 +17,8 @@ from ...models.language import ModelError
 ColourMode = Literal["auto", "always", "never"]
 """The values of `--color`."""
 
+_CONTROLS = re.compile(r"(\x1b\[(?:[012]|22|[39][1-69])m)|[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]")
+
 _LOST_OUTPUT = "quorate.lost_output"
 
 
@@ -58,13 +60,18 @@ def escape_commands(text: str) -> str:
     return re.sub(r"(?<=##)(vso)?\[", r"\1\\u005b", text)
 
 
+def escape_controls(text: str) -> str:
+    """Escape what could move a terminal's cursor or reorder its text, but not our colours. JSON keeps its value."""
+    return _CONTROLS.sub(lambda found: found[1] or f"\\u{ord(found[0]):04x}", text)
+
+
 def print_stdout(text: str, *, commands: bool = False) -> None:
-    """Write a line to standard output, escaping CI workflow commands unless `commands` is set.
+    """Write a line to standard output. Control characters are escaped, and CI commands too unless it has `commands`.
 
     A broken pipe, as with `| head`, is ignored. Other write errors, such as a full disk, count as lost output.
     """
     try:
-        click.echo(text if commands else escape_commands(text))
+        click.echo(escape_controls(text if commands else escape_commands(text)))
     except OSError as error:
         _discard_stdout()
         if not isinstance(error, BrokenPipeError):
@@ -102,4 +109,4 @@ def _discard_stdout() -> None:
 def print_stderr(text: str) -> None:
     """Write a line to standard error, ignoring write errors."""
     with suppress(OSError):
-        click.echo(escape_commands(text), err=True)
+        click.echo(escape_controls(escape_commands(text)), err=True)

@@ -8,9 +8,9 @@ from quorate.checker.workflows.compare.review import review_change, start_lockst
 from quorate.checker.workflows.compare.version import Version, align_versions
 
 
-def make_pair(base, candidate):
+def make_pair(base, candidate, *, is_exact=False):
     versions = align_versions(*(Version("model", protocol, ModuleScope()) for protocol in (base, candidate)))
-    return Pair(Side.of(versions[0], base.parameters), Side.of(versions[1], candidate.parameters))
+    return Pair(Side.of(versions[0], base.parameters), Side.of(versions[1], candidate.parameters), is_exact=is_exact)
 
 
 def changes(base, candidate):
@@ -18,11 +18,11 @@ def changes(base, candidate):
 
 
 def review(base, candidate, *, bug="", states=200, is_exact=False):
-    pair = make_pair(base, candidate)
+    pair = make_pair(base, candidate, is_exact=is_exact)
     lockstep = start_lockstep(pair, Limits(states=states).begun(), lambda statistics: None)
     if lockstep:
         lockstep.run()
-    return review_change(pair, lockstep, lambda: bug, is_exact=is_exact)
+    return review_change(pair, lockstep, lambda: bug)
 
 
 def weakenings(base, candidate, **options):

@@ -2,7 +2,7 @@
 
 import sys
 
-from quorate.checker.workflows.compare.revision import record_opened_files
+from quorate.checker.workflows.compare.opened_files import record_opened_files
 
 
 def test_recordings_share_one_audit_hook(tmp_path, monkeypatch):

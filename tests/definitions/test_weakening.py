@@ -309,7 +309,7 @@ def test_a_shared_rule_may_change_only_in_a_fix(tmp_path):
     base = edited(PRINTER, "require(self.done_up_to == self.sent_up_to)", "require(self.is_idle())")
     pair = models(tmp_path, base, edited(base, "SPARE = 0", "SPARE = 1"))
     assert weakenings(*pair) == ["changed recovery goal finishes (through is_idle)"]
-    assert review(*pair, bug="finishes") == (
+    assert review(*pair, bug="finishes")[:2] == (
         (),
         ("changed recovery goal finishes (through is_idle), as a part of the fix for finishes",),
     )

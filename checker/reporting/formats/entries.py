@@ -77,7 +77,7 @@ def report_entries(case: ReportCase) -> tuple[ReportEntry, ...]:
             return tuple(_proof_entries(proof))
         case ChangeReview() as review:
             table = replace(review.place, file=repository_path(review.place.file))
-            message = f"weakened: {review}" if review.is_weakened else str(review)
+            message = f"{review.label}: {review}" if review.is_weakened else str(review)
             return (ReportEntry("weakening", case.outcome, printable(message), place=table),)
     replayed = case.found
     trace = replayed.trace if case.outcome is CaseOutcome.VIOLATED else None

@@ -10,30 +10,40 @@ from ....models.language import Place
 
 
 class WeakeningReport(NamedTuple):
-    """A weakening, and the state or steps that show it."""
+    """A weakening, and the state or steps that show it. Unless it `is_certain`, it may be a harmless change."""
 
     text: str
     details: tuple[str, ...]
+    is_certain: bool = True
 
 
 @dataclass(frozen=True)
 class ChangeReview:
     """The weakenings of one check. `notes` says what was excused or left out, and `place` is that of the check.
 
-    `acceptance` is the table that a person has yet to add to the configuration, or empty.
+    `acceptance` is the table that a person has yet to add to the configuration, or empty. If there is one,
+    `weakenings` has only those that it lists. Unless the check `is_compared`, the notes say why.
     """
 
     weakenings: tuple[WeakeningReport, ...]
     notes: tuple[str, ...]
     place: Place
     acceptance: str = ""
+    is_compared: bool = True
 
     @property
     def is_weakened(self) -> bool:
         """Whether there is a weakening that no one has accepted."""
         return bool(self.acceptance)
 
+    @property
+    def label(self) -> str:
+        """The word for a check that `is_weakened`."""
+        return "weakened" if any(weakening.is_certain for weakening in self.weakenings) else "changed"
+
     def __str__(self) -> str:
+        if not self.is_compared:
+            return f"not compared: {'; '.join(self.notes)}"
         texts = "; ".join(weakening.text for weakening in self.weakenings)
         if self.is_weakened:
             return texts

@@ -53,6 +53,11 @@ def judge_fixed(
         if has_other_monitor or (not is_invariant and fixed.has_recorded_behaviour):
             advice = "if it can still catch that bug, run quorate traces update"
             return _warn(fixed, f"{_name_of(fixed)} {CHANGED_PROPERTY}{_describe_causes(edits)}; {advice}")
+    if header.definition is not None and edits is None:
+        cause = (
+            f"the trace has digests of scheme {header.definition.scheme}, so a change of its property goes unnoticed"
+        )
+        return _warn(fixed, f"{cause}; if it can still catch that bug, run quorate traces update")
     if forbids is False and not is_rule_fixed:
         return _warn(fixed, f"{header.violated} no longer forbids the recorded violation, {_CONSEQUENCE}")
     if header.kind == "assertion" and not _has_assertions(program):

@@ -20,6 +20,7 @@ from ...ir import Program
 from ...ir.callgraph import fields_read
 from ..bounds.choices import Bounds
 from .expressions import NeverWitnessed
+from .invocations import warn_about_calls
 from .search import MORE_WALKS, Seek, is_decisive, seek_witness
 from .walks import list_initial_moments, take_walk, widen
 
@@ -61,7 +62,7 @@ def warn_about_history(
         if result is None or not result.violations:
             runs = "any run" if result is not None and is_decisive(result) else "the runs that were tried"
             warnings.append(Diagnostic(event.warning.replace("{runs}", runs), Code.UNEXERCISED_HISTORY, event.subject))
-    return warnings
+    return [*warnings, *warn_about_calls(program, [wider, system] if wider else [system])]
 
 
 def _list_events(program: Program, system: System, names: Collection[str]) -> Iterator[_Event]:

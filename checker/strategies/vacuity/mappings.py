@@ -14,7 +14,7 @@ from random import Random
 from types import FunctionType
 from typing import TYPE_CHECKING, Any
 
-from ....models.language import ModelError
+from ....models.language import ModelError, Protocol
 from ....models.language.diagnostics import Diagnostic
 from ....models.language.errors import JOINER
 from ....models.language.fields import StorageClass
@@ -69,8 +69,18 @@ class MappingSearch:
                 unseen.walk(system, random)
 
 
+def list_unmatched_actions(protocol: Protocol, name: str, actions: Collection[str], seek: Seek) -> list[str]:
+    """Return those actions of a refinement's specification that a finished search lacks. Raises: as `seek_witness`."""
+    system, random = System(protocol), Random(0)
+    unseen = _Unseen(refinements_of(type(protocol))[name], system, actions)
+    with suppress(PropertyFailed):  # the search below reports it
+        for _ in range(MORE_WALKS):
+            unseen.walk(system, random)
+    return unseen.actions if unseen.search(seek) else []
+
+
 @dataclass(frozen=True)
-class _NeverTaken(NeverInvariant):
+class NeverTaken(NeverInvariant):
     """The step invariant that no step of a refinement matches one of some actions, or changes one of some fields."""
 
     name: str = ""
@@ -84,21 +94,26 @@ class _NeverTaken(NeverInvariant):
 
 
 class _Unseen:
-    """The actions of a specification that no step has matched so far, and the fields that none has changed."""
+    """The actions of a specification that no step has matched so far, and the fields that none has changed.
 
-    def __init__(self, refinement: Refinement, system: System) -> None:
+    With `only`, it follows just those actions, whether or not the refinement declares them as unused.
+    """
+
+    def __init__(self, refinement: Refinement, system: System, only: Collection[str] | None = None) -> None:
         self._refinement, self._model = refinement, type(system.protocol)
         self._view = AbstractView(system, refinement)
         steps = refinement.links.steps
         actions = [name for name in refinement.links.actions if steps[name].effects.written]
-        self._actions = [name for name in actions if name not in refinement.unused]
-        written = {field for name in self._actions for field in steps[name].effects.written}
+        self.actions = [name for name in actions if name not in refinement.unused]
+        written = {field for name in self.actions for field in steps[name].effects.written}
         self._fields = [name for name in refinement.spec.fields if name in written and name not in refinement.unused]
-        self._links = {name: refinement.links.define_link(name) for name in self._actions}
-        self.has_moved = not self._actions
+        if only is not None:
+            self.actions, self._fields = [name for name in actions if name in only], []
+        self._links = {name: refinement.links.define_link(name) for name in self.actions}
+        self.has_moved = not self.actions
 
     def __bool__(self) -> bool:
-        return bool(self._actions or self._fields)
+        return bool(self.actions or self._fields)
 
     def walk(self, system: System, random: Random) -> None:
         """Observe a random walk."""
@@ -121,30 +136,30 @@ class _Unseen:
             if self._refinement.named_steps:
                 matched = [call.action for call in self._view.attempts.list_named(before, after, old)[0]]
             else:
-                matched = [name for name in self._actions if self._links[name](before, old, new)]
+                matched = [name for name in self.actions if self._links[name](before, old, new)]
             position = self._refinement.spec.position
-            self._actions = [name for name in self._actions if name not in matched]
+            self.actions = [name for name in self.actions if name not in matched]
             self._fields = [name for name in self._fields if old[position(name)] == new[position(name)]]
 
     def search(self, seek: Seek) -> bool:
         """Repeat the searches of the check until they find nothing new. Return whether the last of them finished."""
         while self:
-            sought = tuple(self._actions), tuple(self._fields)
+            sought = tuple(self.actions), tuple(self._fields)
             name = self._refinement.name
-            result = seek_witness(seek, _NeverTaken(f"{name} is exercised", name, *sought, self._model))
+            result = seek_witness(seek, NeverTaken(f"{name} is exercised", name, *sought, self._model))
             if result is None or not result.violations:
                 return result is not None and is_decisive(result)
             if trace := result.violations[0].found:
                 self._observe(trace.system, [moment.state for moment in trace.moments if moment.state])
-            if sought == (tuple(self._actions), tuple(self._fields)):  # a limit ended the search before the trace
+            if sought == (tuple(self.actions), tuple(self._fields)):  # a limit ended the search before the trace
                 return False
         return True
 
     def describe(self, runs: str) -> Iterator[Diagnostic]:
         """Yield the warnings."""
         refinement, spec = self._refinement, self._view.name
-        covered = {field for name in self._actions for field in refinement.links.steps[name].effects.written}
-        findings = [(name, f"no step matches {spec}.{name}") for name in self._actions]
+        covered = {field for name in self.actions for field in refinement.links.steps[name].effects.written}
+        findings = [(name, f"no step matches {spec}.{name}") for name in self.actions]
         findings += [(name, f"{spec}.{name} never changes") for name in self._fields if name not in covered]
         for name, finding in findings:
             advice = f'check the mapping, or add unused=["{name}"] to @refines if that is intended'

@@ -28,7 +28,11 @@ from .walks import list_initial_moments, widen
 MAX_BOUND, MAX_PROCESSES = 64, 7
 
 ENCODING_SECONDS, SOLVER_UNITS = 5.0, 1_000_000
-"""The limits for one property. Without an answer there is no warning."""
+"""The limits for one property."""
+
+
+class _Refused(Exception):
+    """The solver has no answer. The message gives the reason."""
 
 
 def list_tautologies(program: ir.Program, given: System, names: Collection[str]) -> Iterator[Diagnostic]:
@@ -49,14 +53,16 @@ def list_tautologies(program: ir.Program, given: System, names: Collection[str])
         relevance = Relevance(program, system, declared, derive_witnesses(program, system, declared))
         if relevance.fails_in_a_sample(initial) or is_excused(place.file, [place.line]):
             continue
-        roomy = _beyond_thresholds(program, system.protocol, declared)
-        if (
-            roomy is not None
-            and _cannot_fail(program, roomy, declared)
-            and not _states_a_limit(program, roomy, declared)
-        ):
-            where = f"{format_source_path(place.file)}:{place.line}"
-            advice = "look for a slip in it, or mark its def line with # pragma: no cover"
+        where = f"{format_source_path(place.file)}:{place.line}"
+        advice = "look for a slip in it, or mark its def line with # pragma: no cover"
+        try:
+            roomy = _beyond_thresholds(program, system.protocol, declared)
+            is_vacuous = _cannot_fail(program, roomy, declared) and not _states_a_limit(program, roomy, declared)
+        except _Refused as refused:
+            finding = f"may be vacuous: it held in every random state, and the solver did not decide it ({where})"
+            yield describe_vacuous(declared.name, f"{finding}: {refused}; {advice}", place).with_detail("undecided")
+            continue
+        if is_vacuous:
             finding = f"is vacuous: it cannot fail in any state that the types allow ({where}); {advice}"
             yield describe_vacuous(declared.name, finding, place)
 
@@ -74,8 +80,8 @@ def _states_a_limit(program: ir.Program, protocol: Protocol, declared: ir.Proper
     return not _cannot_fail(widened, variant, next(own for own in widened.properties if own.name == declared.name))
 
 
-def _beyond_thresholds(program: ir.Program, protocol: Protocol, declared: ir.Property) -> Protocol | None:
-    """Return the protocol with bounds above the numbers in a property, or None if those are too large to encode.
+def _beyond_thresholds(program: ir.Program, protocol: Protocol, declared: ir.Property) -> Protocol:
+    """Return the protocol with bounds above the numbers in a property. Raises: `_Refused` if those are too large.
 
     `count < 6` cannot fail while the bound of `count` is 3, but it is no tautology.
     """
@@ -87,7 +93,7 @@ def _beyond_thresholds(program: ir.Program, protocol: Protocol, declared: ir.Pro
             numbers.append(protocol.parameters[node.name])
     wanted = max(map(abs, numbers)) + 2
     if wanted > MAX_BOUND:
-        return None
+        raise _Refused(f"it has a number above {MAX_BOUND - 2}")
     for name, role in roles.items():
         value = min(wanted, MAX_PROCESSES) if role is ParameterRole.CLUSTER else wanted
         is_single = role is ParameterRole.CLUSTER and protocol.parameters[name] == 1
@@ -104,15 +110,22 @@ def _cannot_fail(program: ir.Program, protocol: Protocol, declared: ir.Property)
     from ...engines.symbolic.formulas.fresh import VariableFactory
     from ...engines.symbolic.formulas.logic import neg
     from ...engines.symbolic.solving.queries import Sat, solve_once
-    from ...engines.symbolic.system.states import arbitrary_state
+    from ...engines.symbolic.system.states import arbitrary_state_for, with_plain_network
 
     try:
         with encoding_limit(ENCODING_SECONDS):
-            context = EncodingContext(program, dict(protocol.parameters))
+            context = EncodingContext(with_plain_network(program), dict(protocol.parameters))
             variables = VariableFactory(context)
             prefixes = ("before.", "after.") if declared in program.step_invariants else ("",)
-            encoded = encode_property(declared, *(arbitrary_state(context, variables, prefix) for prefix in prefixes))
-    except (ModelError, EncodingTimeout):  # the solver does not support every model
-        return False
+            code = [program.functions[declared.function]]
+            states = [arbitrary_state_for(context, variables, code, prefix) for prefix in prefixes]
+            encoded = encode_property(declared, *states)
+    except ModelError as error:
+        raise _Refused(error.what) from error
+    except EncodingTimeout as error:
+        raise _Refused("its formula is too large") from error
     formulas = [*variables.known, *encoded.facts, neg(encoded.holds)]
-    return solve_once(formulas, SOLVER_UNITS, ENCODING_SECONDS).sat is Sat.UNSAT
+    answer = solve_once(formulas, SOLVER_UNITS, ENCODING_SECONDS).sat
+    if answer is Sat.UNKNOWN:
+        raise _Refused("it gave up")
+    return answer is Sat.UNSAT

@@ -6,13 +6,13 @@ import os
 import sys
 import tempfile
 from collections.abc import Iterator
-from contextlib import chdir, contextmanager, suppress
+from contextlib import chdir, closing, contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
 from ....models.language import ModelError
 from ...loading.git import GitError, git
-from ..compare.revision import copy_revision
+from ..compare.revision_copy import RevisionCopy
 from .changes import find_merge_base
 from .configuration import CONFIG_FILES, Configuration, find_documents, find_repository, load_configuration
 
@@ -27,35 +27,46 @@ class BaseTree:
     copy: Path
     folder: Path
     """The counterpart of the working directory in the copy."""
+    files: RevisionCopy
 
     @contextmanager
     def entered(self) -> Iterator[None]:
         """Make relative paths, and imports from anywhere in the repository, refer to the copy inside the block."""
         before = list(sys.path)
         folders = [Path(entry).resolve() for entry in before]
-        sys.path[:0] = [
-            str(self.copy / path.relative_to(self.top)) for path in folders if path.is_relative_to(self.top)
-        ]
+        copies = [self.copy / path.relative_to(self.top) for path in folders if path.is_relative_to(self.top)]
+        # An ignored folder, such as a virtual environment, is a link to the one that is on the path already.
+        sys.path[:0] = [str(path) for path in copies if path.resolve() not in folders]
         try:
             with chdir(self.folder):
                 yield
         finally:
             sys.path[:] = before
 
-    def load_configuration(self) -> Configuration | None:
-        """Return the configuration of the base, wherever it was, or None. Raises: `ModelError` if it is invalid."""
+    def load_configuration(self, current: Path) -> Configuration | None:
+        """Return the base's version of the configuration in the folder `current`, wherever it was, or None.
+
+        One that the working tree still has elsewhere belongs to another project. Raises: `ModelError` if it is invalid.
+        """
+        own = self.copy / current.resolve().relative_to(self.top)
+        names = [name for name in self.files.names if Path(name).name in CONFIG_FILES]
+        folders = sorted({(self.copy / name).parent for name in names})
+        nearest = [folder for folder in (self.folder, *self.folder.parents) if folder in folders]
         with self.entered():
-            try:
-                return load_configuration(Path(), root=self.copy, with_nodes=False)
-            except ModelError as error:
-                if error.code != "no-configuration":
-                    raise
-            for file in sorted(file for name in CONFIG_FILES for file in self.copy.rglob(name)):
-                was_here = self.top / file.parent.relative_to(self.copy)
+            for folder in nearest:
+                if (folder == own or self._has_moved(folder)) and find_documents(folder):
+                    return load_configuration(folder, root=self.copy, with_nodes=False)
+            for folder in folders:
                 with suppress(ModelError):  # it may be an example or a test of another project
-                    if find_documents(file.parent) and not find_documents(was_here):
-                        return load_configuration(file.parent, root=self.copy, with_nodes=False)
+                    if self._has_moved(folder) and find_documents(folder):
+                        return load_configuration(folder, root=self.copy, with_nodes=False)
         return None
+
+    def _has_moved(self, folder: Path) -> bool:
+        """Return whether the working tree has no configuration in a folder, other than by a sparse checkout."""
+        working = self.top / folder.relative_to(self.copy)
+        entries = git(self.top, "ls-files", "-z", "-t", "--", *(str(working / name) for name in CONFIG_FILES))
+        return not find_documents(working) and not any(entry.startswith("S") for entry in entries)
 
     def show(self, text: str) -> str:
         """Replace the paths of the copy in a text by `REVISION:FILE`."""
@@ -63,29 +74,18 @@ class BaseTree:
 
 
 @contextmanager
-def check_out_base(revision: str, configuration: Configuration) -> Iterator[BaseTree]:
-    """Copy the merge base of `revision` and HEAD for the block. Raises: `ModelError` if there is none."""
-    top = find_repository(configuration.file.parent)
+def check_out_base(revision: str, folder: Path) -> Iterator[BaseTree]:
+    """Copy the merge base of `revision` and HEAD, for the repository of a folder. Raises: `ModelError`."""
+    top = find_repository(folder)
     commit = find_merge_base(top, revision)
     with tempfile.TemporaryDirectory(prefix="quorate-") as temporary:
         copy = Path(temporary).resolve() / "base"
         copy.mkdir()
         try:
-            copy_revision(top, commit, copy, "*")
-            _link_submodules(top, commit, copy)
+            files = RevisionCopy(top, commit, copy)
         except GitError as refused:
             raise ModelError("unknown-revision", f"cannot read {revision}", because=str(refused)) from refused
-        folder = copy / Path.cwd().resolve().relative_to(top)
-        folder.mkdir(parents=True, exist_ok=True)
-        yield BaseTree(revision, commit, top, copy, folder)
-
-
-def _link_submodules(top: Path, commit: str, copy: Path) -> None:
-    """Let the copy use the submodules of the working tree. One that has changed is reported if a model reads it."""
-    for line in git(top, "ls-tree", "-r", "-z", commit):
-        mode, name = line.partition(" ")[0], line.partition("\t")[2]
-        if mode == "160000" and (top / name).is_dir():
-            with suppress(OSError):
-                (copy / name).rmdir()
-            (copy / name).parent.mkdir(parents=True, exist_ok=True)
-            (copy / name).symlink_to(top / name)
+        with closing(files):
+            working = copy / Path.cwd().resolve().relative_to(top)
+            working.mkdir(parents=True, exist_ok=True)
+            yield BaseTree(revision, commit, top, copy, working, files)

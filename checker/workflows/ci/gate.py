@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
+import json
 import shlex
 import time
-from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple
 
-from ....models.language import ModelError, Place, Protocol
+from ....models.language import ModelError, Place
 from ....models.language.external import is_external
 from ....models.language.protocol import cluster_classes, try_parameters
 from ....traces.show import pluralise
@@ -22,20 +22,18 @@ from ...loading.bundled import MUTANT_PREFIX
 from ...loading.importing import importable_from
 from ...loading.model import load
 from ...loading.model_errors import convert_model_errors
-from ...pipeline.plan import is_exact
 from ...reporting.formats import ChangeReview, ReportCase, WeakeningReport
 from ...runtime.cache import caching_on_disk
 from ...runtime.stop import StopReason
 from ..compare.definitions import match_definitions
-from ..compare.pair import Pair, Side
 from ..compare.review import list_violated, review_change, start_lockstep
-from ..compare.revision import list_changed_inputs, record_opened_files
-from ..compare.version import Version, align_versions
 from ..compare.weakening import Weakening
+from .acceptances import list_added, list_unaccepted, make_acceptance
 from .base import BaseTree
 from .configuration import Acceptance, Configuration
 from .entry import ConfiguredCheck
 from .lost_traces import list_lost_traces, list_saved_traces
+from .pairing import load_pair
 from .settings import list_weaker_settings
 
 LOCKSTEP_STATES = 3_000
@@ -47,6 +45,8 @@ class _Outcome(NamedTuple):
 
     weakenings: Sequence[Weakening]
     notes: Sequence[str] = ()
+    proved: Sequence[Weakening] = ()
+    is_compared: bool = True
 
 
 def compare_with_base(configuration: Configuration, base: BaseTree) -> Iterator[ReportCase]:
@@ -56,13 +56,17 @@ def compare_with_base(configuration: Configuration, base: BaseTree) -> Iterator[
         yield from errors
         return
     try:
-        old = base.load_configuration()
+        old = base.load_configuration(configuration.file.parent)
     except ModelError as error:
         what = f"cannot be compared, since that of the base is invalid: {base.show(error.what)}"
-        yield reporter.report(configuration.file.name, None, _Outcome([Weakening(what)]))
+        yield reporter.report(
+            configuration.file.name, None, _Outcome([Weakening(what, _digest_version(configuration.entries))])
+        )
         return
     if old is None:
-        yield reporter.report(configuration.file.name, None, _Outcome([], ["the base has no checks"]))
+        yield reporter.report(
+            configuration.file.name, None, _Outcome([], ["the base has no checks"], is_compared=False)
+        )
         return
     reporter.forget(old.accepted)
     old_names = {entry.name for entry in old.entries}
@@ -99,24 +103,23 @@ class _Reporter:
 
     def __init__(self, configuration: Configuration, base: BaseTree) -> None:
         self._configuration, self._base = configuration, base
-        self._accepted = Counter(configuration.accepted)
+        self._accepted = list(configuration.accepted)
         self._started = time.monotonic()
 
     def forget(self, earlier: Sequence[Acceptance]) -> None:
         """Ignore the acceptances of the base, which were for an earlier change."""
-        self._accepted -= Counter(earlier)
+        self._accepted = list_added(self._accepted, earlier)
 
     def report(self, name: str, entry: ConfiguredCheck | None, outcome: _Outcome) -> ReportCase:
         """Return the case for one check."""
-        weakenings = outcome.weakenings
-        digest = digest_of([weakening.content for weakening in weakenings])
-        acceptance = Acceptance(name, tuple(weakening.text for weakening in weakenings), digest)
-        is_accepted = any(given._replace(reason="") == acceptance for given in self._accepted)
-        table = "" if is_accepted or not weakenings else self._configuration.format_acceptance(acceptance)
-        reports = [WeakeningReport(weakening.text, weakening.details) for weakening in weakenings]
+        unaccepted = list_unaccepted(name, outcome.weakenings, outcome.proved, self._accepted)
+        table = self._configuration.format_acceptance(make_acceptance(name, unaccepted)) if unaccepted else ""
+        reports = [
+            WeakeningReport(each.text, each.details, each.is_certain) for each in unaccepted or outcome.weakenings
+        ]
         place = entry.places["name"] if entry else Place(str(self._configuration.file), 1)
         revision = self._base.revision
-        review = ChangeReview(tuple(reports), tuple(outcome.notes), place, table)
+        review = ChangeReview(tuple(reports), tuple(outcome.notes), place, table, outcome.is_compared)
         command = shlex.join(["quorate", "ci", "--only-kept", "--compare", revision])
         seconds, self._started = time.monotonic() - self._started, time.monotonic()
         return ReportCase(f"{name} against {revision}", command, review, seconds)
@@ -128,7 +131,7 @@ def _compare_checks(old: ConfiguredCheck, new: ConfiguredCheck, base: BaseTree) 
         with convert_model_errors(), caching_on_disk(not new.request.no_cache):
             outcome, renamed = _compare_models(old, new, base)
     except ModelError as error:
-        outcome = _Outcome([Weakening(f"cannot be compared: {base.show(error.what)}")])
+        outcome = _Outcome([Weakening(f"cannot be compared: {base.show(error.what)}", _digest_version([new]))])
     with base.entered():
         old_traces = list_saved_traces(old)
         weakenings = [*outcome.weakenings, *list_weaker_settings(old, new, renamed)]
@@ -138,14 +141,17 @@ def _compare_checks(old: ConfiguredCheck, new: ConfiguredCheck, base: BaseTree) 
     return outcome._replace(weakenings=weakenings)
 
 
+def _digest_version(entries: Sequence[ConfiguredCheck]) -> object:
+    """Return the settings and the source of some checks. Where nothing is compared, any later edit may weaken them."""
+    files = {file for entry in entries for file in entry.imported.files}
+    sources = sorted(digest_of(file.read_text("utf-8", "replace")) for file in files if file.is_file())
+    return [json.dumps(entry.settings, sort_keys=True, default=str) for entry in entries], sources
+
+
 def _compare_models(old: ConfiguredCheck, new: ConfiguredCheck, base: BaseTree) -> tuple[_Outcome, dict[str, str]]:
     """Return the outcome for the models, and the new names of what a configuration can name. Raises: `ModelError`."""
-    protocols = _load_base(old, base), new.protocol()
-    versions = Version(old.name, protocols[0], old.imported), Version(new.name, protocols[1], new.imported)
-    before, now = align_versions(*versions)
-    with base.entered():
-        old_side = Side.of(before, protocols[0].parameters)
-    pair = Pair(old_side, Side.of(now, protocols[1].parameters))
+    pair, protocols, ignored = load_pair(old, new, base)
+    before = pair.base.version
     is_same = pair.has_equal_code()
     lockstep = None if is_same else start_lockstep(pair, Limits(states=LOCKSTEP_STATES).begun(), lambda counts: None)
     stop = lockstep.run() if lockstep else None
@@ -153,28 +159,20 @@ def _compare_models(old: ConfiguredCheck, new: ConfiguredCheck, base: BaseTree) 
         raise KeyboardInterrupt
 
     def find_bug() -> str:
-        explicit = {name: protocols[1].parameters[name] for name in new.request.explicit & old_side.bounds.keys()}
+        explicit = {name: protocols[1].parameters[name] for name in new.request.explicit & pair.base.bounds.keys()}
         checked = replace(before, protocol=try_parameters(protocols[0], explicit) or protocols[0])
         request = replace(new.request, expected=new.known, checkpoint=None, resume=False)
         with base.entered():
             violated = [] if is_external(checked.protocol) else list_violated(checked, request)
         return next((name for name in violated if name != new.known), "")
 
-    review = review_change(pair, lockstep, find_bug, is_exact=not new.proof and is_exact(protocols[1], new.request))
-    notes = list(review.excused)
+    review = review_change(pair, lockstep, find_bug, new.request)
+    notes = [*review.remarks, *(f"both versions read {name}, which Git ignores" for name in ignored)]
     if lockstep and (stop or lockstep.divergences):
         notes.append(f"both versions ran in lockstep through {pluralise(lockstep.statistics.distinct, 'state')}")
     renamed = pair.renamed | {key[1]: own[1] for key, own in match_definitions(pair).items() if key != own}
-    return _Outcome([*review.weakenings, *_list_abandoned(old, new)], notes), renamed
-
-
-def _load_base(old: ConfiguredCheck, base: BaseTree) -> Protocol:
-    with base.entered(), record_opened_files() as opened:
-        protocol = old.protocol()
-        inputs = [file.absolute() for file in (*opened, *old.imported.files)]
-    if changed := list_changed_inputs(base.top, base.commit, inputs):
-        raise ModelError("mixed-revisions", f"the base reads {changed[0]} from the working tree, where it has changed")
-    return protocol
+    proved = [judged.weakening for judged in review.proved]
+    return _Outcome([*review.weakenings, *_list_abandoned(old, new)], notes, proved), renamed
 
 
 def _list_abandoned(old: ConfiguredCheck, new: ConfiguredCheck) -> Iterator[Weakening]:

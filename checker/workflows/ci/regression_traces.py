@@ -11,7 +11,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from ....models.language import ModelError
-from ....models.language.diagnostics import Code, Diagnostic
+from ....models.language.diagnostics import Code, Diagnostic, list_unaccepted
 from ....models.language.parameters import format_parameter_value, without_derived
 from ....traces import Header, Replay, Replayed
 from ....traces.format import encode_parameters
@@ -22,6 +22,7 @@ from ...loading.trace_matching import trace_matches_model
 from ...pipeline.rules import waived_rules
 from ...reporting.formats import CaseResult, ReportCase
 from ...runtime.cache import caching_on_disk
+from ...strategies.traces.property_changes import CHANGED_PROPERTY
 from ...strategies.traces.replay import list_constants
 from ..saved_traces import ModelResolver, TracePath, UnrelatedTrace, find_trace_files, read_saved_trace
 from .configuration import Configuration
@@ -38,7 +39,8 @@ def replay_saved_traces(entry: ConfiguredCheck, checks: Sequence[str]) -> list[R
         return []
     with entry.imported.activate(), importable_from(entry.folder):
         models = ModelResolver(entry.asked.model, entry.asked.candidates, {}, entry.asked.node)
-        return [*_replay_folder(entry, models, checks)]
+        cases = [*_replay_folder(entry, models, checks)]
+    return [_clear_changed_property(case, entry) for case in cases]
 
 
 def identify_replay(entry: ConfiguredCheck) -> Hashable:
@@ -132,3 +134,21 @@ def _replay_file(
     if replayed.outcome is Replay.FIXED and (warning := note_stop(file.path, checks, entry.configured, replayed)):
         return replace(replayed, warnings=(*replayed.warnings, Diagnostic(warning, Code.EARLY_STOP, file.path.name)))
     return replayed
+
+
+def _clear_changed_property(case: ReportCase, entry: ConfiguredCheck) -> ReportCase:
+    """Replace the warning that the property of a trace has changed by a remark, if it says no less than before."""
+    replayed = case.found
+    if not isinstance(replayed, Replayed) or replayed.trace is None:
+        return case
+    changed = [warning for warning in list_unaccepted(replayed.warnings) if CHANGED_PROPERTY in warning]
+    if not changed:
+        return case
+    from .trace_history import is_still_guarded  # other runs start sooner without it
+
+    with caching_on_disk(not entry.request.no_cache):
+        if not is_still_guarded(Path(case.name), replayed.trace.moments[-1].step, entry):
+            return case
+    warnings = tuple(warning for warning in replayed.warnings if warning not in changed)
+    remark = "its property has changed since it was saved, and is proved to say no less"
+    return replace(case, found=replace(replayed, warnings=warnings, remarks=(*replayed.remarks, remark)))

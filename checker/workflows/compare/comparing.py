@@ -33,7 +33,8 @@ def compare(
 ) -> Comparison:
     """Count the states of both versions at fixed bounds, check them as `request` asks, and compare their steps.
 
-    With `seeks_bug`, the base gets a whole check too if that decides whether a change is a weakening or a fix.
+    With `seeks_bug`, the base gets a whole check too if that decides whether a change is a weakening or a fix, and
+    what the properties see is compared.
 
     Raises: `ModelError` if a version is invalid or fails; `KeyboardInterrupt` before the step comparison.
     """
@@ -53,7 +54,8 @@ def compare(
         return _seek_fixed_bug(base, candidate, request, limits) if seeks_bug and not remaining else ""
 
     checks = before, after, limits, progress, verdicts
-    return build_comparison(base, candidate, *checks, find_bug=find_bug, is_exact=is_exact(candidate.protocol, request))
+    has_exact_bounds, gated = is_exact(candidate.protocol, request), request if seeks_bug else None
+    return build_comparison(base, candidate, *checks, find_bug=find_bug, is_exact=has_exact_bounds, request=gated)
 
 
 def _seek_fixed_bug(base: Version, candidate: Version, request: CheckRequest, limits: Limits) -> str:

@@ -2,17 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Literal, NamedTuple
 
+from ....models.semantics.timers.timing import HIDDEN
 from ...definitions.interpreted import attribute_name
 from ...definitions.model import Key
+from ...definitions.monitors import list_monitored
 from ...definitions.parts import Changes, Part, list_causes, list_changes, split_name
+from .implications import Answer, Decision
 from .pair import Pair
 from .weakening import Weakening
 
 _CLAIMS = ("property", "recovery goal", "assertion")
 _PREMISES = ("assumption", "constraint", "fault condition", "ghost budget")
+
+_EVIDENT = Decision(Answer.REFUTED)
+"""The decision about a change that needs no solver: a definition comes or goes, or its declaration is another."""
 
 
 class DefinitionChange(NamedTuple):
@@ -50,10 +56,31 @@ def match_definitions(pair: Pair) -> dict[Key, Key]:
             if not _compare(pair, key, other).own:
                 matches[key] = other
                 break
+    # A property may get a new name and a new spelling at once.
+    for key in old.keys:
+        added = [other for other in new.keys if other[0] == key[0] and other not in (*old.keys, *matches.values())]
+        for other in added if key not in matches and key[0] in ("property", "recovery goal") else ():
+            changes = _compare(pair, key, other)
+            if _decide(pair, key, other, [*changes.own, *changes.rules]).answer is Answer.PROVED:
+                matches[key] = other
+                break
     return matches
 
 
-def list_weaker_definitions(pair: Pair) -> Iterator[Weakening]:
+class Judged(NamedTuple):
+    """A definition whose digests have changed, and whether it says as much as before."""
+
+    key: Key
+    weakening: Weakening
+    decision: Decision
+
+    @property
+    def is_premise(self) -> bool:
+        """Whether the definition limits the runs that are checked."""
+        return self.key[0] in _PREMISES
+
+
+def judge_definitions(pair: Pair) -> Iterator[Judged]:
     """Yield the claims that are gone or altered, and the premises that are new or altered. A rename is neither."""
     matches = match_definitions(pair)
     for key in pair.base.definitions.keys:
@@ -63,13 +90,59 @@ def list_weaker_definitions(pair: Pair) -> Iterator[Weakening]:
             if parts:
                 causes = ", ".join(list_causes(parts))
                 text = f"changed {_describe(matches[key])}" + (f" (through {causes})" if causes else "")
-                yield Weakening(text, _content(parts), may_be_fix=not changes.own)
-        # An assertion may go with the step that has it.
+                weakening = Weakening(text, _content(parts), may_be_fix=not changes.own)
+                yield _explain(key, weakening, _decide(pair, key, matches[key], parts))
+        # An assertion may go with the step that has it, or move to another method.
         elif key[0] in _CLAIMS and (parts := list(_compare(pair, key, key).own)):
-            yield Weakening(f"removed {_describe(key)}", _content(parts))
+            decision = pair.implications.decide(key, key) if key[0] == "assertion" else _EVIDENT
+            if decision.answer is Answer.UNKNOWN:
+                decision = _EVIDENT
+            yield _explain(key, Weakening(f"removed {_describe(key)}", _content(parts)), decision)
     for key in pair.candidate.definitions.keys:
         if key[0] in _PREMISES and key not in matches.values():
-            yield Weakening(f"added {_describe(key)}", _content(list(pair.candidate.definitions.get(key).parts)))
+            parts = list(pair.candidate.definitions.get(key).parts)
+            yield Judged(key, Weakening(f"added {_describe(key)}", _content(parts)), _EVIDENT)
+    yield from _judge_new_steps(pair)
+
+
+def list_weaker_definitions(pair: Pair) -> Iterator[Weakening]:
+    """Yield the changed definitions that are not proved to say as much as before."""
+    return (judged.weakening for judged in judge_definitions(pair) if judged.decision.answer is not Answer.PROVED)
+
+
+def _decide(pair: Pair, old_key: Key, new_key: Key, changed: Sequence[Part]) -> Decision:
+    if any(part.is_setting for part in changed):
+        return _EVIDENT
+    return pair.implications.decide(old_key, new_key)
+
+
+def _explain(key: Key, weakening: Weakening, decision: Decision) -> Judged:
+    if decision.answer is Answer.UNKNOWN:
+        details = (f"whether it says less is not known: {decision.lines[0]}",)
+        return Judged(key, weakening._replace(details=details, is_certain=False), decision)
+    return Judged(key, weakening._replace(details=decision.lines), decision)
+
+
+def _judge_new_steps(pair: Pair) -> Iterator[Judged]:
+    """Yield the new steps that erase what a monitor has recorded. The digests let such a step write any ghost."""
+    old, new = pair.base.definitions, pair.candidate.definitions
+    if old.compiled is None or new.compiled is None:
+        return
+    known = {pair.renames.get(name, name) for name in old.outline.known}
+    claims = [part for key in old.keys if key[0] in _CLAIMS for part in old.get(key).parts]
+    ghosts = {pair.renames.get(ghost, ghost) for ghost in list_monitored(claims)}
+    for step in new.compiled.steps:
+        if not step.name.startswith("step:") or step.name in known or not step.has_effects:
+            continue
+        for ghost in sorted(ghosts.intersection(name for event in step.events for name in event.targets)):
+            field = split_name(ghost)[1][-1]
+            if field.startswith(HIDDEN):
+                continue
+            decision = pair.implications.decide_kept(ghost, step.name)
+            if decision.answer is not Answer.PROVED:
+                text = f"the new step {'.'.join(split_name(step.name)[1])} can take back what {field} has recorded"
+                content = [part.test for part in new.list_steps() if part.step == step.name]
+                yield _explain(("ghost", field), Weakening(text, content), decision)
 
 
 def _compare(pair: Pair, old_key: Key, new_key: Key) -> Changes:

@@ -70,7 +70,8 @@ class Lockstep:
     `asymmetric`. `renames` has the candidate's names for those of the base.
 
     Two kinds of divergence show a narrower premise: `lost_faults` has the faults that only the base can take, and
-    `pruned` the steps that only the candidate prunes.
+    `pruned` the steps that only the candidate prunes. Unless it `has_lost_steps`, the candidate can do all that the
+    base can.
     """
 
     def __init__(
@@ -94,6 +95,7 @@ class Lockstep:
         self.statistics = Statistics()
         self.divergences: dict[str, Divergence] = {}
         self.compared: set[str] = set()
+        self.has_lost_steps = False
         self.lost_faults: dict[str, Divergence] = {}
         self.pruned: dict[str, Divergence] = {}
 
@@ -184,6 +186,7 @@ class Lockstep:
     def _record(self, here: Divergence) -> None:
         """Keep the first divergence of each step, preferring one that no bound prunes."""
         base, candidate = (attempt and attempt.outcome for attempt in here.attempts)
+        self.has_lost_steps = self.has_lost_steps or isinstance(base, Outcome)
         if isinstance(base, Outcome) and isinstance(candidate, Cut):
             self.pruned.setdefault(here.title, here)
         known = self.divergences.get(here.title)

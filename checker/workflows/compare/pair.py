@@ -16,6 +16,7 @@ from ...definitions.model import Definitions
 from ...definitions.parts import infer_renames, rename, split_name
 from ...ir.digest import semantic_digest
 from ...ir.parameter_kinds import ParameterKind, find_parameter_kinds
+from .implications import Implications
 from .version import Version, list_design_parameters
 
 RAISE = 2
@@ -55,11 +56,15 @@ class Side(NamedTuple):
 
 
 class Pair:
-    """The base and the candidate change. `renames` has the candidate's name for each renamed one of the base."""
+    """The base and the candidate change. `renames` has the candidate's name for each renamed one of the base.
 
-    def __init__(self, base: Side, candidate: Side) -> None:
-        self.base, self.candidate = base, candidate
+    If the check `is_exact`, it has no other bounds than those of the candidate.
+    """
+
+    def __init__(self, base: Side, candidate: Side, *, is_exact: bool = False) -> None:
+        self.base, self.candidate, self.is_exact = base, candidate, is_exact
         self.renames = infer_renames(base.definitions.outline, candidate.definitions.outline, {})
+        self.implications = Implications(base, candidate, self.renames, is_exact=is_exact)
 
     @property
     def renamed(self) -> dict[str, str]:

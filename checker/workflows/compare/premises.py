@@ -25,10 +25,10 @@ from .weakening import Weakening
 Finder = Callable[[Instance, Instance, Renames], dict[object, str]]
 
 
-def list_narrower_premises(pair: Pair, lockstep: Lockstep | None, *, is_exact: bool) -> Iterator[Weakening]:
+def list_narrower_premises(pair: Pair, lockstep: Lockstep | None) -> Iterator[Weakening]:
     """Yield all that the base checks and the candidate does not, other than through its guards and handlers.
 
-    If the check `is_exact`, a search that shows no difference at all clears the limits within its bounds.
+    If the check is exact, a search that shows no difference at all clears the limits within its bounds.
     """
     yield from list_lower_bounds(pair)
     yield from list_changed_kinds(pair)
@@ -43,7 +43,7 @@ def list_narrower_premises(pair: Pair, lockstep: Lockstep | None, *, is_exact: b
     pruned = list(_list_pruned_steps(pair, lockstep)) if lockstep else []
     if not limits:
         yield from pruned
-    elif not (is_exact and is_same):
+    elif not (pair.is_exact and is_same):
         yield from map(Weakening, limits[:-1])
         yield Weakening(limits[-1], details=pruned[0].details if pruned else ())
     yield from map(Weakening, raised_limits)
@@ -51,9 +51,8 @@ def list_narrower_premises(pair: Pair, lockstep: Lockstep | None, *, is_exact: b
         for title, divergence in lockstep.lost_faults.items():
             details = _describe_run(lockstep, divergence, "only the base can take the last step")
             is_action = divergence.attempts[0] is not None and not divergence.attempts[0].step.is_crash
-            yield Weakening(
-                f"only the base has the fault {title} in some state", _content_of(pair), details, may_be_fix=is_action
-            )
+            text = f"only the base has the fault {title} in some state"
+            yield _from_search(pair, text, title, details)._replace(may_be_fix=is_action)
 
 
 def _list_pruned_steps(pair: Pair, lockstep: Lockstep) -> Iterator[Weakening]:
@@ -67,12 +66,15 @@ def _list_pruned_steps(pair: Pair, lockstep: Lockstep) -> Iterator[Weakening]:
         names = [make_name("step", step.process.cluster if step.process else "", step.name) for step in steps]
         if not steps[0].is_crash and old.digest_protocol(names[0]) == new.digest_protocol(names[1]):
             details = _describe_run(lockstep, divergence, "only the candidate change prunes the last step")
-            yield Weakening(f"only the candidate change prunes {title} in some state", _content_of(pair), details)
+            yield _from_search(pair, f"only the candidate change prunes {title} in some state", title, details)
 
 
-def _content_of(pair: Pair) -> object:
-    """Return all of the candidate's code, since a search does not tell which edit is behind what it finds."""
-    return [part.content for part in pair.candidate.definitions.outline.parts]
+def _from_search(pair: Pair, text: str, title: str, run: tuple[str, ...]) -> Weakening:
+    """Return a weakening that consists of a run and the code of its last step. Edits elsewhere leave it the same."""
+    definitions = pair.candidate.definitions
+    step = make_name("step", *title.partition(" ")[0].split("."))
+    code = [part.test for part in definitions.list_steps() if part.step == step]
+    return Weakening(text, [run, code], run, former_content=[part.content for part in definitions.outline.parts])
 
 
 def _describe_fault(fault: Fault) -> list[object]:

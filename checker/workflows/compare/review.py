@@ -7,22 +7,40 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from ....models.language import ModelError
+from ....traces.show import format_bounds
 from ...core import Limits, Progress
 from ...pipeline.execute import run_check
 from ...pipeline.request import CheckRequest
-from .definitions import list_weaker_definitions
+from .definitions import Judged, judge_definitions
+from .implications import Answer
 from .lockstep import Lockstep
+from .losses import Losses, find_losses
 from .pair import Pair
 from .premises import list_narrower_premises
 from .version import Version
+from .waivers import list_new_waivers
 from .weakening import Weakening
 
 
 class Review(NamedTuple):
-    """The weakenings of a change, and a sentence for each that does not count because the change fixes a bug."""
+    """The weakenings of a change, and a sentence for each that does not count because the change fixes a bug.
+
+    `proved` has the definitions that have changed but say as much as before, and `notes` what was not compared.
+    """
 
     weakenings: tuple[Weakening, ...]
     excused: tuple[str, ...]
+    proved: tuple[Judged, ...] = ()
+    notes: tuple[str, ...] = ()
+
+    @property
+    def remarks(self) -> list[str]:
+        """A sentence for each change that is no weakening, and for each limit of the comparison."""
+        proofs = []
+        for _, weakening, decision in self.proved:
+            within = f" up to {format_bounds(decision.within)}" if decision.within else ""
+            proofs.append(f"{weakening.text}, proved to say no less{within}")
+        return [*self.excused, *proofs, *self.notes]
 
 
 def start_lockstep(pair: Pair, limits: Limits, progress: Progress) -> Lockstep | None:
@@ -34,18 +52,34 @@ def start_lockstep(pair: Pair, limits: Limits, progress: Progress) -> Lockstep |
     return Lockstep(base.system, candidate.system, asymmetric, limits, progress, pair.renames)
 
 
-def review_change(pair: Pair, lockstep: Lockstep | None, find_bug: Callable[[], str], *, is_exact: bool) -> Review:
+def review_change(
+    pair: Pair, lockstep: Lockstep | None, find_bug: Callable[[], str], request: CheckRequest | None = None
+) -> Review:
     """Collect the weakenings. `find_bug` returns a property that only the base violates, and is called only if needed.
 
     A rule that both a property and the steps use has two readings: a wrong quorum makes both wrong. If the base passes,
-    nothing shows that the old rule was at fault.
+    nothing shows that the old rule was at fault. Likewise, only a fix may reach less than the base. That takes
+    searches, which run only with a `request`.
     """
-    found = [*list_weaker_definitions(pair), *list_narrower_premises(pair, lockstep, is_exact=is_exact)]
+    judged = list(judge_definitions(pair))
+    proved = tuple(each for each in judged if each.decision.answer is Answer.PROVED)
+    found = [each.weakening for each in judged if each.decision.answer is not Answer.PROVED]
+    has_same_monitors = not found
+    premises = list(list_narrower_premises(pair, lockstep))
+    found += [*list_new_waivers(pair), *premises]
+    losses = Losses()
+    if request is not None and lockstep is not None:
+        if premises or any(each.is_premise for each in judged if each not in proved):  # they lose states by intent
+            losses = Losses(notes=("what the properties see was not compared, since a premise is narrower",))
+        else:
+            losses = find_losses(pair, lockstep, request, with_ghosts=has_same_monitors)
+    found += losses.weakenings
     bug = find_bug() if any(weakening.may_be_fix for weakening in found) else ""
     if not bug:
-        return Review(tuple(found), ())
-    excused = [f"{weakening.text}, as a part of the fix for {bug}" for weakening in found if weakening.may_be_fix]
-    return Review(tuple(weakening for weakening in found if not weakening.may_be_fix), tuple(excused))
+        return Review(tuple(found), (), proved, losses.notes)
+    fixes = [weakening for weakening in found if weakening.may_be_fix and weakening not in losses.weakenings]
+    excused = tuple(f"{weakening.text}, as a part of the fix for {bug}" for weakening in fixes)
+    return Review(tuple(weakening for weakening in found if not weakening.may_be_fix), excused, proved)
 
 
 def list_violated(version: Version, request: CheckRequest) -> list[str]:

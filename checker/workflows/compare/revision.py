@@ -4,16 +4,14 @@ from __future__ import annotations
 
 import os
 import re
-import sys
-from collections.abc import Iterable, Iterator
-from contextlib import contextmanager
+from collections.abc import Iterable
 from dataclasses import dataclass
-from functools import cache
 from pathlib import Path
 
 from ....models.language import ModelError
 from ...loading.git import GitError, git
 from ...loading.suggestions import did_you_mean
+from .revision_copy import RevisionCopy
 
 
 @dataclass(frozen=True)
@@ -30,13 +28,13 @@ class RevisionFile:
         return f"{self.file}{self.cls}"
 
     def check_out(self, folder: Path) -> str:
-        """Copy the revision's Python files into `folder` and return the name of the model there.
+        """Copy the revision into `folder` and return the name of the model there.
 
         The working tree and the index are not touched. Raises: `ModelError` if there is no such revision or file.
         """
         try:
             top = Path(git(Path(), "rev-parse", "--show-toplevel")[0])
-            names = copy_revision(top, self.revision, folder, "*.py")
+            names = [name for name in RevisionCopy(top, self.revision, folder).names if name.endswith(".py")]
         except GitError as refused:
             raise ModelError(
                 "unknown-revision", f"there is no revision {self.revision}", because=str(refused)
@@ -58,48 +56,10 @@ class RevisionFile:
             )
 
 
-_recordings: dict[object, list[Path]] = {}
-
-
-@contextmanager
-def record_opened_files() -> Iterator[list[Path]]:
-    """Collect the paths that Python opens inside the block."""
-    _install_hook()
-    key = object()
-    _recordings[key] = []
-    try:
-        yield _recordings[key]
-    finally:
-        del _recordings[key]
-
-
-@cache
-def _install_hook() -> None:
-    """Add the audit hook once. It cannot be removed, and Python calls it for much else, such as each `id()`."""
-
-    def record(event: str, arguments: tuple[object, ...]) -> None:
-        if event == "open" and isinstance(arguments[0], str | bytes | os.PathLike):
-            for opened in list(_recordings.values()):
-                opened.append(Path(os.fsdecode(arguments[0])))
-
-    sys.addaudithook(record)
-
-
 def revised(model: str) -> RevisionFile | None:
     """Parse `REVISION:FILE[:CLASS]`; return None if the model name has no revision."""
     match = re.fullmatch(r"([^:-][^:]*):([^:]+\.py)((?::\w+)?)", model)
     return RevisionFile(match[1], match[2], match[3]) if match else None
-
-
-def copy_revision(top: Path, revision: str, folder: Path, pattern: str) -> list[str]:
-    """Write the matching files of a revision to `folder` and return their names. Raises: `GitError`."""
-    # A temporary index protects the repository's own. `git archive` would omit files marked export-ignore.
-    own = {"GIT_INDEX_FILE": str(folder / ".index"), "GIT_LFS_SKIP_SMUDGE": "1"}
-    git(top, "read-tree", revision, environment=own)
-    names = list(git(top, "ls-files", "-z", "--", pattern, environment=own))
-    listed = os.fsencode("\0".join(names))
-    git(top, "checkout-index", "-z", "--stdin", f"--prefix={folder}{os.sep}", given=listed, environment=own)
-    return names
 
 
 def list_changed_inputs(top: Path, revision: str, inputs: Iterable[Path]) -> list[str]:

@@ -21,7 +21,8 @@ from ...loading.importing import ModuleScope
 from ...loading.model import WITH, LoadedModel, load
 from ...loading.parameters import defaults, instantiate_model
 from .encoding import encode_value
-from .revision import record_opened_files, revised
+from .opened_files import record_opened_files
+from .revision import revised
 
 
 @dataclass(frozen=True)

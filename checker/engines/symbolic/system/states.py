@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from typing import Any
 
 import z3
 
-from .....models.language import ModelError, Ref
+from .....models.language import Bag, ModelError, Ref
 from .... import ir
-from ....ir.callgraph import fields_written
+from ....ir.callgraph import fields_written, walk_reachable
 from .. import networks
 from ..code.collections import normalize_set
 from ..code.frame import Effects, SymbolicFrame
@@ -26,6 +27,8 @@ from ..formulas.widening import widen_value
 from ..networks.history import arbitrary_history, empty_history
 from . import faults
 from .symbolic_state import Fields, SymbolicState
+
+NETWORK_READS = ir.Sent, ir.UnderWay, ir.Heard, ir.HeardWhere
 
 
 def default_state(context: EncodingContext) -> SymbolicState:
@@ -73,6 +76,32 @@ def arbitrary_state(context: EncodingContext, source: VariableFactory, name: str
     for ref, is_faulty in faults.faulty_processes(state.faults).items():
         source.known += [implies(is_faulty, fact) for fact in _idle(state, ref)]
     return state
+
+
+def arbitrary_state_for(
+    context: EncodingContext, source: VariableFactory, code: Sequence[ir.Node], name: str = ""
+) -> SymbolicState:
+    """Return a state in which only what some code can reach is arbitrary. The rest need not have an encoding."""
+    nodes = list(walk_reachable(context.code, *code))
+    used = {node.name for node in nodes if isinstance(node, ir.ReadField | ir.ToField)}
+
+    def draw(fields: tuple[ir.Field, ...], prefix: str) -> Fields:
+        return _arbitrary_fields(source, tuple(field for field in fields if field.name in used), prefix)
+
+    shared = draw(context.program.shared, name)
+    processes = {ref: draw(context.class_of(ref).fields, f"{name}{ref!r}.") for ref in context.refs}
+    state = SymbolicState(context, shared, processes, faults=faults.arbitrary_states(context, source, name))
+    if not any(isinstance(node, NETWORK_READS) for node in nodes):
+        return state
+    network = networks.arbitrary(context, source, name)
+    return replace(state, network=network, sent=arbitrary_history(network, source, name))
+
+
+def with_plain_network(program: ir.Program) -> ir.Program:
+    """Return a program whose `Bag` holds any set of messages. Code sees neither their copies nor their number."""
+    if isinstance(program.network, Bag):
+        return program.replaced(network=Bag(copies=1))
+    return program
 
 
 def _idle(state: SymbolicState, ref: Ref[Any]) -> Iterator[Formula]:

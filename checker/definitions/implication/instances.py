@@ -1,0 +1,172 @@
+"""Ask a question at the bounds of a check, and without bounds."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import suppress
+from functools import cached_property
+from typing import Any
+
+import z3
+
+from ....models.language import ModelError, Protocol
+from ....models.language.arithmetic import names_in
+from ....traces.show import format_bounds
+from ... import ir
+from ...core import Parameters
+from ...engines.symbolic.context import EncodingContext
+from ...engines.symbolic.deadline import EncodingTimeout, encoding_limit
+from ...engines.symbolic.formulas.lifting import is_enumerable
+from ...engines.symbolic.formulas.values import SymListSet, SymOptional, SymTuple, Value
+from ...engines.symbolic.solving.queries import BASE_RLIMIT, Sat, SolverResult, solve_once
+from ...engines.symbolic.system.decoding import decode_value, evaluator
+from ...engines.symbolic.system.states import with_plain_network
+from ...ir.callgraph import walk_reachable
+from ...ir.roles import ParameterRole, classify_parameters
+from ...strategies.auto_bounds.corners import HIGH, Corner, resolve
+from ...strategies.bounds.choices import Bounds
+from .queries import Query
+from .transplant import Undecided
+
+ENCODING_SECONDS = 20.0
+"""The limit for building the formulas of one instance. It only ends a case that would be undecided anyway."""
+
+SOLVER_UNITS = 10 * BASE_RLIMIT
+
+HIGHEST = Corner(".", ".", HIGH, HIGH, HIGH, HIGH, ".", "5+")
+"""The highest ranges, lengths and numbers of symbols that the walks of a default check have."""
+
+MOST_PROCESSES = 5
+
+_LIFTED_ROLES = ParameterRole.BOUND, ParameterRole.SYMBOLS
+
+Question = Callable[[EncodingContext], Iterable[Query]]
+
+
+class Refuted(Exception):
+    """The change says less. `lines` has a counterexample."""
+
+    def __init__(self, lines: Sequence[str]) -> None:
+        super().__init__("\n".join(lines))
+        self.lines = tuple(lines)
+
+
+class Instances:
+    """The bounds of a check of `protocol`. `bounded` collects those beyond which some answer does not reach."""
+
+    def __init__(self, program: ir.Program, protocol: Protocol, *, is_exact: bool) -> None:
+        self._program, self._protocol, self._is_exact = program, protocol, is_exact
+        self.bounded: dict[str, int] = {}
+
+    @cached_property
+    def _sizes(self) -> list[Parameters]:
+        """The declared bounds, and those with each other size of the clusters that the check uses."""
+        sizes = [self._protocol.parameters]
+        if not self._is_exact:
+            bounds = Bounds.of(self._program, self._protocol)
+            for size in range(1, MOST_PROCESSES + 1):
+                sizes.append(bounds.resize(bounds.given, bounds.clusters, size))
+                sizes += [bounds.resize(bounds.given, [name], size) for name in bounds.clusters]
+            sizes += [bounds.increase(bounds.given, name) for name in bounds.clusters]
+        return list({repr(dict(parameters)): parameters for parameters in sizes}.values())
+
+    def _raise(self, parameters: Parameters) -> list[Parameters]:
+        """Return the next bounds and the highest. Code may compute with a bound, so that one says little of another."""
+        if self._is_exact:
+            return []
+        bounds = Bounds.of(self._program, self._protocol)
+        highest = resolve(bounds, HIGHEST)
+        ranges = {name: highest[name] for name in bounds.order if bounds.roles[name] in _LIFTED_ROLES}
+        next_values = {name: min(parameters[name] + 1, value) for name, value in ranges.items()}
+        return [bounds.raise_to(parameters, values) for values in (next_values, ranges)]
+
+    def prove(self, program: ir.Program, code: Sequence[ir.Function], question: Question) -> None:
+        """Return if no query about some code has a model. Raises: `Refuted`, `Undecided`."""
+        program = with_plain_network(program)
+        for parameters in self._sizes:
+            self._prove_bounded(program, parameters, question)
+        roles = classify_parameters(self._program)
+        ranges = frozenset(name for name, role in roles.items() if role in _LIFTED_ROLES)
+        kept = ranges & _list_needed_bounds(program, code)
+        for parameters in self._sizes:
+            answer = Sat.UNKNOWN
+            if ranges - kept:
+                answer = _ask_unbounded(program, parameters, ranges - kept, question)
+            if answer is Sat.UNSAT and not kept:
+                continue
+            higher = self._raise(parameters)
+            for raised in higher:
+                self._prove_bounded(program, raised, question)
+            if answer is Sat.SAT:
+                raise Refuted(
+                    [f"they differ at higher values of {', '.join(sorted(ranges - kept))} than the check has"]
+                )
+            reached = (higher or [parameters])[-1]
+            self.bounded |= {name: reached[name] for name in sorted(kept if answer is Sat.UNSAT else ranges)}
+
+    def _prove_bounded(self, program: ir.Program, parameters: Parameters, question: Question) -> None:
+        changed = {name: value for name, value in parameters.items() if value != self._protocol.parameters[name]}
+        where = f" at {format_bounds(changed)}" if changed else ""
+        context = EncodingContext(program, dict(parameters))
+        try:
+            for query, result in _solve_all(context, question):
+                if result.sat is Sat.UNKNOWN:
+                    raise Undecided(f"the solver gave up{where}")
+                if result.model is not None:
+                    lines = list(query.describe(_make_decoder(context, result.model)))
+                    raise Refuted([*lines, *([f"  with {format_bounds(changed)}"] if changed else [])])
+        except ModelError as error:
+            raise Undecided(f"{error.what}{where}") from error
+        except EncodingTimeout as error:
+            raise Undecided(f"its formula is too large{where}") from error
+
+
+def _solve_all(context: EncodingContext, question: Question) -> Iterator[tuple[Query, SolverResult]]:
+    with encoding_limit(ENCODING_SECONDS):
+        queries = list(question(context))
+    for query in queries:
+        yield query, solve_once(query.formulas, SOLVER_UNITS, None)
+
+
+def _ask_unbounded(program: ir.Program, parameters: Parameters, free: frozenset[str], question: Question) -> Sat:
+    with suppress(ModelError, EncodingTimeout, Undecided):
+        context = EncodingContext(program, dict(parameters), free)
+        for _, result in _solve_all(context, question):
+            if result.sat is not Sat.UNSAT:
+                return result.sat if context.numbers.eq(z3.IntSort()) else Sat.UNKNOWN
+        return Sat.UNSAT
+    return Sat.UNKNOWN
+
+
+def _list_needed_bounds(program: ir.Program, code: Sequence[ir.Function]) -> set[str]:
+    """Return the parameters that some code reads, or whose range it iterates over."""
+    names = set()
+    for node in walk_reachable(program, *code):
+        if isinstance(node, ir.Parameter):
+            names.add(node.name)
+        elif isinstance(node, ir.Domain):
+            names.update(_list_range_bounds(node.type))
+    return names
+
+
+def _list_range_bounds(type_: ir.Type) -> Iterator[str]:
+    if isinstance(type_, ir.Int):
+        for bound in (type_.lo, type_.hi):
+            yield from names_in(bound or 0)
+    for part in ir.parts(type_):
+        yield from _list_range_bounds(part)
+
+
+def _make_decoder(context: EncodingContext, model: z3.ModelRef) -> Callable[[ir.Type, Value], Any]:
+    def decode(type_: ir.Type, value: Value) -> Any:
+        if isinstance(value, z3.ArithRef):  # an argument of the type `int`
+            return model.eval(value, model_completion=True).as_long()
+        if isinstance(type_, ir.TupleT) and isinstance(value, SymTuple):
+            return tuple(map(decode, type_.items, value.items))
+        if isinstance(type_, ir.OptionalT) and isinstance(value, SymOptional):
+            return decode(type_.item, value.item) if evaluator(model)(value.present) else None
+        if not is_enumerable(value) and not isinstance(value, SymListSet):
+            return "..."
+        return decode_value(context, type_, value, evaluator(model))
+
+    return decode

@@ -1,0 +1,98 @@
+"""The solver's answers about the definitions of two versions. It is loaded only when some digest has changed."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from enum import Enum, auto
+from functools import cached_property
+from typing import TYPE_CHECKING, NamedTuple
+
+from ....models.language.memo import unchanging_models
+from ....models.language.parameters import without_derived
+from ....models.language.protocol import try_parameters
+from ...definitions.model import Key
+from ...definitions.parts import Renames, rename
+from .encoding import encode_value
+
+if TYPE_CHECKING:
+    from ...definitions.implication.decision import Decider
+    from ...definitions.implication.instances import Instances
+    from .pair import Side
+
+
+class Answer(Enum):
+    """Whether a change says at least as much as the base."""
+
+    PROVED = auto()
+    REFUTED = auto()
+    UNKNOWN = auto()
+
+
+class Decision(NamedTuple):
+    """An answer, with the counterexample or the reason that there is none. A proof may hold only `within` bounds."""
+
+    answer: Answer
+    lines: tuple[str, ...] = ()
+    within: dict[str, int] | None = None
+
+
+class Implications:
+    """The answers for two versions. Those for a check that `is_exact` may hold only at its bounds."""
+
+    def __init__(self, base: Side, candidate: Side, renames: Renames, *, is_exact: bool) -> None:
+        self._base, self._candidate, self._renames, self._is_exact = base, candidate, renames, is_exact
+        self._decisions: dict[tuple[Key, Key], Decision] = {}
+
+    def decide(self, old_key: Key, new_key: Key) -> Decision:
+        """Return whether a claim is at least as strong as it was, or a premise at least as weak."""
+        if (old_key, new_key) not in self._decisions:
+            self._decisions[old_key, new_key] = self._ask(lambda decider: decider.prove(old_key, new_key))
+        return self._decisions[old_key, new_key]
+
+    def decide_kept(self, ghost: str, step: str) -> Decision:
+        """Return whether a new step leaves a ghost all that the steps of the base leave it."""
+        return self._ask(lambda decider: decider.prove_kept(ghost, step))
+
+    def _ask(self, prove: Callable[[Decider], None]) -> Decision:
+        if self._base.definitions.program is None or self._candidate.definitions.program is None:
+            return Decision(Answer.UNKNOWN, ("the model is not compiled",))
+        from ...definitions.implication.instances import Refuted
+        from ...definitions.implication.transplant import Undecided
+
+        with self._candidate.version.imported.activate(), unchanging_models():
+            self._instances.bounded.clear()
+            try:
+                prove(self._decider)
+            except Refuted as refuted:
+                return Decision(Answer.REFUTED, refuted.lines)
+            except Undecided as undecided:
+                return Decision(Answer.UNKNOWN, (str(undecided),))
+        return Decision(Answer.PROVED, within=dict(self._instances.bounded))
+
+    @cached_property
+    def _instances(self) -> Instances:
+        from ...definitions.implication.instances import Instances
+
+        side = self._candidate
+        assert side.definitions.program is not None
+        compared = side.version.protocol
+        checked = try_parameters(compared, without_derived(type(compared), side.bounds)) or compared
+        return Instances(side.definitions.program, checked, is_exact=self._is_exact)
+
+    @cached_property
+    def _decider(self) -> Decider:
+        from ...definitions.implication.decision import Decider, Subject
+        from ...definitions.implication.transplant import Constants
+
+        old, new = self._base.version.protocol, self._candidate.version.protocol
+        changed = {}
+        for name, value in old.parameters.items():
+            own = rename(self._renames, "parameter", name)
+            is_same = own in new.parameters and encode_value(value) == encode_value(new.parameters[own])
+            if name not in self._base.bounds and not is_same:
+                changed[name] = value
+        values = without_derived(type(old), changed)
+        constants = Constants(values, derived=frozenset(changed.keys() - values))
+        base = Subject(self._base.definitions, self._base.version.imported.activate)
+        candidate = Subject(self._candidate.definitions, self._candidate.version.imported.activate)
+        return Decider(base, candidate, self._renames, constants, self._instances)
