@@ -2,6 +2,7 @@
 
 import json
 import shutil
+import subprocess
 import sys
 from pathlib import Path
 
@@ -259,3 +260,101 @@ def test_a_model_of_real_code_is_compared_without_running_that(quorate, folder, 
     commit()
     edit(old, new)
     expect(quorate(*QUICK), *((1, expected) if expected else (0, "no weakening")))
+
+
+RESPELL = "if ticket > 0 and ticket in self.printed", "if ticket in self.printed and 0 < ticket"
+
+
+def test_a_counterexample_is_printed_and_a_doubt_is_called_a_change(quorate, office):
+    edit(*WEAKEN)
+    expect(quorate(*QUICK), 1, "in on_submit of printers[0], has_reprinted becomes False instead of True", "WEAKENED")
+    edit(*WEAKEN[::-1], "bool = ghost(False)", "Ticket = ghost(0)", "has_reprinted = True", "has_reprinted = 1")
+    expect(result := quorate(*QUICK), 1, "is not known", "CHANGED office against main")
+    assert "weakened" not in result.output.lower()
+
+
+def test_a_proved_change_keeps_its_trace_valid_also_after_the_merge(quorate, folder):
+    save_and_fix(quorate, PRINTER, FORGETS)
+    edit(*RESPELL)
+    expect(quorate(*QUICK), 0, "is proved to say no less", "no weakening; changed property prints_once")
+    commit()
+    expect(quorate("ci", "--only-kept"), 0)
+    edit("0 < ticket", "0 < ticket < 2")
+    expect(quorate("ci", "--only-kept"), 2, "has changed since the trace was saved")
+
+
+def test_the_tables_of_two_branches_add_up(quorate, office):
+    changes = ("jobs: int = 2", "jobs: int = 1"), WEAKEN
+    for change in changes:
+        Path("model.py").write_text(PRINTER)
+        edit(*change)
+        accept(quorate(*QUICK))
+    edit(*changes[0])
+    expect(quorate(*QUICK), 0, "accepted: changed property prints_once", "lowered jobs")
+    configure(LAST, f"{LAST}max-depth = 3\n")
+    expect(result := quorate(*QUICK), 1, "added the key max-depth")
+    assert "lowered jobs" not in result.output
+
+
+def test_a_table_with_one_digest_for_all_still_counts(quorate, office):
+    table = """
+[[weakening]]
+check = "office"
+id = "bcd4bf3e44"
+what = ["changed property prints_once (through what printers.on_submit records)", "lowered jobs from 2 to 1"]
+"""
+    edit(*RESPELL, "jobs: int = 2", "jobs: int = 1")
+    configure(LAST, LAST + table)
+    expect(quorate(*QUICK), 0, "accepted: lowered jobs")
+
+
+def test_an_acceptance_without_a_comparison_covers_only_that_version(quorate, office):
+    edit("SPARE = 0", "SPARE = missing")
+    commit()
+    edit("SPARE = missing", "SPARE = 0")
+    accept(quorate(*QUICK))
+    edit(*WEAKEN)
+    expect(quorate(*QUICK), 1, "cannot be compared")
+
+
+def test_a_comparison_that_does_not_happen_has_a_row(quorate, office):
+    expect(quorate("ci", "--only-kept", "--compare", ""), 0, "not compared: --compare is empty")
+
+
+def test_the_base_reads_an_ignored_module_and_the_row_says_so(quorate, office):
+    Path(".gitignore").write_text("generated.py\n")
+    Path("generated.py").write_text("SPARE = 0\n")
+    Path("line\nbreak.txt").write_text("")
+    edit("SPARE = 0", "from generated import SPARE")
+    commit()
+    expect(quorate(*QUICK), 0, "no weakening; both versions read generated.py, which Git ignores")
+
+
+def test_the_base_has_its_own_version_of_a_submodule(quorate, office):
+    Path("shared").mkdir()
+    Path("shared/limits.py").write_text("JOBS = 2\n")
+    for words in (("init", "-b", "main"), ("add", "-A"), ("commit", "-m", "Add the limits")):
+        git(Path("shared"), *words)
+    edit("SPARE = 0", "SPARE = 0\nfrom shared.limits import JOBS", "jobs: int = 2", "jobs: int = JOBS")
+    commit()
+    Path("shared/limits.py").write_text("JOBS = 1\n")
+    git(Path("shared"), "commit", "-am", "Lower the limit")
+    expect(quorate(*QUICK), 1, "lowered jobs from 2 to 1")
+
+
+def test_the_base_reads_only_the_files_that_it_opens(quorate, office):
+    Path("notes.txt").write_text("No check reads this.\n")
+    commit()
+    blob = subprocess.run(
+        ["git", "rev-parse", "HEAD:notes.txt"], capture_output=True, text=True, check=True
+    ).stdout.strip()
+    Path(".git/objects", blob[:2], blob[2:]).unlink()
+    edit(*WEAKEN)
+    expect(quorate(*QUICK), 1, "changed property prints_once")
+
+
+def test_a_second_project_is_not_compared_with_the_first(quorate, office, monkeypatch):
+    Path("locks").mkdir()
+    Path("locks/quorate.toml").write_text('[[check]]\nname = "locks"\nmodel = "peterson"\n')
+    monkeypatch.chdir("locks")
+    expect(quorate(*QUICK), 0, "not compared: the base has no checks")

@@ -25,6 +25,24 @@ PREDICATES = (
 )
 RECORDING_CALLS = "note", "invoke", "respond"
 
+NO_SLIPS = (
+    "on_done: `m.ticket <= self.sent_up_to` becomes `m.ticket < self.sent_up_to`",
+    "note: `ticket > 0` is always true",
+    "note: `ticket in self.printed` is always true",
+    "note: `ticket > 0` becomes `ticket >= 0`",
+    "may_crash: `all((printer.newest <= self.jobs for printer in self.printers))` is always true",
+    "is_orderly: `all((desk.done_up_to <= desk.sent_up_to for desk in self.desks))` is always true",
+    "is_small: `desk.sent_up_to < 3` becomes `desk.sent_up_to <= 3`",
+    "is_small: `all((desk.sent_up_to < 3 for desk in self.desks))` is always true",
+    "remember: `desk.done_up_to > self.highest` becomes `desk.done_up_to >= self.highest`",
+    "prints_once: `printer.newest >= 0` is always true",
+    "prints_once: `not any((printer.has_reprinted for printer in self.printers if printer.newest >= 0))` "
+    "is always false",
+    "keeps_results: `desk.done_up_to >= self.highest` becomes `desk.done_up_to > self.highest`",
+    "begins: `desk.tray in ('upper', 'lower')` is always true",
+)
+"""The edits after which a claim is stronger, a premise weaker, or either the same. `test_rewrites.py` confirms each."""
+
 
 def list_mistakes(function):
     """Return the edits of a function that do not touch the protocol."""
@@ -75,7 +93,8 @@ def test_each_edit_is_a_weakening_even_beside_a_fix(tmp_path, source, name, coun
             continue
         found[description] = weakenings(base(), candidate(), bug="any", states=1)
     assert len(found) >= count
-    assert [description for description, texts in found.items() if not texts] == []
+    green = [description for description, texts in found.items() if not texts]
+    assert green == [description for description in found if description in NO_SLIPS]
 
 
 @thin("crash-4")

@@ -17,12 +17,12 @@ def changes(base, candidate):
     return list(list_definition_changes(make_pair(base, candidate)))
 
 
-def review(base, candidate, *, bug="", states=200, is_exact=False):
+def review(base, candidate, *, bug="", states=200, is_exact=False, request=None):
     pair = make_pair(base, candidate, is_exact=is_exact)
     lockstep = start_lockstep(pair, Limits(states=states).begun(), lambda statistics: None)
     if lockstep:
         lockstep.run()
-    return review_change(pair, lockstep, lambda: bug)
+    return review_change(pair, lockstep, lambda: bug, request)
 
 
 def weakenings(base, candidate, **options):

@@ -179,3 +179,128 @@ GUESSES = (
     '    @action\n    def guess(self) -> None:\n        require(not self.is_busy)\n        self.invoke("read")\n'
     "        self.respond(None)\n\n    @receive\n    def on_answer",
 )
+
+QUEUE = """\
+from __future__ import annotations
+from enum import Enum
+from typing import Annotated
+from quorate.invariants import ClientHistory, ClientOf, linearizable
+from quorate.models.language import *
+
+Count = Annotated[int, Range(0, "operations")]
+
+class Mode(Enum):
+    OPEN, SHUT = range(2)
+
+@message
+class Push:
+    pass
+
+@message
+class Pop:
+    pass
+
+@message
+class Result:
+    was_found: bool | None
+
+@record
+class Visit:
+    number: Count
+    mode: Mode
+
+class Jobs:
+    waiting: Count = 0
+
+    def push(self, request: Push) -> None:
+        self.waiting += 1
+
+    def pop(self, request: Pop) -> bool:
+        if self.waiting == 0:
+            return False
+        self.waiting -= 1
+        return True
+
+class Tally(Protocol):
+    operations: int = 2
+    total: Count = shared(0)
+
+    @action
+    def count(self, to: Count) -> None:
+        require(to > self.total and to - self.total < 2)
+        self.total = to
+
+class Broker(Process):
+    pushed: Count = durable(0)
+    popped: Count = durable(0)
+    mode: Mode = durable(Mode.OPEN)
+    visits: set[Visit] = ghost(set())
+    is_overdrawn: bool = ghost(False)
+
+    @receive
+    def on_push(self, m: Push, sender: Ref[Worker]) -> None:
+        self.pushed += 1
+        self.visits.add(Visit(self.pushed, self.mode))
+        sync(self)
+        self.send(sender, Result(None))
+
+    @receive
+    def on_pop(self, m: Pop, sender: Ref[Worker]) -> None:
+        if self.popped < self.pushed:
+            self.popped += 1
+            if not any(visit.number == self.popped for visit in self.visits):
+                self.is_overdrawn = True
+            self.send(sender, Result(True))
+        else:
+            assert self.popped == self.pushed
+            self.mode = Mode.SHUT
+            self.send(sender, Result(False))
+
+class Worker(ClientOf[Jobs]):
+    is_busy: bool = durable(False)
+
+    @action
+    def push(self) -> None:
+        require(not self.is_busy)
+        self.is_busy = True
+        self.invoke(Push())
+        self.broadcast(Push(), to=Broker)
+
+    @action
+    def pop(self) -> None:
+        require(not self.is_busy)
+        self.is_busy = True
+        self.invoke(Pop())
+        self.broadcast(Pop(), to=Broker)
+
+    @receive
+    def on_result(self, m: Result) -> None:
+        if self.is_busy:
+            self.is_busy = False
+            self.respond(m.was_found)
+
+class Model(ClientHistory[Worker]):
+    brokers: Cluster[Broker] = cluster(1)
+    workers: Cluster[Worker] = cluster(2)
+    network = Bag()
+    faults = (Crash(times=1, of=Broker),)
+    invariants = (linearizable,)
+
+    @fits
+    def has_one_broker(self) -> bool:
+        return len(self.brokers) == 1
+
+    @invariant
+    def pops_were_pushed(self) -> bool:
+        return not any(broker.is_overdrawn or broker.popped > broker.pushed for broker in self.brokers)
+
+    @invariant
+    def finds_follow_pushes(self) -> bool:
+        return all(
+            broker.pushed > 0 for broker in self.brokers for each in self.under_way(Result) if each.message.was_found
+        )
+
+    @refines(Tally)
+    def counts_pushes(self, spec: Tally) -> None:
+        spec.total = sum(broker.pushed for broker in self.brokers)
+"""

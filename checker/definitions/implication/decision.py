@@ -184,7 +184,10 @@ class Decider:
         added: Collection[type] = (),
     ) -> None:
         question = partial(compare_results, old=old, new=new, relation=relation, flags=flags, added=added)
-        self._instances.prove(transplant.program, (old, new), question)
+        if new.name in transplant.new.rules:
+            self._instances.prove_for_parameters(transplant.program, (old, new), question)
+        else:
+            self._instances.prove(transplant.program, (old, new), question)
 
     def _list_changed_steps(self, old_parts: Sequence[Part], new_parts: Sequence[Part]) -> set[str]:
         """Return the steps in which the digests do not show that the monitor is the same."""
@@ -228,8 +231,8 @@ def _find_compiled(code: CompiledCode, key: Key) -> _Predicates:
     if kind == "property" and (premise := temporal_declarations(program.cls)[name].premise):
         methods.append(premise)
     roots = [function for variants in code.find_predicates(methods) for function in variants]
-    if not roots or any(root in program.rules for root in roots):
-        raise Undecided("it is about the parameters, and not about a state")
+    if not roots:
+        raise Undecided("it has no compiled code")
     return _Predicates(code, roots)
 
 
@@ -238,13 +241,16 @@ def _compile_goal(subject: Subject, name: str) -> tuple[_Predicates, list[Part]]
     protocol = subject.definitions.shape.protocol
     goal = next(goal for goal in recovery_goals(type(protocol)) if goal.name == name)
     functions = [function for function in (goal.method, goal.when) if function is not None]
-    nevers = [
-        NeverWitnessed(f"not part{number}(self)", ((f"part{number}", own),)) for number, own in enumerate(functions)
-    ]
+    nevers = []
+    for number, function in enumerate(functions):
+        if getattr(type(protocol), function.__name__, None) is function:
+            nevers.append(NeverWitnessed(f"not self.{function.__name__}()"))
+        else:
+            nevers.append(NeverWitnessed(f"not part{number}(self)", ((f"part{number}", function),)))
     with subject.activate():
         rules = list(subject.definitions.list_interpreted([goal.resets_timer, goal.forwarded]))
         try:
-            program = compile_model(reduce(with_never, nevers, type(protocol)))
+            program = compile_model(reduce(with_never, dict.fromkeys(nevers), type(protocol)))
         except ModelError as error:
             raise Undecided(f"it cannot be compiled: {error.what}") from error
     by_name = {declared.name: declared.function for declared in program.properties}

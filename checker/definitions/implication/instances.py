@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from functools import cached_property
+from itertools import product
 from typing import Any
 
 import z3
@@ -37,6 +39,9 @@ HIGHEST = Corner(".", ".", HIGH, HIGH, HIGH, HIGH, ".", "5+")
 """The highest ranges, lengths and numbers of symbols that the walks of a default check have."""
 
 MOST_PROCESSES = 5
+
+SMALL_VALUES, MAX_COMBINATIONS = 15, 5_000
+"""The values of each parameter for which a `@fits` constraint is compared, and the most combinations of them."""
 
 _LIFTED_ROLES = ParameterRole.BOUND, ParameterRole.SYMBOLS
 
@@ -103,6 +108,21 @@ class Instances:
                 )
             reached = (higher or [parameters])[-1]
             self.bounded |= {name: reached[name] for name in sorted(kept if answer is Sat.UNSAT else ranges)}
+
+    def prove_for_parameters(self, program: ir.Program, code: Sequence[ir.Function], question: Question) -> None:
+        """Do as `prove` for a `@fits` constraint, at all small values of the numbers that it reads."""
+        given, ranges = self._protocol.parameters, {}
+        for node in walk_reachable(program, *code):
+            if isinstance(node, ir.Processes):
+                ranges |= {name: range(1, max(SMALL_VALUES, given[name] + 2) + 1) for name in node.clusters}
+            elif isinstance(node, ir.Parameter) and type(given[node.name]) is int:
+                least = int(node.name in self._protocol._clusters)
+                ranges[node.name] = range(least, max(SMALL_VALUES, given[node.name] + 2) + 1)
+        if math.prod(map(len, ranges.values())) > MAX_COMBINATIONS:
+            raise Undecided("it reads too many parameters")
+        for values in product(*ranges.values()):
+            self._prove_bounded(program, {**given, **dict(zip(ranges, values, strict=True))}, question)
+        self.bounded |= {name: values[-1] for name, values in ranges.items()}
 
     def _prove_bounded(self, program: ir.Program, parameters: Parameters, question: Question) -> None:
         changed = {name: value for name, value in parameters.items() if value != self._protocol.parameters[name]}

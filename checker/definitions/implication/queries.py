@@ -289,7 +289,6 @@ def _take(
     for field in declared:
         if field.name in fields and fields[field.name] is not old_fields[field.name]:
             checks = check_domain(inputs.context, field.type, fields[field.name])
-            fields[field.name] = checks.value
             fails = disj(fails, conj(enabled, checks.failed))
             enabled = conj(enabled, neg(checks.cut))
     return _Outcome(state, conj(enabled, neg(fails)), fails)

@@ -88,8 +88,11 @@ class Implications:
         changed = {}
         for name, value in old.parameters.items():
             own = rename(self._renames, "parameter", name)
-            is_same = own in new.parameters and encode_value(value) == encode_value(new.parameters[own])
-            if name not in self._base.bounds and not is_same:
+            if own in new.parameters:  # both have the same bounds, so what differs is a constant
+                is_constant = encode_value(value) != encode_value(new.parameters[own])
+            else:
+                is_constant = name not in self._base.bounds
+            if is_constant:
                 changed[name] = value
         values = without_derived(type(old), changed)
         constants = Constants(values, derived=frozenset(changed.keys() - values))

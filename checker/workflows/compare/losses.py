@@ -69,18 +69,19 @@ class _LossFinder:
     def find(self) -> Losses:
         pair = self._pair
         observer = Observer(pair, pair.base, self._base, with_ghosts=self._with_ghosts)
-        self._search(pair.base, self._base, observer.visit)
+        is_whole = self._search(pair.base, self._base, observer.visit).exhaustive
+        states = pluralise(MAX_STATES, "state")
+        notes = () if is_whole else (f"what the properties see was compared in the first {states} of the base",)
         lost, actions = dict(observer.seen), self._list_common_actions()
         candidate = self._raise_to_checked()
         for _ in range(1 if pair.is_exact else 2):
             if not lost and not actions:
-                return Losses()
+                break
             observer = Observer(pair, pair.candidate, candidate, with_ghosts=self._with_ghosts)
             result = self._search(pair.candidate, candidate, observer.visit)
             lost = {observation: text for observation, text in lost.items() if observation not in observer.seen}
             actions = self._list_unmatched(candidate, actions)
             if not result.exhaustive and (lost or actions):
-                states = pluralise(MAX_STATES, "state")
                 return Losses(notes=(f"whether the change reaches all that the base does is not known after {states}",))
             # The check raises the bounds that prune, so a change may need more of them than the base.
             higher = {name: candidate.parameters[name] + 1 for name in result.cut if name in pair.candidate.bounds}
@@ -89,7 +90,7 @@ class _LossFinder:
             if raised is None:
                 break
             candidate = raised
-        return Losses((*self._report_values(lost), *self._report_actions(actions))[:MAX_SHOWN])
+        return Losses((*self._report_values(lost), *self._report_actions(actions))[:MAX_SHOWN], notes)
 
     def _raise_to_checked(self) -> Protocol:
         """Return the candidate with the bounds of the base, or its own where those are higher."""

@@ -9,8 +9,6 @@ from contextlib import contextmanager
 from functools import cache
 from pathlib import Path
 
-_EVENTS = frozenset(("open", "sqlite3.connect"))
-
 _watchers: list[Callable[[Path], None]] = []
 
 
@@ -42,7 +40,7 @@ def _install_hook() -> None:
     """Add the audit hook once. It cannot be removed, and Python calls it for much else, such as each `id()`."""
 
     def notify(event: str, arguments: tuple[object, ...]) -> None:
-        if event in _EVENTS and _watchers and isinstance(arguments[0], str | bytes | os.PathLike):
+        if event in ("open", "sqlite3.connect") and _watchers and isinstance(arguments[0], str | bytes | os.PathLike):
             for watcher in list(_watchers):
                 watcher(Path(os.fsdecode(arguments[0])))
 
