@@ -1,7 +1,7 @@
 """The definitions of one version of a model.
 
 A property is all that decides it: its code, helpers and constants, the settings of its declaration, and the writes of
-the ghost fields that it reads. Digests tell whether any of that has changed, and `implication` whether it says less.
+the ghost fields that it reads. Digests tell whether any of that has changed, but not whether it says less.
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ class Definitions:
         self.program = None if is_external(protocol) else compile_model(protocol)
         self.shape = Shape(protocol)
         self._members = Members(self._model, list_stored_classes(self.shape))
-        self.compiled = self.program and CompiledCode(self.program, protocol.parameters)
+        self.compiled = None if self.program is None else CompiledCode(self.program, protocol.parameters)
         self._builders = dict(self._list_builders())
         self._built: dict[Key, Definition] = {}
 

@@ -40,8 +40,8 @@ class BoundRules:
                     self._add(key, True)
                 case Range(step=step):
                     self._structural |= {part.name for part in walk(step) if isinstance(part, Parameter)}
-        for step in program.steps:  # Arguments and messages are compared as Python values, which have every key.
-            for parameter in program.functions[step].parameters:
+        for name in program.steps:  # Arguments and messages are compared as Python values, which have every key.
+            for parameter in program.functions[name].parameters:
                 self._fix_keys(parameter.type)
         for node in nodes:
             if isinstance(node, Send | Broadcast):

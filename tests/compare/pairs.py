@@ -3,8 +3,9 @@
 from quorate.checker.core import Limits
 from quorate.checker.loading.importing import ModuleScope
 from quorate.checker.workflows.compare.definitions import list_definition_changes
-from quorate.checker.workflows.compare.pair import Pair, Side
+from quorate.checker.workflows.compare.pair import Pair
 from quorate.checker.workflows.compare.review import review_change, start_lockstep
+from quorate.checker.workflows.compare.side import Side
 from quorate.checker.workflows.compare.version import Version, align_versions
 
 

@@ -7,11 +7,11 @@ import pytest
 
 from quorate.checker.frontend import compile_model
 from quorate.checker.workflows.compare.definitions import judge_definitions
-from quorate.checker.workflows.compare.implications import Answer
+from quorate.checker.workflows.compare.implication.answers import Answer
 from quorate.models.language import ModelError
 
-from ..cli.test_pull_requests import NO_SLIPS, list_pull_requests
 from ..compare.pairs import make_pair, weakenings
+from ..compare.slips import NO_SLIPS, list_pull_requests
 from ..compare.sources import CACHE, PRINTER, QUEUE
 from ..support.edited_models import models
 from ..tiers import thin

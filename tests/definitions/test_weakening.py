@@ -7,7 +7,8 @@ import pytest
 
 from quorate.checker.loading.importing import ModuleScope
 from quorate.checker.workflows.compare.definitions import list_weaker_definitions
-from quorate.checker.workflows.compare.pair import Pair, Side
+from quorate.checker.workflows.compare.pair import Pair
+from quorate.checker.workflows.compare.side import Side
 from quorate.checker.workflows.compare.version import Version
 
 from ..compare.pairs import edited, review, weakenings

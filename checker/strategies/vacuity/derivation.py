@@ -15,6 +15,7 @@ from ....models.semantics.domains import Domain, EnumDomain, MapDomain
 from ....models.semantics.shape import ProcessShape, Shape
 from ... import ir
 from ...ir.callgraph import fields_written, reachable_functions, walk_reachable
+from ...ir.emptiness import stays_empty
 from ...ir.value_flow import Value, ValueFlow
 
 
@@ -175,7 +176,8 @@ class Assignments:
         for value in self._stored(witness):
             origins = [origin.expr for origin in self._flow.origins([value])]
             if witness.case is None:
-                if not origins or not all(self._is_default(witness, origin) for origin in origins):
+                is_default = origins and all(self._is_default(witness, origin) for origin in origins)
+                if not is_default and not self._only_removes(witness, value):
                     others.append(value)
             elif any(_names(node, witness.case) for node in ir.walk(*origins)):
                 named.append(value)
@@ -206,6 +208,11 @@ class Assignments:
         if not isinstance(value, ir.Literal):
             return False
         return all(isinstance(default, ir.Literal) and default.value == value.value for default in defaults)
+
+    def _only_removes(self, witness: DerivedWitness, value: Value) -> bool:
+        """Return whether a field starts as an empty collection, and a value is empty for as long as the field is."""
+        defaults = [Value("", field.default) for field in declared_fields(self._program, witness)]
+        return all(stays_empty(self._flow, own, witness.field) for own in (*defaults, value))
 
     def _classes(self, witness: DerivedWitness) -> set[type]:
         chosen = (cluster for cluster in self._program.clusters if cluster.name in witness.clusters)

@@ -7,8 +7,9 @@ from typing import NamedTuple
 from ....models.language import ModelError, Protocol
 from ...pipeline.plan import is_exact
 from ..compare.opened_files import record_opened_files
-from ..compare.pair import Pair, Side
+from ..compare.pair import Pair
 from ..compare.revision import list_changed_inputs
+from ..compare.side import Side
 from ..compare.version import Version, align_versions
 from .base import BaseTree
 from .entry import ConfiguredCheck

@@ -16,7 +16,7 @@ from ...definitions.stored import KINDS, find_edits
 from ...loading.git import GitError, git
 from ...loading.model_errors import convert_model_errors
 from ..compare.definitions import judge_definitions
-from ..compare.implications import Answer
+from ..compare.implication.answers import Answer
 from ..saved_traces import read_saved_trace
 from .base import check_out_base
 from .entry import ConfiguredCheck

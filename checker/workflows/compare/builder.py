@@ -10,8 +10,9 @@ from .comparison import Comparison
 from .definitions import list_definition_changes
 from .difference import differences
 from .encoding import fields_of, only_in
-from .pair import Pair, Side
+from .pair import Pair
 from .review import review_change, start_lockstep
+from .side import Side
 from .version import Version
 
 

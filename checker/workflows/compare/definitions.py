@@ -10,7 +10,7 @@ from ...definitions.interpreted import attribute_name
 from ...definitions.model import Key
 from ...definitions.monitors import list_monitored
 from ...definitions.parts import Changes, Part, list_causes, list_changes, split_name
-from .implications import Answer, Decision
+from .implication.answers import Answer, Decision
 from .pair import Pair
 from .weakening import Weakening
 

@@ -30,7 +30,8 @@ from ...strategies.vacuity.mappings import NeverTaken, list_unmatched_actions
 from ...strategies.vacuity.search import OtherViolation
 from .lockstep import Lockstep
 from .observations import Observation, Observer
-from .pair import Pair, Side
+from .pair import Pair
+from .side import Side
 from .weakening import Weakening
 
 MAX_STATES = 50_000

@@ -18,7 +18,8 @@ from ....traces.show import show
 from ...definitions.declarations import list_fields, walk_domain
 from ...definitions.parts import Renames, make_name, split_name
 from .encoding import encode_value, fields_of, in_both
-from .pair import Pair, Side
+from .pair import Pair
+from .side import Side
 
 HISTORY = "past"
 

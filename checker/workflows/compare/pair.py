@@ -2,57 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from functools import cached_property
-from typing import NamedTuple
 
-from ....models.language.limits import declared_limits
-from ....models.language.memo import unchanging_models
 from ....models.language.parameters import without_derived
 from ....models.language.protocol import try_parameters
-from ....models.semantics import System
 from ....models.semantics.instance import Instance
-from ...definitions.model import Definitions
 from ...definitions.parts import infer_renames, rename, split_name
 from ...ir.digest import semantic_digest
-from ...ir.parameter_kinds import ParameterKind, find_parameter_kinds
-from .implications import Implications
-from .version import Version, list_design_parameters
+from .implication.answers import Implications
+from .side import Side
 
 RAISE = 2
 """The amount by which the bounds are raised, to tell a literal limit from one that grows with a parameter."""
 
 _SHOWN_KINDS = ("parameter", "field", "class", "item", "member", "step")
-
-
-class Side(NamedTuple):
-    """One version. `system` is None for a model of external processes, which a comparison does not start."""
-
-    version: Version
-    definitions: Definitions
-    instance: Instance
-    system: System | None
-    bounds: Mapping[str, int]
-    """The bounds that its check has, which may differ from those of the comparison."""
-    kinds: Mapping[str, ParameterKind]
-
-    @classmethod
-    def of(cls, version: Version, declared: Mapping[str, object]) -> Side:
-        """Analyse a version whose check has the `declared` parameters. Raises: `ModelError`."""
-        protocol = version.protocol
-        with version.imported.activate(), unchanging_models():
-            definitions = Definitions(protocol)
-            for key in definitions.keys:  # they read the model's source, which needs its modules
-                definitions.get(key)
-            design = list_design_parameters(type(protocol))
-            kinds = dict.fromkeys(declared_limits(type(protocol)), ParameterKind.DECLARED_LIMIT)
-            if definitions.program:
-                found = find_parameter_kinds(definitions.program)
-                design -= found.run_lengths
-                kinds.update(found.by_name)
-            bounds = {name: value for name, value in declared.items() if type(value) is int and name not in design}
-            system = System(protocol) if definitions.program else None
-            return cls(version, definitions, system or Instance(protocol), system, bounds, kinds)
 
 
 class Pair:

@@ -12,7 +12,7 @@ from ...core import Limits, Progress
 from ...pipeline.execute import run_check
 from ...pipeline.request import CheckRequest
 from .definitions import Judged, judge_definitions
-from .implications import Answer
+from .implication.answers import Answer
 from .lockstep import Lockstep
 from .losses import Losses, find_losses
 from .pair import Pair

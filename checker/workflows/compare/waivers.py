@@ -9,7 +9,8 @@ from ....models.language.refinement import refinements_of
 from ....traces.show import format_source_path
 from ...frontend.declarations.source import is_bundled_file
 from ...strategies.vacuity.lines import NO_COVER
-from .pair import Pair, Side
+from .pair import Pair
+from .side import Side
 from .weakening import Weakening
 
 

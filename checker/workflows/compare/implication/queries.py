@@ -8,22 +8,22 @@ from enum import Enum, auto
 from itertools import product
 from typing import Any, NamedTuple
 
-from ....models.language import Ref
-from ....models.language.errors import as_written
-from ....models.semantics.timers.timing import PREFIX
-from ....traces.show import show
-from ... import ir
-from ...engines.symbolic.code.domain_checks import check_domain
-from ...engines.symbolic.code.frame import Effects
-from ...engines.symbolic.code.statements import run
-from ...engines.symbolic.context import EncodingContext
-from ...engines.symbolic.formulas import values as v
-from ...engines.symbolic.formulas.algebra import equal, int_less, subset
-from ...engines.symbolic.formulas.fresh import VariableFactory
-from ...engines.symbolic.formulas.logic import Formula, all_of, any_of, conj, disj, implies, neg
-from ...engines.symbolic.formulas.values import Value
-from ...engines.symbolic.system.states import arbitrary_state_for
-from ...engines.symbolic.system.symbolic_state import SymbolicState
+from .....models.language import Ref
+from .....models.language.errors import as_written
+from .....models.semantics.timers.timing import PREFIX
+from .....traces.show import show
+from .... import ir
+from ....engines.symbolic.code.domain_checks import check_domain
+from ....engines.symbolic.code.frame import Effects
+from ....engines.symbolic.code.statements import run
+from ....engines.symbolic.context import EncodingContext
+from ....engines.symbolic.formulas import values as v
+from ....engines.symbolic.formulas.algebra import equal, int_less, subset
+from ....engines.symbolic.formulas.fresh import VariableFactory
+from ....engines.symbolic.formulas.logic import Formula, all_of, any_of, conj, disj, implies, neg
+from ....engines.symbolic.formulas.values import Value
+from ....engines.symbolic.system.states import arbitrary_state_for
+from ....engines.symbolic.system.symbolic_state import SymbolicState
 from .transplant import Undecided
 
 FieldKey = tuple[str, str]

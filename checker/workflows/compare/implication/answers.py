@@ -7,17 +7,17 @@ from enum import Enum, auto
 from functools import cached_property
 from typing import TYPE_CHECKING, NamedTuple
 
-from ....models.language.memo import unchanging_models
-from ....models.language.parameters import without_derived
-from ....models.language.protocol import try_parameters
-from ...definitions.model import Key
-from ...definitions.parts import Renames, rename
-from .encoding import encode_value
+from .....models.language.memo import unchanging_models
+from .....models.language.parameters import without_derived
+from .....models.language.protocol import try_parameters
+from ....definitions.model import Key
+from ....definitions.parts import Renames, rename
+from ..encoding import encode_value
+from ..side import Side
 
 if TYPE_CHECKING:
-    from ...definitions.implication.decision import Decider
-    from ...definitions.implication.instances import Instances
-    from .pair import Side
+    from .decision import Decider
+    from .instances import Instances
 
 
 class Answer(Enum):
@@ -56,8 +56,8 @@ class Implications:
     def _ask(self, prove: Callable[[Decider], None]) -> Decision:
         if self._base.definitions.program is None or self._candidate.definitions.program is None:
             return Decision(Answer.UNKNOWN, ("the model is not compiled",))
-        from ...definitions.implication.instances import Refuted
-        from ...definitions.implication.transplant import Undecided
+        from .instances import Refuted
+        from .transplant import Undecided
 
         with self._candidate.version.imported.activate(), unchanging_models():
             self._instances.bounded.clear()
@@ -71,7 +71,7 @@ class Implications:
 
     @cached_property
     def _instances(self) -> Instances:
-        from ...definitions.implication.instances import Instances
+        from .instances import Instances
 
         side = self._candidate
         assert side.definitions.program is not None
@@ -81,8 +81,8 @@ class Implications:
 
     @cached_property
     def _decider(self) -> Decider:
-        from ...definitions.implication.decision import Decider, Subject
-        from ...definitions.implication.transplant import Constants
+        from .decision import Decider, Subject
+        from .transplant import Constants
 
         old, new = self._base.version.protocol, self._candidate.version.protocol
         changed = {}

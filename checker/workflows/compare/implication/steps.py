@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
 
-from ... import ir
-from ...ir.callgraph import fields_read, fields_written, walk_reachable
-from ...ir.cuts import CutStep
-from ..compiled import list_uses
-from ..monitors import CompiledCode
-from ..parts import Part, Renames, Role, list_names, split_name
+from .... import ir
+from ....definitions.compiled import list_uses
+from ....definitions.monitors import CompiledCode
+from ....definitions.parts import NO_RENAMES, Part, Renames, Role, list_names, split_name
+from ....ir.callgraph import fields_read, fields_written, walk_reachable
+from ....ir.cuts import CutStep
 from .queries import FieldKey, StepPair
 from .transplant import Transplant, Undecided
 
@@ -30,7 +30,7 @@ class StepMatcher:
     ) -> None:
         self._transplant, self._renames, self._cuts = transplant, renames, cuts
         self._old, self._new = _index_steps(old, renames), _index_steps(new, {})
-        self._versions = (transplant.old, self._old, renames), (transplant.new, self._new, {})
+        self._versions = (transplant.old, self._old, renames), (transplant.new, self._new, NO_RENAMES)
 
     @property
     def program(self) -> ir.Program:

@@ -11,22 +11,22 @@ from typing import Any
 
 import z3
 
-from ....models.language import ModelError, Protocol
-from ....models.language.arithmetic import names_in
-from ....traces.show import format_bounds
-from ... import ir
-from ...core import Parameters
-from ...engines.symbolic.context import EncodingContext
-from ...engines.symbolic.deadline import EncodingTimeout, encoding_limit
-from ...engines.symbolic.formulas.lifting import is_enumerable
-from ...engines.symbolic.formulas.values import SymListSet, SymOptional, SymTuple, Value
-from ...engines.symbolic.solving.queries import BASE_RLIMIT, Sat, SolverResult, solve_once
-from ...engines.symbolic.system.decoding import decode_value, evaluator
-from ...engines.symbolic.system.states import with_plain_network
-from ...ir.callgraph import walk_reachable
-from ...ir.roles import ParameterRole, classify_parameters
-from ...strategies.auto_bounds.corners import HIGH, Corner, resolve
-from ...strategies.bounds.choices import Bounds
+from .....models.language import ModelError, Protocol
+from .....models.language.arithmetic import names_in
+from .....traces.show import format_bounds
+from .... import ir
+from ....core import Parameters
+from ....engines.symbolic.context import EncodingContext
+from ....engines.symbolic.deadline import EncodingTimeout, encoding_limit
+from ....engines.symbolic.formulas.lifting import is_enumerable
+from ....engines.symbolic.formulas.values import SymListSet, SymOptional, SymTuple, Value
+from ....engines.symbolic.solving.queries import BASE_RLIMIT, Sat, SolverResult, solve_once
+from ....engines.symbolic.system.decoding import decode_value, evaluator
+from ....engines.symbolic.system.states import with_plain_network
+from ....ir.callgraph import walk_reachable
+from ....ir.roles import ParameterRole, classify_parameters
+from ....strategies.auto_bounds.corners import HIGH, Corner, resolve
+from ....strategies.bounds.choices import Bounds
 from .queries import Query
 from .transplant import Undecided
 
@@ -111,7 +111,8 @@ class Instances:
 
     def prove_for_parameters(self, program: ir.Program, code: Sequence[ir.Function], question: Question) -> None:
         """Do as `prove` for a `@fits` constraint, at all small values of the numbers that it reads."""
-        given, ranges = self._protocol.parameters, {}
+        given = self._protocol.parameters
+        ranges: dict[str, range] = {}
         for node in walk_reachable(program, *code):
             if isinstance(node, ir.Processes):
                 ranges |= {name: range(1, max(SMALL_VALUES, given[name] + 2) + 1) for name in node.clusters}

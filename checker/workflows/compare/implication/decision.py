@@ -11,22 +11,22 @@ from contextlib import AbstractContextManager, suppress
 from functools import cached_property, partial, reduce
 from typing import NamedTuple
 
-from ....models.language import ModelError
-from ....models.language.errors import as_written
-from ....models.language.fields import StorageClass
-from ....models.language.protocol import with_never
-from ....models.language.recovery import recovery_goals
-from ....models.language.temporal import temporal_declarations
-from ....models.semantics.timers.timing import HIDDEN
-from ... import ir
-from ...frontend import compile_model
-from ...ir.callgraph import direct_callees, walk_reachable
-from ...ir.cuts import with_cut_steps
-from ...strategies.vacuity.expressions import NeverWitnessed
-from ..compiled import function_form, source_name
-from ..model import Definitions, Key
-from ..monitors import CompiledCode, list_monitored
-from ..parts import Part, Renames, list_changes, split_name
+from .....models.language import ModelError
+from .....models.language.errors import as_written
+from .....models.language.fields import StorageClass
+from .....models.language.protocol import with_never
+from .....models.language.recovery import recovery_goals
+from .....models.language.temporal import temporal_declarations
+from .....models.semantics.timers.timing import HIDDEN
+from .... import ir
+from ....definitions.compiled import function_form, source_name
+from ....definitions.model import Definitions, Key
+from ....definitions.monitors import CompiledCode, list_monitored
+from ....definitions.parts import Part, Renames, list_changes, split_name
+from ....frontend import compile_model
+from ....ir.callgraph import direct_callees, walk_reachable
+from ....ir.cuts import with_cut_steps
+from ....strategies.vacuity.expressions import NeverWitnessed
 from .instances import Instances, Refuted
 from .queries import FieldKey, Flags, Relation, compare_results, compare_steps, find_erasure
 from .steps import StepMatcher

@@ -8,14 +8,14 @@ from dataclasses import fields, is_dataclass
 from enum import Enum
 from typing import Any, NamedTuple
 
-from ....models.language import Process, Protocol, Ref, Symbol
-from ....models.language.arithmetic import names_in
-from ....models.language.enums import enum_members
-from ... import ir
-from ...ir.callgraph import reachable_functions, walk_reachable
-from ...ir.frozen import Frozen
-from ..compiled import member_name, owners_of
-from ..parts import Renames, rename, split_name
+from .....models.language import Process, Protocol, Ref, Symbol
+from .....models.language.arithmetic import names_in
+from .....models.language.enums import enum_members
+from .... import ir
+from ....definitions.compiled import member_name, owners_of
+from ....definitions.parts import Renames, rename, split_name
+from ....ir.callgraph import reachable_functions, walk_reachable
+from ....ir.frozen import Frozen
 
 SUFFIX = "@base"
 """The end of the name of a copied function."""
@@ -42,7 +42,8 @@ class Transplant:
 
     def __init__(self, old: ir.Program, new: ir.Program, renames: Renames, constants: Constants) -> None:
         self.old, self.new, self._renames, self._constants = old, new, renames, constants.values
-        self._known_parameters = {declared.name for declared in (*new.parameters, *new.clusters)}
+        self._known_parameters = {declared.name for declared in new.parameters}
+        self._known_parameters |= {cluster.name for cluster in new.clusters}
         self._known_parameters -= set(map(self._parameter, constants.derived))
         self._copies: dict[str, ir.Function] = {}
         self._owner: ir.Type | None = None

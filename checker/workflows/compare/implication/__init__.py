@@ -3,5 +3,5 @@
 `transplant` copies the base's code into the candidate's program, so that both run on one symbolic state. `queries` has
 the questions about a predicate or a step, `instances` the bounds at which they are asked, and `decision` selects the
 questions for a definition. They range over every state of the types: two versions of a property that holds agree in
-all reachable states. Importing these modules loads Z3.
+all reachable states. `answers` is the entry point, and the only module that does not load Z3.
 """
