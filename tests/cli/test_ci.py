@@ -235,6 +235,14 @@ def test_init_creates_only_missing_files(quorate: Quorate, folder: Path) -> None
     assert (folder / GENERATED_FILES[1]).read_text() == "mine"
 
 
+def test_init_says_what_an_older_workflow_lacks(quorate: Quorate, folder: Path) -> None:
+    assert "workflows/quorate.yml does not" not in quorate("init").stdout
+    workflow = folder / ".github/workflows/quorate.yml"
+    workflow.write_text("run: pip install ./third_party/quorate-0.1.0-py3-none-any.whl && quorate ci\n")
+    output = quorate("init").stdout
+    assert ("does not pass --compare" in output, "installs another copy" in output) == (True, True)
+
+
 def test_init_respects_configuration_in_pyproject(quorate: Quorate, folder: Path) -> None:
     (folder / "pyproject.toml").write_text("[[tool.quorate.check]]\nname = 'it'\nmodel = 'raft'\n")
     assert quorate("init").stdout.startswith("left   pyproject.toml ")

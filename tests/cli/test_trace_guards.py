@@ -197,3 +197,11 @@ def test_an_assertion_in_a_test_reads_the_record(quorate):
 def test_an_error_flag_that_nothing_can_set_is_a_warning(quorate, change, warning):
     begin(edited(PRINTER, *change))
     expect(quorate("ci"), 2, warning)
+
+
+def test_digests_of_another_scheme_give_a_warning_until_the_trace_is_updated(quorate):
+    trace = save_and_fix(quorate, PRINTER, FORGETS)
+    trace.write_text(json.dumps(json.loads(trace.read_text()) | {"definition": {"scheme": 9, "parts": []}}))
+    expect(quorate(*REPLAY), 2, "digests of scheme 9")
+    expect(quorate("traces", "update", "traces/office", "--model", "model.py"), 0)
+    expect(quorate(*REPLAY), 0, "fixed")

@@ -253,6 +253,19 @@ def validator(name):
     return Draft202012Validator({"$defs": schema["$defs"], "$ref": f"#/$defs/{name}"})
 
 
+@pytest.mark.parametrize(
+    ("name", "valid", "invalid"),
+    [
+        ("error", {"error": "no such input", "instead": "upgrade"}, {"error": 3}),
+        ("wait", {"input": "wait", "milliseconds": 50}, {"input": "wait"}),
+        ("invoke", {"input": "invoke", "operation": 1, "request": {"type": "Read"}}, {"input": "invoke"}),
+        ("answers", [{"operation": 1, "outcome": "answered", "value": 2}], [{"operation": 1, "outcome": "lost"}]),
+    ],
+)
+def test_the_schema_has_the_documented_additions(name, valid, invalid):
+    assert (validator(name).is_valid(valid), validator(name).is_valid(invalid)) == (True, False)
+
+
 def test_an_unsynced_mark_keeps_the_order_of_a_connection():
     sent = [message(body=1), message(body=2, unsynced=True), message(body=3), message(to=1, body=4)]
     line = json.dumps({"sent": sent, "fields": {}}).encode()

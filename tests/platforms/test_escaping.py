@@ -12,7 +12,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from quorate.checker.reporting.console import escape_commands
+from quorate.checker.reporting.console import escape_commands, escape_controls
 from quorate.checker.workflows.explorer import ExplorerServer
 
 INJECTED = "x\n  ::notice::hello\r::notice::again ##[group]"
@@ -75,3 +75,13 @@ def test_the_browser_gets_the_token_through_a_private_file(quorate, model, monke
     [(url, path, mode, page)] = opened
     assert urlsplit(address).path.strip("/") not in url
     assert (mode, address in page, path.exists()) == (0o600, True, False)
+
+
+def test_control_characters_are_escaped_but_colours_and_the_value_of_json_stay():
+    coloured = click.style("HOLDS", fg="green", bold=True)
+    assert (
+        escape_controls(f"{coloured}\ta\n\x1b]0;title\x07\x1b[8m\r")
+        == f"{coloured}\ta\n\\u001b]0;title\\u0007\\u001b[8m\\u000d"
+    )
+    text = json.dumps("\x9b\u202e", ensure_ascii=False)
+    assert (escape_controls(text).isascii(), json.loads(escape_controls(text))) == (True, "\x9b\u202e")

@@ -65,7 +65,7 @@ def with_errors(container, statement):
         (SET, "self.errors.discard(self.count)", True),
         (SET, "self.errors &= {self.count}", True),
         (SET, "self.errors = {each for each in self.errors if each > 1}", True),
-        (SET, "rest = self.errors - {1}; self.errors = rest", True),
+        (SET, "self.errors = self.errors - {1} if self.count > 2 else set()", True),
         (SET, "self.errors.clear()", True),
         (LIST, "self.errors = self.errors[1:]", True),
         (DICT, "self.errors.pop(self.count, None)", True),

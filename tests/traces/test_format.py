@@ -39,6 +39,17 @@ def test_steps_round_trip(protocol: type[Protocol], seed: int) -> None:
     assert write(again) == write(trace)
 
 
+def test_any_whole_number_may_be_written_as_a_float(violation: Trace) -> None:
+    data = json.loads(write(violation))
+    assert type(read_header(json.dumps(data | {"length": float(data["length"])})).length) is int
+
+
+def test_a_definition_has_a_limit_on_its_parts(violation: Trace) -> None:
+    data = json.loads(write(violation)) | {"definition": {"scheme": 2, "parts": 5001 * [["own", "", "", ""]]}}
+    with pytest.raises(TraceError, match="more than 5,000 parts"):
+        read_header(json.dumps(data))
+
+
 def test_a_parameter_may_be_written_as_a_whole_float(violation: Trace) -> None:
     data = json.loads(write(violation))
     written = data | {"parameters": {name: float(value) for name, value in data["parameters"].items()}}
