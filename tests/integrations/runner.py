@@ -32,15 +32,17 @@ def run_steps(
     steps: Sequence[Mapping[str, Any]], workspace: Path, machine: Path, inputs: Mapping[str, str] | None = None
 ) -> WorkflowResult:
     """Execute the `run` steps until one fails, skipping `uses` steps. The folder `machine` is first on PATH."""
+    inputs = {"working-directory": ".", **(inputs or {})}
     summary = machine / "summary.md"
     summary.write_text("")
     log = ""
     for step in steps:
         if "run" in step:
-            variables = {name: _expand_inputs(text, inputs or {}) for name, text in step.get("env", {}).items()}
+            variables = {name: _expand_inputs(text, inputs) for name, text in step.get("env", {}).items()}
             environment = {**_environment(machine), "GITHUB_STEP_SUMMARY": str(summary), **variables}
             command = [*SHELL, step["run"]]
-            done = subprocess.run(command, cwd=workspace, env=environment, capture_output=True, text=True, check=False)
+            folder = workspace / _expand_inputs(step.get("working-directory", "."), inputs)
+            done = subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True, check=False)
             log += done.stdout + done.stderr
             if done.returncode:
                 return WorkflowResult(done.returncode, log, summary.read_text())

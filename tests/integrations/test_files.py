@@ -121,3 +121,22 @@ def test_template_variables_are_not_evaluated_by_the_shell(tmp_path: Path, base:
     reports = [f"{form}={job['artifacts']['reports'][kind]}" for form, kind in REPORT_KINDS.items()]
     arguments = [word for report in reports for word in ("--report", report)]
     assert quorate.read_text().splitlines() == ["ci", *arguments, *since, "--keep-going", "*"]
+
+
+def test_the_action_runs_in_its_working_directory(tmp_path):
+    (tmp_path / "specs").mkdir()
+    install_stub(tmp_path, "pip")
+    (tmp_path / "quorate").write_text('#!/bin/sh\necho "in $(basename "$PWD")"\n')
+    (tmp_path / "quorate").chmod(0o755)
+    inputs = dict.fromkeys(("version", "changed-since", "arguments"), "") | {"working-directory": "specs"}
+    assert run_steps(parse_yaml(read("action.yml"))["runs"]["steps"], tmp_path, tmp_path, inputs).log == "in specs\n"
+
+
+@pytest.mark.parametrize(("target", "expected"), [("", "--compare=base"), ("target", "--compare=target")])
+def test_gitlab_compares_a_merged_result_with_its_target(tmp_path, target, expected):
+    install_stub(tmp_path, "pip")
+    log = install_stub(tmp_path, "quorate")
+    script = "\n".join(parse_yaml(read("quorate.gitlab-ci.yml"))["quorate"]["script"])
+    variables = {"CI_MERGE_REQUEST_DIFF_BASE_SHA": "base", "CI_MERGE_REQUEST_TARGET_BRANCH_SHA": target}
+    assert run_steps([{"run": script, "env": variables}], tmp_path, tmp_path).status == 0
+    assert expected in log.read_text().split()
