@@ -234,3 +234,26 @@ def test_a_change_may_need_higher_bounds_if_the_check_raises_them(tmp_path):
     assert [each.text for each in review(*pair, request=REQUEST, is_exact=True).weakenings] == [
         "only the base reaches nodes.level = 2"
     ]
+
+
+@pytest.mark.parametrize(("is_exact", "expected"), [(True, "PROVED"), (False, "REFUTED")])
+def test_a_fault_without_a_budget_counts_if_the_check_raises_that(tmp_path, is_exact, expected):
+    faults = '    crashes: int = 0\n    faults = (Crash(times="crashes", stays_down=True),)\n    gap: int = 1'
+    base = edited(LEVELS, "    gap: int = 1", faults, "PREDICATE", LOW.replace("LIMIT", "2"))
+    candidate = edited(base, "in self.nodes)", "in self.nodes if not is_down(node))")
+    assert names(answers(tmp_path, base, candidate, is_exact=is_exact)) == {"is_safe": expected}
+
+
+def test_the_capacity_of_a_queue_limits_no_proof(tmp_path):
+    test = "sum(1 for each in self.under_way(Submit)) <= LIMIT"
+    base = edited(
+        PRINTER, "Bag(copies=1)", "Fifo(capacity=1)", "not any(printer.has_re", f"{test} and not any(printer.has_re"
+    )
+    assert names(answers(tmp_path, base.replace("LIMIT", "1"), base.replace("LIMIT", "2"))) == {
+        "prints_once": "REFUTED"
+    }
+
+
+def test_a_weaker_kind_of_consistency_is_no_rename(tmp_path):
+    found = review(*models(tmp_path, CACHE, CACHE.replace("linearizable", "sequentially_consistent"))).weakenings
+    assert [weakening.text for weakening in found] == ["removed property linearizable"]

@@ -9,7 +9,7 @@ from typing import Any
 
 import z3
 
-from .....models.language import Bag, ModelError, Ref
+from .....models.language import Bag, Fifo, ModelError, Ref
 from .... import ir
 from ....ir.callgraph import fields_written, walk_reachable
 from .. import networks
@@ -98,8 +98,9 @@ def arbitrary_state_for(
 
 
 def with_plain_network(program: ir.Program) -> ir.Program:
-    """Return a program whose `Bag` holds any set of messages. Code sees neither their copies nor their number."""
-    if isinstance(program.network, Bag):
+    """Return a program whose network holds any set of messages, unless its code can see their order."""
+    sees_order = any(isinstance(node, ir.UnderWayAfter) for node in ir.walk(*program.functions.values()))
+    if isinstance(program.network, Bag | Fifo) and not sees_order:
         return program.replaced(network=Bag(copies=1))
     return program
 

@@ -32,8 +32,8 @@ from .queries import FieldKey, Flags, Relation, compare_results, compare_steps, 
 from .steps import StepMatcher
 from .transplant import Constants, Transplant, Undecided
 
-LONG_LOOP = 1000
-"""The turns from which a loop is a `while`, such as the search for an order of operations. It is not unrolled."""
+LONG_LOOP = 100_000
+"""The turns from which a loop cannot be unrolled, such as that of the search for an order of operations."""
 
 
 class Subject(NamedTuple):
@@ -183,6 +183,8 @@ class Decider:
         flags: Flags,
         added: Collection[type] = (),
     ) -> None:
+        if _has_long_loop(transplant.program, old, new):
+            raise Undecided("it has a loop that is too long to unroll")
         question = partial(compare_results, old=old, new=new, relation=relation, flags=flags, added=added)
         if new.name in transplant.new.rules:
             self._instances.prove_for_parameters(transplant.program, (old, new), question)

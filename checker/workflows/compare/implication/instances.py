@@ -11,7 +11,7 @@ from typing import Any
 
 import z3
 
-from .....models.language import ModelError, Protocol
+from .....models.language import Fifo, ModelError, Protocol
 from .....models.language.arithmetic import names_in
 from .....traces.show import format_bounds
 from .... import ir
@@ -22,7 +22,7 @@ from ....engines.symbolic.formulas.lifting import is_enumerable
 from ....engines.symbolic.formulas.values import SymListSet, SymOptional, SymTuple, Value
 from ....engines.symbolic.solving.queries import BASE_RLIMIT, Sat, SolverResult, solve_once
 from ....engines.symbolic.system.decoding import decode_value, evaluator
-from ....engines.symbolic.system.states import with_plain_network
+from ....engines.symbolic.system.states import NETWORK_READS, with_plain_network
 from ....ir.callgraph import walk_reachable
 from ....ir.roles import ParameterRole, classify_parameters
 from ....strategies.auto_bounds.corners import HIGH, Corner, resolve
@@ -65,14 +65,19 @@ class Instances:
 
     @cached_property
     def _sizes(self) -> list[Parameters]:
-        """The declared bounds, and those with each other size of the clusters that the check uses."""
+        """The declared bounds, and those with a fault of each kind and each size of the clusters that a check has."""
         sizes = [self._protocol.parameters]
         if not self._is_exact:
             bounds = Bounds.of(self._program, self._protocol)
+            faulty = bounds.given
+            for name in bounds.order:
+                if bounds.roles[name] in (ParameterRole.FAULTS, ParameterRole.HARM) and not faulty[name]:
+                    faulty = bounds.increase(faulty, name)
+            sizes.append(faulty)
             for size in range(1, MOST_PROCESSES + 1):
-                sizes.append(bounds.resize(bounds.given, bounds.clusters, size))
-                sizes += [bounds.resize(bounds.given, [name], size) for name in bounds.clusters]
-            sizes += [bounds.increase(bounds.given, name) for name in bounds.clusters]
+                sizes.append(bounds.resize(faulty, bounds.clusters, size))
+                sizes += [bounds.resize(faulty, [name], size) for name in bounds.clusters]
+            sizes += [bounds.increase(faulty, name) for name in bounds.clusters]
         return list({repr(dict(parameters)): parameters for parameters in sizes}.values())
 
     def _raise(self, parameters: Parameters) -> list[Parameters]:
@@ -91,6 +96,11 @@ class Instances:
         for parameters in self._sizes:
             self._prove_bounded(program, parameters, question)
         roles = classify_parameters(self._program)
+        if isinstance(program.network, Fifo) and any(
+            isinstance(node, NETWORK_READS) for node in walk_reachable(program, *code)
+        ):
+            capacities = [name for name, role in roles.items() if role is ParameterRole.CAPACITY]
+            self.bounded |= {name: self._protocol.parameters[name] for name in capacities}
         ranges = frozenset(name for name, role in roles.items() if role in _LIFTED_ROLES)
         kept = ranges & _list_needed_bounds(program, code)
         for parameters in self._sizes:

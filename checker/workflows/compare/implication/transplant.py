@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping
-from dataclasses import fields, is_dataclass
 from enum import Enum
 from typing import Any, NamedTuple
 
-from .....models.language import Process, Protocol, Ref, Symbol
+from .....models.language import Map, Process, Protocol, Ref, Symbol
 from .....models.language.arithmetic import names_in
 from .....models.language.enums import enum_members
+from .....models.language.records import is_record_like, record_fields
 from .... import ir
 from ....definitions.compiled import member_name, owners_of
 from ....definitions.parts import Renames, rename, split_name
@@ -170,12 +170,14 @@ class Transplant:
             return Ref(self._parameter(value.cluster), value.index)
         if type(value) in (tuple, frozenset):
             return type(value)(map(self.value, value))
-        if is_dataclass(value):
+        if isinstance(value, Map):
+            return Map({self.value(key): self.value(item) for key, item in value.items()})
+        if is_record_like(type(value)):
             cls = type(value)
-            names = {field.name: rename(self._renames, "item", cls.__name__, field.name) for field in fields(value)}
+            names = {name: rename(self._renames, "item", cls.__name__, name) for name in record_fields(cls)}
             if self._class(cls) is cls:
                 return cls(**{name: self.value(getattr(value, name)) for name in names})
-            if set(names.values()) != {field.name for field in fields(self._class(cls))}:
+            if set(names.values()) != set(record_fields(self._class(cls))):
                 raise Undecided(f"{cls.__name__} has other fields")
             return self._class(cls)(**{own: self.value(getattr(value, name)) for name, own in names.items()})
         if value is None or type(value) in (bool, int):
