@@ -42,10 +42,19 @@ def swap_operand(holder, field, replacement):
     return old[0] if field == "args" else old
 
 
+def tests_ghost_state(owner, function, statement):
+    """Test for an `if` of a step that reads a ghost field. The language lets no local or helper hold such a test."""
+    if not isinstance(statement, ast.If) or ast.unparse(function.returns) != "None":
+        return False
+    fields = [field for field in owner.body if isinstance(field, ast.AnnAssign) and field.value]
+    ghosts = {field.target.id for field in fields if ast.unparse(field.value).startswith("ghost(")}
+    return any(isinstance(node, ast.Attribute) and node.attr in ghosts for node in ast.walk(statement.test))
+
+
 def extract_local(owner, function):
     for block in list_blocks(function):
         for position, statement in enumerate(block):
-            if found := find_operand(statement):
+            if (found := find_operand(statement)) and not tests_ghost_state(owner, function, statement):
 
                 def apply(block=block, position=position, found=found):
                     value = swap_operand(*found, ast.Name("extracted"))
@@ -60,6 +69,8 @@ def extract_helper(owner, function):
         is_test = isinstance(statement, ast.If | ast.Assert)
         is_verdict = isinstance(statement, ast.Return) and ast.unparse(function.returns) == "bool"
         if not (is_test or is_verdict) or not (found := find_operand(statement)):
+            continue
+        if tests_ghost_state(owner, function, statement):
             continue
         names = [node for node in ast.walk(getattr(*found)) if isinstance(node, ast.Name)]
         bound = {node.id for node in names if isinstance(node.ctx, ast.Store)}

@@ -4,6 +4,7 @@ import pytest
 
 from quorate.checker.pipeline.request import CheckRequest
 from quorate.checker.workflows.compare.definitions import judge_definitions
+from quorate.checker.workflows.compare.implication import instances
 
 from ..compare.pairs import edited, make_pair, review
 from ..compare.sources import CACHE, PRINTER, QUEUE
@@ -166,6 +167,14 @@ def test_without_an_answer_the_change_is_not_certain(tmp_path):
         False,
         ("whether it says less is not known: the field has_reprinted has another type",),
     )
+
+
+def test_formulas_that_take_too_long_are_no_proof(tmp_path, monkeypatch):
+    monkeypatch.setattr(instances, "PROOF_SECONDS", -1)
+    old, new = (LEVELS.replace("PREDICATE", LOW.replace("LIMIT", limit)) for limit in ("50", "40"))
+    (found,) = review(*models(tmp_path, old, new)).weakenings
+    assert not found.is_certain
+    assert "seconds to build" in found.details[0]
 
 
 @pytest.mark.parametrize(("statement", "count"), [("self.printed.clear()", 1), ("self.printed.add(1)", 0)])

@@ -45,7 +45,7 @@ def test_rewrites_that_keep_the_meaning_are_green(tmp_path, name, stride):
     rewrites = list(list_rewrites(SOURCES[name]))[1::stride]
     found = review_rewrites(tmp_path, SOURCES[name], rewrites)
     red = {description: texts for description, texts in found.items() if texts}
-    assert len(found) >= 0.9 * len(rewrites)
+    assert len(found) == len(rewrites)
     assert len(red) <= 0.05 * len(found), red
 
 

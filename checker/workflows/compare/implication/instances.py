@@ -25,13 +25,13 @@ from ....engines.symbolic.system.decoding import decode_value, evaluator
 from ....engines.symbolic.system.states import NETWORK_READS, with_plain_network
 from ....ir.callgraph import walk_reachable
 from ....ir.roles import ParameterRole, classify_parameters
-from ....strategies.auto_bounds.corners import HIGH, Corner, resolve
+from ....strategies.auto_bounds.corners import HIGH, Corner, lower_until_cheap, resolve
 from ....strategies.bounds.choices import Bounds
 from .queries import Query
 from .transplant import Undecided
 
-ENCODING_SECONDS = 20.0
-"""The limit for building the formulas of one instance. It only ends a case that would be undecided anyway."""
+PROOF_SECONDS = 180.0
+"""The time after which a proof builds no more formulas. A count of expressions would not predict how long they take."""
 
 SOLVER_UNITS = 10 * BASE_RLIMIT
 
@@ -81,18 +81,23 @@ class Instances:
         return list({repr(dict(parameters)): parameters for parameters in sizes}.values())
 
     def _raise(self, parameters: Parameters) -> list[Parameters]:
-        """Return the next bounds and the highest. Code may compute with a bound, so that one says little of another."""
+        """Return the next two bounds and, for the declared clusters, the highest. Code may compute with a bound."""
         if self._is_exact:
             return []
         bounds = Bounds.of(self._program, self._protocol)
-        highest = resolve(bounds, HIGHEST)
+        highest = lower_until_cheap(bounds, resolve(bounds, HIGHEST))
         ranges = {name: highest[name] for name in bounds.order if bounds.roles[name] in _LIFTED_ROLES}
-        next_values = {name: min(parameters[name] + 1, value) for name, value in ranges.items()}
-        return [bounds.raise_to(parameters, values) for values in (next_values, ranges)]
+        wanted = [{name: min(parameters[name] + step, most) for name, most in ranges.items()} for step in (1, 2)]
+        if all(parameters[name] == bounds.given[name] for name in bounds.clusters):
+            wanted.append(ranges)
+        return [bounds.raise_to(parameters, values) for values in wanted]
 
     def prove(self, program: ir.Program, code: Sequence[ir.Function], question: Question) -> None:
         """Return if no query about some code has a model. Raises: `Refuted`, `Undecided`."""
-        program = with_plain_network(program)
+        with encoding_limit(PROOF_SECONDS):
+            self._prove_at_all_sizes(with_plain_network(program), code, question)
+
+    def _prove_at_all_sizes(self, program: ir.Program, code: Sequence[ir.Function], question: Question) -> None:
         for parameters in self._sizes:
             self._prove_bounded(program, parameters, question)
         roles = classify_parameters(self._program)
@@ -117,7 +122,8 @@ class Instances:
                     [f"they differ at higher values of {', '.join(sorted(ranges - kept))} than the check has"]
                 )
             reached = (higher or [parameters])[-1]
-            self.bounded |= {name: reached[name] for name in sorted(kept if answer is Sat.UNSAT else ranges)}
+            for name in sorted(kept if answer is Sat.UNSAT else ranges):
+                self.bounded.setdefault(name, reached[name])  # the declared clusters come first
 
     def prove_for_parameters(self, program: ir.Program, code: Sequence[ir.Function], question: Question) -> None:
         """Do as `prove` for a `@fits` constraint, at all small values of the numbers that it reads."""
@@ -131,8 +137,9 @@ class Instances:
                 ranges[node.name] = range(least, max(SMALL_VALUES, given[node.name] + 2) + 1)
         if math.prod(map(len, ranges.values())) > MAX_COMBINATIONS:
             raise Undecided("it reads too many parameters")
-        for values in product(*ranges.values()):
-            self._prove_bounded(program, {**given, **dict(zip(ranges, values, strict=True))}, question)
+        with encoding_limit(PROOF_SECONDS):
+            for values in product(*ranges.values()):
+                self._prove_bounded(program, {**given, **dict(zip(ranges, values, strict=True))}, question)
         self.bounded |= {name: values[-1] for name, values in ranges.items()}
 
     def _prove_bounded(self, program: ir.Program, parameters: Parameters, question: Question) -> None:
@@ -149,13 +156,11 @@ class Instances:
         except ModelError as error:
             raise Undecided(f"{error.what}{where}") from error
         except EncodingTimeout as error:
-            raise Undecided(f"its formula is too large{where}") from error
+            raise Undecided(f"its formulas take over {PROOF_SECONDS:.0f} seconds to build{where}") from error
 
 
 def _solve_all(context: EncodingContext, question: Question) -> Iterator[tuple[Query, SolverResult]]:
-    with encoding_limit(ENCODING_SECONDS):
-        queries = list(question(context))
-    for query in queries:
+    for query in list(question(context)):
         yield query, solve_once(query.formulas, SOLVER_UNITS, None)
 
 
