@@ -24,11 +24,14 @@ from .peers.process import MeasuredProcess, last_line, run
 
 
 class Run(NamedTuple):
-    """A finished command, its JSON result, and the number of times that code has been generated for its cache."""
+    """A finished command and its JSON result."""
 
     process: MeasuredProcess
     result: dict[str, Any]
     builds: int
+    """The number of times that code has been generated for its cache."""
+    python_moves: int
+    """The number of moves that machine code left to CPython, if the case measures that."""
 
 
 class Series(NamedTuple):
@@ -42,6 +45,7 @@ COSTS: dict[str, Callable[[Series], float]] = {
     "cold CPU s": lambda runs: runs.cold.process.cpu,
     "cold wall s": lambda runs: runs.cold.process.seconds,
     "builds": lambda runs: runs.cold.builds,
+    "moves in CPython": lambda runs: runs.cold.python_moves,
     "warm CPU s": lambda runs: runs.warm.process.cpu,
     "warm wall s": lambda runs: runs.warm.process.seconds,
     "search s": lambda runs: runs.warm.result["elapsed_seconds"],
@@ -114,11 +118,13 @@ MORE_CASES = (
 """The cases that run only on request."""
 
 STANDALONE = Path(__file__).absolute().with_name("standalone")
+COUNTED_MOVES = Path(__file__).absolute().with_name("counted_moves.py")
 
 
 def twin_case(bug: str) -> Case:
     """Return the default check of the corrected twin of a public bug, which is written as a user would write it."""
-    return Case(f"{bug}_fixed", "check", ("cold CPU s", "builds", "steps"), model=STANDALONE / f"{bug}_fixed.py")
+    measures = "cold CPU s", "builds", "moves in CPython", "steps"
+    return Case(f"{bug}_fixed", "check", measures, model=STANDALONE / f"{bug}_fixed.py")
 
 
 TUNING_TWINS = (
@@ -149,16 +155,21 @@ def run_case(python: Path, case: Case) -> Series:
     arguments = case.command.split()
     if case.model is not None:
         arguments.append(str(case.model))
-    command = [str(python), "-m", "quorate.checker", *arguments, "--format", "json", "--progress", "off"]
     runs = []
     with tempfile.TemporaryDirectory() as folder:
+        moves = Path(folder, "moves")
+        moves.touch()
+        program = ["-m", "quorate.checker"]
+        if "moves in CPython" in case.measures:
+            program = ["-P", str(COUNTED_MOVES), str(moves)]
+        command = [str(python), *program, *arguments, "--format", "json", "--progress", "off"]
         environment = {**os.environ, "QUORATE_CACHE_DIR": f"{folder}/cache"}
         for _ in range(1 + case.warm_runs):
             process = run(command, Path(folder), environment)
             if process.status not in (0, 1, 3) or not process.output:
                 raise SystemExit(f"{' '.join(command)} failed: {last_line(process.errors)}")
             builds = len(list(Path(folder, "cache").rglob("*-source.native")))
-            runs.append(Run(process, json.loads(process.output), builds))
+            runs.append(Run(process, json.loads(process.output), builds, moves.stat().st_size))
     return Series(runs[0], runs[-1])
 
 
