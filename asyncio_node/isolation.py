@@ -1,4 +1,4 @@
-"""Replacements for clocks and randomness, and guards against what cannot be replaced.
+"""Replacements for clocks, randomness and sockets, and guards against what cannot be replaced.
 
 They are installed before the program is imported, so that `from time import monotonic` gets them too.
 """
@@ -16,12 +16,12 @@ import threading
 import time
 from typing import Any, NoReturn
 
-from . import reports
-from .loop import REPLACE_SUBPROCESS, START_TIME, USE_ENDPOINTS, Loop
+from . import files, reports
+from .clocks import Clocks, make_virtual_datetime
+from .loop import REPLACE_SUBPROCESS, Loop
+from .remains import Remains
 from .script import Script
-
-EPOCH = 1_700_000_000.0
-"""The wall clock of every node when the cluster starts."""
+from .sockets import USE_ENDPOINTS, Socket
 
 _USE_JOBS = "use asyncio.to_thread or a task; if the thread is needless, turn it off in the adapter"
 _SOCKET_EVENTS = ("socket.__new__", "socket.bind", "socket.connect", "socket.sendto", "socket.sendmsg")
@@ -32,16 +32,23 @@ _REFUSALS = {
     **dict.fromkeys(_PROCESS_EVENTS, ("starts a subprocess", REPLACE_SUBPROCESS)),
     **dict.fromkeys(("_thread.start_new_thread", "_thread.start_joinable_thread"), ("starts a thread", _USE_JOBS)),
 }
+_PATH_EVENTS = ("open", "os.listdir", "os.scandir", "os.mkdir", "sqlite3.connect")
+_SILENT_READERS = {name: getattr(os, name) for name in ("stat", "lstat", "access")}
+"""The functions that look at a file without an audit event."""
 
 
 class Isolation:
-    """The surroundings of the program: at first while it is imported, and after `enter` those of one node."""
+    """The surroundings of the program: at first while it is imported, and after `enter` those of one node.
+
+    `enter` sets `directory` and `files`.
+    """
 
     def __init__(self, script: Script) -> None:
         self.script = script
         self.loop = Loop()
-        self._started = EPOCH
-        self._directory = ""
+        self.directory = ""
+        self.files: files.Files | None = None
+        self._clocks = Clocks(self.loop, lambda: self._note_effect("reads the time", is_usual=True))
         self._entropy = random.Random(0)
         self._unseeded: list[random.Random] = [random._inst]  # behind `random.random`
 
@@ -50,12 +57,17 @@ class Isolation:
         asyncio.set_event_loop(self.loop)
         replacements: dict[Any, dict[str, Any]] = {
             asyncio: {"new_event_loop": lambda: self.loop},
-            # A crash kills the process and not the machine, so a sync would change nothing but the speed.
-            os: {"urandom": self._draw_bytes, "fsync": lambda file: None, "fdatasync": lambda file: None},
+            os: {
+                "urandom": self._draw_bytes,
+                "fsync": self._sync,
+                "fdatasync": self._sync,
+                "sync": lambda: self.files and self.files.sync_all(),
+                **{name: self._watch_reader(reader) for name, reader in _SILENT_READERS.items()},
+            },
             random: {"_urandom": self._draw_bytes},
             threading.Thread: {"start": lambda thread: _refuse("_thread.start_new_thread")},
-            time: self._list_clocks(),
-            datetime: {"datetime": _virtual_datetime()},
+            time: self._clocks.list_functions(),
+            datetime: {"datetime": make_virtual_datetime()},
         }
         for owner, members in replacements.items():
             for name, member in members.items():
@@ -65,33 +77,30 @@ class Isolation:
         real_getcwd = os.getcwd
 
         def getcwd() -> str:
-            if not self._directory:
-                self.script.note_effect("reads the current directory", is_usual=True)
+            self._note_effect("reads the current directory", is_usual=True)
             return real_getcwd()
 
         os.getcwd = getcwd
         sys.addaudithook(self._audit)
 
-    def _list_clocks(self) -> dict[str, Any]:
-        loop = self.loop
+    def _note_effect(self, what: str, *, is_usual: bool = False) -> None:
+        if self.script.is_first_run:
+            self.script.note_effect(what, is_usual=is_usual)
 
-        def monotonic() -> float:
-            return loop.now
+    def _watch_reader(self, reader: Any) -> Any:
+        def read(path: Any, *arguments: Any, **options: Any) -> Any:
+            if self.script.is_first_run and not isinstance(path, int):
+                self.script.note_path(os.fsdecode(path), "stat")
+            return reader(path, *arguments, **options)
 
-        def wall() -> float:
-            if not self._directory:
-                self.script.note_effect("reads the time", is_usual=True)
-            return self._started + (loop.now - START_TIME)
+        return read
 
-        # Built-in functions do not bind to an instance if a class has them as attributes, and neither do these.
-        clocks: dict[str, Any] = {"sleep": loop.sleep}
-        for name, clock in (("monotonic", monotonic), ("perf_counter", monotonic), ("time", wall)):
-            clocks[name] = staticmethod(clock)
-            clocks[f"{name}_ns"] = staticmethod(lambda clock=clock: round(clock() * 1e9))
-        for name in ("gmtime", "localtime"):
-            convert = getattr(time, name)
-            clocks[name] = staticmethod(lambda at=None, convert=convert: convert(wall() if at is None else at))
-        return clocks
+    def _sync(self, file: Any) -> None:
+        """Stand in for `os.fsync`. The real one would change nothing but the speed."""
+        descriptor = file if isinstance(file, int) else file.fileno()
+        os.fstat(descriptor)  # it fails for a closed file, as the real one does
+        if self.files is not None:
+            self.files.sync(descriptor)
 
     def _seed_generators_from_entropy(self) -> None:
         real_seed = random.Random.seed
@@ -99,7 +108,7 @@ class Isolation:
         def seed(generator: random.Random, a: Any = None, version: int = 2) -> None:
             if a is None:
                 a = self._entropy.getrandbits(64)
-                if not self._directory:
+                if not self.directory:
                     self._unseeded.append(generator)
             real_seed(generator, a, version)
 
@@ -107,41 +116,47 @@ class Isolation:
         random.seed = self._unseeded[0].seed
 
     def _draw_bytes(self, size: int) -> bytes:
-        if not self._directory:
-            self.script.note_effect("draws random bytes")
+        self._note_effect("draws random bytes")
         return self._entropy.randbytes(size)
 
-    def enter(self, number: int, restarts: int, elapsed: float, directory: str) -> None:
-        """Make this process a node that starts `elapsed` seconds after the cluster."""
-        self._started, self._directory = EPOCH + elapsed, directory
+    def enter(self, remains: Remains, directory: str) -> None:
+        """Make this process a node."""
+        number, restarts = remains.wire.number, remains.restarts
+        self._clocks.elapsed = remains.elapsed
+        self.files = files.Files(directory, remains.synced, remains.wire)
+        Socket.draw_port = remains.wire.draw_port
+        self.directory = directory
+        vars(os).update(_SILENT_READERS)
         os.chdir(directory)
         tempfile.tempdir = directory
         os.getpid = lambda: 1000 + 100 * restarts + number
         host = f"node{number}"
         socket.gethostname = lambda: host
         socket.gethostbyname = str
+        socket.socket = Socket  # type: ignore[assignment, misc]  # that is the purpose
         self._entropy.seed(number * 1_000_003 + restarts + 1)
         for generator in self._unseeded:
             generator.seed()
-        asyncio._set_running_loop(self.loop)
+        self.loop.begin()
 
     def _audit(self, event: str, arguments: tuple[Any, ...]) -> None:
         if event in _REFUSALS:
-            if self._directory:  # a library may probe the machine while it is imported
+            if self.directory:  # a library may probe the machine while it is imported
                 _refuse(event)
-        elif event == "sqlite3.connect" or (event == "open" and arguments[2] & (os.O_WRONLY | os.O_RDWR)):
-            self._check_written(arguments[0])
+        elif event in _PATH_EVENTS and isinstance(arguments[0], str | bytes | os.PathLike):
+            self._check_path(event, os.fsdecode(arguments[0]), arguments)
+        if self.files is not None and event in files.EVENTS:
+            self.files.follow(event, arguments)
 
-    def _check_written(self, file: Any) -> None:
-        if isinstance(file, int):
-            return
-        path = os.fsdecode(file)
+    def _check_path(self, event: str, path: str, arguments: tuple[Any, ...]) -> None:
         if path.startswith("/dev/") or "__pycache__" in path or path == ":memory:":
             return
-        if not self._directory:
-            if not path.endswith(".log"):  # nodes can share a log
+        is_written = event == "sqlite3.connect" or (event == "open" and bool(arguments[2] & os.O_ACCMODE))
+        if self.script.is_first_run:
+            self.script.note_path(path, "write" if is_written else event)
+            if is_written and not path.endswith(".log"):  # nodes can share a log
                 self.script.note_effect("opens a file for writing")
-        elif path.startswith((os.sep, os.pardir)) and not path.startswith(self._directory):
+        elif is_written and path.startswith((os.sep, os.pardir)) and not path.startswith(self.directory):
             problem = "the program writes outside its directory, where all nodes and runs share the file"
             reports.remark("warnings", f"{reports.current_line()}: {problem}; give it a relative path\n{path}")
 
@@ -156,24 +171,3 @@ def refuse_native_threads() -> None:
 def _refuse(event: str) -> NoReturn:
     what, instead = _REFUSALS[event]
     reports.refuse(f"the program {what}, which cannot be simulated", instead)
-
-
-def _virtual_datetime() -> type:
-    """Return a class in place of `datetime`, whose C code reads the real clock. `date.today` asks `time.time`."""
-    real = datetime.datetime
-
-    class Alike(type):
-        def __instancecheck__(cls, instance: object) -> bool:
-            return isinstance(instance, real) if cls is Virtual else super().__instancecheck__(instance)
-
-    class Virtual(real, metaclass=Alike):  # type: ignore[misc, valid-type]  # the class that it replaces
-        @classmethod
-        def now(cls, tz: Any = None) -> Any:
-            return cls.fromtimestamp(time.time(), tz)
-
-        @classmethod
-        def utcnow(cls) -> Any:
-            return cls.now(datetime.UTC).replace(tzinfo=None)
-
-    Virtual.__name__ = Virtual.__qualname__ = Virtual.__module__ = "datetime"  # pickle looks it up by these
-    return Virtual

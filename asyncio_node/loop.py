@@ -4,18 +4,16 @@ from __future__ import annotations
 
 import asyncio
 import heapq
-import socket
+import sys
 import weakref
 from collections import deque
 from collections.abc import Callable
-from functools import partial
 from itertools import count
-from typing import Any, NoReturn, TypeVarTuple
+from typing import Any, TypeVarTuple
 
-from . import reports
-from .network import Network
-from .tcp import Listener
-from .udp import Datagrams
+from .endpoints import Endpoints, refusal
+from .failures import Failures
+from .jobs import MANY_WORKERS, Executor
 
 START_TIME = 1000.0
 """The monotonic clock at each start. It is not zero, since programs use that value for "long ago"."""
@@ -23,17 +21,14 @@ START_TIME = 1000.0
 LATENESS = 3e-7
 """The seconds by which a timer fires late. A program that sleeps for the rest of a period would else never end it."""
 
+READING = 1e-9
+"""The seconds by which each reading of the clock exceeds the last at least, so that no duration is zero."""
+
 MAX_ROUNDS = 100
 """The iterations for one input. A program that polls with `sleep(0)` goes on in the next."""
 
 SPIN_SLICES = 8
 """The number of times that such a program sees the clock move during one wait."""
-
-PATIENT_INPUTS = 10
-"""The inputs for which a failed task may wait to be awaited."""
-
-MISTAKES = (AssertionError, AttributeError, ImportError, NameError, NotImplementedError, TypeError)
-"""The exceptions that hardly any program raises on purpose."""
 
 Arguments = TypeVarTuple("Arguments")
 
@@ -62,39 +57,42 @@ class Task(asyncio.Task[Any]):
         return self._serial
 
 
-def _refusal(what: str, instead: str) -> Any:
-    def refuse(*arguments: object, **options: object) -> NoReturn:
-        reports.refuse(f"the program {what}, which cannot be simulated", instead)
-
-    return refuse
-
-
-USE_ENDPOINTS = "use asyncio's streams or endpoints with a host and a port, or replace the transport by call and answer"
 REPLACE_SUBPROCESS = "replace that function in the adapter"
 
 
-class Loop(asyncio.AbstractEventLoop):
-    """Callbacks run in the order of asyncio's own loop. `network` is set once the process has become a node.
+class Loop(Endpoints):
+    """Callbacks run in the order of asyncio's own loop.
 
     Attributes:
         now: The monotonic clock.
         blocked_until: The end of the last `time.sleep` outside a job, which may be ahead of the other nodes' clocks.
-        delays_jobs: Whether other inputs can come before a job of an executor.
+        job_seconds: The time for which the running job has slept, or None outside a job.
     """
 
-    network: Network
+    slow_callback_duration = 0.1
 
     def __init__(self) -> None:
         self.now = self.blocked_until = START_TIME
-        self.delays_jobs = False
+        self.job_seconds: float | None = None
+        self.failures = Failures()
+        self._last_reading = 0.0
         self._ready: deque[asyncio.Handle] = deque()
         self._timers: list[tuple[float, int, asyncio.TimerHandle]] = []
         self._tasks: set[asyncio.Task[Any]] = set()
-        self._failed: list[tuple[int, weakref.ref[asyncio.Task[Any]]]] = []
-        self._executor: Any = None
-        self._queues: dict[object, deque[Callable[[], None]]] = {}
-        self._job_seconds: float | None = None
+        self._generators: weakref.WeakKeyDictionary[Any, None] = weakref.WeakKeyDictionary()
+        self._default_executor: Any = None
+        self._executors: dict[object, Executor] = {}
+        self._signals: set[int] = set()
+        self._task_factory: Any = None
         self._exception_handler: Any = None
+
+    def begin(self) -> None:
+        """Become the running loop."""
+        asyncio._set_running_loop(self)
+        sys.set_asyncgen_hooks(self._generators.setdefault, self._close_generator)
+
+    def _close_generator(self, generator: Any) -> None:
+        self.call_soon(self.create_task, generator.aclose())
 
     def settle(self) -> None:
         """Run callbacks until none is ready, or for `MAX_ROUNDS`."""
@@ -135,33 +133,22 @@ class Loop(asyncio.AbstractEventLoop):
 
     def sleep(self, seconds: float) -> None:
         """Stand in for `time.sleep`, which delays the result of a job, or else the whole node."""
-        if self._job_seconds is None:
+        if seconds < 0:
+            raise ValueError("sleep length must be non-negative")
+        if self.job_seconds is None:
             self.now = self.blocked_until = self.now + seconds
         else:
-            self._job_seconds += seconds
-
-    def report_failed_tasks(self) -> None:
-        """Report the tasks whose exception nobody asks for. asyncio would only when it collects them, or never."""
-        waiting = []
-        for age, reference in self._failed:
-            task: Any = reference()
-            if task is None or not task._log_traceback:
-                continue
-            if age >= PATIENT_INPUTS or isinstance(task._exception, MISTAKES):
-                self.default_exception_handler({"exception": task._exception, "future": task})
-            else:
-                waiting.append((age + 1, reference))
-        self._failed = waiting
+            self.job_seconds += seconds
 
     def _forget(self, task: Any) -> None:
         self._tasks.discard(task)
-        if task._log_traceback:
-            self._failed.append((0, weakref.ref(task)))
+        self.failures.note_end(task)
 
     # The rest is the interface of an event loop.
 
     def time(self) -> float:
-        return self.now
+        self._last_reading = max(self.now, self._last_reading + READING)
+        return self._last_reading + (self.job_seconds or 0)
 
     def call_soon(
         self, callback: Callable[[*Arguments], object], *arguments: *Arguments, context: Any = None
@@ -192,62 +179,51 @@ class Loop(asyncio.AbstractEventLoop):
         return Future(loop=self)
 
     def create_task(self, coro: Any, **options: Any) -> asyncio.Task[Any]:
-        options.pop("eager_start", None)
-        task = Task(coro, loop=self, **options)
+        task: asyncio.Task[Any]
+        if self._task_factory is None:
+            task = Task(coro, loop=self, **options)
+        elif self._task_factory is getattr(asyncio, "eager_task_factory", None):
+            task = Task(coro, loop=self, **{**options, "eager_start": options.get("eager_start") is not False})
+        else:
+            task = self._call_task_factory(coro, options)
+        if hasattr(self, "network") and self.network.tcp.is_accepting and hasattr(coro, "cr_code"):
+            self.failures.handlers.add(coro.cr_code)
         self._tasks.add(task)
         task.add_done_callback(self._forget)
         return task
 
+    def _call_task_factory(self, coro: Any, options: dict[str, Any]) -> Any:
+        """Pass on only what every version of asyncio does, since a factory may accept no more."""
+        name = options.pop("name", None)
+        task = self._task_factory(self, coro, **{key: value for key, value in options.items() if value is not None})
+        if name is not None:
+            task.set_name(name)
+        return task
+
+    def set_task_factory(self, factory: Any) -> None:
+        self._task_factory = factory
+
+    def get_task_factory(self) -> Any:
+        return self._task_factory
+
     def run_in_executor(
         self, executor: Any, func: Callable[[*Arguments], Any], *arguments: *Arguments
     ) -> asyncio.Future[Any]:
-        """Run a job without a thread, when a message to the node itself arrives. A single worker keeps their order."""
-        result, executor = self.create_future(), executor or self._executor
-        job = partial(self._run_job, result, func, arguments)
-        if not self.delays_jobs:
-            self.call_soon(job)
-        elif getattr(executor, "_max_workers", None) == 1:
-            queue = self._queues.setdefault(executor, deque())
-            queue.append(job)
-            self.network.delay_job(_name_of(func), lambda: queue.popleft()())
-        else:
-            self.network.delay_job(_name_of(func), job)
-        return result
-
-    def _run_job(self, result: asyncio.Future[Any], function: Any, arguments: tuple[Any, ...]) -> None:
-        self._job_seconds = 0.0
-        try:
-            finish = partial(result.set_result, function(*arguments))
-        except Exception as error:
-            finish = partial(result.set_exception, error)
-        seconds, self._job_seconds = self._job_seconds, None
-        self.call_later(seconds, lambda: result.done() or finish())
+        executor = executor or self._default_executor
+        if getattr(executor, "_shutdown", False):
+            raise RuntimeError("cannot schedule new futures after shutdown")
+        if executor not in self._executors:
+            self._executors[executor] = Executor(self, getattr(executor, "_max_workers", MANY_WORKERS))
+        return self._executors[executor].submit(func, arguments)
 
     def set_default_executor(self, executor: Any) -> None:
-        self._executor = executor
+        self._default_executor = executor
 
-    async def create_datagram_endpoint(self, protocol_factory: Any, *addresses: Any, **options: Any) -> Any:
-        options |= dict(zip(("local_addr", "remote_addr"), addresses, strict=False))
-        _refuse_socket(options)
-        protocol = protocol_factory()
-        transport = Datagrams(self.network.udp, protocol, options.get("local_addr"), options.get("remote_addr"))
-        await asyncio.sleep(0)
-        return transport, protocol
+    async def shutdown_default_executor(self, timeout: float | None = None) -> None:
+        pass
 
-    async def create_server(self, protocol_factory: Any, host: Any = None, port: Any = None, **options: Any) -> Any:
-        _refuse_socket(options)
-        listener = Listener(self.network.tcp, protocol_factory, int(port or 0))
-        if options.get("start_serving", True):
-            await listener.start_serving()
-        return listener
-
-    async def create_connection(self, protocol_factory: Any, host: Any = None, port: Any = None, **options: Any) -> Any:
-        _refuse_socket(options)
-        protocol = protocol_factory()
-        return self.network.tcp.connect(protocol, host, int(port)), protocol
-
-    async def getaddrinfo(self, host: Any, port: Any, **options: Any) -> Any:
-        return [(socket.AF_INET, options.get("type") or socket.SOCK_STREAM, 0, "", (host, int(port or 0)))]
+    async def shutdown_asyncgens(self) -> None:
+        await asyncio.gather(*[generator.aclose() for generator in list(self._generators)], return_exceptions=True)
 
     def call_exception_handler(self, context: dict[str, Any]) -> None:
         self.default_exception_handler(context)
@@ -255,13 +231,8 @@ class Loop(asyncio.AbstractEventLoop):
             self._exception_handler(self, context)
 
     def default_exception_handler(self, context: dict[str, Any]) -> None:
-        error = context.get("exception")
-        if isinstance(error, AssertionError):
-            reports.panic(error)
-        if error is None:
-            reports.remark("warnings", f"asyncio would only log this: {context['message']}")
-        else:
-            reports.remark("warnings", reports.describe_exception(error, "is not handled; asyncio would only log it"))
+        has_met_reset = hasattr(self, "network") and self.network.wire.disturbances.has_met_reset
+        self.failures.report(context, has_met_reset=has_met_reset)
 
     def set_exception_handler(self, handler: Any) -> None:
         self._exception_handler = handler
@@ -269,14 +240,13 @@ class Loop(asyncio.AbstractEventLoop):
     def get_exception_handler(self) -> Any:
         return self._exception_handler
 
-    def get_task_factory(self) -> None:
-        return None
-
     def add_signal_handler(self, sig: int, callback: Callable[[*Arguments], object], *arguments: *Arguments) -> None:
-        pass
+        self._signals.add(sig)
 
     def remove_signal_handler(self, sig: int) -> bool:
-        return True
+        had_handler = sig in self._signals
+        self._signals.discard(sig)
+        return had_handler
 
     def set_debug(self, enabled: bool) -> None:
         pass
@@ -290,30 +260,7 @@ class Loop(asyncio.AbstractEventLoop):
     def is_closed(self) -> bool:
         return False
 
-    run_forever = run_until_complete = stop = close = _refusal(
+    run_forever = run_until_complete = stop = close = refusal(
         "runs or stops an event loop itself", "await its coroutine in main"
     )
-    set_task_factory = _refusal("sets a task factory", "leave that call out")
-    subprocess_exec = subprocess_shell = _refusal("starts a subprocess", REPLACE_SUBPROCESS)
-    add_reader = add_writer = connect_read_pipe = connect_write_pipe = _refusal("waits for a real file", USE_ENDPOINTS)
-    create_unix_connection = create_unix_server = _refusal("uses a Unix socket", USE_ENDPOINTS)
-    sock_accept = sock_connect = sock_recv = sock_recv_into = sock_recvfrom = sock_sendall = sock_sendto = _refusal(
-        "uses a real socket", USE_ENDPOINTS
-    )
-    sock_recvfrom_into = sock_sendfile = connect_accepted_socket = remove_reader = remove_writer = sock_recv
-    getnameinfo = _refusal("looks up a real host", USE_ENDPOINTS)
-    shutdown_asyncgens = shutdown_default_executor = stop
-    start_tls = sendfile = _refusal("uses start_tls or sendfile", "turn that off in the adapter")
-
-
-def _refuse_socket(options: dict[str, Any]) -> None:
-    if options.get("sock") is not None:
-        reports.refuse("the program passes a real socket to asyncio, which cannot be simulated", USE_ENDPOINTS)
-
-
-def _name_of(function: Any) -> str:
-    """Return the name of a job. `to_thread` wraps it in a call of `Context.run`."""
-    while isinstance(function, partial):
-        is_wrapper = getattr(function.func, "__qualname__", "") == "Context.run"
-        function = function.args[0] if is_wrapper else function.func
-    return str(getattr(function, "__name__", type(function).__name__))
+    subprocess_exec = subprocess_shell = refusal("starts a subprocess", REPLACE_SUBPROCESS)

@@ -7,52 +7,42 @@ import inspect
 import math
 import pickle
 import re
-from dataclasses import dataclass, field
+from collections.abc import Callable
 from typing import Any
 
-from . import reports
-from .isolation import refuse_native_threads
-from .loop import MISTAKES, START_TIME, Loop
+from . import disturbances, reports
+from .failures import MISTAKES
+from .isolation import Isolation, refuse_native_threads
+from .loop import START_TIME
 from .network import Network
 from .node import Node, Refused
-from .wire import Json, Wire
+from .remains import Remains
+from .wire import Json
 
 MAX_SENT = 200
 """The most messages in a reply. A long wait may send more, which are then delayed until later ones."""
 
 OVERRUN = 1e-6
-"""The seconds that each wait lasts longer, so that no message arrives at the very instant at which a lease ends."""
+"""The seconds that each input takes. So a round trip takes time, and no message arrives just as a lease ends."""
 
+LAST_MOMENT = 2e-3
+"""The seconds at the end of a wait in which a node can stop. Any earlier, its fields would lag behind the others."""
 
-@dataclass
-class Remains:
-    """All that outlives a crash, apart from files.
-
-    Attributes:
-        elapsed: The seconds since the cluster started, on which all nodes agree.
-        blocked: The seconds that were left of a `time.sleep`. Its effects have happened, so the crash counts as later.
-        answers: The operations that have ended.
-        disk: `Node.disk` as a pickle, which only the node itself can load.
-    """
-
-    wire: Wire
-    restarts: int = 0
-    elapsed: float = 0.0
-    blocked: float = 0.0
-    answers: list[Json] = field(default_factory=list)
-    disk: bytes = pickle.dumps({})
+Pause = Callable[[Json, Callable[[], None]], None]
+"""A function that gives a reply within an input. If a crash follows, it calls its argument and never returns."""
 
 
 class Machine:
     """A node with its loop and its clients."""
 
-    def __init__(self, cls: type[Node], loop: Loop, remains: Remains) -> None:
-        self._loop = loop
+    def __init__(self, cls: type[Node], isolation: Isolation, remains: Remains, pause: Pause) -> None:
+        self._loop = loop = isolation.loop
+        self._give_way = pause
+        self._has_paused = False
         self._remains = remains
         self._wire = wire = remains.wire
         self._present = START_TIME
         self._pending: list[int] = []
-        self._fields: Json = {}
         self._node = node = cls.__new__(cls)
         node.number, node.host, node.hosts, node.disk = (
             wire.number,
@@ -62,6 +52,9 @@ class Machine:
         )
         node.peers = [host for host in wire.hosts if host != wire.host]
         self._network = loop.network = node._quorate_network = Network(wire, cls.datagram_copies, node.answer)
+        assert isolation.files is not None
+        self._files = isolation.files
+        self._files.offer_crash = self._offer_crash
 
     def start(self) -> Json:
         """Run `main` until it waits, and return the reply. Its jobs are not delayed, so that it can load its state."""
@@ -69,21 +62,24 @@ class Machine:
         self._node.__init__()  # type: ignore[misc]  # a subclass may use the attributes in it
         self._loop.create_task(self._node.main()).add_done_callback(self._end_main)
         self._loop.settle()
-        self._loop.delays_jobs = True
+        self._loop.has_started = True
         refuse_native_threads()
-        self._fields = self._read_fields()
+        if not self._has_paused:
+            self._remains.fields = self._read_fields()
         return self._reply()
 
     def take(self, event: Json) -> Json:
         """Run an input other than a crash, and return the reply."""
         name = event.pop("input")
-        if name == "receive":
-            self._network.deliver(event["from"], event["body"])
-        elif name == "wait":
-            seconds = event["milliseconds"] / 1000 + OVERRUN
-            self._remains.elapsed += seconds
-            self._present += seconds
+        if name == disturbances.INPUT:
+            self._wire.disturbances.upcoming[event["fault"]] = event["at"]
+            return self._describe([])
+        self._begin_input(event["milliseconds"] / 1000 if name == "wait" else 0)
+        if name == "wait":
+            self._network.tcp.offer_resets()
             self._loop.run_until(self._present)
+        elif name == "receive":
+            self._network.deliver(event["from"], event["body"])
         elif name == "invoke":
             self._pending.append(event["operation"])
             self._loop.create_task(self._operate(event["operation"], event["request"], event.get("returns", True)))
@@ -92,8 +88,26 @@ class Machine:
         self._loop.settle()
         return self._reply()
 
+    def _begin_input(self, seconds: float) -> None:
+        self._wire.disturbances.begin_input()
+        self._remains.elapsed += seconds + OVERRUN
+        self._present += seconds + OVERRUN
+        if not seconds:
+            self._loop.now = max(self._loop.now, self._present)
+
+    def _offer_crash(self, effect: str, before_crash: Callable[[], None]) -> None:
+        """Reply within an input if a fault strikes. Unless a crash follows, the rest runs before the next input."""
+        if self._present - self._loop.now > LAST_MOMENT:
+            return
+        if not self._wire.strikes(disturbances.CRASH_IN_WRITE, effect):
+            return
+        self._has_paused = True
+        self._give_way(self._describe([self._wire.outbox.pop()]), before_crash)
+
     def crash(self) -> Remains:
         """Return what outlives the process. No more of the program runs, not even a `finally` block."""
+        self._begin_input(0)
+        self._files.crash()
         self._network.crash()
         for operation in list(self._pending):
             self._end(operation, "unknown")
@@ -103,20 +117,28 @@ class Machine:
         return self._remains
 
     def _reply(self) -> Json:
-        self._loop.report_failed_tasks()
-        reply: Json = {"sent": []}
-        due = self._loop.next_timer()
+        if self._has_paused:  # this input has had its reply, so the next one reports its effects
+            self._has_paused = False
+            return {}
+        self._loop.failures.review(self._loop)
+        sent: list[Json] = []
         # A node in `time.sleep` has run ahead of the others, who must not see its effects before their time.
+        if self._loop.blocked_until <= self._present:
+            sent, self._wire.outbox = self._wire.outbox[:MAX_SENT], self._wire.outbox[MAX_SENT:]
+            self._remains.fields = self._read_fields()
+        return self._describe(sent)
+
+    def _describe(self, sent: list[Json]) -> Json:
+        reply: Json = {"sent": sent, "fields": self._remains.fields}
+        due = self._loop.next_timer()
         if self._loop.blocked_until > self._present:
             due = self._loop.blocked_until
-        else:
-            reply["sent"], self._wire.outbox = self._wire.outbox[:MAX_SENT], self._wire.outbox[MAX_SENT:]
-            self._fields = self._read_fields()
-            if self._wire.outbox:
-                due = self._present
-        reply["fields"] = self._fields
+        elif self._wire.outbox or self._has_paused:
+            due = self._present
         if due is not None:
             reply["timer"] = max(1, math.ceil(1000 * (due - self._present - OVERRUN)))
+        if self._wire.disturbances.chances:
+            reply["chances"] = self._wire.disturbances.chances
         for kind, texts in reports.remarks.items():
             if texts:
                 reply[kind] = texts.copy()
@@ -163,7 +185,7 @@ class Machine:
         error = None if task.cancelled() else task.exception()
         if error is None:
             return
-        if self._remains.restarts or self._loop.delays_jobs:
+        if self._remains.restarts or self._loop.has_started:
             reports.panic(error)
         what = f"main fails at the first start:\n{reports.format_traceback(error)}"
         reports.end_with_error(what, "correct the adapter; a node starts in an empty directory, on a running loop")

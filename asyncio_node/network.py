@@ -15,7 +15,7 @@ class Network:
     """The endpoints of one run of a program."""
 
     def __init__(self, wire: Wire, datagram_copies: int, answer: Callable[..., Awaitable[Any]]) -> None:
-        self._wire = wire
+        self.wire = wire
         self.tcp = Tcp(wire)
         self.udp = Udp(wire, datagram_copies)
         self.calls = Calls(wire, answer)
@@ -23,9 +23,9 @@ class Network:
 
     def delay_job(self, name: str, job: Callable[[], None]) -> None:
         """Run a job when a message to the node itself arrives, so that other inputs and a crash can come first."""
-        serial = self._wire.next_serial()
+        serial = self.wire.next_serial()
         self._jobs[serial] = job
-        self._wire.send(self._wire.number, {"type": "job", "function": name, "job": serial})
+        self.wire.send(self.wire.number, {"type": "job", "function": name, "job": serial})
 
     def deliver(self, sender: int, body: Json) -> None:
         """Pass a message to its transport."""
@@ -35,7 +35,7 @@ class Network:
             self.udp.deliver(sender, body)
         elif "call" in body:
             self.calls.deliver(sender, body)
-        elif job := self._jobs.pop(body["job"], None):
+        elif "job" in body and (job := self._jobs.pop(body["job"], None)):
             job()
 
     def crash(self) -> None:

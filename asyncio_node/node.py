@@ -31,6 +31,15 @@ class Node:
     inputs: ClassVar[tuple[str, ...]] = ()
     """The optional inputs of the model for which this class has a method."""
 
+    excluded_faults: ClassVar[tuple[str, ...]] = ()
+    """The faults of sockets, files and jobs that the program need not survive, such as `"refusal"`."""
+
+    survives_power_loss: ClassVar[bool | None] = None
+    """Whether a crash may lose the writes that were not synced. With None, a failure that needs it is a warning."""
+
+    recovers_within: ClassVar[float | None] = None
+    """The seconds after the last fault from which the nodes must answer. With None, silence is only a warning."""
+
     number: int
     host: str
     hosts: list[str]

@@ -10,13 +10,16 @@ import os
 import pickle
 import shutil
 import signal
-from functools import partial
+from collections import deque
+from collections.abc import Callable
 from typing import Any, NoReturn
 
-from . import reports
+from . import disturbances, reports
+from .claims import describe_claims
 from .isolation import Isolation
-from .machine import Machine, Remains
+from .machine import Machine
 from .node import Node
+from .remains import Remains
 from .wire import Json, Wire
 
 SLOTS = 64
@@ -44,6 +47,7 @@ class LiveNode:
         self._directory = directory
         self._pid = 0
         os.mkdir(directory)
+        isolation.script.paths.copy_to(directory)
 
     def start(self, events: list[Json]) -> bytes:
         """Run `start` and the inputs after it, and return the last reply. Raises: `NodeEnded`."""
@@ -118,35 +122,56 @@ def _run_node(
     cls: type[Node], isolation: Isolation, directory: str, remains: Remains, events: list[Json], requests: int
 ) -> NoReturn:
     """Start the program in a new process, and answer requests until it crashes."""
-    isolation.enter(remains.wire.number, remains.restarts, remains.elapsed, directory)
-    isolation.script.load(cls, partial(_answer_requests, isolation, remains, events, requests))
+    isolation.enter(remains, directory)
+    isolation.script.load(cls, lambda loaded: _Run(loaded, isolation, remains, events, requests).answer_requests())
 
 
-def _answer_requests(
-    isolation: Isolation, remains: Remains, events: list[Json], requests: int, cls: type[Node]
-) -> NoReturn:
-    watchdog, lines = _Watchdog(), open(requests, "rb")  # noqa: SIM115 - it lives as long as the process
-    machine = Machine(cls, isolation.loop, remains)
-    reply = machine.start()
-    if not remains.restarts:
-        reply |= {"version": 2, "resume": True, "slots": SLOTS, "inputs": ["wait", *cls.inputs]}
-    while True:
-        for position, event in enumerate(events):
-            watchdog.seconds = 0
-            if event["input"] == "crash":
-                _crash(machine, events[position + 1 :])
-            reply = machine.take(event)
-        watchdog.seconds = None
-        reports.write_line(reports.reply_descriptor, _encode(reply).encode())
-        if not (request := lines.readline()):
-            os._exit(0)
-        events = json.loads(request)[1:]
+class _Run:
+    """The inputs of one process. Of those in a request, only the last has its reply written."""
 
+    def __init__(
+        self, cls: type[Node], isolation: Isolation, remains: Remains, events: list[Json], requests: int
+    ) -> None:
+        self._offer: Json = {}
+        if not remains.restarts:
+            self._offer = {"version": 2, "resume": True, "slots": SLOTS, "inputs": ["wait", *cls.inputs]}
+            self._offer |= describe_claims(cls)
+        self._events = deque(events)
+        self._lines = open(requests, "rb")  # noqa: SIM115 - it lives as long as the process
+        self._watchdog = _Watchdog()
+        self._machine = Machine(cls, isolation, remains, self._pause)
 
-def _crash(machine: Machine, later_events: list[Json]) -> NoReturn:
-    try:
-        remains = pickle.dumps(machine.crash())
-    except (pickle.PicklingError, TypeError, AttributeError) as error:
-        reports.end_with_error(f"a value in disk cannot be pickled: {error}", "store plain data, or use a file")
-    reports.write_line(reports.reply_descriptor, _CRASHED + _encode([remains.hex(), later_events]).encode())
-    os._exit(0)
+    def answer_requests(self) -> NoReturn:
+        """Start the program, and give it inputs until it crashes."""
+        reply = self._machine.start() | self._offer
+        while True:
+            if self._wait_for_input(reply) == "crash":
+                self._crash()
+            reply = self._machine.take(self._events.popleft())
+
+    def _pause(self, reply: Json, before_crash: Callable[[], None]) -> None:
+        while (name := self._wait_for_input(reply)) == disturbances.INPUT:
+            reply = self._machine.take(self._events.popleft())
+        if name == "crash":
+            before_crash()
+            self._crash()
+
+    def _wait_for_input(self, reply: Json) -> str:
+        """Return the name of the next input. If the request has no more, write the reply and read another."""
+        while not self._events:
+            self._watchdog.seconds = None
+            reports.write_line(reports.reply_descriptor, _encode(reply).encode())
+            if not (request := self._lines.readline()):
+                os._exit(0)
+            self._events.extend(json.loads(request)[1:])
+        self._watchdog.seconds = 0
+        return str(self._events[0]["input"])
+
+    def _crash(self) -> NoReturn:
+        try:
+            remains = pickle.dumps(self._machine.crash())
+        except (pickle.PicklingError, TypeError, AttributeError) as error:
+            reports.end_with_error(f"a value in disk cannot be pickled: {error}", "store plain data, or use a file")
+        later_events = list(self._events)[1:]
+        reports.write_line(reports.reply_descriptor, _CRASHED + _encode([remains.hex(), later_events]).encode())
+        os._exit(0)

@@ -23,10 +23,10 @@ Frames = Iterable[tuple[FrameType, int]]
 reply_descriptor = 1
 """The file to which this process writes its replies."""
 
-remarks: dict[str, list[str]] = {"warnings": [], "notes": []}
-"""The texts for the next reply. A note is no doubt about the program."""
+remarks: dict[str, list[str]] = {"warnings": [], "notes": [], "suspicions": [], "cleared": []}
+"""The texts for the next reply. A note is no doubt about the program, and a suspicion is one until it is cleared."""
 
-_reported: set[str] = set()
+_reported: set[tuple[str, str]] = set()
 
 
 def write_line(descriptor: int, line: bytes) -> None:
@@ -41,7 +41,12 @@ def is_program(file: str) -> bool:
     """Return whether a file belongs neither to this package nor to the standard library."""
     if file.startswith((_OWN_FOLDER, "<")):
         return False
-    return not file.startswith(_STANDARD_FOLDER) or "-packages" in file
+    return not file.startswith(_STANDARD_FOLDER) or is_installed(file)
+
+
+def is_installed(file: str) -> bool:
+    """Return whether a file belongs to an installed library."""
+    return "-packages" in file
 
 
 def _format_place(frame: FrameType, line: int) -> str:
@@ -60,6 +65,16 @@ def current_line() -> str:
     return _format_place(frame, frame.f_lineno) if frame else ""
 
 
+def current_own_line() -> str:
+    """Return the innermost line that is running outside installed libraries and the call of `serve`, or ""."""
+    frame: FrameType | None = sys._getframe(1)
+    while frame is not None and frame.f_code.co_name != "<module>":
+        if is_program(frame.f_code.co_filename) and not is_installed(frame.f_code.co_filename):
+            return f"{os.path.basename(frame.f_code.co_filename)}:{frame.f_lineno}"
+        frame = frame.f_back
+    return ""
+
+
 def describe_exception(error: BaseException, context: str) -> str:
     """Describe an exception. The first line has no values, so that it stands for all repetitions."""
     places = _list_places(traceback.walk_tb(error.__traceback__))
@@ -70,10 +85,10 @@ def describe_exception(error: BaseException, context: str) -> str:
 
 
 def remark(kind: str, text: str) -> None:
-    """Add a text to the next reply's `warnings` or `notes`, unless its first line has been reported."""
+    """Add a text to one of the next reply's `remarks`, unless its first line has been reported."""
     headline = text.partition("\n")[0]
-    if headline not in _reported:
-        _reported.add(headline)
+    if (kind, headline) not in _reported:
+        _reported.add((kind, headline))
         remarks[kind].append(text)
 
 
@@ -82,7 +97,7 @@ def refuse(what: str, instead: str) -> NoReturn:
     # The last line is the adapter's call of `serve`, or its import of the program.
     places = _list_places(traceback.walk_stack(sys._getframe()))
     innermost, callers = places[:1], places[1:-1]
-    callers = sorted(callers, key=lambda place: "-packages" in place)[:SHOWN_CALLERS]  # the user's own say most
+    callers = sorted(callers, key=is_installed)[:SHOWN_CALLERS]  # the user's own say most
     if callers:
         what += f" (called from {', '.join(callers)})"
     end_with_error(": ".join([*innermost, what]), instead)

@@ -11,9 +11,11 @@ import random
 import runpy
 import sys
 from collections.abc import Callable
+from types import FrameType
 from typing import NoReturn
 
 from . import reports
+from .early_paths import EarlyPaths
 from .node import Node
 
 _SHARED = "while it is imported, so all nodes and restarts share that; import the module inside main"
@@ -24,6 +26,8 @@ class Script:
 
     def __init__(self, module: str | None, on_serve: Callable[[type[Node]], None]) -> None:
         self.on_serve = on_serve
+        self.is_first_run = True
+        self.paths = EarlyPaths()
         self._module = module
         self._path = os.path.abspath(sys.argv[0])
         self._is_impure = False
@@ -40,21 +44,30 @@ class Script:
 
     def note_effect(self, what: str, *, is_usual: bool = False) -> None:
         """Note something that the first run does, and each node should. `is_usual` ones are harmless in a library."""
-        line = reports.current_line()
-        if not line:
+        module = _find_importing_module()
+        if not reports.is_program(module):  # the standard library keeps nothing of that kind that a node would notice
             return
-        if not _is_installed(line):
+        line = reports.current_line()
+        if not reports.is_installed(line if is_usual else module):
             self._is_impure = True
         elif not is_usual:  # a library with C code may not survive a second import
             reports.remark("warnings", f"{line}: a library {what} {_SHARED}")
 
+    def note_path(self, path: str, use: str) -> None:
+        """Note a path that one of the program's own modules uses in the first run, as `EarlyPaths.note` does."""
+        module = _find_importing_module()
+        if reports.is_program(module) and not reports.is_installed(module):
+            self.paths.note(path, use)
+
     def end_first_run(self) -> None:
         """Note that the first run has reached `serve`."""
         self._draws_random = random.getstate() != self._random_state
+        self.is_first_run = False
+        self.paths.record()
 
     def load(self, cls: type[Node], run_node: Callable[[type[Node]], NoReturn]) -> NoReturn:
         """In the process of a node, go on with the class from the first run, or with that of a run of its own."""
-        if not (self._is_impure or self._draws_random):
+        if not (self._is_impure or self._draws_random or self.paths.have_changed()):
             run_node(cls)
 
         def go_on(own_class: type[Node]) -> None:
@@ -64,12 +77,22 @@ class Script:
 
         for name, module in list(sys.modules.items()):
             file = str(getattr(module, "__dict__", {}).get("__file__"))
-            if name != "__main__" and file.endswith(".py") and reports.is_program(file) and not _is_installed(file):
+            is_own = file.endswith(".py") and reports.is_program(file) and not reports.is_installed(file)
+            if is_own and name != "__main__":
                 del sys.modules[name]
         self.on_serve = go_on
         self.run()
         reports.end_with_error("the adapter did not call serve when it ran again", "call it whenever the script runs")
 
 
-def _is_installed(file: str) -> bool:
-    return "-packages" in file
+def _find_importing_module() -> str:
+    """Return the file of the innermost module whose top level is running. It keeps what its calls return."""
+    frame: FrameType | None = sys._getframe(1)
+    while frame is not None:
+        file = frame.f_code.co_filename
+        if file.startswith("<frozen importlib"):  # the search for a module is no effect of the one that imports it
+            return file
+        if frame.f_code.co_name == "<module>" and not file.startswith("<"):
+            return file
+        frame = frame.f_back
+    return "<none>"

@@ -1,29 +1,69 @@
 """TCP in memory. Each write is one segment, which the receiver takes once and in order, whatever the network does.
 
 A segment names its connection in `tcp`, and its position in `at`. Those of the client also have the `port`.
-There is no handshake: a connection opens at once, and its first segment waits until somebody listens.
+There is no handshake: a connection to another node opens at once, and its first segment waits until somebody listens.
 """
 
 from __future__ import annotations
 
 import asyncio
 import errno
-from typing import Any
+import socket
+import sys
+from contextvars import Context, copy_context
+from typing import Any, NamedTuple
 
-from .wire import FIRST_FREE_PORT, Json, Socket, Wire, describe_data, read_data
+from .disturbances import JOINED_READ, REFUSAL, RESET, SPLIT_WRITE
+from .sockets import Socket
+from .transports import Unbuffered, require_bytes
+from .wire import FIRST_FREE_PORT, Json, Wire, describe_data, read_data
 
 End = tuple[str, bool]
 """The name of a connection, and whether this end is its client."""
 
 
+class Listener(NamedTuple):
+    """A server that accepts connections, and the context variables of the code that has started it."""
+
+    server: asyncio.Server
+    factory: Any
+    context: Context
+
+
 class Tcp:
-    """The listeners and streams of one node."""
+    """The listeners and streams of one node. It `is_accepting` while a protocol is told of an incoming connection."""
 
     def __init__(self, wire: Wire) -> None:
         self.wire = wire
         self.listeners: dict[int, Listener] = {}
         self.streams: dict[End, Stream] = {}
+        self.is_accepting = False
         self._unaccepted: dict[str, tuple[int, dict[int, Json]]] = {}
+
+    def bind(self, port: int, *, is_shared: bool) -> Socket:
+        """Return the socket of a server. Raises: `OSError` if its port is in use."""
+        if port in self.listeners and not is_shared:
+            raise OSError(errno.EADDRINUSE, "Address already in use")
+        return Socket.between(socket.SOCK_STREAM, (self.wire.host, port), None)
+
+    def listen(self, port: int, server: asyncio.Server, factory: Any) -> None:
+        """Accept the connections to a port, also those that are waiting."""
+        self.listeners[port] = Listener(server, factory, copy_context())
+        asyncio.get_running_loop().call_soon(self.accept)
+
+    def lacks_own_listener(self, host: str, port: int) -> bool:
+        """Return whether an address is on this node, and nobody listens there."""
+        return self.wire.number_of(host) == self.wire.number and port not in Socket.listening
+
+    def refuse_if_due(self, host: str, port: int, *, may_disturb: bool) -> None:
+        """Raise `ConnectionRefusedError` if this node has no such listener, or if a fault refuses the connection."""
+        peer = self.wire.number_of(host)
+        if peer == self.wire.number:
+            is_refused = port not in Socket.listening
+        else:
+            is_refused = may_disturb and self.wire.strikes(REFUSAL, f"node {peer} refuses a connection")
+        if is_refused:
+            raise ConnectionRefusedError(errno.ECONNREFUSED, f"Connect call failed {(host, port)}")
 
     def connect(self, protocol: Any, host: str, port: int) -> Stream:
         """Open a connection."""
@@ -49,9 +89,23 @@ class Tcp:
         for name, (sender, segments) in list(self._unaccepted.items()):
             if 0 in segments and (listener := self.listeners.get(segments[0]["port"])):
                 del self._unaccepted[name]
-                stream = Stream(self, listener.factory(), (name, False), sender, segments[0]["port"])
-                for segment in segments.values():
-                    stream.receive(segment)
+                loop = listener.server.get_loop()
+                asyncio.Handle(self._open, (listener, name, sender, segments), loop, listener.context.copy())._run()
+
+    def _open(self, listener: Listener, name: str, sender: int, segments: dict[int, Json]) -> None:
+        try:
+            protocol = listener.factory()
+        except Exception:
+            self._reset(sender, (name, False))
+            raise
+        stream = Stream(self, protocol, (name, False), sender, segments[0]["port"], listener.server)
+        for segment in segments.values():
+            stream.receive(segment)
+
+    def offer_resets(self) -> None:
+        """Let a fault break a connection while it is idle."""
+        for stream in list(self.streams.values()):
+            stream.offer_reset("while it is idle")
 
     def _reset(self, peer: int, end: End) -> None:
         self.wire.closed[end] = None
@@ -66,54 +120,17 @@ class Tcp:
             self._reset(sender, (name, False))
 
 
-class Listener(asyncio.AbstractServer):
-    """A listening socket."""
+class Stream(Unbuffered, asyncio.Transport):
+    """One end of a connection. A segment that `ends` it says "writing" for `write_eof`, "reset" or "all"."""
 
-    def __init__(self, tcp: Tcp, factory: Any, port: int) -> None:
-        if port in tcp.listeners:
-            raise OSError(errno.EADDRINUSE, "Address already in use")
-        self.factory = factory
-        self._tcp = tcp
-        self._port = port or FIRST_FREE_PORT + tcp.wire.next_serial()
-        self._closed = asyncio.Event()
-        self._loop = asyncio.get_running_loop()
-        self.sockets = (Socket((tcp.wire.host, self._port)),)
-
-    async def start_serving(self) -> None:
-        self._tcp.listeners[self._port] = self
-        self._loop.call_soon(self._tcp.accept)
-
-    async def serve_forever(self) -> None:
-        await self.start_serving()
-        try:
-            await self._closed.wait()
-        finally:
-            self.close()
-        raise asyncio.CancelledError
-
-    def is_serving(self) -> bool:
-        return self._tcp.listeners.get(self._port) is self
-
-    def get_loop(self) -> asyncio.AbstractEventLoop:
-        return self._loop
-
-    def close(self) -> None:
-        if self.is_serving():
-            del self._tcp.listeners[self._port]
-        self._closed.set()
-
-    async def wait_closed(self) -> None:
-        await self._closed.wait()
-
-
-class Stream(asyncio.Transport):
-    """One end of a connection. A segment that `ends` it says "writing" for `write_eof`, and otherwise "all"."""
-
-    def __init__(self, tcp: Tcp, protocol: Any, end: End, peer: int, port: int) -> None:
+    def __init__(self, tcp: Tcp, protocol: Any, end: End, peer: int, port: int, server: Any = None) -> None:
         name, is_client = end
         client_port = FIRST_FREE_PORT + int(name.partition(".")[2])
         own_port, peer_port = (client_port, port) if is_client else (port, client_port)
-        super().__init__(Socket((tcp.wire.host, own_port), (tcp.wire.hosts[peer], peer_port)).describe())
+        own_address, peer_address = (tcp.wire.host, own_port), (tcp.wire.hosts[peer], peer_port)
+        super().__init__(Socket.between(socket.SOCK_STREAM, own_address, peer_address).describe())
+        self._server = server
+        self._context = copy_context()
         self._tcp = tcp
         self._protocol = protocol
         self._end = end
@@ -126,42 +143,89 @@ class Stream(asyncio.Transport):
         self._last: Json = {}
         self._is_paused = False
         self._has_ended_writing = False
+        self._has_written_eof = False
         self._is_peer_gone = False
         tcp.streams[end] = self
         if is_client:
             self._send({"type": "connect"})
-        protocol.connection_made(self)
+        if server is not None:
+            server._attach(*self._as_client_of_server())
+        self._loop.call_soon(self._announce, context=self._context)
+
+    def _as_client_of_server(self) -> tuple[Stream, ...]:
+        """Return the arguments by which `asyncio.Server` counts its connections."""
+        return (self,) if sys.version_info >= (3, 13) else ()
+
+    def _announce(self) -> None:
+        self._tcp.is_accepting = self._server is not None
+        try:
+            self._protocol.connection_made(self)
+        finally:
+            self._tcp.is_accepting = False
 
     def receive(self, segment: Json) -> None:
         """Take a segment, or a reset."""
         if "at" not in segment:
             self._is_peer_gone = True
-            self._close(ConnectionResetError(errno.ECONNRESET, "Connection reset by peer"))
+            self._close(_make_reset_error())
         elif segment["at"] >= self._received:
             self._early[segment["at"]] = segment
-            self._loop.call_soon(self._read)
+            self._read_soon()
+
+    def offer_reset(self, moment: str) -> bool:
+        """Let a fault break the connection, and return whether it has. One within a node never breaks."""
+        wire = self._tcp.wire
+        if self._peer == wire.number or self._is_peer_gone:
+            return False
+        if not wire.strikes(RESET, f"resets connection {self._end[0]} {moment}"):
+            return False
+        wire.disturbances.has_met_reset = True
+        self._send({"type": "reset", "ends": "reset"})
+        self._is_peer_gone = True
+        self._close(_make_reset_error())
+        return True
+
+    def _read_soon(self) -> None:
+        self._loop.call_soon(self._read, context=self._context)
 
     def _read(self) -> None:
-        """Pass on the next segment. The one after it follows in another iteration, as it would from a socket."""
+        """Pass on the next segment. Its end or the one after it follows in another iteration, as from a socket."""
         if self._is_paused or self.is_closing() or self._received not in self._early:
             return
-        segment = self._early.pop(self._received)
-        self._received += 1
-        self._is_peer_gone = segment.get("ends") == "all"
+        if self._early[self._received].get("data") and self.offer_reset("before its data are read"):
+            return
+        data, ends = self._take_segments()
+        if data and ends:
+            self._received -= 1
+            self._early[self._received] = {"ends": ends}
+        if ends in ("all", "reset"):
+            self._is_peer_gone = True
         try:
-            self._feed(read_data(segment))
-            if "ends" in segment:
-                self._loop.call_soon(self._read_end)
+            if data:
+                self._feed(data)
+            elif ends:
+                self._read_end(ends)
         except Exception as error:
             self._close(error)
-            raise
+            if not isinstance(error, OSError):  # asyncio does not even log those
+                raise
         if self._early:
-            self._loop.call_soon(self._read)
+            self._read_soon()
+
+    def _take_segments(self) -> tuple[bytes, str | None]:
+        """Remove the next segment, or all that are ready if a fault joins them. Return their data and their end."""
+        segments = [self._early.pop(self._received)]
+        self._received += 1
+        may_join = segments[0].get("data") and self._early.get(self._received, {}).get("data")
+        if may_join and self._tcp.wire.strikes(JOINED_READ, f"reads several writes to {self._end[0]} at once"):
+            while self._early.get(self._received, {}).get("data"):
+                segments.append(self._early.pop(self._received))
+                self._received += 1
+        return b"".join(map(read_data, segments)), segments[-1].get("ends")
 
     def _feed(self, data: bytes) -> None:
         if not isinstance(self._protocol, asyncio.BufferedProtocol):
-            if data:
-                self._protocol.data_received(data)
+            self._protocol.data_received(data)
             return
         while data:
             buffer = memoryview(self._protocol.get_buffer(len(data)))
@@ -169,8 +233,11 @@ class Stream(asyncio.Transport):
             buffer[:size], data = data[:size], data[size:]
             self._protocol.buffer_updated(size)
 
-    def _read_end(self) -> None:
-        if not self.is_closing() and not self._protocol.eof_received():
+    def _read_end(self, ends: str) -> None:
+        if ends == "reset":
+            self._tcp.wire.disturbances.has_met_reset = True
+            self._close(_make_reset_error())
+        elif not self._protocol.eof_received():
             self.close()
 
     def _is_last_unsent(self) -> bool:
@@ -190,19 +257,28 @@ class Stream(asyncio.Transport):
         self._has_ended_writing = True
 
     def write(self, data: Any) -> None:
-        if not isinstance(data, bytes | bytearray | memoryview):
-            raise TypeError(f"data argument must be a bytes-like object, not {type(data).__name__!r}")
+        require_bytes(data)
+        if self._has_written_eof:
+            raise RuntimeError("Cannot call write() after write_eof()")
         if not data or self.is_closing():
             return
-        if self._has_ended_writing:
-            raise RuntimeError("Cannot call write() after write_eof()")
-        if "data" not in self._last and self._is_last_unsent():
-            self._last |= describe_data(bytes(data))
-        else:
-            self._send(describe_data(bytes(data)))
+        for piece in self._split(bytes(data)):
+            if "data" not in self._last and self._is_last_unsent():
+                self._last |= describe_data(piece)
+            else:
+                self._send(describe_data(piece))
+        self.offer_reset("after a write")
+
+    def _split(self, data: bytes) -> list[bytes]:
+        """Return the data whole, or in two pieces if a fault cuts them near an end or in the middle."""
+        for size in sorted({1, len(data) // 2, len(data) - 1} - {0, len(data)}):
+            if self._tcp.wire.strikes(SPLIT_WRITE, "sends a write in two pieces"):
+                return [data[:size], data[size:]]
+        return [data]
 
     def write_eof(self) -> None:
         if not self.is_closing():
+            self._has_written_eof = True
             self._send_end("writing")
 
     def can_write_eof(self) -> bool:
@@ -215,7 +291,14 @@ class Stream(asyncio.Transport):
             self._send_end("all")
         del self._tcp.streams[self._end]
         self._tcp.wire.closed[self._end] = None if self._is_peer_gone else self._received
-        self._loop.call_soon(self._protocol.connection_lost, error)
+        self._loop.call_soon(self._announce_loss, error, context=self._context)
+
+    def _announce_loss(self, error: Exception | None) -> None:
+        try:
+            self._protocol.connection_lost(error)
+        finally:
+            if self._server is not None:
+                self._server._detach(*self._as_client_of_server())
 
     def close(self) -> None:
         self._close(None)
@@ -230,19 +313,11 @@ class Stream(asyncio.Transport):
 
     def resume_reading(self) -> None:
         self._is_paused = False
-        self._loop.call_soon(self._read)
+        self._read_soon()
 
     def is_reading(self) -> bool:
         return not self._is_paused and not self.is_closing()
 
-    def get_protocol(self) -> Any:
-        return self._protocol
 
-    def set_protocol(self, protocol: Any) -> None:
-        self._protocol = protocol
-
-    def set_write_buffer_limits(self, high: int | None = None, low: int | None = None) -> None:
-        pass
-
-    def get_write_buffer_size(self) -> int:
-        return 0
+def _make_reset_error() -> ConnectionResetError:
+    return ConnectionResetError(errno.ECONNRESET, "Connection reset by peer")

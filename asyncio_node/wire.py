@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 import re
-import socket
 from dataclasses import dataclass, field
 from typing import Any
 
 from . import reports
+from .disturbances import Disturbances
 
 Json = dict[str, Any]
-Address = tuple[str, int]
 
 FIRST_FREE_PORT = 50_000
 
@@ -35,6 +34,7 @@ class Wire:
     serial: int = 0
     arrivals: dict[tuple[int, int], int] = field(default_factory=dict)
     closed: dict[tuple[str, bool], int | None] = field(default_factory=dict)
+    disturbances: Disturbances = field(default_factory=Disturbances)
 
     def __post_init__(self) -> None:
         # These addresses are reserved for documentation, so a real socket that went unnoticed would reach nobody.
@@ -53,6 +53,20 @@ class Wire:
         """Return a number that this node has never used."""
         self.serial += 1
         return self.serial
+
+    def draw_port(self) -> int:
+        """Return a port that this node has never used."""
+        return FIRST_FREE_PORT + self.next_serial()
+
+    def strikes(self, fault: str, effect: str) -> bool:
+        """Return whether a fault strikes here. If so, a message to the node itself shows its effect in the trace."""
+        if not self.disturbances.take_chance(fault):
+            return False
+        body = {"type": "fault", "effect": effect}
+        if line := reports.current_own_line():
+            body["in"] = line
+        self.send(self.number, body)
+        return True
 
     def send(self, to: int, body: Json) -> None:
         """Send a message, with the line that sends it."""
@@ -74,34 +88,3 @@ def describe_data(data: bytes) -> Json:
 def read_data(body: Json) -> bytes:
     """Return the bytes of a body."""
     return str(body.get("data", "")).encode("latin-1")
-
-
-class Socket:
-    """The stand-in for the socket of a transport or server, which programs ask for its address or give options."""
-
-    family = socket.AF_INET
-    type = socket.SOCK_STREAM
-    proto = 0
-
-    def __init__(self, own: Address, peer: Address | None = None) -> None:
-        self._own = own
-        self._peer = peer
-
-    def describe(self) -> Json:
-        """Return the extra information of a transport."""
-        return {"socket": self, "sockname": self._own, "peername": self._peer}
-
-    def getsockname(self) -> Address:
-        return self._own
-
-    def getpeername(self) -> Address | None:
-        return self._peer
-
-    def fileno(self) -> int:
-        return -1
-
-    def getsockopt(self, *option: object) -> int:
-        return 0
-
-    def setsockopt(self, *option: object) -> None:
-        pass

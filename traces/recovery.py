@@ -10,6 +10,7 @@ from ..models.language import ModelError
 from ..models.language.errors import suggest_names
 from ..models.language.recovery import recovery_goals
 from ..models.semantics import Property, State, System
+from ..models.semantics.node_recovery import Silence
 from ..models.semantics.recovery import RecoveryChecker, RecoveryScope, Stuck
 from ..models.semantics.recovery.stall import Stall, find_stall
 from ..models.semantics.recovery.stuck import Certainty
@@ -38,8 +39,23 @@ def recovery_checker(system: System, name: str, scope: RecoveryScope) -> Recover
     return RecoveryChecker(system, goals[name], scope, searches.make)
 
 
+def find_silence(system: System, state: State) -> Silence | None:
+    """Test whether real nodes answer again after a state. One that was read from a file has no inputs to go on from."""
+    nodes = system.nodes
+    assert nodes is not None
+    histories = [nodes.history_of(number, fields) for number, fields in enumerate(state.processes)]
+    if not all(histories) or nodes.recovery is None or any(system.is_down(state, ref) for ref in system.refs):
+        return None
+    envelopes = system.network_semantics.deliverable(state.network)
+    sent = [(system.number(source), system.number(target), str(packet.body)) for source, target, packet in envelopes]
+    return nodes.recovery.find_silence(tuple(tuple(history or ()) for history in histories), sent)
+
+
 def explain_stuck(system: System, name: str, scope: RecoveryScope, state: State) -> tuple[Reason, ...]:
     """Explain under which conditions a state is stuck, which part of the goal stays false, and what blocks it."""
+    if system.nodes:
+        silence = find_silence(system, state)
+        return () if silence is None else (Reason(silence.text, "", 0),)
     checker = recovery_checker(system, name, scope)
     stuck = checker.find_stuck(state)
     if stuck is None:

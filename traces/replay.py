@@ -14,6 +14,7 @@ from ..models.language.memo import unchanging_models
 from ..models.language.recovery import recovery_goals
 from ..models.language.temporal import temporal_declarations
 from ..models.semantics import Cut, Outcome, PropertyFailed, State, Step, StepFailed, System
+from ..models.semantics.node_recovery import RECOVERY
 from ..models.semantics.properties import properties
 from ..models.semantics.recovery import RecoveryBounds, RecoveryScope, Undecided
 from .detours import DetourSearch, is_expiry
@@ -168,6 +169,10 @@ def _describe_missing_property(recording: Recording, system: System) -> str:
         if header.violated not in known:
             return describe_missing_name(model, header.kind, header.violated, known)
     goals = [goal.name for goal in recovery_goals(type(system.protocol))]
+    if system.nodes and header.kind == "stuck":
+        if system.nodes.recovery is None:
+            return "the nodes no longer get the test of recovery"
+        goals = [RECOVERY]
     if header.kind == "stuck" and header.violated not in goals:
         return describe_missing_name(model, "recovery goal", header.violated, goals)
     if unknown := [name for name in header.without if name not in system.titles()]:

@@ -143,7 +143,7 @@ def list_step_methods(system: System, kind: Kind, process: Ref[Any] | None) -> t
     if kind is Kind.ASSUMED:
         return ()
     if process is None and system.nodes:
-        return (system.nodes.wait_method,)
+        return system.nodes.built_in_steps
     return system.shape.actions if process is None else system.shape.shapes[process.cluster].actions
 
 

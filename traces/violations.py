@@ -15,7 +15,7 @@ from ..models.semantics.temporal import TemporalSpecification
 from .data import AnyTrace, TraceData
 from .lasso import Lasso
 from .moments import Kind, Reason
-from .recovery import explain_stuck, recovery_checker
+from .recovery import explain_stuck, find_silence, recovery_checker
 from .why import explain, explain_failure
 from .why.refinement import explain_refinement, make_reason
 
@@ -55,16 +55,21 @@ class ExpectedViolation:
         self.scope = recovery
         if kind in ("invariant", "step invariant"):
             find_property(system, violated)
+        self._is_silence = kind == "stuck" and system.nodes is not None
         self._evaluator = PropertyEvaluator(system, [violated]) if kind != "error" else _build_full_evaluator(system)
-        self._recovery = recovery_checker(system, violated, recovery) if kind == "stuck" else None
+        self._recovery = None
+        if kind == "stuck" and not self._is_silence:
+            self._recovery = recovery_checker(system, violated, recovery)
 
     @property
     def only_at_end(self) -> bool:
         """Whether the violation can occur only in the last state."""
-        return self.kind in ("deadlock", "run", "error", "assertion")
+        return self.kind in ("deadlock", "run", "error", "assertion") or self._is_silence
 
     def occurs(self, before: State | None, step: Step, after: State) -> bool:
         """Return whether the step or its resulting state exhibits the violation. Raises: `Undecided`."""
+        if self._is_silence:
+            return find_silence(self._system, after) is not None
         if self._recovery is not None:
             return self._recovery.find_stuck(after) is not None
         match self.kind:

@@ -71,6 +71,7 @@ class Code(StrEnum):
 
     NODE_WARNING = "node-warning"
     UNEXERCISED_NODE = "unexercised-node"
+    UNRECOVERED_NODE = "unrecovered-node"
     EXPECTED_PANIC = "expected-panic"
     INCOMPLETE_LOG = "incomplete-log"
     UNCHECKED_LOG = "unchecked-log"

@@ -19,6 +19,7 @@ from ..language import (
     Fifo,
     LostDisk,
     Map,
+    MessageSet,
     ModelError,
     Partition,
     Protocol,
@@ -49,6 +50,7 @@ from .envelopes import EnvelopeIndex
 from .inbox import Inbox
 from .interruptions import Interruptions, SyncPoint
 from .local_transitions import Done, Effect, LocalTransitions, Posted, check_changed_fields, run_guarded
+from .node_faults import describe_disturb_method, disturb_line, fault_of
 from .node_protocol import (
     DISCONNECT,
     BadReply,
@@ -61,7 +63,9 @@ from .node_protocol import (
     from_json,
     parse_offer,
     parse_reply,
+    wait_line,
 )
+from .node_recovery import NodeRecovery
 from .shape import MethodShape, Shape
 from .state import Envelope, Locals, freeze_value
 from .steps import Cut, Kind, Step, StepFailed
@@ -71,6 +75,12 @@ HISTORY = "input_history"
 
 _LIBRARY = __name__.partition(".")[0] + ".invariants"
 
+INVOKE = "invoke"
+"""The action that begins an operation, with its request as the argument."""
+
+RECOVERY_REQUESTS = 3
+"""The number of requests of each class with which the test of recovery takes turns."""
+
 LISTED_WAITS = (10, 100, 1000, 10_000)
 """The waits among the successors of a state. A step may have any other length."""
 
@@ -78,11 +88,6 @@ LISTED_WAITS = (10, 100, 1000, 10_000)
 def wait_step(milliseconds: int) -> Step:
     """Return the step in which time passes on all nodes."""
     return Step(Kind.ACTION, WAIT, None, (milliseconds,))
-
-
-def wait_line(step: Step) -> str:
-    """Return the input that each node gets in that step."""
-    return canonical_json({"input": WAIT, "milliseconds": step.arguments[0]})
 
 
 class Intent(NamedTuple):
@@ -109,11 +114,11 @@ class ExternalTransitions(LocalTransitions):
     Raises: `ModelError` if the protocol uses something that external processes do not support.
     """
 
-    wait_method = MethodShape(WAIT, (NamedDomain("milliseconds", IntDomain(1, MAX_WAIT, None)),))
-
     def __init__(self, shape: Shape, view: View, envelopes: EnvelopeIndex) -> None:
         _validate(shape)
         super().__init__(shape, view, envelopes)
+        wait_method = MethodShape(WAIT, (NamedDomain("milliseconds", IntDomain(1, MAX_WAIT, None)),))
+        self.built_in_steps = wait_method, describe_disturb_method(shape.refs)
         self.is_fifo = isinstance(type(shape.protocol).network, Fifo)
         self._classes = [cast("type[External]", process.cls) for process in self._shapes]
         self._history_at = [[field.name for field in process.fields].index(HISTORY) for process in self._shapes]
@@ -123,7 +128,7 @@ class ExternalTransitions(LocalTransitions):
         self._reported: dict[int, list[tuple[int, NamedDomain]]] = {}
 
     def __getstate__(self) -> dict[str, Any]:
-        return {name: value for name, value in vars(self).items() if name != "connection"}
+        return {name: value for name, value in vars(self).items() if name not in ("connection", "recovery")}
 
     @cached_property
     def connection(self) -> Connection:
@@ -196,7 +201,58 @@ class ExternalTransitions(LocalTransitions):
 
     def wait(self, step: Step, number: int, fields: Locals) -> Effect | Cut:
         """Return the effect of a wait on one node. Raises: `StepFailed`."""
-        return self._give(step, number, fields, Intent(wait_line(step), fields, WAIT))
+        return self._give(step, number, fields, Intent(wait_line(*step.arguments), fields, WAIT))
+
+    @cached_property
+    def faults(self) -> frozenset[str]:
+        """The faults that all nodes can meet within an input. Only nodes with clocks have any."""
+        if not self.has_clocks:
+            return frozenset()
+        return frozenset.intersection(*(self.offer(number).faults for number in range(len(self._classes))))
+
+    @cached_property
+    def unclaimed_faults(self) -> frozenset[str]:
+        """Those of them of which some node does not say whether it survives them."""
+        offers = [self.offer(number) for number in range(len(self._classes))]
+        return self.faults & {fault for offer in offers for fault in offer.unclaimed}
+
+    def disturb(self, step: Step, number: int, fields: Locals) -> Effect | Cut:
+        """Return the effect on one node of the choice of a fault. Raises: `StepFailed`."""
+        if step.arguments[0] != self._shape.refs[number]:
+            return Effect(fields)
+        return self._give(step, number, fields, Intent(disturb_line(step), fields, fault_of(step)))
+
+    @property
+    def has_clients(self) -> bool:
+        """Whether some nodes take operations and report their answers."""
+        return any(hasattr(cls, "_reports_answers") for cls in self._classes)
+
+    @cached_property
+    def recovery(self) -> NodeRecovery | None:
+        """The test of whether the nodes answer again after their faults, or None if they cannot have it."""
+        if not (self.has_clocks and self.has_clients and isinstance(type(self._shape.protocol).network, MessageSet)):
+            return None
+        for number, cls in enumerate(self._classes):
+            offer = self.offer(number)
+            if not offer.resumes or offer.recovery == 0 or cls.deliver is not External.deliver:
+                return None
+        return NodeRecovery(self, [str(ref) for ref in self._shape.refs], self._list_requests())
+
+    def _list_requests(self) -> dict[str, dict[int, list[str]]]:
+        requests: dict[str, dict[int, list[str]]] = {}
+        for number, cls in enumerate(self._classes):
+            if not hasattr(cls, "_reports_answers"):
+                continue
+            for step in self.actions_of(number):
+                if step.name != INVOKE:
+                    continue
+                kind = type(step.arguments[0]).__name__
+                if len(requests.get(kind, {}).get(number, ())) == RECOVERY_REQUESTS:
+                    continue
+                intent = self.intent(step, number, self._shapes[number].initial, INVOKE)
+                if isinstance(intent, Intent) and intent.line is not None:
+                    requests.setdefault(kind, {}).setdefault(number, []).append(intent.line)
+        return requests
 
     def assume_replies(self, replies: Mapping[tuple[str, ...], bytes | NodePanicked]) -> None:
         """Take the replies to some histories from another run of the same nodes."""
@@ -205,6 +261,8 @@ class ExternalTransitions(LocalTransitions):
     def share_replies(self, other: ExternalTransitions) -> None:
         """Use the connection and the replies of the same nodes at other bounds."""
         self.connection, self._replies = other.connection, other._replies
+        if self.recovery is not None and other.recovery is not None:
+            self.recovery.known = other.recovery.known
 
     @cached_property
     def has_connections(self) -> bool:

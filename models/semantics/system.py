@@ -21,6 +21,7 @@ from .instance import Instance
 from .interruptions import Interruptions, SyncPoint
 from .local_transitions import Effect, LocalTransition, LocalTransitions, check_changed_fields, run_guarded
 from .network import NetworkFull
+from .node_faults import fault_of
 from .properties import PropertyFailed, evaluate_predicate
 from .shape import MethodShape
 from .state import Envelope, Locals, State, freeze_value
@@ -104,8 +105,12 @@ class System(Instance):
                 if tried is not None:
                     yield step, tried
 
-    def _waited(self, nodes: ExternalTransitions, state: State, step: Step) -> Tried | None:
-        """Return the state after time has passed. It does so on all nodes at once, so that no state mixes two times."""
+    def _run_on_nodes(self, nodes: ExternalTransitions, state: State, step: Step) -> Tried | None:
+        """Choose a fault, or let time pass. It does so on all nodes at once, so that no state mixes two times."""
+        if fault := fault_of(step):
+            if fault not in nodes.faults or self.is_down(state, step.arguments[0]):
+                return None
+            return self._on_every_node(state, partial(nodes.disturb, step))
         if not nodes.has_clocks:
             return None
         return self._on_every_node(state, partial(nodes.wait, step))
@@ -224,7 +229,7 @@ class System(Instance):
 
     def _run(self, state: State, step: Step) -> Tried | None:
         if self.nodes:
-            return self._waited(self.nodes, state, step)
+            return self._run_on_nodes(self.nodes, state, step)
         view = self._running
         if not in_every_order(self._call, state, step):
             return None

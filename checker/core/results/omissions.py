@@ -10,6 +10,7 @@ from collections.abc import Iterator, Sequence
 
 from ....models.language import Place
 from ....models.language.diagnostics import ENGINE_FALLBACKS, Code, Diagnostic, checksum, select_warnings
+from ....models.semantics import Step, System
 from ....traces import Trace
 from ....traces.formatting import format_encoded_step
 from ....traces.show import format_bounds, format_changes
@@ -95,8 +96,13 @@ def describe_undecided(what: str, trace: Trace, advice: str, subject: str, place
 
 def describe_steps(trace: Trace) -> str:
     """Return the sentence that gives a trace within a warning."""
-    steps = [format_encoded_step(encode_step(trace.system, moment.step)) for moment in trace.moments]
-    numbered = [f"({number}) {step}" for number, step in enumerate(steps) if number or trace.system.shape.initials]
+    return describe_run(trace.system, [moment.step for moment in trace.moments])
+
+
+def describe_run(system: System, steps: Sequence[Step]) -> str:
+    """Return the same for steps that begin with the initial one."""
+    texts = [format_encoded_step(encode_step(system, step)) for step in steps]
+    numbered = [f"({number}) {text}" for number, text in enumerate(texts) if number or system.shape.initials]
     return f"The trace: {' '.join(numbered)}" if numbered else "That is in the initial state."
 
 

@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 from ....models.language import External, Opaque
 from ....models.language.external import Milestone
 from ....models.semantics import domains as d
-from ....models.semantics.node_protocol import excerpt
+from ....models.semantics.node_protocol import Reply, excerpt
 from ....models.semantics.shape import Shape
 from ....models.semantics.state import Locals
 
@@ -69,6 +69,8 @@ class Activity:
         has_unsynced: Whether a reply had an unsynced message.
         warnings: The warnings in the nodes' replies, by their first line.
         notes: The same for their notes.
+        suspicions: The same for the texts that are warnings unless their first line is among the `cleared`.
+        set_aside: The unclaimed faults, or the test of recovery, that have led to a warning. Later walks omit them.
         tally: The work of the straight walks.
     """
 
@@ -85,6 +87,9 @@ class Activity:
     has_unsynced: bool = False
     warnings: dict[str, str] = field(default_factory=dict)
     notes: dict[str, str] = field(default_factory=dict)
+    suspicions: dict[str, str] = field(default_factory=dict)
+    cleared: set[str] = field(default_factory=set)
+    set_aside: set[str] = field(default_factory=set)
     tally: Tally = field(default_factory=Tally)
 
     def update(self, other: Activity) -> None:
@@ -104,12 +109,22 @@ class Activity:
                 if used > OUTLIER_FACTOR * (_highest(reported.domain) + 1):
                     self.outliers.setdefault(reported.name, text)
 
-    def note_remarks(self, warnings: Sequence[str], notes: Sequence[str]) -> None:
+    def note_remarks(self, reply: Reply) -> None:
         """Keep the first text with each first line."""
-        for kept, texts in ((self.warnings, warnings), (self.notes, notes)):
+        for text in reply.cleared:
+            headline = excerpt(text.partition("\n")[0])
+            self.cleared.add(headline)
+            self.suspicions.pop(headline, None)
+        kinds = (self.warnings, reply.warnings), (self.notes, reply.notes), (self.suspicions, reply.suspicions)
+        for kept, texts in kinds:
             for text in texts[: max(0, MAX_REMARKS - len(kept))]:
                 headline, _, details = text.partition("\n")
                 kept.setdefault(excerpt(headline), excerpt(headline) + (f" ({excerpt(details)})" if details else ""))
+
+    def list_warnings(self) -> list[str]:
+        """Return the nodes' warnings, and the suspicions that no run has cleared."""
+        standing = {headline: text for headline, text in self.suspicions.items() if headline not in self.cleared}
+        return sorted((standing | self.warnings).values())
 
     def note_change(self, named: Sequence[d.NamedDomain], before: Locals, after: Locals) -> None:
         """Note the fields that differ."""

@@ -12,6 +12,9 @@ from ....models.language.external import MAX_WAIT
 LONGEST_JUMP = 20_000
 """The most milliseconds by which a wait exceeds the next timer."""
 
+CALM_SHARE = 0.3
+"""The share of calm walks for nodes with clocks and clients. A race shows only if its operations complete."""
+
 POLLING_WAITS = 3
 """The number of waits in a row without a visible effect, after which the nodes are taken to poll."""
 
@@ -34,6 +37,7 @@ class Climate(NamedTuple):
         partitions: The chance that a partition begins after a step.
         losses: The chance that a message is lost.
         repeats: The chance that it arrives again.
+        is_calm: Whether it has no fault of any kind.
     """
 
     spread: float
@@ -49,9 +53,10 @@ class Climate(NamedTuple):
     partitions: float
     losses: float
     repeats: float
+    is_calm: bool = False
 
 
-def draw_climate(random: Random, nodes: int, *, has_clients: bool) -> Climate:
+def draw_climate(random: Random, nodes: int, *, has_clients: bool, has_clocks: bool) -> Climate:
     """Return the conditions of one walk. Without clients, little happens in one without faults."""
     choose = random.choice
     unevenness, disks = choose((0, 1, 2, 2)), choose((1, 5, 30))
@@ -59,7 +64,7 @@ def draw_climate(random: Random, nodes: int, *, has_clients: bool) -> Climate:
     for number in range(nodes):
         slowness[number * nodes + number] *= disks
     timer_gap = choose((3, 10, 30, 100, 1000, 10_000))
-    return Climate(
+    climate = Climate(
         spread=choose((1, 2, 2, 2, 3)),
         slowness=slowness,
         timer_gap=timer_gap,
@@ -73,6 +78,19 @@ def draw_climate(random: Random, nodes: int, *, has_clients: bool) -> Climate:
         partitions=choose((0, 0.02, 0.1, 0.1) if has_clients else (0.02, 0.1)),
         losses=choose((0, 0, 0, 0, 0.02, 0.15)),
         repeats=choose((0, 0, 0, 0, 0.05, 0.25)),
+    )
+    if not (has_clients and has_clocks and random.random() < CALM_SHARE):
+        return climate
+    return climate._replace(
+        timer_gap=10_000,  # an early wait would outlast the program's timeouts
+        clients=2,
+        in_bursts=True,
+        pause=choose((1, 5)),
+        crashes=0,
+        partitions=0,
+        losses=0,
+        repeats=0,
+        is_calm=True,
     )
 
 

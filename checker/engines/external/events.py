@@ -10,9 +10,11 @@ from typing import Any, NamedTuple
 from ....models.language import Crash, External, MessageSet
 from ....models.language.external import RESET, WAIT, Opaque, Packet
 from ....models.semantics import Envelope, Interruption, Kind, Step, System
-from ....models.semantics.external import wait_line, wait_step
+from ....models.semantics.external import wait_step
 from ....models.semantics.faults import FaultEffect
 from ....models.semantics.network import NetworkFull, build_network_semantics
+from ....models.semantics.node_faults import disturb_line, disturb_step, fault_of
+from ....models.semantics.node_protocol import receive_line, wait_line
 from ....models.semantics.steps import INTERRUPTED
 from .numbering import Numbering
 from .observations import severity
@@ -76,6 +78,7 @@ class Events:
         self._variants: dict[tuple[int, Kind], int] = {}
         self._interruptions: dict[tuple[int, tuple[int, ...]], int] = {}
         self._waits: dict[int, int] = {}
+        self._disturbances: dict[Step, int] = {}
         self._fault_states: Numbering[tuple[Any, ...]] = Numbering()
         self._faults: dict[int, Faults] = {}
         self.actions = [
@@ -120,7 +123,7 @@ class Events:
             if body == RESET.body:
                 self._resets.add(len(self.events))
                 is_plain = False
-            line = f'{{"body":{body},"from":{source},"input":"receive"}}' if is_plain else None
+            line = receive_line(source, body) if is_plain else None
             # The number of the delivery event stands in for the opaque message.
             envelope = Envelope(source, target, len(self.events))  # type: ignore[arg-type]  # numbers, not Refs
             event = self._add(Event(step, target, _label(json.loads(body)), envelope, line))
@@ -159,14 +162,26 @@ class Events:
         """Return the event in which time passes."""
         if milliseconds not in self._waits:
             step = wait_step(milliseconds)
-            parts = [self._add(Event(step, number, WAIT, line=wait_line(step))) for number in range(len(self._shapes))]
+            parts = [
+                self._add(Event(step, number, WAIT, line=wait_line(milliseconds)))
+                for number in range(len(self._shapes))
+            ]
             self._waits[milliseconds] = self._add(Event(step, -1, WAIT, parts=tuple(parts)))
         return self._waits[milliseconds]
+
+    def disturbance(self, number: int, fault: str, at: int) -> int:
+        """Return the event that chooses a fault for the next input of a node."""
+        step = disturb_step(self.system.refs[number], fault, at)
+        if step not in self._disturbances:
+            self._disturbances[step] = self._add(Event(step, number, fault, line=disturb_line(step)))
+        return self._disturbances[step]
 
     def event_of(self, step: Step) -> int:
         """Return the event of a step that the system offers."""
         if step.crash:
             return self._interrupted(self.event_of(step._replace(crash=None)), step.crash.unsent)
+        if fault := fault_of(step):
+            return self.disturbance(self.system.number(step.arguments[0]), fault, step.arguments[2])
         if step.kind is Kind.ACTION and step.process is None:
             return self.wait(*step.arguments)
         if step.envelope is None or (step.kind is Kind.LOSE and self.breaks):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import marshal
 from collections import OrderedDict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from hashlib import blake2b
 from random import Random
 from typing import NamedTuple
@@ -60,13 +60,16 @@ class Refutation(NamedTuple):
     log: str
 
 
-class _State(NamedTuple):
+class NodeState(NamedTuple):
+    """A state of the node `number`, with the hints of the first reply that described it."""
+
     number: int
     report: int
     hidden: bytes | None
     parent: int
     history: History
     timer: int | None
+    chances: Mapping[str, int]
 
 
 class NodeTable:
@@ -83,7 +86,7 @@ class NodeTable:
         self._is_fifo = nodes.is_fifo
         self._connection = nodes.connection
         self._count = count
-        self.states: list[_State] = []
+        self.states: list[NodeState] = []
         self.answers: list[dict[str, Answer]] = []
         self.reports: list[Reply] = []
         self.has_keys = True
@@ -96,13 +99,14 @@ class NodeTable:
         self._merges: list[Answer] = []
         self._resumes = all(nodes.offer(number).resumes for number in range(count))
         self._slots = min(nodes.offer(number).slots for number in range(count))
-        self._forget_slots()
+        self.forget_slots()
         self.starts = [
             self._enter(number, -1, (None, nodes.start_line(number)), nodes.start_reply(number))
             for number in range(count)
         ]
 
-    def _forget_slots(self) -> None:
+    def forget_slots(self) -> None:
+        """Assume no more that any slot has a live node."""
         self._live: OrderedDict[int, tuple[int, History]] = OrderedDict()
         self._free = list(range(self._slots, 0, -1))
 
@@ -113,7 +117,7 @@ class NodeTable:
     def fetch(self, questions: Iterable[Question]) -> None:
         """Run at most `BATCH` inputs that have no answer yet. Raises: `ModelError` for a bad node."""
         if self._resumes and not self._connection.claim_slots():
-            self._forget_slots()
+            self.forget_slots()
         asked = [(question, *self._request(question)) for question in dict.fromkeys(questions)]
         lines = self._connection.ask([request for _, request, _, _ in asked])
         has_panicked = isinstance(lines[-1], NodePanicked)
@@ -132,7 +136,7 @@ class NodeTable:
                 self._live[answer.state] = slot, history
         self.transitions += len(asked)
         if has_panicked:
-            self._forget_slots()
+            self.forget_slots()
 
     def _request(self, question: Question) -> tuple[str, int, History]:
         """Return a request, the slot that it uses or 0, and the whole history of the node that will answer it."""
@@ -171,8 +175,8 @@ class NodeTable:
             self._merges.append(answer)
             return answer
         reply, report, hidden = self._parse(history, line)
-        if reply.warnings or reply.notes:
-            self._activity.note_remarks(reply.warnings, reply.notes)
+        if reply.warnings or reply.notes or reply.suspicions or reply.cleared:
+            self._activity.note_remarks(reply)
         state = len(self.states)
         if hidden is None:
             self.has_keys = False
@@ -184,7 +188,7 @@ class NodeTable:
         else:
             # A slot's history has every input that changed nothing, so the parent's is shorter.
             shortest = (self.states[parent].history, history[1]) if parent >= 0 else history
-            self.states.append(_State(number, report, hidden, parent, shortest, reply.timer))
+            self.states.append(NodeState(number, report, hidden, parent, shortest, reply.timer, reply.chances))
             self.answers.append({})
         if hidden is not None:
             self._by_reply[number][digest] = answer
@@ -228,7 +232,7 @@ class NodeTable:
         if error is None and self._resumes:
             other = self.starts[(self.states[state].number + 1) % self._count]
             error = find_shared_slots(self._connection, self._count, answer.history, other.history[1])
-        self._forget_slots()  # the program has started again
+        self.forget_slots()  # the program has started again
         if error is not None:
             raise error
         now = None if isinstance(line, NodePanicked) else self._parse(history, line)
@@ -265,7 +269,7 @@ class NodeTable:
         for batch in (claims[at : at + BATCH] for at in range(0, len(claims), BATCH)):
             lines = self._connection.ask([format_request(list_inputs(history)) for history, _ in batch])
             if isinstance(lines[-1], NodePanicked):
-                self._forget_slots()
+                self.forget_slots()
                 lines[-1:] = self._ask_singly([history for history, _ in batch[len(lines) - 1 :]], str(lines[-1]))
             wrong = [
                 (history, state, line)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
+from ....models.semantics.node_recovery import Silence
 from .tables import Tables
 
 Path = tuple[Any, int] | None
@@ -18,6 +19,8 @@ class Found(NamedTuple):
     events: Sequence[int]
     is_pruned: bool = False
     """Whether the last of them exceeds a bound."""
+    silence: Silence | None = None
+    """It is set if the violation is that the nodes do not recover after them."""
 
 
 def list_events(path: Path) -> list[int]:

@@ -13,8 +13,9 @@ from typing import Any, NamedTuple
 
 from ....models.language.external import MAX_WAIT, NodePanicked
 from ....models.semantics import Kind, Step
+from ....models.semantics.node_recovery import Silence
 from ...core import Problem
-from .tables import Tables
+from .tables import Configuration, Tables
 
 SIMPLER_ARGUMENTS = 3
 """The number of first choices that are tried in place of an action's arguments."""
@@ -41,10 +42,20 @@ def _widths(length: int) -> Iterator[int]:
 class Shortener:
     """Edits of the `steps` to a violation of `name`, with tables of their own. It calls `poll` before each.
 
+    If the violation is that the nodes do not recover, it has a `silence`, which is then that after the best steps.
+
     Raises: `ModelError` if the tables merge states that differ, or the node is not deterministic.
     """
 
-    def __init__(self, problem: Problem, name: str, steps: Sequence[Step], poll: Callable[[], None]) -> None:
+    def __init__(
+        self,
+        problem: Problem,
+        name: str,
+        steps: Sequence[Step],
+        poll: Callable[[], None],
+        silence: Silence | None = None,
+    ) -> None:
+        self.silence = silence
         self._tables = tables = Tables(problem)
         self._name = name
         self.replies: dict[tuple[str, ...], bytes | NodePanicked] = {}
@@ -66,6 +77,7 @@ class Shortener:
 
     def run(self) -> None:
         """Delete and simplify steps while the violation remains."""
+        self._tables.nodes.forget_slots()  # a draft of the trace may have used some
         self._delete_causes()
         self._delete_kinds()
         for width in _widths(len(self.best)):
@@ -175,7 +187,19 @@ class Shortener:
                     return True
                 sent.note(item.position, tables.sent_by(state, event))
                 state = after
+        if taken and self._is_as_silent(state, sent):
+            self.best = taken
+            return True
         return False
+
+    def _is_as_silent(self, state: Configuration, sent: _Sent) -> bool:
+        if self.silence is None:
+            return False
+        silence = self._tables.find_silence(state, sent.origins)
+        if silence is None or silence.is_violation != self.silence.is_violation:
+            return False
+        self.silence = silence
+        return True
 
 
 class _Sent:

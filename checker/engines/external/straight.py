@@ -15,9 +15,11 @@ from random import Random
 
 from ....models.language import Fifo
 from ....models.semantics import Kind
+from ....models.semantics.node_recovery import RECOVERY
 from ...core import Statistics
 from .clients import Clients
 from .climate import Pace, draw_climate, draw_partition
+from .disturber import Chances, Disturber
 from .events import UNTRACKED
 from .node_table import Question
 from .paths import Found, Path, list_events, take_alarms
@@ -43,6 +45,9 @@ INTERRUPTION_RATE = 0.1
 AUDIT_RATE, FIRST_AUDITS = 0.05, 8
 """The share of walks of which a reply is requested again in a new node, and the number of them in the first walk."""
 
+RECOVERY_RATE = 0.25
+"""The share of walks after which the nodes must answer again. That test costs about half as much as a walk."""
+
 Taking = Generator[Question | Found, None, bool]
 """A part of a walk. It returns whether it has taken a step."""
 
@@ -56,6 +61,7 @@ class StraightWalker(Sampler):
         super().__init__(tables, statistics, seed, length)
         self._workload = Workload(tables)
         self._periods: deque[int] = deque(maxlen=200)
+        self._chances: Chances = {}
         if tables.has_clocks:  # each live node may be a process, and few stay in the processor's cache
             self.width = 1
 
@@ -64,7 +70,7 @@ class StraightWalker(Sampler):
 
     def _walk(self, *, is_first: bool) -> Iterator[Question | Found]:
         tables, random = self._tables, Random(self._random.getrandbits(64))
-        walk = _Walk(tables, self._workload, random, self._periods, self._length, self._taken)
+        walk = _Walk(tables, self._workload, random, self._periods, self._chances, self._length, self._taken)
         yield from walk.run()
         self._statistics.depth = max(self._statistics.depth, walk.steps + 1)
         tables.nodes.release(tables.locals.listed[local][0] for local in walk.state.locals)
@@ -75,18 +81,32 @@ class StraightWalker(Sampler):
             chosen = claims[-1:] + random.sample(claims, min(len(claims), FIRST_AUDITS if is_first else 1))
             if wrong := next(tables.nodes.list_refuted(chosen), None):
                 tables.nodes.explain(wrong)
+        may_test = tables.has_clocks and not walk.is_over and RECOVERY not in tables.activity.set_aside
+        if may_test and random.random() < RECOVERY_RATE and (silence := tables.find_silence(walk.state, walk.sent)):
+            yield Found(RECOVERY, list_events(walk.path), silence=silence)
 
 
 class _Walk:
-    """One walk of at most `length` steps, whose events it adds to `taken`. `path` has led to `state` in `steps`."""
+    """One walk of at most `length` steps, whose events it adds to `taken`.
+
+    `path` has led to `state` in `steps`, and has `sent` some deliveries. It `is_over` after a failure or a bound.
+    """
 
     def __init__(
-        self, tables: Tables, workload: Workload, random: Random, periods: deque[int], length: int, taken: list[int]
+        self,
+        tables: Tables,
+        workload: Workload,
+        random: Random,
+        periods: deque[int],
+        chances: Chances,
+        length: int,
+        taken: list[int],
     ) -> None:
         assert tables.first is not None
         self.state = tables.first._replace(network=UNTRACKED) if tables.is_set else tables.first
         self.path: Path = None
         self.steps = 0
+        self.sent = set(tables.first_messages)
         self._tables = tables
         self._workload = workload
         self._tally = tables.activity.tally
@@ -95,11 +115,14 @@ class _Walk:
         self._taken = taken
         self._nodes = len(tables.actions)
         self._is_fifo = isinstance(type(tables.system.protocol).network, Fifo)
-        self._climate = draw_climate(random, self._nodes, has_clients=bool(workload.requests))
+        self._climate = draw_climate(
+            random, self._nodes, has_clients=bool(workload.requests), has_clocks=tables.has_clocks
+        )
+        self._disturber = Disturber(tables, chances, random, self._climate)
         self._pace = Pace(random, self._climate.jumps, periods)
         self._clients = Clients(tables, workload, random, self._climate)
         self._weights = [random.choice((0.1, 1, 1, 3)) for _ in workload.actions]
-        self._is_over = False
+        self.is_over = False
         self._now = 0.0
         self._order = count()
         self._queue: list[tuple[float, int, int]] = []
@@ -119,7 +142,7 @@ class _Walk:
         self._schedule_after_gap(TIMER)
         self._start_clients(self._climate.clients)
         idle_turns = 0
-        while self.steps < self._length and not (self._is_over or self._clients.are_done):
+        while self.steps < self._length and not (self.is_over or self._clients.are_done):
             if idle_turns >= IDLE_TURNS and not self._skip_idle_time():
                 return
             self._now, _, entry = heappop(self._queue)
@@ -195,7 +218,7 @@ class _Walk:
         return (yield from self._wait())
 
     def _next_timer(self) -> int | None:
-        states = (self._tables.nodes.states[self._tables.locals.listed[local][0]] for local in self.state.locals)
+        states = (self._tables.node_state(self.state, number) for number in range(self._nodes))
         return min((state.timer for state in states if state.timer is not None), default=None)
 
     def _wait(self) -> Taking:
@@ -254,9 +277,11 @@ class _Walk:
             if random.random() < 0.5:  # a power failure, which may spare some nodes
                 victims.update(random.sample(range(self._nodes), random.randint(self._nodes // 2 + 1, self._nodes)))
         for victim in sorted(victims):
-            allowed = self._tables.faults(self.state.faults).steps
-            if faults := [event for event in allowed if self._tables.events[event].target == victim]:
-                yield from self._take(random.choice(faults))
+            yield from self._crash(victim)
+
+    def _crash(self, victim: int) -> Iterator[Question | Found]:
+        if crashes := self._tables.list_crashes(self.state, victim):
+            yield from self._take(self._random.choice(crashes))
 
     def _draw_victim(self) -> int:
         """Return any node, but prefer a leader and the one that has just acted."""
@@ -270,9 +295,22 @@ class _Walk:
                 self._post(held)
 
     def _take(self, event: int) -> Taking:
-        """Take a step if it is possible. One that fails or exceeds a bound ends the walk."""
+        """Take a step if it is possible, with any fault that meets it."""
+        if not self._tables.has_clocks:
+            return (yield from self._take_alone(event))
+        for disturbance in self._disturber.draw(self.state, event):
+            yield from self._take_alone(disturbance)
+        before = self.state
+        if not (yield from self._take_alone(event)):
+            return False
+        for stopped in self._disturber.follow(before, event, self.state):
+            yield from self._crash(stopped)
+        return True
+
+    def _take_alone(self, event: int) -> Taking:
+        """Take one step if it is possible. One that fails or exceeds a bound ends the walk."""
         tables, before = self._tables, self.state
-        if self._is_over or self.steps >= self._length or tables.receive(before.network, event) is None:
+        if self.is_over or self.steps >= self._length or tables.receive(before.network, event) is None:
             return False
         if not tables.faults(before.faults).allows(tables.events[event]):
             return False
@@ -282,7 +320,7 @@ class _Walk:
                 yield question
                 tables.fill(local, part)
             if (move := tables.moves[local][part]) is None:
-                self._is_over = tables.has_failed(local, part)
+                self.is_over = tables.has_failed(local, part)
                 yield from take_alarms(tables, (self.path, event))
                 return False
             if move.interruptions and self._climate.crashes and self._random.random() < INTERRUPTION_RATE:
@@ -293,7 +331,7 @@ class _Walk:
         if tables.observations.alarms:
             yield from take_alarms(tables, (self.path, event))
         if after is None:
-            self._is_over = True
+            self.is_over = True
             self._tally.pruned += 1
             return False
         self._advance(event, after)
@@ -303,6 +341,7 @@ class _Walk:
         before, self.state, self.path = self.state, after, (self.path, event)
         given, sent = self._tables.events[event], self._tables.sent_by(before, event)
         self._post(sent)
+        self.sent.update(sent)
         self.steps += 1
         self._taken.append(event)
         if given.step.is_crash:

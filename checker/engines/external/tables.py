@@ -3,24 +3,24 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
 from typing import Any, NamedTuple, cast
 
 from ....models.language import Crash, ModelError, Process
-from ....models.language.external import WAIT
 from ....models.semantics import Cut, Step, StepFailed
 from ....models.semantics.external import Intent
 from ....models.semantics.interruptions import unsent_choices
 from ....models.semantics.local_transitions import run_guarded
 from ....models.semantics.node_protocol import BadReply
+from ....models.semantics.node_recovery import Silence
 from ....models.semantics.state import Locals
 from ...core import Problem, failed_step
 from .activity import Activity, Input
 from .effects import Effect, Effects
 from .events import Event, Events
 from .histories import History, list_inputs
-from .node_table import PANICKED, Answer, NodeTable, Question
+from .node_table import PANICKED, Answer, NodeState, NodeTable, Question
 from .numbering import Lazy, Numbering
 from .observations import PRUNED, Alarm, Observations
 from .projections import Memoised, NodeView
@@ -59,7 +59,7 @@ class Configuration(NamedTuple):
 def _name_fixed_input(event: Event) -> str:
     if event.effect:
         return Crash.title
-    return "receive" if event.envelope else WAIT
+    return "receive" if event.envelope else event.step.name
 
 
 Control = tuple[tuple[int, ...], int, int]
@@ -332,6 +332,27 @@ class Tables(Events):
             if move := self.moves[before.locals[self.events[part].target]][part]:
                 sent += move.sent
         return sent
+
+    def node_state(self, state: Configuration, number: int) -> NodeState:
+        """Return the state of one real node."""
+        return self.nodes.states[self.locals.listed[state.locals[number]][0]]
+
+    def list_crashes(self, state: Configuration, number: int) -> list[int]:
+        """Return the faults of a node that have budget left."""
+        return [event for event in self.faults(state.faults).steps if self.events[event].target == number]
+
+    def find_silence(self, state: Configuration, deliveries: Iterable[int]) -> Silence | None:
+        """Test whether the nodes answer again after a state, given the deliveries of all messages so far."""
+        if self._external.recovery is None or self.faults(state.faults).down:
+            return None
+        histories = [list_inputs(self.node_state(state, number).history) for number in range(len(state.locals))]
+        sent = []
+        for delivery in deliveries:
+            given = self.events[delivery]
+            assert given.step.envelope is not None
+            sent.append((given.envelope.source, given.envelope.target, str(given.step.envelope.message.body)))
+        self.nodes.forget_slots()  # the test takes some
+        return self._external.recovery.find_silence(tuple(map(tuple, histories)), sent)
 
     def has_failed(self, local: int, event: int) -> bool:
         """Return whether an entry of `moves` is None because of a panic or a model error."""

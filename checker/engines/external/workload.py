@@ -6,11 +6,9 @@ from collections import Counter
 from types import SimpleNamespace
 from typing import Any
 
+from ....models.semantics.external import INVOKE
 from .numbering import Lazy
 from .tables import Configuration, Tables
-
-INVOKE = "invoke"
-"""The action that begins an operation, with its request as the argument."""
 
 Choices = dict[str, dict[int, list[int]]]
 """Events by kind and node."""

@@ -31,6 +31,7 @@ from ...core.stages import SHRINKING, stage
 from ...engines.external.rounds import Rounds
 from ...engines.external.straight import StraightWalker
 from ...nodes.lifetime import asking_until, closing_nodes
+from ...runtime.deadline import Deadline
 from ...runtime.resources import available_memory
 from ...runtime.stop import despite_stop
 from .. import scheduler
@@ -138,6 +139,7 @@ class _Check:
             is_exact=query.is_exact,
         )
         self._found: dict[str, Counterexample] = {}
+        self._unclaimed: dict[str, Counterexample] = {}
 
     def run(self) -> SearchResult:
         evidence, query = self._evidence, self._query
@@ -154,6 +156,8 @@ class _Check:
                         run.shorten(deadline)
                 finally:
                     self._keep_drafts(runs, stop)
+        if not runs:
+            runs = self._review_unclaimed(stop, deadline)
         with stage("running the trace again") if runs else nullcontext():
             result = evidence.result([run.finish() for run in runs], stop)
             keep(result)
@@ -166,6 +170,20 @@ class _Check:
         runs = [FoundRun(protocol, query.selection, found, query.options.progress) for found in self._found.values()]
         self._keep_drafts(runs, stop)
         return runs
+
+    def _review_unclaimed(self, stop: Stop, deadline: Deadline | None) -> list[FoundRun]:
+        """Warn of the failures that need an unclaimed premise. Return those whose short trace has none after all."""
+        query, evidence, violations = self._query, self._evidence, []
+        for _, found in sorted(self._unclaimed.items()):
+            run = despite_stop(partial(FoundRun, evidence.protocol, query.selection, found, query.options.progress))
+            if stop.reason is not StopReason.INTERRUPTED:
+                with stage(SHRINKING):
+                    run.shorten(deadline)
+            if warning := run.warn():
+                evidence.warnings.append(warning)
+            else:
+                violations.append(run)
+        return violations
 
     def _keep_drafts(self, runs: Sequence[FoundRun], stop: Stop) -> None:
         drafts = [draft for run in runs if (draft := run.draft()) and draft.kind != "error"]
@@ -228,6 +246,11 @@ class _Check:
             return self._has_settled()
         if report.obstacle:
             self._evidence.untraced.append(report)
+            return False
+        if report.premise:
+            known = self._unclaimed.setdefault(report.premise, report)
+            if (len(report.steps), repr(report.steps)) < (len(known.steps), repr(known.steps)):  # whichever came first
+                self._unclaimed[report.premise] = report
             return False
         self._found.setdefault(report.name, report)
         return not self._query.options.go_on and report.name != self._query.ignored

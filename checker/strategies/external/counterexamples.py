@@ -6,9 +6,12 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 
 from ....models.language import Protocol
+from ....models.language.diagnostics import Diagnostic
 from ....models.semantics import Outcome, Step, StepFailed
 from ....models.semantics.node_protocol import format_request
+from ....models.semantics.node_recovery import RECOVERY
 from ....traces import Moment, Trace
+from ....traces.recovery import find_silence
 from ...core import (
     Finding,
     LimitExceeded,
@@ -26,6 +29,7 @@ from ...engines.external.shortening import Shortener
 from ...nodes.lifetime import asking_until
 from ...runtime.deadline import Deadline
 from .jobs import Counterexample, Selection
+from .premises import warn_of_failure
 
 ATTEMPTS = 3
 """The number of times that a counterexample is run again, since a node with threads may give a rare reply."""
@@ -40,10 +44,13 @@ class FoundRun:
     def __init__(self, protocol: Protocol, selection: Selection, found: Counterexample, progress: Progress) -> None:
         self._protocol, self._selection = protocol.with_parameters(**found.parameters), selection
         self._name, self._steps = found.name, found.steps
+        self._silence = found.silence
         self._problem = selection.problem(self._protocol)
         self._shortener: Shortener | None = None
         if found.steps:
-            self._shortener = Shortener(self._problem, found.name, found.steps, lambda: progress(Statistics()))
+            self._shortener = Shortener(
+                self._problem, found.name, found.steps, lambda: progress(Statistics()), found.silence
+            )
 
     def draft(self) -> Finding | None:
         """Return the best trace so far from the replies that the edits have got, so without a wait for the node."""
@@ -66,6 +73,13 @@ class FoundRun:
             deadline = Deadline.after(SHORTEN_SECONDS)
         with suppress(LimitExceeded), asking_until(deadline):
             self._shortener.run()
+
+    def warn(self) -> Diagnostic | None:
+        """Return a warning in place of the violation, if the best steps need a premise that the nodes do not claim."""
+        steps, silence = self._steps, self._silence
+        if self._shortener is not None and self._shortener.steps:
+            steps, silence = self._shortener.steps, self._shortener.silence
+        return warn_of_failure(self._problem.system, self._name, steps, silence)
 
     def finish(self) -> Finding:
         """Return the verified trace. Raises: `ModelError` if the node does not repeat it."""
@@ -101,6 +115,9 @@ def _run_again(problem: Problem, name: str, steps: Sequence[Step], complete: Cal
             break
         moments.append(Moment.of(step, tried))
         findings = list(check_transition(system, problem.evaluator, before, step, tried.state))
+    else:
+        if name == RECOVERY and isinstance(tried, Outcome) and find_silence(system, tried.state):
+            findings.append(Finding("stuck", name, None))
     try:
         for finding in findings:
             if finding.name == name:

@@ -16,6 +16,7 @@ from typing import Any, NamedTuple
 from ....models.language import Crash, ModelError, Protocol
 from ....models.language.protocol import try_parameters
 from ....models.semantics import Cut, Outcome, PropertyEvaluator, Step, StepFailed, System
+from ....models.semantics.node_recovery import Silence
 from ...core import (
     COMPLETED,
     LimitExceeded,
@@ -34,6 +35,7 @@ from ...engines.external.paths import Found, take_alarms
 from ...engines.external.sampler import Sampler
 from ...engines.external.tables import Tables
 from ...engines.external.walker import Walker
+from .premises import find_premise
 
 MERGE_AUDITS = 2000
 """The number of transitions that each job repeats from another history of the same state."""
@@ -84,6 +86,10 @@ class Counterexample(NamedTuple):
     steps: Sequence[Step]
     obstacle: str = ""
     """A bound that prunes the last step and cannot be raised, so that there is no trace."""
+    silence: Silence | None = None
+    """It is set if the violation is that the nodes do not recover."""
+    premise: str = ""
+    """A premise of these steps that the nodes do not claim."""
 
 
 @dataclass
@@ -200,6 +206,7 @@ class Walks:
                 statistics.cut = tables.cut
                 walker = self.sampler(tables, statistics, hash((self.seed, turn)), self.length)
                 earlier_walks = status.walks
+                set_aside = len(status.activity.set_aside)
                 try:
                     for found in walker.run(self.walks - earlier_walks):
                         status.walks = earlier_walks + walker.walks
@@ -211,6 +218,8 @@ class Walks:
                         if statistics.generated >= self.rule_steps:
                             tables.observations.drop_rules()
                         is_enough = self._is_enough(status)
+                        if len(status.activity.set_aside) > set_aside:  # tables report each violation only once
+                            break
                         if (is_enough and not status.is_done) or tables.nodes.transitions > TABLE_TRANSITIONS:
                             break
                     else:
@@ -281,7 +290,12 @@ def _confirm(tables: Tables, found: Found) -> Iterator[Counterexample]:
     if not tables.nodes.audit(claims) and not tables.nodes.audit(claims):  # the audit may have had the rare reply
         raise _Unconfirmed
     steps = [tables.events[event].step for event in found.events]
-    counterexample = Counterexample(tables.system.protocol.parameters, found.name, steps)
+    premise = find_premise(tables.system, steps, found.silence)
+    counterexample = Counterexample(tables.system.protocol.parameters, found.name, steps, "", found.silence, premise)
+    if premise:
+        tables.activity.set_aside.add(premise)
+    elif found.silence:  # one trace is enough, and the test of nodes that stay silent is long
+        tables.activity.set_aside.add(found.name)
     if found.is_pruned:
         yield from _make_room(tables, counterexample)
     else:

@@ -9,6 +9,8 @@ from ....models.language import Crash, Protocol
 from ....models.language.arithmetic import names_in
 from ....models.language.diagnostics import Code, Diagnostic
 from ....models.semantics import System
+from ....models.semantics.node_faults import DISTURB
+from ....models.semantics.node_recovery import RECOVERY
 from ....models.semantics.properties import properties
 from ....traces import Recording
 from ...core import Statistics
@@ -35,6 +37,12 @@ def doubt_fix(system: System, recording: Recording) -> tuple[str, list[Diagnosti
     return probe.run(), probe.list_constant_fields()
 
 
+def list_recorded_faults(recording: Recording) -> set[str]:
+    """Return the faults of sockets, files and jobs in a trace."""
+    steps = [step for step in recording.steps if step["action"] == DISTURB and step["process"] is None]
+    return {str(step["arguments"].get("fault")) for step in steps}
+
+
 def _list_changed_fields(system: System, recording: Recording) -> list[str]:
     """Return the reported fields that a trace changes before its last step, which may record only the failure."""
     assert system.nodes is not None
@@ -57,7 +65,9 @@ class _Probe:
         self._has_clocks = system.nodes.has_clocks
         self._protocol = self._with_room()
         self._required = [declared.name for declared in properties(system.shape) if declared.required]
-        self._activity = Activity()
+        self._activity = Activity(set_aside=set(system.nodes.unclaimed_faults) - list_recorded_faults(recording))
+        if recording.header.kind != "stuck":
+            self._activity.set_aside.add(RECOVERY)
 
     def _with_room(self) -> Protocol:
         """Return the protocol with room for progress. Its faults stay as they are: it need not tolerate more."""

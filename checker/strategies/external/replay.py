@@ -20,7 +20,7 @@ from ....traces.formatting import format_envelope, is_reset
 from ....traces.matching import StepDisabled, match_step
 from ....traces.similarity import agree
 from ....traces.states import encode_sent, encode_state
-from .probe import doubt_fix
+from .probe import doubt_fix, list_recorded_faults
 
 RecordedStep = dict[str, Any]
 Channel = tuple[str, str]
@@ -30,12 +30,13 @@ def replay_on_nodes(recording: Recording, system: System) -> Replayed:
     """Replay a trace on a system of external nodes. Raises: `TraceError`, `ModelError`."""
     if recording.header.assumes is not None:
         return stale(recording, "external nodes cannot start from an assumed state")
-    replayed = follow(recording, system, detours=True)
+    detours = recording.header.kind != "stuck"  # each would need a test of recovery, which the probe has too
+    replayed = follow(recording, system, detours=detours)
     if replayed.outcome is not Replay.FIXED:
         return replayed
     steps, doubt = _match_by_position(system, recording.steps)
     if steps != recording.steps:
-        replayed = follow(replace(recording, steps=steps), system, detours=True)
+        replayed = follow(replace(recording, steps=steps), system, detours=detours)
     if replayed.outcome is not Replay.FIXED:
         return replayed
     warnings: list[Diagnostic] = []
@@ -51,6 +52,8 @@ def _declined_input(system: System, recording: Recording) -> str:
     """Describe an optional input that the trace has and the nodes no longer accept."""
     nodes, numbers = system.nodes, {repr(ref): number for number, ref in enumerate(system.refs)}
     assert nodes is not None
+    if excluded := sorted(list_recorded_faults(recording) - nodes.faults):
+        return f"the adapter now leaves out the fault {' and '.join(excluded)}"
     for step in recording.steps:
         if step["message"] is not None and is_reset(step["message"]) and not nodes.has_connections:
             return f"the node no longer opts in to {DISCONNECT}"

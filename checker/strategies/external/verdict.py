@@ -9,6 +9,8 @@ from dataclasses import dataclass, field, replace
 from ....models.language import Protocol
 from ....models.language.diagnostics import Code, Diagnostic, checksum
 from ....models.semantics import System
+from ....models.semantics.external import ExternalTransitions
+from ....models.semantics.node_faults import FAULTS, POWER_LOSS
 from ....models.semantics.node_protocol import parse_reply
 from ....models.semantics.properties import properties
 from ....traces.show import format_bounds, pluralise
@@ -46,13 +48,7 @@ ASSUMPTIONS = (
     "the adapter's configuration, storage and transport",
 )
 
-CLOCK_ASSUMPTIONS = (
-    "a deterministic node",
-    "clocks that run at one rate",
-    "jobs and callbacks that run whole",
-    "no loss of written files",
-    "the adapter's configuration",
-)
+CLOCK_ASSUMPTIONS = ("a deterministic node", "clocks that run at one rate", "jobs and callbacks that run whole")
 
 HAS_CLOCKS = Stop("no violation in the walks; no search of nodes with clocks is exhaustive", StopReason.WALKS)
 
@@ -83,6 +79,19 @@ def _describe_workload(activity: Activity) -> Workload | None:
     )
 
 
+def _list_clock_assumptions(nodes: ExternalTransitions) -> list[str]:
+    """Return what the walks assume of nodes with clocks. That includes each fault that the adapter leaves out."""
+    assumed = [
+        *CLOCK_ASSUMPTIONS,
+        "durable names of files" if POWER_LOSS in nodes.faults else "no loss of written files",
+    ]
+    if missing := [fault for fault in FAULTS if fault not in nodes.faults]:
+        assumed.append(f"no {' or '.join(missing)}")
+    if nodes.has_clients and nodes.recovery is None:
+        assumed.append("recovery after faults")
+    return [*assumed, "the adapter's configuration"]
+
+
 @dataclass
 class Evidence:
     """The latest status of each job. The first search has number 0, and there are `series` of walks."""
@@ -98,6 +107,8 @@ class Evidence:
     series: int = 0
     used: dict[str, int] = field(default_factory=dict)
     untraced: list[Counterexample] = field(default_factory=list)
+    warnings: list[Diagnostic] = field(default_factory=list)
+    assumptions: Sequence[str] = ASSUMPTIONS
     declined: Sequence[str] = ()
     reported: Sequence[str] = ()
     has_clocks: bool = False
@@ -111,6 +122,8 @@ class Evidence:
         self.used = used_at_start(system)
         self.protocol = raise_bounds(self.protocol, {name: self.used.get(name, 0) for name in self.free})
         self.has_clocks = system.nodes.has_clocks
+        if self.has_clocks:
+            self.assumptions = _list_clock_assumptions(system.nodes)
         first = parse_reply(system.nodes.start_reply(0), len(system.refs))
         self.starts_with_keys = first.hidden is not None
         optional = {
@@ -186,14 +199,12 @@ class Evidence:
         for _, status in sorted(self.statuses.items()):
             activity.update(status.activity)
         exception = ", except after an unsynced message" if activity.has_unsynced else ""
-        assumptions = CLOCK_ASSUMPTIONS if self.has_clocks else ASSUMPTIONS
-        assumed = [assumption.format(exception) for assumption in assumptions]
+        assumed = [assumption.format(exception) for assumption in self.assumptions]
         timers = {name for cls in descriptions_of(problem.system.shape) for name in cls._timer_inputs}
         if declined := [name for name in self.declined if name not in timers]:
             assumed.append(f"no input {' or '.join(declined)}")
-        remarks = [
-            Diagnostic(text, Code.NODE_WARNING, detail=checksum(text)) for text in sorted(activity.warnings.values())
-        ]
+        remarks = [Diagnostic(text, Code.NODE_WARNING, detail=checksum(text)) for text in activity.list_warnings()]
+        remarks += self.warnings
         remarks += [Diagnostic(text, Code.DOUBT) for text in list(activity.unrepeated.values())[:MAX_SHOWN_REPLIES]]
         result = replace(result, assumptions=(*assumed, *result.assumptions), warnings=(*result.warnings, *remarks))
         result = replace(result, workload=_describe_workload(activity))

@@ -131,7 +131,9 @@ def _replay_on(recording: Recording, protocol: Protocol, given: Container[str]) 
         with closing_nodes():
             raisable = [name for name in bound_names(protocol) if name not in given]
             replayed = _raise_bounds(lambda raised: replay_on_nodes(recording, System(raised)), protocol, raisable)
-        return blame_the_property(replayed) if replayed.is_as_recorded else replayed
+        if replayed.is_as_recorded and replayed.kind != "stuck":  # a recovery begins where the recorded steps end
+            return blame_the_property(replayed)
+        return replayed
     program = compile_model(protocol)
     bounds = recovery_bounds(program, protocol) if recording.header.kind == "stuck" else None
     kinds = find_parameter_kinds(program)

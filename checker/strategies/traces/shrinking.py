@@ -223,6 +223,8 @@ class _Shrinker:
         """Shrink until nothing makes progress or the work is done. Raises: `LimitExceeded`, `KeyboardInterrupt`."""
         if self._best.kind not in SHRINKABLE_KINDS or self._best.from_anywhere:
             return
+        if self._best.kind == "stuck" and self._best.system.nodes:  # the check has edited it on live nodes
+            return
         self._edits = self._edit(self._best)
         if self._best.kind == "stuck":  # the check of a goal has a search of its own
             self._shrink_stuck()
