@@ -61,8 +61,7 @@ class Executor:
             job = self._jobs[0]
         if job.finish is None:
             self._run(job)
-            wire = self._loop.network.wire
-            if self._loop.has_started and wire.strikes(LATE_RESULT, f"delays the result of {job.name}"):
+            if self._loop.has_started and self._loop.network.wire.disturbances.take_chance(LATE_RESULT):
                 self._loop.network.delay_job(f"result of {job.name}", partial(self._advance, job))
                 return
         self._jobs.remove(job)

@@ -11,6 +11,7 @@ from ..models.language.decorators import Disabled
 from ..models.semantics import Envelope, Kind, State, Step, StepFailed, System
 from ..models.semantics.faults import FaultEffect
 from ..models.semantics.interruptions import unsent_choices
+from ..models.semantics.node_faults import fault_of
 from ..models.semantics.state import Locals
 from ..models.semantics.timers.timing import ASSUMPTION
 from .formatting import format_envelope
@@ -36,6 +37,9 @@ def explain_disabled(system: System, state: State | None, step: Step) -> StepDis
         return StepDisabled(f"{step.process!r} is down")
     if step.process in system.faulty(state):
         return StepDisabled(f"{step.process!r} is faulty")
+    if system.nodes and step.kind is Kind.ACTION and step.process is None:
+        fault = fault_of(step)
+        return StaleStep(f"the adapter now leaves out the fault {fault}" if fault else "the nodes have no clocks")
     if step.crash is not None:
         return _explain_interruption(system, state, step)
     held = "" if step.envelope is None else _explain_undeliverable(system, state, step.kind, step.envelope)

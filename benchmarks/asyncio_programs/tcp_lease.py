@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import asyncio
 import json
+import os
 import sys
 from pathlib import Path
 from time import monotonic
@@ -36,12 +37,20 @@ class Lease:
         async with self.lock:
             if request["type"] == "put":
                 await asyncio.sleep(self.lent_until - monotonic())
-                self.file.write_text(json.dumps(request["value"]))
+                self.save(request["value"])
                 self.value = request["value"]
             else:
                 self.lent_until = monotonic() + LEASE_SECONDS
         writer.write(json.dumps({"type": "ok", "value": self.value}).encode() + b"\n")
         writer.close()
+
+    def save(self, value: int) -> None:
+        """Replace the file atomically."""
+        with open("value.new", "w") as file:
+            json.dump(value, file)
+            file.flush()
+            os.fsync(file.fileno())
+        os.replace("value.new", self.file)
 
     async def ask(self, **request: Any) -> Any:
         """Send a request to the server, and return its value."""

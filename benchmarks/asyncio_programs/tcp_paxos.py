@@ -94,6 +94,8 @@ class Paxos:
     def save(self, state: State) -> None:
         with open(self.path + ".tmp", "w") as file:
             json.dump(state, file)
+            file.flush()
+            os.fsync(file.fileno())
         os.replace(self.path + ".tmp", self.path)
 
     async def serve(self) -> None:

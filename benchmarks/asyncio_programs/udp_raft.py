@@ -48,6 +48,8 @@ class Raft(asyncio.DatagramProtocol):
     def save(self) -> None:
         with open(self.path + ".tmp", "w") as file:
             json.dump([self.term, self.vote, self.log], file)
+            file.flush()
+            os.fsync(file.fileno())
         os.replace(self.path + ".tmp", self.path)
 
     async def serve(self) -> None:

@@ -18,9 +18,9 @@ DISTURB = "disturb"
 CRASH_IN_WRITE = "crash_in_write"
 """The fault that stops a node within its input. The crash is a step of its own, so it needs the budget of one."""
 
-POWER_LOSS = "power_loss"
+LATE_RESULT, POWER_LOSS = "late_result", "power_loss"
 
-FAULTS = ("split_write", "joined_read", "reset", "refusal", "late_result", CRASH_IN_WRITE, POWER_LOSS)
+FAULTS = ("split_write", "joined_read", "reset", "refusal", LATE_RESULT, CRASH_IN_WRITE, POWER_LOSS)
 
 MAX_CHANCES = 1000
 

@@ -108,7 +108,7 @@ class System(Instance):
     def _run_on_nodes(self, nodes: ExternalTransitions, state: State, step: Step) -> Tried | None:
         """Choose a fault, or let time pass. It does so on all nodes at once, so that no state mixes two times."""
         if fault := fault_of(step):
-            if fault not in nodes.faults or self.is_down(state, step.arguments[0]):
+            if fault not in nodes.faults:
                 return None
             return self._on_every_node(state, partial(nodes.disturb, step))
         if not nodes.has_clocks:

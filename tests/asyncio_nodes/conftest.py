@@ -37,7 +37,7 @@ class Nodes:
         self.restart()
 
     def restart(self):
-        self.flight, self.last, self.warnings = [], {}, []
+        self.flight, self.last, self.warnings, self.notes = [], {}, [], []
         for number in range(2):
             if "error" in self._ask(number, [{"input": "start", "node": number, "nodes": 2, "slot": number + 1}]):
                 break
@@ -47,10 +47,14 @@ class Nodes:
         reply = self.last[number] = json.loads(self._process.stdout.readline() or '{"error": "exit"}')
         self.flight += [(number, message) for message in reply.get("sent", ())]
         self.warnings += reply.get("warnings", ())
+        self.notes += reply.get("notes", ())
         return reply
 
     def give(self, number, name, **members):
         return self._ask(number, [{"input": "resume", "slot": number + 1}, {"input": name, **members}])
+
+    def disturb(self, number, fault, at=1):
+        self.give(number, "disturb-next", fault=fault, at=at)
 
     def wait(self, milliseconds):
         for number in range(2):

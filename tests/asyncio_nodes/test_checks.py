@@ -172,7 +172,9 @@ def test_a_result_says_what_ran(run_quorate):
 
 @pytest.mark.slow
 def test_a_real_socket_late_in_a_run_is_a_usage_error(run_quorate):
-    node = write_adapter(SERVER.replace('if method == "put":', 'if method == "put" and __import__("socket").socket():'))
+    node = write_adapter(
+        SERVER.replace('if method == "put":', 'if method == "put" and __import__("socket").socketpair():')
+    )
     done = run_quorate("check", "black_box.register", "--node", node)
     assert done.exit_code == 2
     assert done.stderr.startswith("error[node-error]: program.py:6: the program uses a real socket")

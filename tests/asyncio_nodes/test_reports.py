@@ -20,7 +20,9 @@ RUNS = """
 @pytest.mark.parametrize(
     ("statement", "what"),
     [
-        ("socket.socket()", "uses a real socket"),
+        ("socket.socket().connect((self.host, 1))", "uses a real socket"),
+        ("socket.socket().recv(1)", "uses a real socket"),
+        ("socket.socketpair()", "uses a real socket"),
         ("socket.getaddrinfo('localhost', 1)", "looks up a real host"),
         ("threading.Thread(target=print).start()", "starts a thread"),
         ("subprocess.run(['true'])", "starts a subprocess"),
@@ -139,6 +141,52 @@ def test_a_random_value_of_an_installed_library_is_a_warning(start, tmp_path, mo
     (tmp_path / "site-packages/library.py").write_text(f"import os, random; VALUE = {value}")
     monkeypatch.setenv("PYTHONPATH", str(tmp_path / "site-packages"))
     assert what in start("import library\nclass Program(Node):\n    async def main(self): pass").warnings[0]
+
+
+@thin(sample=2)
+@pytest.mark.parametrize(
+    "loading",
+    [
+        "os.path.exists('data/value')",
+        "os.access('data/value', os.R_OK)",
+        "bool(os.listdir('data'))",
+        "library.can_open('data/value')",
+    ],
+)
+def test_a_state_that_is_loaded_at_import_is_loaded_again_after_a_crash(start, tmp_path, monkeypatch, loading):
+    (tmp_path / "site-packages").mkdir()
+    (tmp_path / "site-packages/library.py").write_text(LIBRARY)
+    (tmp_path / "settings").write_text("given")
+    monkeypatch.setenv("PYTHONPATH", str(tmp_path / "site-packages"))
+    nodes = start(f"""
+        import library
+        os.makedirs("data", exist_ok=True)
+        LOADED = [open("settings").read(), {loading}]
+        class Program(Node):
+            async def main(self):
+                self.seen = LOADED
+                open("data/value", "w").close()
+    """)
+    assert (nodes.seen(0), nodes.give(0, "crash")["fields"]["seen"]) == (["given", False], ["given", True])
+    assert (nodes.warnings, list((tmp_path / "data").iterdir())) == ([], [])
+
+
+LIBRARY = """
+import multiprocessing  # it draws a key while it is imported
+
+def can_open(path):
+    try:
+        return bool(open(path))
+    except OSError:
+        return False
+"""
+
+
+def test_settings_alone_cause_no_second_import(start, tmp_path):
+    (tmp_path / "settings").write_text("given")
+    (tmp_path / "store.py").write_text("import os\nSETTINGS, PROCESS = open('settings').read(), os.getpid()")
+    nodes = start("import store\nclass Program(Node):\n    async def main(self): self.seen = store.PROCESS")
+    assert nodes.seen(0) == nodes.seen(1) == nodes.give(0, "crash")["fields"]["seen"]
 
 
 def test_a_file_outside_the_directory_is_a_warning(start):

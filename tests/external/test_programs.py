@@ -258,6 +258,7 @@ def validator(name):
     [
         ("error", {"error": "no such input", "instead": "upgrade"}, {"error": 3}),
         ("wait", {"input": "wait", "milliseconds": 50}, {"input": "wait"}),
+        ("disturb", {"input": "disturb-next", "fault": "reset", "at": 2}, {"input": "disturb-next", "fault": "fire"}),
         ("invoke", {"input": "invoke", "operation": 1, "request": {"type": "Read"}}, {"input": "invoke"}),
         ("answers", [{"operation": 1, "outcome": "answered", "value": 2}], [{"operation": 1, "outcome": "lost"}]),
     ],

@@ -12,8 +12,8 @@ from ....models.language.external import MAX_WAIT
 LONGEST_JUMP = 20_000
 """The most milliseconds by which a wait exceeds the next timer."""
 
-CALM_SHARE = 0.3
-"""The share of calm walks for nodes with clocks and clients. A race shows only if its operations complete."""
+CALM_SHARE = 0.4
+"""The share of calm walks for nodes with clocks and clients. A race or a fault shows only if operations complete."""
 
 POLLING_WAITS = 3
 """The number of waits in a row without a visible effect, after which the nodes are taken to poll."""
@@ -37,7 +37,7 @@ class Climate(NamedTuple):
         partitions: The chance that a partition begins after a step.
         losses: The chance that a message is lost.
         repeats: The chance that it arrives again.
-        is_calm: Whether it has no fault of any kind.
+        fault_kinds: The chance that each kind of fault of sockets, files and jobs occurs in it.
     """
 
     spread: float
@@ -53,7 +53,7 @@ class Climate(NamedTuple):
     partitions: float
     losses: float
     repeats: float
-    is_calm: bool = False
+    fault_kinds: float = 0.25
 
 
 def draw_climate(random: Random, nodes: int, *, has_clients: bool, has_clocks: bool) -> Climate:
@@ -90,7 +90,7 @@ def draw_climate(random: Random, nodes: int, *, has_clients: bool, has_clocks: b
         partitions=0,
         losses=0,
         repeats=0,
-        is_calm=True,
+        fault_kinds=choose((0, 0.6)),
     )
 
 

@@ -9,18 +9,16 @@ from __future__ import annotations
 from collections.abc import Iterator
 from random import Random
 
-from ....models.semantics.node_faults import CRASH_IN_WRITE, FAULTS, POWER_LOSS
+from ....models.semantics.node_faults import CRASH_IN_WRITE, FAULTS, LATE_RESULT, POWER_LOSS
 from .climate import Climate
 from .tables import Configuration, Tables
 
 Chances = dict[tuple[int, str], dict[str, int]]
 """The most chances that each fault has had so far, by node and by the label of the event."""
 
-SHARE_OF_WALKS, RATES = 0.25, (0.05, 0.2, 0.5)
-"""The chance that a walk has some fault, and the chances that it then meets an input which is open to it."""
-
-POWER_LOSS_SHARE = 0.5
-"""The share of the walks in which every crash is a loss of power. It needs a crash, which is rare already."""
+RATES = {LATE_RESULT: (0.5, 1.0), POWER_LOSS: (1.0,), CRASH_IN_WRITE: (0.2, 0.5)}
+USUAL_RATES = (0.05, 0.2, 0.5)
+"""The chances that a fault meets an input which is open to it. Each walk draws one for each of its faults."""
 
 
 class Disturber:
@@ -34,12 +32,12 @@ class Disturber:
         self._stops: dict[int, int] = {}
         assert tables.system.nodes is not None
         for fault in FAULTS:
-            if climate.is_calm or fault not in tables.system.nodes.faults or fault in tables.activity.set_aside:
-                continue
-            if fault == POWER_LOSS:
-                self._rates[fault] = float(random.random() < POWER_LOSS_SHARE)
-            elif random.random() < SHARE_OF_WALKS:
-                self._rates[fault] = random.choice(RATES)
+            is_possible = fault in tables.system.nodes.faults and fault not in tables.activity.set_aside
+            share = climate.fault_kinds
+            if fault == LATE_RESULT:  # it lets no operation fail, and opens races
+                share *= 2
+            if is_possible and random.random() < share:
+                self._rates[fault] = random.choice(RATES.get(fault, USUAL_RATES))
 
     def draw(self, state: Configuration, event: int) -> Iterator[int]:
         """Yield the events that disturb an event, to be taken before it."""
@@ -51,7 +49,7 @@ class Disturber:
             for fault, count in self._chances.get((node, tables.events[part].label), {}).items():
                 if random.random() >= self._rates.get(fault, 0):
                     continue
-                at = random.randint(1, count)
+                at = random.choice((1, random.randint(1, count)))  # the first makes the simplest trace
                 if fault == CRASH_IN_WRITE:
                     if not tables.list_crashes(state, node):
                         continue

@@ -16,6 +16,7 @@ from typing import Any, NamedTuple
 from ....models.language import Crash, ModelError, Protocol
 from ....models.language.protocol import try_parameters
 from ....models.semantics import Cut, Outcome, PropertyEvaluator, Step, StepFailed, System
+from ....models.semantics.node_faults import fault_of
 from ....models.semantics.node_recovery import Silence
 from ...core import (
     COMPLETED,
@@ -284,6 +285,7 @@ def _audit(tables: Tables, random: Random, merges: int, repeats: int) -> None:
 
 
 def _confirm(tables: Tables, found: Found) -> Iterator[Counterexample]:
+    found = _drop_unclaimed_faults(tables, found)
     claims = list(tables.claims(found.events))
     if tables.has_clocks:  # no states were merged, and the short trace is run again in full
         claims = list({tables.nodes.states[state].number: (history, state) for history, state in claims}.values())
@@ -300,6 +302,26 @@ def _confirm(tables: Tables, found: Found) -> Iterator[Counterexample]:
         yield from _make_room(tables, counterexample)
     else:
         yield counterexample
+
+
+def _drop_unclaimed_faults(tables: Tables, found: Found) -> Found:
+    """Return a violation without the faults that the nodes do not claim to survive, if it does not need them."""
+    assert tables.system.nodes is not None
+    unclaimed = tables.system.nodes.unclaimed_faults
+    events = [event for event in found.events if fault_of(tables.events[event].step) not in unclaimed]
+    if len(events) == len(found.events) or found.silence or found.is_pruned:
+        return found
+    state, taken = tables.first, list[int]()
+    assert state is not None
+    for event in events:
+        after, broken = tables.take(state, event)
+        tables.observations.alarms.clear()  # they belong to no walk
+        if found.name in broken:
+            return found._replace(events=[*taken, event])
+        if after is not None:
+            state = after
+            taken.append(event)
+    return found
 
 
 def _make_room(tables: Tables, found: Counterexample) -> Iterator[Counterexample]:

@@ -37,7 +37,7 @@ def doubt_fix(system: System, recording: Recording) -> tuple[str, list[Diagnosti
     return probe.run(), probe.list_constant_fields()
 
 
-def list_recorded_faults(recording: Recording) -> set[str]:
+def _list_recorded_faults(recording: Recording) -> set[str]:
     """Return the faults of sockets, files and jobs in a trace."""
     steps = [step for step in recording.steps if step["action"] == DISTURB and step["process"] is None]
     return {str(step["arguments"].get("fault")) for step in steps}
@@ -65,7 +65,7 @@ class _Probe:
         self._has_clocks = system.nodes.has_clocks
         self._protocol = self._with_room()
         self._required = [declared.name for declared in properties(system.shape) if declared.required]
-        self._activity = Activity(set_aside=set(system.nodes.unclaimed_faults) - list_recorded_faults(recording))
+        self._activity = Activity(set_aside=set(system.nodes.unclaimed_faults) - _list_recorded_faults(recording))
         if recording.header.kind != "stuck":
             self._activity.set_aside.add(RECOVERY)
 

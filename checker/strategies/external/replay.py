@@ -20,7 +20,7 @@ from ....traces.formatting import format_envelope, is_reset
 from ....traces.matching import StepDisabled, match_step
 from ....traces.similarity import agree
 from ....traces.states import encode_sent, encode_state
-from .probe import doubt_fix, list_recorded_faults
+from .probe import doubt_fix
 
 RecordedStep = dict[str, Any]
 Channel = tuple[str, str]
@@ -52,8 +52,6 @@ def _declined_input(system: System, recording: Recording) -> str:
     """Describe an optional input that the trace has and the nodes no longer accept."""
     nodes, numbers = system.nodes, {repr(ref): number for number, ref in enumerate(system.refs)}
     assert nodes is not None
-    if excluded := sorted(list_recorded_faults(recording) - nodes.faults):
-        return f"the adapter now leaves out the fault {' and '.join(excluded)}"
     for step in recording.steps:
         if step["message"] is not None and is_reset(step["message"]) and not nodes.has_connections:
             return f"the node no longer opts in to {DISCONNECT}"
