@@ -20,14 +20,14 @@ _CPU_CLOCKS = (time.CLOCK_PROCESS_CPUTIME_ID, time.CLOCK_THREAD_CPUTIME_ID)
 class Clocks:
     """The clocks of a node that has started `elapsed` seconds after the cluster. No two readings are equal.
 
-    `on_wall` is called for each reading of the wall clock.
+    `on_wall` is called for each reading of the wall clock. `last_wall` is the latest, which a restart must not undo.
     """
 
     def __init__(self, loop: Loop, on_wall: Callable[[], None]) -> None:
         self.elapsed = 0.0
         self._loop = loop
         self._on_wall = on_wall
-        self._last_wall = 0.0
+        self.last_wall = 0.0
 
     def _read_wall_ns(self) -> int:
         self._on_wall()
@@ -37,8 +37,8 @@ class Clocks:
         now = self._read_wall_ns() / 1e9
         if self._loop.job_seconds:  # a job that has slept is ahead of the loop
             return now
-        self._last_wall = max(now, math.nextafter(self._last_wall, math.inf))
-        return self._last_wall
+        self.last_wall = max(now, math.nextafter(self.last_wall, math.inf))
+        return self.last_wall
 
     def list_functions(self) -> dict[str, Any]:
         """Return the replacements for the members of `time`."""

@@ -32,8 +32,8 @@ class Files:
     def follow(self, event: str, arguments: tuple[Any, ...]) -> None:
         """Take an audit event, which comes before the change."""
         if event == "mmap.__new__":  # nothing shows when a map is flushed
-            for path in self._list_paths_of(arguments[0]):
-                del self._synced[path]
+            for mapped in self._list_paths_of(arguments[0]):
+                del self._synced[mapped]
             return
         if self._is_own_write or (event == "open" and not arguments[2] & os.O_ACCMODE):
             return

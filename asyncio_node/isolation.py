@@ -48,7 +48,7 @@ class Isolation:
         self.loop = Loop()
         self.directory = ""
         self.files: files.Files | None = None
-        self._clocks = Clocks(self.loop, lambda: self._note_effect("reads the time", is_usual=True))
+        self.clocks = Clocks(self.loop, lambda: self._note_effect("reads the time", is_usual=True))
         self._entropy = random.Random(0)
         self._unseeded: list[random.Random] = [random._inst]  # behind `random.random`
 
@@ -61,12 +61,12 @@ class Isolation:
                 "urandom": self._draw_bytes,
                 "fsync": self._sync,
                 "fdatasync": self._sync,
-                "sync": lambda: self.files and self.files.sync_all(),
+                "sync": self._sync_all,
                 **{name: self._watch_reader(reader) for name, reader in _SILENT_READERS.items()},
             },
             random: {"_urandom": self._draw_bytes},
             threading.Thread: {"start": lambda thread: _refuse("_thread.start_new_thread")},
-            time: self._clocks.list_functions(),
+            time: self.clocks.list_functions(),
             datetime: {"datetime": make_virtual_datetime()},
         }
         for owner, members in replacements.items():
@@ -102,6 +102,10 @@ class Isolation:
         if self.files is not None:
             self.files.sync(descriptor)
 
+    def _sync_all(self) -> None:
+        if self.files is not None:
+            self.files.sync_all()
+
     def _seed_generators_from_entropy(self) -> None:
         real_seed = random.Random.seed
 
@@ -122,7 +126,8 @@ class Isolation:
     def enter(self, remains: Remains, directory: str) -> None:
         """Make this process a node."""
         number, restarts = remains.wire.number, remains.restarts
-        self._clocks.elapsed = remains.elapsed
+        self.clocks.elapsed = remains.elapsed
+        self.clocks.last_wall = remains.last_wall
         self.files = files.Files(directory, remains.synced, remains.wire)
         Socket.draw_port = remains.wire.draw_port
         self.directory = directory

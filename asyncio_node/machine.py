@@ -37,6 +37,7 @@ class Machine:
 
     def __init__(self, cls: type[Node], isolation: Isolation, remains: Remains, pause: Pause) -> None:
         self._loop = loop = isolation.loop
+        self._clocks = isolation.clocks
         self._give_way = pause
         self._has_paused = False
         self._remains = remains
@@ -112,6 +113,7 @@ class Machine:
         for operation in list(self._pending):
             self._end(operation, "unknown")
         self._remains.restarts += 1
+        self._remains.last_wall = self._clocks.last_wall
         self._remains.blocked = max(0, self._loop.blocked_until - self._present)
         self._remains.disk = pickle.dumps(self._node.disk)
         return self._remains

@@ -10,8 +10,8 @@ import os
 import random
 import runpy
 import sys
+import traceback
 from collections.abc import Callable
-from types import FrameType
 from typing import NoReturn
 
 from . import reports
@@ -51,7 +51,9 @@ class Script:
         if not reports.is_installed(line if is_usual else module):
             self._is_impure = True
         elif not is_usual:  # a library with C code may not survive a second import
-            reports.remark("warnings", f"{line}: a library {what} {_SHARED}")
+            # The program does not see the values of a library that only another one imports.
+            kind = "notes" if len(_list_running_libraries()) > 1 else "warnings"
+            reports.remark(kind, f"{line}: a library {what} {_SHARED}")
 
     def note_path(self, path: str, use: str) -> None:
         """Note a path that one of the program's own modules uses in the first run, as `EarlyPaths.note` does."""
@@ -87,12 +89,19 @@ class Script:
 
 def _find_importing_module() -> str:
     """Return the file of the innermost module whose top level is running. It keeps what its calls return."""
-    frame: FrameType | None = sys._getframe(1)
-    while frame is not None:
+    for frame, _ in traceback.walk_stack(sys._getframe()):
         file = frame.f_code.co_filename
         if file.startswith("<frozen importlib"):  # the search for a module is no effect of the one that imports it
             return file
         if frame.f_code.co_name == "<module>" and not file.startswith("<"):
             return file
-        frame = frame.f_back
     return "<none>"
+
+
+def _list_running_libraries() -> set[str]:
+    """Return the installed packages whose code is running."""
+    packages = set()
+    for frame, _ in traceback.walk_stack(sys._getframe()):
+        if reports.is_installed(frame.f_code.co_filename):
+            packages.add(str(frame.f_globals.get("__name__")).partition(".")[0])
+    return packages

@@ -104,14 +104,15 @@ class NodeRecovery:
         """The number of nodes that answer each kind of request without any fault. Others may serve after one."""
         spell = _Spell(self._nodes, self._requests, USUAL_INPUTS)
         everyone = {kind: len(by_node) for kind, by_node in self._requests.items()}
+        least = 0
         try:
             spell.begin(tuple((self._nodes.start_line(number),) for number in range(len(self._names))), None)
             spell.serve(dict.fromkeys(everyone, 1), max(USUAL_PATIENCE, self._claimed or 0))
             served = {kind: count for kind, count in everyone.items() if spell.answered[kind]}
             spell.serve(served, max(LEAST_PATIENCE, spell.now))
-        except _SpellEnded:  # those that have answered until then do serve clients
-            pass
-        counts = {kind: len(answered) for kind, answered in spell.answered.items()}
+        except _SpellEnded:  # if that has kept all nodes from answering, the test will end so too, and report it
+            least = 1
+        counts = {kind: max(least, len(answered)) for kind, answered in spell.answered.items()}
         for kind, count in counts.items():
             if spell.has_leaders and 0 < count < everyone[kind]:  # each may have answered as the only leader
                 counts[kind] = 1

@@ -189,6 +189,15 @@ def test_settings_alone_cause_no_second_import(start, tmp_path):
     assert nodes.seen(0) == nodes.seen(1) == nodes.give(0, "crash")["fields"]["seen"]
 
 
+def test_a_random_value_of_a_dependency_is_only_a_note(start, tmp_path, monkeypatch):
+    (tmp_path / "site-packages").mkdir()
+    (tmp_path / "site-packages/library.py").write_text("import dependency")
+    (tmp_path / "site-packages/dependency.py").write_text("import uuid; KEY = uuid.uuid4()")
+    monkeypatch.setenv("PYTHONPATH", str(tmp_path / "site-packages"))
+    nodes = start("import library\nclass Program(Node):\n    async def main(self): pass")
+    assert (nodes.warnings, "dependency.py:1: a library draws" in nodes.notes[0]) == ([], True)
+
+
 def test_a_file_outside_the_directory_is_a_warning(start):
     nodes = start("class Program(Node):\n    async def main(self): open(__file__ + '.state', 'w').close()")
     assert nodes.warnings[0].startswith("program.py:4: the program writes outside its directory")

@@ -104,6 +104,12 @@ def test_wall_clocks_agree_after_a_crash(start):
     assert nodes.seen(0) == nodes.seen(1) == 1_700_000_001.244
 
 
+def test_the_wall_clock_never_goes_back_over_a_crash(start):
+    nodes = start("class Program(Node):\n    async def main(self): self.seen = [time.time() for _ in range(100)]")
+    readings = nodes.seen(0) + nodes.give(0, "crash")["fields"]["seen"]
+    assert readings == sorted(set(readings))
+
+
 def test_random_values_repeat_but_differ_between_nodes_and_restarts(start):
     source = """
         import secrets, uuid

@@ -294,14 +294,10 @@ def _confirm(tables: Tables, found: Found) -> Iterator[Counterexample]:
     steps = [tables.events[event].step for event in found.events]
     premise = find_premise(tables.system, steps, found.silence)
     counterexample = Counterexample(tables.system.protocol.parameters, found.name, steps, "", found.silence, premise)
-    if premise:
-        tables.activity.set_aside.add(premise)
-    elif found.silence:  # one trace is enough, and the test of nodes that stay silent is long
-        tables.activity.set_aside.add(found.name)
-    if found.is_pruned:
-        yield from _make_room(tables, counterexample)
-    else:
-        yield counterexample
+    for confirmed in _make_room(tables, counterexample) if found.is_pruned else [counterexample]:
+        if premise or found.silence:  # one trace is enough, and the test of nodes that stay silent is long
+            tables.activity.set_aside.add(premise or found.name)
+        yield confirmed
 
 
 def _drop_unclaimed_faults(tables: Tables, found: Found) -> Found:
