@@ -21,8 +21,9 @@ from .recorded_violation import forbids_last_step, is_fixed_through_shared_code
 
 _CONSEQUENCE = "so the trace would not notice if its bug came back"
 
+OTHER_SCHEME = "the trace has digests of scheme"
 CHANGED_PROPERTY = "has changed since the trace was saved"
-"""A part of the warning that `traces update` ends."""
+"""Parts of the warnings that `traces update` ends."""
 
 
 def judge_fixed(
@@ -54,9 +55,7 @@ def judge_fixed(
             advice = "if it can still catch that bug, run quorate traces update"
             return _warn(fixed, f"{_name_of(fixed)} {CHANGED_PROPERTY}{_describe_causes(edits)}; {advice}")
     if header.definition is not None and edits is None:
-        cause = (
-            f"the trace has digests of scheme {header.definition.scheme}, so a change of its property goes unnoticed"
-        )
+        cause = f"{OTHER_SCHEME} {header.definition.scheme}, so a change of its property goes unnoticed"
         return _warn(fixed, f"{cause}; if it can still catch that bug, run quorate traces update")
     if forbids is False and not is_rule_fixed:
         return _warn(fixed, f"{header.violated} no longer forbids the recorded violation, {_CONSEQUENCE}")

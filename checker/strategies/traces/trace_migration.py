@@ -24,7 +24,7 @@ from ....traces.steps import title_of
 from ...core import verify_and_explain
 from ...definitions.stored import describe_property, find_edits, list_recorded_steps, with_definition
 from ...frontend import compile_model
-from .property_changes import CHANGED_PROPERTY
+from .property_changes import CHANGED_PROPERTY, OTHER_SCHEME
 from .recorded_violation import forbids_last_step
 from .replay import NO_PARAMETERS, replay
 from .shortest_trace import search_similar_length
@@ -64,7 +64,8 @@ def refind(
     """
     recording = open_recording(trace)
     replayed = replay(recording, model, parameters)
-    if replayed.outcome is Replay.REPRODUCED or any(CHANGED_PROPERTY in warning for warning in replayed.warnings):
+    has_old_definition = any(CHANGED_PROPERTY in warning or OTHER_SCHEME in warning for warning in replayed.warnings)
+    if replayed.outcome is Replay.REPRODUCED or has_old_definition:
         return Refound(replayed, rewritten=_renew_definition(recording, replayed, model, parameters))
     names = _match_parameters(recording, model, renames)
     renamed = _rename_parameters(recording, names)
