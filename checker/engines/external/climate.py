@@ -12,7 +12,7 @@ from ....models.language.external import MAX_WAIT
 LONGEST_JUMP = 20_000
 """The most milliseconds by which a wait exceeds the next timer."""
 
-CALM_SHARE = 0.4
+CALM_SHARE = 0.45
 """The share of calm walks for nodes with clocks and clients. A race or a fault shows only if operations complete."""
 
 POLLING_WAITS = 3
@@ -59,7 +59,9 @@ class Climate(NamedTuple):
 def draw_climate(random: Random, nodes: int, *, has_clients: bool, has_clocks: bool) -> Climate:
     """Return the conditions of one walk. Without clients, little happens in one without faults."""
     choose = random.choice
-    unevenness, disks = choose((0, 1, 2, 2)), choose((1, 5, 30))
+    is_calm = has_clients and has_clocks and random.random() < CALM_SHARE
+    unevenness = choose((0, 1, 2, 2))
+    disks = choose((5, 30, 30) if is_calm else (1, 5, 30))  # most races need a task that waits for its disk
     slowness = [random.lognormvariate(0, unevenness) for _ in range(nodes * nodes)]
     for number in range(nodes):
         slowness[number * nodes + number] *= disks
@@ -79,7 +81,7 @@ def draw_climate(random: Random, nodes: int, *, has_clients: bool, has_clocks: b
         losses=choose((0, 0, 0, 0, 0.02, 0.15)),
         repeats=choose((0, 0, 0, 0, 0.05, 0.25)),
     )
-    if not (has_clients and has_clocks and random.random() < CALM_SHARE):
+    if not is_calm:
         return climate
     return climate._replace(
         timer_gap=10_000,  # an early wait would outlast the program's timeouts
@@ -90,7 +92,7 @@ def draw_climate(random: Random, nodes: int, *, has_clients: bool, has_clocks: b
         partitions=0,
         losses=0,
         repeats=0,
-        fault_kinds=choose((0, 0.6)),
+        fault_kinds=choose((0, 0, 0.6)),
     )
 
 
