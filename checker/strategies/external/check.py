@@ -68,6 +68,9 @@ STRAIGHT_STEPS = 15_000
 BLACK_BOX_STEPS, CLOCK_SERIES = 160_000, 4
 """Their steps if the other series can do little, and the number of series that share them if the nodes have clocks."""
 
+CALM_FACTOR = 1.5
+"""The factor on those steps if some walks are calm. The bugs that need a harsh one must not get far fewer."""
+
 OPTIONAL_STATES = 20_000
 """The state limit of each search that raises one bound."""
 
@@ -313,6 +316,8 @@ class _Check:
             walks = Walks(protocol, query.selection, Limits(), seed, length, sampler=StraightWalker)
             if simulation is None:
                 steps = BLACK_BOX_STEPS / count if is_needed else STRAIGHT_STEPS
+                if has_clocks and self._evidence.has_clients:
+                    steps *= CALM_FACTOR
                 yield replace(walks, steps=steps, is_endless=bool(query.seconds) and is_needed)
             elif share := len(range(number, simulation.walks, count)):
                 yield replace(walks, walks=share, limits=Limits(states=self._limits.states))

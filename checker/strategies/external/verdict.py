@@ -112,6 +112,7 @@ class Evidence:
     declined: Sequence[str] = ()
     reported: Sequence[str] = ()
     has_clocks: bool = False
+    has_clients: bool = False
     starts_with_keys: bool = True
     statuses: dict[int, Status] = field(default_factory=dict)
 
@@ -122,6 +123,7 @@ class Evidence:
         self.used = used_at_start(system)
         self.protocol = raise_bounds(self.protocol, {name: self.used.get(name, 0) for name in self.free})
         self.has_clocks = system.nodes.has_clocks
+        self.has_clients = system.nodes.has_clients
         if self.has_clocks:
             self.assumptions = _list_clock_assumptions(system.nodes)
         first = parse_reply(system.nodes.start_reply(0), len(system.refs))
