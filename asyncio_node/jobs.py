@@ -7,12 +7,12 @@ from collections.abc import Callable
 from contextvars import Context
 from dataclasses import dataclass
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any, TypeVarTuple
 
 from .disturbances import LATE_RESULT
+from .endpoints import Endpoints
 
-if TYPE_CHECKING:
-    from .loop import Loop
+Arguments = TypeVarTuple("Arguments")
 
 MANY_WORKERS = 32
 """The most workers that asyncio gives its default executor."""
@@ -29,10 +29,42 @@ class _Job:
     seconds: float = 0.0
 
 
-class Executor:
+class Executors(Endpoints):
+    """The methods of an event loop that run jobs.
+
+    Attributes:
+        now: The monotonic clock.
+        job_seconds: The time for which the running job has slept, or None outside a job.
+    """
+
+    now: float
+
+    def __init__(self) -> None:
+        self.job_seconds: float | None = None
+        self._default_executor: Any = None
+        self._executors: dict[object, _Executor] = {}
+
+    def run_in_executor(
+        self, executor: Any, func: Callable[[*Arguments], Any], *arguments: *Arguments
+    ) -> asyncio.Future[Any]:
+        executor = executor or self._default_executor
+        if getattr(executor, "_shutdown", False):
+            raise RuntimeError("cannot schedule new futures after shutdown")
+        if executor not in self._executors:
+            self._executors[executor] = _Executor(self, getattr(executor, "_max_workers", MANY_WORKERS))
+        return self._executors[executor].submit(func, arguments)
+
+    def set_default_executor(self, executor: Any) -> None:
+        self._default_executor = executor
+
+    async def shutdown_default_executor(self, timeout: float | None = None) -> None:
+        pass
+
+
+class _Executor:
     """The jobs of one executor. The first `workers` of them have begun, and the others wait for a worker."""
 
-    def __init__(self, loop: Loop, workers: int) -> None:
+    def __init__(self, loop: Executors, workers: int) -> None:
         self._loop = loop
         self._workers = workers
         self._jobs: list[_Job] = []

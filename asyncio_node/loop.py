@@ -11,9 +11,9 @@ from collections.abc import Callable
 from itertools import count
 from typing import Any, TypeVarTuple
 
-from .endpoints import Endpoints, refusal
+from .endpoints import refusal
 from .failures import Failures
-from .jobs import MANY_WORKERS, Executor
+from .jobs import Executors
 
 START_TIME = 1000.0
 """The monotonic clock at each start. It is not zero, since programs use that value for "long ago"."""
@@ -60,28 +60,25 @@ class Task(asyncio.Task[Any]):
 REPLACE_SUBPROCESS = "replace that function in the adapter"
 
 
-class Loop(Endpoints):
+class Loop(Executors):
     """Callbacks run in the order of asyncio's own loop.
 
     Attributes:
-        now: The monotonic clock.
         blocked_until: The end of the last `time.sleep` outside a job, which may be ahead of the other nodes' clocks.
-        job_seconds: The time for which the running job has slept, or None outside a job.
+        failures: The exceptions that asyncio would only log.
     """
 
     slow_callback_duration = 0.1
 
     def __init__(self) -> None:
+        super().__init__()
         self.now = self.blocked_until = START_TIME
-        self.job_seconds: float | None = None
         self.failures = Failures()
         self._last_reading = 0.0
         self._ready: deque[asyncio.Handle] = deque()
         self._timers: list[tuple[float, int, asyncio.TimerHandle]] = []
         self._tasks: set[asyncio.Task[Any]] = set()
         self._generators: weakref.WeakKeyDictionary[Any, None] = weakref.WeakKeyDictionary()
-        self._default_executor: Any = None
-        self._executors: dict[object, Executor] = {}
         self._signals: set[int] = set()
         self._task_factory: Any = None
         self._exception_handler: Any = None
@@ -205,22 +202,6 @@ class Loop(Endpoints):
 
     def get_task_factory(self) -> Any:
         return self._task_factory
-
-    def run_in_executor(
-        self, executor: Any, func: Callable[[*Arguments], Any], *arguments: *Arguments
-    ) -> asyncio.Future[Any]:
-        executor = executor or self._default_executor
-        if getattr(executor, "_shutdown", False):
-            raise RuntimeError("cannot schedule new futures after shutdown")
-        if executor not in self._executors:
-            self._executors[executor] = Executor(self, getattr(executor, "_max_workers", MANY_WORKERS))
-        return self._executors[executor].submit(func, arguments)
-
-    def set_default_executor(self, executor: Any) -> None:
-        self._default_executor = executor
-
-    async def shutdown_default_executor(self, timeout: float | None = None) -> None:
-        pass
 
     async def shutdown_asyncgens(self) -> None:
         await asyncio.gather(*[generator.aclose() for generator in list(self._generators)], return_exceptions=True)

@@ -236,7 +236,9 @@ class ExternalTransitions(LocalTransitions):
             offer = self.offer(number)
             if not offer.resumes or offer.recovery == 0 or cls.deliver is not External.deliver:
                 return None
-        return NodeRecovery(self, [str(ref) for ref in self._shape.refs], self._list_requests())
+        starts = {str(ref): self.start_line(number) for number, ref in enumerate(self._shape.refs)}
+        claims = [self.offer(number).recovery or 0 for number in range(len(starts))]
+        return NodeRecovery(self.connection, starts, self._list_requests(), max(claims) if all(claims) else None)
 
     def _list_requests(self) -> dict[str, dict[int, list[str]]]:
         requests: dict[str, dict[int, list[str]]] = {}

@@ -10,13 +10,10 @@ import json
 from collections import deque
 from collections.abc import Iterable, Mapping, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
-from ..language.external import NodePanicked, canonical_json
+from ..language.external import Connection, NodePanicked, canonical_json
 from .node_protocol import BadReply, excerpt, format_request, parse_reply, receive_line, wait_line
-
-if TYPE_CHECKING:
-    from .external import ExternalTransitions
 
 RECOVERY = "recovery"
 """The name of the violation."""
@@ -51,14 +48,19 @@ class _SpellEnded(Exception):
 
 
 class NodeRecovery:
-    """The test for the nodes of one system. It uses the first slots of their connection. `known` has its results."""
+    """The test for the nodes of one system. It uses the first slots of their connection. `known` has its results.
 
-    def __init__(self, nodes: ExternalTransitions, names: Sequence[str], requests: Requests) -> None:
-        self._nodes = nodes
-        self._names = names
+    `starts` has the first input of each node by its name, and `claimed` the milliseconds that they claim, if any.
+    """
+
+    def __init__(
+        self, connection: Connection, starts: Mapping[str, str], requests: Requests, claimed: int | None
+    ) -> None:
+        self._connection = connection
+        self._names = list(starts)
+        self._start = tuple((line,) for line in starts.values())
         self._requests = requests
-        claims = [nodes.offer(number).recovery for number in range(len(names))]
-        self._claimed = None if None in claims else max(claim or 0 for claim in claims)
+        self._claimed = claimed
         self.known: dict[Histories, Silence | None] = {}
 
     def find_silence(self, histories: Histories, sent: Iterable[Message]) -> Silence | None:
@@ -73,7 +75,7 @@ class NodeRecovery:
         undelivered = sorted(
             {(source, to, body) for source, to, body in sent if receive_line(source, body) not in had[to]}
         )
-        spell = _Spell(self._nodes, self._requests, CLAIMED_INPUTS if self._claimed else USUAL_INPUTS)
+        spell = _Spell(self._connection, self._requests, CLAIMED_INPUTS if self._claimed else USUAL_INPUTS)
         patience = self._claimed or USUAL_PATIENCE
         try:
             spell.begin(histories, undelivered)
@@ -102,11 +104,11 @@ class NodeRecovery:
     @cached_property
     def _usual_service(self) -> dict[str, int]:
         """The number of nodes that answer each kind of request without any fault. Others may serve after one."""
-        spell = _Spell(self._nodes, self._requests, USUAL_INPUTS)
+        spell = _Spell(self._connection, self._requests, USUAL_INPUTS)
         everyone = {kind: len(by_node) for kind, by_node in self._requests.items()}
         least = 0
         try:
-            spell.begin(tuple((self._nodes.start_line(number),) for number in range(len(self._names))), None)
+            spell.begin(self._start, None)
             spell.serve(dict.fromkeys(everyone, 1), max(USUAL_PATIENCE, self._claimed or 0))
             served = {kind: count for kind, count in everyone.items() if spell.answered[kind]}
             spell.serve(served, max(LEAST_PATIENCE, spell.now))
@@ -128,12 +130,12 @@ class _Spell:
         notes: The nodes' remarks on exceptions, by their first line.
     """
 
-    def __init__(self, nodes: ExternalTransitions, requests: Requests, inputs: int) -> None:
+    def __init__(self, connection: Connection, requests: Requests, inputs: int) -> None:
         self.now = 0
         self.answered: dict[str, set[int]] = {kind: set() for kind in requests}
         self.has_leaders = False
         self.notes: dict[str, str] = {}
-        self._connection = nodes.connection
+        self._connection = connection
         self._requests = requests
         self._inputs_left = inputs
         self._flight: deque[Message] = deque()
