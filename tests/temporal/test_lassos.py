@@ -48,11 +48,18 @@ def test_a_lasso_is_stored_and_read_back(loop):
     assert shrink(loop).trace == loop
 
 
-@pytest.mark.parametrize("change", [{"loop": 3}, {"loop": -1}, {"loop": 0.0}, {"loop": None}, {"kind": "run"}])
+@pytest.mark.parametrize("change", [{"loop": 3}, {"loop": -1}, {"loop": 0.5}, {"loop": None}, {"kind": "run"}])
 def test_an_invalid_loop_is_rejected(loop, change):
     data = {name: value for name, value in (json.loads(write(loop)) | change).items() if value is not None}
     with pytest.raises(TraceError):
         open_recording(json.dumps(data))
+
+
+def test_whole_numbers_with_a_decimal_point_are_read_as_integers(loop):
+    data = json.loads(write(loop), parse_int=float)
+    recording = open_recording(json.dumps(data))
+    assert (type(recording.header.loop), type(recording.header.length)) == (int, int)
+    assert read(json.dumps(data), loop.system) == replace(loop, model=loop.name)
 
 
 class NoReset(LoopingDial):
