@@ -122,7 +122,8 @@ def test_a_part_of_the_system_that_never_answers_is_a_warning(monkeypatch, state
 
 
 @pytest.mark.slow
-def test_a_write_may_return_something_and_a_wrong_number_is_a_violation():
+def test_a_write_may_return_something_and_a_wrong_number_is_a_violation(monkeypatch):
+    monkeypatch.setattr(check, "BLACK_BOX_STEPS", 1500)  # only a read before the first write of a walk shows it
     source = SERVER.replace('await self.call(self.hosts[0], "put"', 'return await self.call(self.hosts[0], "put"')
     assert not check_for(with_node(Register, write_adapter(source))(), threads=1).violations
     result = check_for(
