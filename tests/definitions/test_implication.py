@@ -266,3 +266,31 @@ def test_the_capacity_of_a_queue_limits_no_proof(tmp_path):
 def test_a_weaker_kind_of_consistency_is_no_rename(tmp_path):
     found = review(*models(tmp_path, CACHE, CACHE.replace("linearizable", "sequentially_consistent"))).weakenings
     assert [weakening.text for weakening in found] == ["removed property linearizable"]
+
+
+GOAL = """
+    def is_expected(self) -> bool:
+        return WHEN
+
+    @recovery_goal(when=is_expected, down=1)
+    def all_rise(self) -> bool:
+        return GOAL
+"""
+RISEN = "all(node.level > 0 or is_down(node) for node in self.nodes)"
+SOME_DOWN = "any(is_down(node) for node in self.nodes)"
+
+
+@pytest.mark.parametrize(
+    ("when", "goal", "expected"),
+    [
+        (f"not {SOME_DOWN}", RISEN, "REFUTED"),
+        ("True", f"{RISEN} or {SOME_DOWN}", "REFUTED"),
+        ("True", "not any(node.level == 0 and not is_down(node) for node in self.nodes)", "PROVED"),
+    ],
+)
+def test_a_goal_is_compared_with_processes_down_although_no_fault_keeps_one_down(tmp_path, when, goal, expected):
+    source = LEVELS.replace("PREDICATE", "True") + GOAL
+    base, candidate = edited(source, "WHEN", "True", "GOAL", RISEN), edited(source, "WHEN", when, "GOAL", goal)
+    (decision,) = answers(tmp_path, base, candidate).values()
+    assert decision.answer.name == expected
+    assert any(line.startswith("  down: nodes[") for line in decision.lines) == (expected == "REFUTED")

@@ -11,7 +11,7 @@ from contextlib import AbstractContextManager, suppress
 from functools import cached_property, partial, reduce
 from typing import NamedTuple
 
-from .....models.language import ModelError
+from .....models.language import Crash, ModelError
 from .....models.language.errors import as_written
 from .....models.language.fields import StorageClass
 from .....models.language.protocol import with_never
@@ -255,6 +255,8 @@ def _compile_goal(subject: Subject, name: str) -> tuple[_Predicates, list[Part]]
             program = compile_model(reduce(with_never, dict.fromkeys(nevers), type(protocol)))
         except ModelError as error:
             raise Undecided(f"it cannot be compiled: {error.what}") from error
+    # Recovery chooses processes that stay down, whichever faults the model declares.
+    program = program.replaced(faults=(*program.faults, Crash(stays_down=True)))
     by_name = {declared.name: declared.function for declared in program.properties}
     return _Predicates(CompiledCode(program, protocol.parameters), [by_name[str(never)] for never in nevers]), rules
 

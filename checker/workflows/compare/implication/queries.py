@@ -22,8 +22,10 @@ from ....engines.symbolic.formulas.algebra import equal, int_less, subset
 from ....engines.symbolic.formulas.fresh import VariableFactory
 from ....engines.symbolic.formulas.logic import Formula, all_of, any_of, conj, disj, implies, neg
 from ....engines.symbolic.formulas.values import Value
+from ....engines.symbolic.system.faults import is_down, is_faulty
 from ....engines.symbolic.system.states import arbitrary_state_for
 from ....engines.symbolic.system.symbolic_state import SymbolicState
+from ....ir.callgraph import walk_reachable
 from .transplant import Undecided
 
 FieldKey = tuple[str, str]
@@ -113,8 +115,17 @@ class _Inputs:
                 yield f"  {as_written(name)} = {show(decode(type_, value))}"
             for title, state in self._states:
                 yield from _describe_state(title, state, decode)
+                yield from self._describe_faults(title, state, decode)
 
         return Query([*self.source.known, *self.facts, is_wrong], describe)
+
+    def _describe_faults(self, title: str, state: SymbolicState, decode: Decode) -> Iterator[str]:
+        """Name the processes that are down or faulty, if the code asks about that."""
+        read = {type(node) for node in walk_reachable(self.context.code, *self._code)}
+        for kind, label, holds in ((ir.IsDown, "down", is_down), (ir.IsFaulty, "faulty", is_faulty)):
+            refs = [repr(ref) for ref in self.context.refs if decode(ir.Bool(), holds(state.faults, ref))]
+            if kind in read and refs:
+                yield f"  {title}{label}: {', '.join(refs)}"
 
 
 def compare_results(
