@@ -8,11 +8,15 @@ import time
 from typing import NamedTuple
 
 from quorate.checker import prove
-from quorate.models.language import Protocol
+from quorate.checker.core.results.proof import KeptBound, ProofNews
+from quorate.models.language import ModelError, Protocol
+from quorate.models.language.diagnostics import Code
 from quorate.models.paxos import Paxos
 from quorate.models.raft import Raft
 from quorate.models.two_phase_commit import TwoPhaseCommit
 
+from .stalls import rejoins_only_once_fixed
+from .standalone import slot_has_two_owners_fixed, version_reused_fixed
 from .unproved import (
     abd,
     commit,
@@ -41,6 +45,14 @@ from .unproved.commits import (
     rotating,
     textbook_commit,
     views,
+)
+from .unproved.sampled import (
+    merge_wrong_prepare_fixed,
+    missed_leader_epoch_fixed,
+    nack_after_corruption_fixed,
+    overwritten_wal_tail_fixed,
+    quorum_of_uninstalled_view_fixed,
+    stray_bucket_fixed,
 )
 from .unproved.set_aside import chain, failover, fetching, pulling, synchronising, whole_logs
 
@@ -94,6 +106,19 @@ SET_ASIDE = {
 }
 """The cases that run only if they are named, so that no tuning sees them."""
 
+SAMPLED = {
+    "rejoins_only_once": rejoins_only_once_fixed.Fixed,
+    "stray_bucket": stray_bucket_fixed.Sharding,
+    "merge_wrong_prepare": merge_wrong_prepare_fixed.Fixed,
+    "quorum_of_uninstalled_view": quorum_of_uninstalled_view_fixed.Fixed,
+    "overwritten_wal_tail": overwritten_wal_tail_fixed.Fixed,
+    "nack_after_corruption": nack_after_corruption_fixed.Fixed,
+    "slot_has_two_owners": slot_has_two_owners_fixed.Fixed,
+    "missed_leader_epoch": missed_leader_epoch_fixed.Fixed,
+    "version_reused": version_reused_fixed.Fixed,
+}
+"""Corrected protocols from bug reports, for `--sample`. They were drawn at random, and inference was tuned on none."""
+
 
 def cpu_seconds() -> float:
     """Return the user and system time of this process and its finished workers."""
@@ -111,13 +136,39 @@ def measure(name: str, seed: int, seconds: float | None) -> str:
     return f"| `{name}` | {seed} | {outcome} | {', '.join(proof.unbounded)} | {lemmas} | {times} |"
 
 
+def measure_sampled(name: str) -> str:
+    """Return the table row of a plain proof: its result, and the time until a user has something to act on."""
+    started, cpu = time.monotonic(), cpu_seconds()
+    answered: list[float] = []
+
+    def note(news: ProofNews) -> None:
+        if not isinstance(news, KeptBound):
+            answered.append(time.monotonic())
+
+    try:
+        proof = prove(SAMPLED[name](), news=note)
+        outcome = str(proof.outcome)
+        kept = ", ".join(warning.subject for warning in proof.warnings if warning.code is Code.BOUND_KEPT)
+    except ModelError:
+        outcome, kept = "refused", ""
+    ended = time.monotonic()
+    times = f"{min([*answered, ended]) - started:.0f} | {ended - started:.0f} | {cpu_seconds() - cpu:.0f}"
+    return f"| `{name}` | {outcome} | {kept} | {times} |"
+
+
 def main() -> None:
     """Print a table row for each case and seed."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--case", action="append", choices=CASES | SET_ASIDE, help="default: all but those set aside")
     parser.add_argument("--seed", action="append", type=int, help="default: 0")
     parser.add_argument("--seconds", type=float, help="as --time-limit of quorate prove")
+    parser.add_argument("--sample", nargs="*", choices=SAMPLED, help="run these protocols from bug reports, or all")
     arguments = parser.parse_args()
+    if arguments.sample is not None:
+        print("| model | result | bound kept | first answer, wall s | wall s | CPU s |\n" + "|---" * 6 + "|")
+        for name in arguments.sample or SAMPLED:
+            print(measure_sampled(name), flush=True)
+        return
     print("| model | seed | result | unbounded | inferred | declared | wall s | CPU s |\n" + "|---" * 8 + "|")
     for name in arguments.case or CASES:
         for seed in arguments.seed or [0]:
