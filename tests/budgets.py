@@ -8,7 +8,6 @@ from types import SimpleNamespace
 import pytest
 
 from quorate.checker.cli import watchdog
-from quorate.checker.engines.symbolic.solving import minimize, obligations, queries
 from quorate.checker.nodes import program
 from quorate.checker.pipeline import automatic, budget, recovery
 from quorate.checker.pipeline.diagnosis import explosion
@@ -44,9 +43,6 @@ def ample_time():
         patch.setattr(counterexamples, "SHORTEN_SECONDS", AMPLE)
         patch.setattr(program, "START_SECONDS", AMPLE)
         patch.setattr(program, "REPLY_SECONDS", AMPLE)
-        patch.setattr(minimize, "MINIMIZE_SECONDS", AMPLE)
-        patch.setattr(obligations, "INSTANCE_SECONDS", AMPLE)
-        patch.setattr(queries, "CORE_SECONDS", AMPLE)
         yield
 
 

@@ -14,11 +14,12 @@ from ...models.language import ModelError, Protocol
 from ...models.language.proofs import with_proofs_defining
 from ...models.language.protocol import as_instance_of
 from ...models.semantics import System
+from ...traces import Trace
 from ...traces.summaries import property_summaries
-from ..core.results.proof import Obligation, Proof
+from ..core.results.proof import InductionGap, Obligation, Proof, ProofNews
 from ..loading.model import ModelSpec
 from ..reporting.console import keep_verdict, print_stderr
-from ..reporting.proof_brief import brief_report
+from ..reporting.proof_brief import brief_report, format_news
 from ..reporting.proof_json import as_json
 from ..reporting.proof_text import ProofReport, counterexamples, report, summary
 from ..runtime.exit_status import ExitStatus
@@ -102,6 +103,9 @@ def command(
         def show_stage(description: str) -> None:
             progress.show_line(lambda: f"{spec}  {description}  {format_clock(time.monotonic() - started)}")
 
+        def show_news(news: ProofNews) -> None:
+            progress.keep_line(f"{spec}  {relativise_paths(format_news(news, _explain_gap))}")
+
         proof = prove(
             without_presets(protocol, spec),
             invariants or None,
@@ -116,6 +120,7 @@ def command(
             infer=save_lemmas or infer,
             progress=make_proof_progress(spec, progress),
             stage=show_stage,
+            news=None if progress.is_silent else show_news,
         )
         return _make_proof_report(proof, protocol, is_default=not invariants)
 
@@ -143,10 +148,13 @@ def make_proof_progress(spec: ModelSpec, progress: ProgressMeter) -> Callable[[i
 
 def _make_proof_report(proof: Proof, protocol: Protocol, is_default: bool) -> ProofReport:
     """Attach the summary of each property to a proof."""
+    from ..pipeline.proving.goal import RECORDER_SUMMARIES  # it imports z3
+
     names = (*proof.invariants, *proof.lemmas)
     named = property_summaries(System(protocol))
     with suppress(ModelError):  # an inferred lemma may have the name of one in a proof class that does not fit
         named = property_summaries(System(as_instance_of(with_proofs_defining(type(protocol), names), protocol)))
+    named |= RECORDER_SUMMARIES
     return ProofReport(proof, {name: named.get(name, "") for name in names}, is_default)
 
 
@@ -171,6 +179,7 @@ def _with_model_name(account: ProofReport, model: str) -> ProofReport:
         proof=replace(
             proof.named(model),
             weakened=tuple(map(relativise_paths, proof.weakened)),
+            omitted=tuple(map(relativise_paths, proof.omitted)),
             assumes=tuple(map(relativise_paths, proof.assumes)),
             warnings=relativise_warnings(proof.warnings),
         ),
@@ -183,10 +192,10 @@ def _has_begun(account: ProofReport) -> bool:
     return proof.checked_states > 0 or any(outcome.seconds > 0 for outcome in proof.outcomes)
 
 
-def _brief(account: ProofReport) -> str:
+def _explain_gap(trace: Trace) -> InductionGap:
     from ..pipeline.proving.explanation import explain_gap  # it imports z3, which `--help` does not need
 
-    return brief_report(account, explain_gap)
+    return explain_gap(trace)
 
 
 PROOF_RENDERER = ResultRenderer[ProofReport](
@@ -200,5 +209,5 @@ PROOF_RENDERER = ResultRenderer[ProofReport](
     warnings=lambda account: account.proof.warnings,
     unfinished=lambda account: not account.proof.failures,
     has_begun=_has_begun,
-    brief=_brief,
+    brief=lambda account: brief_report(account, _explain_gap),
 )

@@ -8,7 +8,7 @@ from ...models.language.fields import StorageClass
 from .. import ir
 from ..ir.callgraph import fields_read, walk_reachable
 from ..ir.timers import declared
-from .grammar import MAX_LITERALS, is_comparable, types_in
+from .grammar import is_comparable, types_in
 
 _COLLECTIONS = (ir.SeqT, ir.SetT, ir.MapT)
 
@@ -25,7 +25,7 @@ def describe_limits(program: ir.Program, invariant: str, step: str) -> list[str]
     for field in fields:
         if field.name in read and sum(isinstance(part, _COLLECTIONS) for part in types_in(field.type)) > 1:
             limits.append(f"the inner collections of {field.name}")
-    return list(dict.fromkeys(limits)) or [f"a lemma with more than two variables or {MAX_LITERALS} conditions"]
+    return list(dict.fromkeys(limits))
 
 
 def _about_lists(fields: list[ir.Field], program: ir.Program) -> Iterator[str]:

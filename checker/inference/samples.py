@@ -18,6 +18,7 @@ from ...models.semantics.views import View
 from ...models.semantics.walks import advance, candidate_steps
 from .. import ir
 from ..engines.symbolic.context import EncodingContext
+from ..engines.symbolic.deadline import Cost, spend
 from .milestones import Milestones
 
 WALK_STEPS = 50
@@ -113,6 +114,7 @@ class Sampler:
     def _successor(self, state: State, weights: dict[object, float]) -> State | None:
         """Take one random step. Computing all successors to choose one would cost ten times as much."""
         steps = list(candidate_steps(self.system, state, self._network_steps(state)))
+        spend(Cost.SAMPLED_STEP)
         shares = [ARGUMENT_DECAY ** min(_magnitude(step), 10) for step in steps]
         totals: dict[object, float] = {}
         for step, share in zip(steps, shares, strict=True):

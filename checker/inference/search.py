@@ -10,7 +10,6 @@ from __future__ import annotations
 import itertools
 import logging
 import math
-import time
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
@@ -19,6 +18,7 @@ from ...models.language import ModelError, Protocol
 from ...models.semantics import State
 from .. import ir
 from ..engines.symbolic.context import EncodingContext
+from ..engines.symbolic.deadline import Deadline
 from ..engines.symbolic.networks.sets import MAX_DENSE_MESSAGES
 from ..engines.symbolic.solving.induction import Induction
 from ..engines.symbolic.solving.instances import SmallInstance, instances
@@ -75,11 +75,11 @@ def search_lemmas(
     invariants: Sequence[str],
     seeds: Sequence[str],
     seed: int,
-    deadline: float,
+    deadline: Deadline,
 ) -> Iterator[Progress]:
     """Yield better and better inductive sets. Each replaces the earlier ones, and may lack some of the invariants.
 
-    No lemma is added after the monotonic `deadline`.
+    No lemma is added after the `deadline`.
 
     Lemmas found in one instance may rely on its bounds, so the search ends when a larger instance needs no others.
     """
@@ -117,6 +117,20 @@ def search_lemmas(
         yield pool.progress(known)
 
 
+def find_first_gap(
+    protocol: Protocol, context: EncodingContext, candidates: Candidates, goals: Sequence[str], seed: int
+) -> Stop | None:
+    """Return the first CTI of some declared properties that no derived candidate excludes."""
+    instance = next(_instances(protocol, context), None)
+    if instance is None:
+        return None
+    assumed = [name for name in goals if not candidates.is_on_steps(name)]
+    pool = _Pool(candidates, assumed, goals, (), Deadline())
+    solver = StepSolver(instance, candidates.use(instance.protocol), UnboundedSolver(context, seed), seed)
+    candidates.explore()
+    return next(filter(None, map(_Search(pool, solver, {}).find_gap, goals)), None)
+
+
 def _is_sparse(context: EncodingContext) -> bool:
     return any(context.has_more_values_than(route.message, MAX_DENSE_MESSAGES) for route in context.routes)
 
@@ -139,13 +153,13 @@ class _Pool:
     active: list[str]
     invariants: Sequence[str]
     seeds: Sequence[str]
-    deadline: float
+    deadline: Deadline
     counterexamples: int = 0
     stops: list[Stop] = field(default_factory=list)
 
     @property
     def is_late(self) -> bool:
-        return time.monotonic() > self.deadline
+        return self.deadline.is_over
 
     def progress(self, needs: Needs) -> Progress:
         return Progress(needs, tuple(self.stops), self.is_late)
@@ -184,6 +198,15 @@ class _Search:
                 return [name for name in goals if self._is_settled(name)]
             goals = left
         return list(goals)
+
+    def find_gap(self, name: str) -> Stop | None:
+        """Assume derived candidates while they exclude the CTIs of a goal. Return the first CTI that is left."""
+        candidates, active = self._candidates, self._pool.active
+        while self._support(name, active) is None:
+            state, _ = self._solver.counterexample(candidates.compiled[name], self._compiled(active))
+            if not any(map(self._assume, candidates.derived(state))):
+                return Stop(name, self._solver.protocol, state)
+        return None
 
     def result(self, goals: Iterable[str]) -> Needs:
         """Return the established goals with the lemmas that they need."""

@@ -13,12 +13,14 @@ from ...models.semantics import State, System
 from .. import ir
 from ..engines.symbolic import networks
 from ..engines.symbolic.code.properties import Footprint, encode_property
+from ..engines.symbolic.deadline import Cost, check_deadline
 from ..engines.symbolic.formulas.algebra import choose
 from ..engines.symbolic.formulas.fresh import VariableFactory
 from ..engines.symbolic.formulas.logic import Formula, any_of, as_term, conj, implies, neg
 from ..engines.symbolic.formulas.values import Value
 from ..engines.symbolic.networks.unordered import UnorderedEncoding
 from ..engines.symbolic.solving.instances import SmallInstance
+from ..engines.symbolic.solving.metering import counting_units, restrict
 from ..engines.symbolic.solving.minimize import preferences
 from ..engines.symbolic.system.decoding import decode_state, evaluator
 from ..engines.symbolic.system.symbolic_state import Fields, SymbolicState
@@ -133,10 +135,13 @@ class StepSolver:
         if conflicts != self._conflicts:
             self._conflicts = conflicts
             self._solver.set("max_conflicts", min(conflicts, NO_LIMIT))
+            restrict(self._solver, Cost.SAT_UNIT)
         context, solver = self._solver.ctx.ref(), self._solver.solver
         # The C API avoids wrapping each of several hundred literals in every call.
         terms: Any = (z3.Ast * len(assumed))(*[self._literals[number].ast for number in assumed])
-        answer = z3.Z3_solver_check_assumptions(context, solver, len(assumed), terms)
+        with counting_units(Cost.SAT_UNIT):
+            answer = z3.Z3_solver_check_assumptions(context, solver, len(assumed), terms)
+        check_deadline()
         if answer == z3.Z3_L_UNDEF:
             raise OverBudget
         if answer == z3.Z3_L_TRUE:

@@ -14,6 +14,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from ...models.language import Protocol
+from ..engines.symbolic.deadline import Cost, spend
 from .terms import SELF, Clause, Loop, Namespace, Term
 
 Codes = NDArray[np.intp]
@@ -116,6 +117,7 @@ class Table:
             keys, size = keys * len(part.values) + part.codes, size * len(part.values)
         keys, rows = _distinct(keys, size)
         arguments = [list(map(part.values.__getitem__, part.codes[rows].tolist())) for part in parts]
+        spend(Cost.TABLE_CELL * len(keys) + Cost.EVALUATION * len(rows))
         function = self.names.function(term)
         try:
             results = list(map(function, *arguments))

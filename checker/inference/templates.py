@@ -17,6 +17,7 @@ from typing import Any, NamedTuple
 
 from ...models.language import Protocol
 from ..core import SelfCheckFailed
+from ..engines.symbolic.deadline import Cost, check_deadline, spend
 from .tables import Table, attempt, ordered
 from .terms import SELF, Clause, Loop, Namespace, Term, subterms
 
@@ -100,6 +101,7 @@ class Template:
 
     def _row(self, binding: dict[Term, Any]) -> Row:
         variables, steps, atoms = self._program
+        check_deadline(Cost.EVALUATION * len(steps))
         values = [binding[variable] for variable in variables]
         for term, function, arguments in steps:
             try:
@@ -132,6 +134,7 @@ class Template:
         separators = (_hitting_sets(differences, size, allowed, fixed, self._rich, late) for size, allowed in searches)
         for chosen in itertools.chain.from_iterable(separators):
             literals = tuple((self.atoms[bit.bit_length() - 1], not row.true & bit) for bit in _bits(chosen))
+            check_deadline(Cost.CLAUSE)
             clause = Clause(self.loops, literals, self.title)
             binding = next(filter(None, (table.counterexample(clause) for table in samples)), None)
             if binding is not None:
@@ -168,6 +171,7 @@ def _hitting_sets(sets: list[int], size: int, allowed: int, chosen: int, rich: i
             return
         known = len(late)
     for bit in _bits(min(sets, key=int.bit_count) & allowed if size else 0):
+        spend(Cost.BRANCH)
         allowed &= ~bit
         rest = allowed & ~rich if bit & rich else allowed
         if size > 2:

@@ -41,7 +41,7 @@ class UnboundedSolver:
             return None
         if (self._latest.assumed, self._latest.others) != (tuple(lemmas), (goal,)):
             self._latest = Induction(self._context, tuple(lemmas), (goal,))
-        budget = SolverBudget(None, self._seed, first=NESTED_ROUND + turn, last=NESTED_ROUND + turn + 1)
+        budget = SolverBudget(self._seed, first=NESTED_ROUND + turn, last=NESTED_ROUND + turn + 1)
         needed, layers = frozenset[str](), self._layers(goal, lemmas)
         try:
             for query in self._queries(goal, title_in(self._context, title)):

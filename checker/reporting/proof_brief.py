@@ -1,4 +1,4 @@
-"""The short report of a proof that failed without a violation: the verdict, the next step, and the gap."""
+"""The short report of a proof that is undecided: the verdict, the next step, and the gap."""
 
 from __future__ import annotations
 
@@ -8,9 +8,9 @@ from collections.abc import Callable, Iterator, Sequence
 from ...traces import Trace
 from ...traces.export.text import annotate_steps, format_headline
 from ...traces.show import pluralise
-from ..core.results.proof import InductionGap, Proof
+from ..core.results.proof import Answer, InductionGap, KeptBound, Proof, ProofNews
 from .proof_text import ProofReport, format_refuting_run, headline, limit_rows, reason, report
-from .text import format_labelled_rows
+from .text import format_labelled_rows, format_titled_trace
 
 WIDTH = 110
 
@@ -19,9 +19,9 @@ MAX_OWNERS, MAX_CHANGES, MAX_WARNINGS = 6, 3, 2
 
 
 def brief_report(account: ProofReport, explain: Callable[[Trace], InductionGap]) -> str:
-    """Return the short report, or the full one if the proof is decided or interrupted."""
+    """Return the short report, or the full one if the proof is decided."""
     proof = account.proof
-    if proof or proof.violation or proof.interrupted:
+    if proof or proof.violation:
         return report(account)
     rows = [("proved", ", ".join(proof.proved))] if proof.proved else []
     if run := format_refuting_run(proof):  # a reachable state says more than a counterexample to induction
@@ -29,9 +29,13 @@ def brief_report(account: ProofReport, explain: Callable[[Trace], InductionGap])
         rows.append(("next", "decide whether the run below is intended; if so, add lemmas of your own"))
         rows += _rows("warning", [warning.named for warning in proof.warnings], MAX_WARNINGS)
         return f"{headline(proof)}\n\n{format_labelled_rows(rows)}\n\n{run}"
-    rows += [("reason", reason(proof)), ("next", _next_step(proof))]
-    if proof.failure and proof.failure.trace and proof.failure.trace.from_anywhere:
-        rows += _gap_rows(proof.failure.trace, explain(proof.failure.trace))
+    if proof.interrupted:
+        rows += [("stopped", f"interrupted while {proof.stage or 'proving'}"), ("so far", _describe_progress(proof))]
+    if proof.failure or not proof.interrupted:
+        rows += [("reason", reason(proof)), ("next", _next_step(proof))]
+    trace = proof.failure and proof.failure.trace
+    if trace and trace.from_anywhere:
+        rows += _gap_rows(trace, explain(trace))
     rows += limit_rows(proof)
     if proof.established:
         count = pluralise(len(proof.established), "lemma")
@@ -39,7 +43,45 @@ def brief_report(account: ProofReport, explain: Callable[[Trace], InductionGap])
         rows += _rows("", textwrap.wrap(", ".join(proof.established), WIDTH, max_lines=2, placeholder=" ..."), 2)
     rows += _rows("warning", [warning.named for warning in proof.warnings], MAX_WARNINGS)
     rows.append(("more", "-v prints the obligations, the lemmas and the whole counterexample"))
-    return f"{headline(proof)}\n\n{format_labelled_rows(rows)}"
+    blocks = [headline(proof), format_labelled_rows(rows)]
+    if trace and trace.length and not trace.from_anywhere:
+        blocks.append(_format_false_lemma(trace))
+    return "\n\n".join(blocks)
+
+
+def format_news(news: ProofNews, explain: Callable[[Trace], InductionGap]) -> str:
+    """Format what a user can act on while the proof goes on."""
+    if isinstance(news, KeptBound):
+        return _format_kept_bound(news)
+    if not news.from_anywhere:
+        return f"no verdict yet: inference goes on without a false lemma\n\n{_format_false_lemma(news)}\n"
+    step = news.moments[-1].step.title
+    rows = [("reason", f"{step} does not preserve {news.violated}"), ("next", _ask_for_lemma(news.violated))]
+    rows += _gap_rows(news, explain(news))
+    return f"no verdict yet: inference goes on, and Ctrl-C ends it\n\n{format_labelled_rows(rows)}\n"
+
+
+def _format_kept_bound(bound: KeptBound) -> str:
+    condition = "must stay" if bound.must_stay else "stays, unless the proof can do without this code"
+    lines = [f"{bound.name}={bound.value} {condition}: {bound.obstacle}"]
+    if bound.advice:
+        lines.append(f"  to lift it, {bound.advice}")
+    return "\n".join(lines)
+
+
+def _format_false_lemma(trace: Trace) -> str:
+    return format_titled_trace(f"{trace.violated} is false after this run", trace)
+
+
+def _describe_progress(proof: Proof) -> str:
+    proved = sum(outcome.answer is Answer.PROVED for outcome in proof.outcomes)
+    counts = f"{pluralise(proved, 'obligation')} proved, and {len(proof.outcomes) - proved} open"
+    return f"no violation, and no invariant is established; {counts}" if proof.outcomes else "nothing is established"
+
+
+def _ask_for_lemma(name: str) -> str:
+    otherwise = f"{name} is false" if name else "the step fails"
+    return f"if the state below cannot occur, add a @lemma that says why; if it can, {otherwise}"
 
 
 def _next_step(proof: Proof) -> str:
@@ -50,8 +92,7 @@ def _next_step(proof: Proof) -> str:
         return "the solver found no counterexample in a small cluster; fix the bounds with -p to see one"
     if not trace.from_anywhere:
         return f"correct or remove {obligation.property or obligation.action}, which fails in a reachable state"
-    otherwise = f"{obligation.property} is false" if obligation.property else "the step fails"
-    return f"if the state below cannot occur, add a @lemma that says why; if it can, {otherwise}"
+    return _ask_for_lemma(obligation.property)
 
 
 def _gap_rows(trace: Trace, gap: InductionGap) -> Iterator[tuple[str, str]]:

@@ -97,6 +97,7 @@ def _basis(proof: Proof) -> dict[str, Any]:
         "k": proof.k,
         "seed": proof.seed,
         "weakened": list(proof.weakened),
+        "omitted": list(proof.omitted),
         "assumes": list(proof.assumes),
         "assumptions": list(proof.assumptions),
         "checked_states": proof.checked_states,

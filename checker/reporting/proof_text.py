@@ -138,6 +138,8 @@ def _value(proof: Proof, name: str, value: object) -> str:
 
 def _summary_rows(proof: Proof) -> Iterator[tuple[str, str]]:
     yield ("found", reason(proof)) if proof.violation else ("covered", _covered(proof))
+    if proof and not (proof.unbounded or proof.any):
+        yield "", "no bound is lifted, so this covers no more than quorate check --exactly"
     if proof.left_out:
         yield "left out", _left_out(proof)
     if proof.bounds:
@@ -158,6 +160,7 @@ def _summary_rows(proof: Proof) -> Iterator[tuple[str, str]]:
     yield "time", f"{proof.elapsed_seconds:.2f} s, {_seconds(proof.outcomes):.2f} s in the solver, seed {proof.seed}"
     yield from (("dropped", f"{name}, a conjecture that {why}") for name, why in proof.dropped.items())
     yield from (("weakened", text) for text in proof.weakened)
+    yield from (("omitted", text) for text in proof.omitted)
     yield from (("assumes", text) for text in proof.assumes)
 
 

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from quorate.checker.pipeline.proving import driver
+from quorate.checker.pipeline.proving import repairs
 
 from ..fuzz.verdicts.logs.generator import write_model
 from ..support.command_line import mentions
@@ -80,7 +80,7 @@ def test_ci_uses_saved_lemmas_and_check_keeps_its_counts(folder, run, quorate, m
     before = run("check", "--exactly")["distinct_states"]
     assert "vote_is_sent_once" in run("prove", "--save-lemmas", *UNHURRIED)["lemmas"]
     assert run("check", "--exactly")["distinct_states"] == before
-    monkeypatch.delattr(driver, "infer_lemmas")
+    monkeypatch.delattr(repairs, "infer_lemmas")
     (folder / "quorate.toml").write_text('[[check]]\nname = "proof"\nmodel = "own.py"\nprove = true\n')
     assert quorate("ci").exit_code == 0
 

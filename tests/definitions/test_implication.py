@@ -170,11 +170,11 @@ def test_without_an_answer_the_change_is_not_certain(tmp_path):
 
 
 def test_formulas_that_take_too_long_are_no_proof(tmp_path, monkeypatch):
-    monkeypatch.setattr(instances, "PROOF_SECONDS", -1)
+    monkeypatch.setattr(instances, "PROOF_WORK", instances.Work(0))
     old, new = (LEVELS.replace("PREDICATE", LOW.replace("LIMIT", limit)) for limit in ("50", "40"))
     (found,) = review(*models(tmp_path, old, new)).weakenings
     assert not found.is_certain
-    assert "seconds to build" in found.details[0]
+    assert "too large" in found.details[0]
 
 
 @pytest.mark.parametrize(("statement", "count"), [("self.printed.clear()", 1), ("self.printed.add(1)", 0)])

@@ -6,7 +6,7 @@ from quorate.benchmarks.unproved import textbook
 from quorate.benchmarks.unproved.commits import adopted_logs, flags, isr, keepers, reports, rotating, textbook_commit
 from quorate.checker import prove
 from quorate.checker.core.results.proof import ProofOutcome
-from quorate.checker.pipeline.proving import driver
+from quorate.checker.pipeline.proving import repairs
 from quorate.checker.pipeline.proving.commit_safety import CommitArgument
 from quorate.checker.pipeline.proving.goal import ProofModel
 from quorate.checker.pipeline.proving.search import ViolationSearch
@@ -26,7 +26,7 @@ AMPLE = 600
 @pytest.fixture
 def argument_alone(monkeypatch):
     """Leave out the searches for lemmas and for violations, so that only the argument decides."""
-    monkeypatch.setattr(driver, "infer_lemmas", lambda *arguments, **options: None)
+    monkeypatch.setattr(repairs, "infer_lemmas", lambda *arguments, **options: None)
     monkeypatch.setattr(ViolationSearch, "thorough", None)
     monkeypatch.setattr(ViolationSearch, "as_default_check", lambda search: None)
 

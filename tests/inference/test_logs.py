@@ -48,7 +48,7 @@ def whole_clause(template):
 def test_inferred_lemmas_prove_a_protocol_without_bounds(protocol, unbounded, lemma):
     program = compile_once(type(protocol))
     invariants = [each.name for each in (*program.invariants, *program.step_invariants)]
-    found = infer_lemmas(protocol, invariants, [], unbounded=unbounded, seconds=None, seed=0, history=True)
+    found = infer_lemmas(protocol, invariants, [], unbounded=unbounded, limit=None, seed=0, history=True)
     assert any(name.startswith(lemma) for name in found.lemmas)
     proof = prove(found.protocol, invariants, found.lemmas, unbounded=unbounded, jobs=1, infer=False, time_limit=3600)
     assert proof

@@ -201,7 +201,7 @@ class Tune(Protocol):
 
 
 def infer(protocol, name, seeds=(), unbounded=(), seed=0):
-    return infer_lemmas(protocol, [name], seeds, unbounded=unbounded, seconds=None, seed=seed)
+    return infer_lemmas(protocol, [name], seeds, unbounded=unbounded, limit=None, seed=seed)
 
 
 def proves(found, name, unbounded=()):
@@ -232,7 +232,7 @@ def test_the_true_conjunct_of_a_false_seed_is_kept():
 
 
 def test_no_time_gives_no_lemmas():
-    assert infer_lemmas(Pipeline(), ["nothing_is_invented"], [], unbounded=(), seconds=0, seed=0) is None
+    assert infer_lemmas(Pipeline(), ["nothing_is_invented"], [], unbounded=(), limit=0, seed=0) is None
 
 
 @given(st.lists(st.integers(1, 63), max_size=6), st.integers(0, 4), st.integers(0, 63))

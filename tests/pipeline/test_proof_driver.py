@@ -10,7 +10,7 @@ import pytest
 
 from quorate.checker import Answer, ModelFailed, Proof, ProofOutcome, check, prove
 from quorate.checker.loading.model import ModelSpec
-from quorate.checker.pipeline.proving import driver as proof_driver
+from quorate.checker.pipeline.proving import repairs
 from quorate.checker.pipeline.proving import search as proof_search
 from quorate.checker.pipeline.proving.goal import ProofModel, choose_goal
 from quorate.checker.pipeline.proving.inference import Inferred
@@ -328,7 +328,7 @@ def test_the_bound_of_a_ghost_field_does_not_hide_a_violation() -> None:
 )
 def test_inference_runs_unless_the_user_chose_the_lemmas(model, options, expected, monkeypatch) -> None:
     seeds = []
-    monkeypatch.setattr(proof_driver, "infer_lemmas", lambda protocol, invariants, given, **_: seeds.append(given))
+    monkeypatch.setattr(repairs, "infer_lemmas", lambda protocol, invariants, given, **_: seeds.append(given))
     assert not prove(model(), jobs=1, time_limit=600, **options)
     assert seeds == expected
 
@@ -336,7 +336,7 @@ def test_inference_runs_unless_the_user_chose_the_lemmas(model, options, expecte
 def test_wrong_inferred_lemmas_prove_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
     source = "@lemma\ndef wishful(self) -> bool:\n    return all(s.seen == 0 for s in self.stores)"
     wrong = Inferred(with_lemmas(Fencing, source, {})(), ("wishful",), source, ())
-    monkeypatch.setattr(proof_driver, "infer_lemmas", lambda *arguments, **options: wrong)
+    monkeypatch.setattr(repairs, "infer_lemmas", lambda *arguments, **options: wrong)
     found = proof(Fencing(), infer=True)
     assert (found.outcome, found.lemmas, found.inferred) == (ProofOutcome.NOT_PROVED, (), "")
     assert found.failure.obligation.property == "had_a_lease"

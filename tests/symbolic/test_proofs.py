@@ -355,7 +355,7 @@ def test_unknown_solver_result_is_not_a_proof(unbounded: Sequence[str], monkeypa
     gave_up = SolverResult(Sat.UNKNOWN, 1, "gave up")
     for name in ("solve", "solve_bounded"):
         monkeypatch.setattr(obligations, name, lambda formulas, effort: gave_up)
-    monkeypatch.setattr(obligations.Shortcut, "refutes", lambda self, formulas, deadline: False)
+    monkeypatch.setattr(obligations.Shortcut, "refutes", lambda self, formulas: False)
     found = proof(Stuck(), "slow", lemmas=["small"], unbounded=unbounded)
     assert (found.answer, {outcome.answer for outcome in found.outcomes}) == (UNKNOWN, {UNKNOWN})
     assert {outcome.reason for outcome in found.outcomes} == {"gave up"}

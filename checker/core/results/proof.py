@@ -96,6 +96,23 @@ class InductionGap:
 
 
 @dataclass(frozen=True)
+class KeptBound:
+    """A bound without which some code cannot be encoded. Unless it `must_stay`, the proof may do without that code."""
+
+    name: str
+    value: object
+    obstacle: str
+    """The construct and its place."""
+    advice: str
+    """A spelling that can be encoded, if there is one."""
+    must_stay: bool
+
+
+ProofNews = KeptBound | Trace
+"""What a user can act on before a proof ends: a bound, a counterexample to induction, or a run that refutes a lemma."""
+
+
+@dataclass(frozen=True)
 class LeftOut:
     """A property that a proof does not cover. If it is `searched`, a violation of it refutes the model all the same."""
 
@@ -182,6 +199,10 @@ class Proof:
     """The features of the failed invariant and step that inferred lemmas cannot express, such as arithmetic."""
     argument: FailedArgument | None = None
     """The report of a failed commit safety argument, or None if it succeeded or was not tried."""
+    omitted: tuple[str, ...] = ()
+    """Statements that were replaced by any value of their fields. The proof does not show that they cannot fail."""
+    stage: str = ""
+    """What the prover was doing when it was interrupted."""
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "warnings", as_diagnostics(self.warnings))

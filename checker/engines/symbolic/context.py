@@ -45,11 +45,13 @@ class EncodingContext(Instance):
 
     With `failures`, steps also encode the details that only execution obligations need. With `sparse`, an arbitrary
     network may be limited to a few messages per route. That is enough to look for a counterexample, but proves nothing.
+    With `omits`, a statement that needs one of the lifted bounds may be left out; see `code.omissions`.
     """
 
     free: frozenset[str] = frozenset()
     failures: bool = False
     sparse: bool = False
+    omits: bool = False
 
     def __post_init__(self) -> None:
         super().__post_init__()

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import time
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing, suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
 
-from ....models.language import ModelError, Protocol
+from ....models.language import ModelError, Place, Protocol
 from ....models.language.errors import suggest_names
 from ....models.language.parameters import dependent_parameters
 from ....models.language.proofs import proof_ghosts
@@ -32,15 +32,18 @@ from ...core import (
 from ...core.results.proof import Answer, Obligation, ObligationResult, Proof
 from ...ir.callgraph import fields_written
 from ...runtime.pool import run_forked
+from .code.frame import Omission
+from .code.properties import encode_property
 from .context import EncodingContext
 from .crosschecks.bounded import CrossCheck
 from .crosschecks.unbounded import Sample, UnboundedCheck
-from .deadline import EncodingTimeout, encoding_limit
+from .deadline import Limit, LimitReached, limited
 from .formulas.quorums import require_quorums
 from .solving.induction import Induction
 from .solving.instances import SmallInstance
 from .solving.obligations import POSTPONED, ObligationSolver, SolverDecision
 from .solving.workers import DecisionEvent, ProgressEvent, decide_all
+from .system.unrolling import initial_transitions
 
 ENCODING_TIMEOUT = "the time limit was reached while encoding the model"
 
@@ -58,7 +61,7 @@ class ProofOptions:
     unbounded: tuple[str, ...] = ()
     any: tuple[str, ...] = ()
     k: int = 1
-    time_limit: float | None = None
+    limit: Limit = None
     seed: int = 0
     jobs: int = 1
     progress: Progress = lambda done, total, obligation: None
@@ -66,15 +69,20 @@ class ProofOptions:
     """Called with the property of each failed obligation of a large proof. If it returns true, the induction ends."""
     suspects: frozenset[str] = frozenset()
     """The steps whose obligations come first. For `gives_up`, one of these has failed if it is merely hard."""
+    omits: bool = False
+    """Whether to leave out the statements that need a lifted bound. Nothing is then shown about their failures."""
+    on_encoded: Callable[[], None] = lambda: None
+    """Called once the steps and the hypothesis are encoded."""
 
 
 @dataclass(frozen=True)
 class Agenda:
-    """The ordered obligations, the assumed properties and the omitted guards."""
+    """The ordered obligations, the assumed properties and the omitted guards and statements."""
 
     work: tuple[Obligation, ...] = ()
     assumed: tuple[str, ...] = ()
     weakened: tuple[str, ...] = ()
+    omitted: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -142,7 +150,7 @@ class Prover:
                     advice = f"write --any {name}" if name in clusters else suggest_names(name, known)
                     raise ModelError("unknown-parameter", what, instead=advice)
         free = dependent_parameters(self.program.cls, (*self.options.unbounded, *self.options.any))
-        context = EncodingContext(self.program, dict(self.protocol.parameters), free)
+        context = EncodingContext(self.program, dict(self.protocol.parameters), free, omits=self.options.omits)
         if context.any_clusters and self.options.k > 1:
             what = "k-induction does not support a cluster of any size"
             raise ModelError("no-symbolic-meaning", what, instead="omit --k, or prove the property for a fixed size")
@@ -166,6 +174,8 @@ class Prover:
             with closing(run_forked(work, collector.heartbeat)) as events:
                 for event in events:
                     collector.record(event)
+                    if isinstance(event, Agenda):
+                        self.options.on_encoded()
                     failed = _failed_obligation(event) if len(collector.agenda.work) >= LARGE_PROOF else None
                     if failed is not None and self.options.gives_up(failed.property):
                         if isinstance(event, HardSuspect):
@@ -185,6 +195,7 @@ class Prover:
             k=self.options.k,
             seed=self.options.seed,
             weakened=collector.agenda.weakened,
+            omitted=collector.agenda.omitted,
             assumes=axioms,
             assumptions=tuple(
                 describe_assumption(assumption.name, self.program.timing, self.protocol.parameters)
@@ -192,6 +203,23 @@ class Prover:
             ),
             interrupted=interrupted,
         )
+
+    def list_omissions(self, properties: Sequence[ir.Property]) -> list[Omission]:
+        """Encode the steps and some properties, and return what is left out. Raises: `ModelError`, `LimitReached`."""
+
+        def work() -> Iterator[Omission]:
+            on_steps = [p for p in properties if p in self.program.step_invariants]
+            tasks = self._tasks(self.context(), [p for p in properties if p not in on_steps], on_steps, k=1)
+            with limited(self.options.limit):
+                tasks.induction.prepare()
+                start = tasks.induction.hypothesis().states[0]
+                for property_ in on_steps:
+                    encode_property(property_, start, start)
+                list(initial_transitions(tasks.induction.context))
+                omitted = tasks.omitted
+            yield from omitted.values()
+
+        return list(run_forked(work))
 
     def _require_initial_state(self) -> None:
         """Reject a model without an initial state, for which every proof would be vacuous."""
@@ -213,11 +241,17 @@ class Prover:
         def work() -> Iterator[tuple[int, list[tuple[State, Step, State]]]]:
             general = self.context()
             context = replace(general, free=frozenset(), sparse=bool(general.free))
-            comparison = CrossCheck(SmallInstance(self.protocol, Induction(context, self._established(proof))))
+            try:
+                comparison = CrossCheck(SmallInstance(self.protocol, Induction(context, self._established(proof))))
+            except ModelError as error:
+                if error.code != "too-many-values" or not general.free:
+                    raise
+                yield 0, []  # the unbounded formulas are compared on their own
+                return
             checks: list[Callable[[], None]] = [partial(comparison.check_reference, *t) for t in transitions]
             for compare in (*checks, comparison.check_encoding):
                 # The bounded instance of an unbounded proof can be too large to encode.
-                with suppress(ModelError, EncodingTimeout), encoding_limit(self.options.time_limit):
+                with suppress(ModelError, LimitReached), limited(self.options.limit):
                     compare()
             yield comparison.count, comparison.repeated
 
@@ -229,7 +263,7 @@ class Prover:
         """Compare the unbounded encoding with the reference engine. Returns and raises: as `UnboundedCheck.run`."""
         on_steps = tuple(p for p in self.find_properties(proof.invariants) if p in self.program.step_invariants)
         induction = Induction(self.context(), self._established(proof), on_steps)
-        comparison = UnboundedCheck(induction, proof.k, self.options.time_limit, optional)
+        comparison = UnboundedCheck(induction, proof.k, self.options.limit, optional)
         (counts,) = run_forked(lambda: [comparison.run(samples)])
         return counts
 
@@ -240,7 +274,7 @@ class Prover:
 
         def events() -> Iterator[Event]:
             try:
-                with encoding_limit(self.options.time_limit):
+                with limited(self.options.limit):
                     initial = [] if tasks.induction.initial_failure().negated_goal is False else [""]
                     work = tuple(Obligation("execution", "", title) for title in (*initial, *tasks.moves))
                     if work:
@@ -248,7 +282,7 @@ class Prover:
             except ModelError as error:  # in a history method that the induction could leave out
                 yield _undecided(Obligation("execution", "", "history"), f"{error.what}, at {error.place}")
                 return
-            except EncodingTimeout:
+            except LimitReached:
                 yield _undecided(Obligation("execution", "", "a step"), ENCODING_TIMEOUT)
                 return
             yield Agenda(work, tuple(p.name for p in assumed))
@@ -320,7 +354,7 @@ class Prover:
         """Solve the obligations and yield events. If encoding takes too long, the proof is undecided."""
         try:
             yield from self._solve(context, invariants, lemmas, known)
-        except EncodingTimeout:
+        except LimitReached:
             yield from (_undecided(Obligation("consecution", p.name, "a step"), ENCODING_TIMEOUT) for p in invariants)
 
     def _solve(
@@ -330,7 +364,7 @@ class Prover:
         on_states = [p for p in invariants if p not in self.program.step_invariants and p not in lemmas]
         # Use k = 1, so that the implication also covers states without successors.
         alone = self._tasks(context, lemmas, invariants, k=1)
-        with encoding_limit(self.options.time_limit):
+        with limited(self.options.limit):
             alone.induction.prepare()
 
         def derive(obligation: Obligation) -> SolverDecision:
@@ -358,12 +392,13 @@ class Prover:
     ) -> Iterator[Event]:
         # The inductive step does not cover the first k - 1 steps, so step invariants need a base case.
         first = [*induced, *steps] if self.options.k > 1 else induced
-        with encoding_limit(self.options.time_limit):
+        with limited(self.options.limit):
             work = (*_initiations(first), *_consecutions(tasks, [*induced, *steps]))
             tasks.require_states()
             tasks.induction.prepare()
-        weakened = tuple(f"{place}: {place.source().strip()}" for place in tasks.weakened)
-        yield Agenda(work, tuple(p.name for p in tasks.induction.assumed), weakened)
+        yield Agenda(
+            work, tuple(p.name for p in tasks.induction.assumed), _quote(tasks.weakened), _quote(tasks.omitted)
+        )
 
         def decide(obligation: Obligation, quick: bool) -> SolverDecision:
             if obligation in known:
@@ -377,7 +412,7 @@ class Prover:
         self, context: EncodingContext, assumed: Sequence[ir.Property], others: Sequence[ir.Property], k: int
     ) -> ObligationSolver:
         induction = Induction(context, tuple(assumed), tuple(others), k)
-        return ObligationSolver(self.protocol, induction, self.options.time_limit, self.options.seed)
+        return ObligationSolver(self.protocol, induction, self.options.limit, self.options.seed)
 
     def outcome(self, decided: DecisionEvent, assumed: tuple[str, ...]) -> ObligationResult:
         """Convert a decision to a result, with a counterexample that lists `assumed`. Raises: as `_trace`."""
@@ -436,6 +471,10 @@ class _ProofCollector:
         return tuple(
             sorted(self.outcomes, key=lambda outcome: (place.get(outcome.obligation, -1), outcome.obligation.property))
         )
+
+
+def _quote(places: Iterable[Place]) -> tuple[str, ...]:
+    return tuple(dict.fromkeys(f"{place}: {place.source().strip()}" for place in places))
 
 
 def _failed_obligation(event: Event) -> Obligation | None:

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Sequence
 from ....models.language import Protocol
 from ....models.language.memo import unchanging_models
 from ...core import FinishedRun, Progress, Result
-from ...core.results.proof import Obligation, Proof
+from ...core.results.proof import Obligation, Proof, ProofNews
 from ...strategies.problem import compile_problem
 from ..building import build_result
 from ..literals import list_literals
@@ -31,6 +31,7 @@ def prove(
     infer: bool | None = None,
     progress: Callable[[int, int, Obligation], None] = lambda done, total, obligation: None,
     stage: Callable[[str], None] = lambda description: None,
+    news: Callable[[ProofNews], None] | None = None,
 ) -> Proof:
     """Prove by induction that invariants hold at any depth: `prove(Raft())`.
 
@@ -45,8 +46,9 @@ def prove(
     invariants declare. `houdini` names candidate lemmas, of which the jointly inductive ones are kept. `infer` forces
     or disables lemma inference after a failed induction. `k` is the induction depth.
 
-    Each obligation, and the search, gets `time_limit` seconds, by default 60. `seed` seeds the solver. `jobs` is the
-    number of parallel solvers, by default one per core. `progress` follows the obligations, and `stage` other work.
+    Each obligation, the search and each pass of inference get `time_limit` seconds, and by default a fixed amount of
+    work. `seed` seeds the solver. `jobs` is the number of parallel solvers, by default one per core. `progress` follows
+    the obligations, and `stage` other work. `news` receives each bound that is kept, and an early counterexample.
 
     Raises: `ModelError` if the model cannot be encoded or has no initial state; `ModelFailed` if a reachable step
     raises; `SelfCheckFailed` if the encoding and the reference engine disagree, which is an internal error.
@@ -66,7 +68,7 @@ def prove(
         jobs=jobs,
     )
     with unchanging_models():
-        return ProofDriver(protocol, request, progress, stage).run()
+        return ProofDriver(protocol, request, progress, stage, news=news).run()
 
 
 def bmc(

@@ -68,7 +68,7 @@ def check_above_bounds(
 def _refuted(proof: Proof, found: Violation | ModelFailed) -> Proof:
     if isinstance(found, ModelFailed):
         raise found
-    if found.kind == "assertion" or found.name in (*proof.invariants, *proof.lemmas):
+    if (found.kind == "assertion" and not proof.omitted) or found.name in (*proof.invariants, *proof.lemmas):
         return replace(proof, violation=found, warnings=(Diagnostic(WRONG_PROOF, Code.DOUBT),))
     return replace(proof, violation=found, warnings=())
 

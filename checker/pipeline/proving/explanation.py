@@ -43,6 +43,8 @@ def explain_gap(trace: Trace) -> InductionGap:
     unreached = next((some for some in groups if not reduce(and_, map(where.__getitem__, some))), ())
     fields: dict[str, list[str]] = {}
     for owner, name, value in relevant:
+        if owner == "ever sent" and ("in flight", name, value) in relevant:
+            continue
         fields.setdefault(owner, []).append(_describe(system, (owner, name, value), with_owner=False))
     return InductionGap(fields, tuple(_describe(system, fact, with_owner=True) for fact in unreached), len(samples))
 

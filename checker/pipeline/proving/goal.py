@@ -7,7 +7,10 @@ from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property, reduce
 
+from ....invariants.recorder_lemmas import RecorderLemmas
+from ....invariants.recording import ClientHistory
 from ....models.language import ModelError, Protocol
+from ....models.language.aliases import is_bundled
 from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.proofs import (
     declared_proof,
@@ -25,9 +28,15 @@ from ....models.language.temporal import temporal_declarations
 from ....models.semantics.retransmissions import with_retransmissions
 from ...core import ModelFailed
 from ...core.results.proof import LeftOut
+from ...engines.symbolic.code.properties import needed_histories
 from ...frontend import check_unused, compile_model
-from ...ir import Program
+from ...ir import Broadcast, Program, Send, Sent, walk
 from .request import ProofRequest
+
+RECORDER_LEMMA = "_recorded_calls_match_past"
+"""The lemma of `RecorderLemmas`."""
+
+RECORDER_SUMMARIES = {RECORDER_LEMMA: getattr(RecorderLemmas, RECORDER_LEMMA).__doc__}
 
 
 @dataclass(frozen=True)
@@ -48,6 +57,23 @@ class ProofModel:
     def lemmas(self) -> list[str]:
         """The names of the lemmas, including invariants that are marked as lemmas."""
         return [*(p.name for p in self.program.invariants if p.helps), *(p.name for p in self.program.lemmas)]
+
+    @property
+    def bundled_lemmas(self) -> set[str]:
+        """The names of the lemmas that come with quorate."""
+        listed = {lemma.__name__: lemma for lemma in self.protocol.lemmas}
+        functions = {name: listed.get(name) or getattr(type(self.protocol), name, None) for name in self.lemmas}
+        return {name for name, function in functions.items() if function is not None and is_bundled(function)}
+
+    @property
+    def sends(self) -> bool:
+        """Whether any step sends a message."""
+        return any(isinstance(node, Send | Broadcast) for node in walk(*self.program.functions.values()))
+
+    @property
+    def reads_sent(self) -> bool:
+        """Whether any code reads the messages sent so far."""
+        return any(isinstance(node, Sent) for node in walk(*self.program.functions.values()))
 
 
 @dataclass(frozen=True)
@@ -156,6 +182,8 @@ def add_proof_classes(model: ProofModel, names: Collection[str] | None) -> tuple
     Raises: `ModelError` if a proof class is invalid even for the model that it was written for.
     """
     wanted = proof_classes(type(model.protocol), names)
+    if _needs_recorder(model, names):
+        wanted = (RecorderLemmas, *wanted)
     try:
         return _extend(model, wanted), []
     except ModelError:
@@ -169,10 +197,20 @@ def add_proof_classes(model: ProofModel, names: Collection[str] | None) -> tuple
                 if is_saved(proof):
                     model = _extend_partly(model, proof)
                     continue
-                ProofModel.compile(proof())
+                if proof is not RecorderLemmas:
+                    ProofModel.compile(proof())
                 text = f"the lemmas of {proof.__name__} do not fit this model: {describe_error(error)}"
                 skipped[proof] = Diagnostic(text, Code.UNUSED_LEMMAS, proof.__name__)
     return model, list(skipped.values())
+
+
+def _needs_recorder(model: ProofModel, names: Collection[str] | None) -> bool:
+    """Return whether these properties read the history of clients. For others, its lemma would only keep a bound."""
+    if not isinstance(model.protocol, ClientHistory) or RECORDER_LEMMA in model.lemmas:
+        return False
+    properties = [declared for declared in model.program.properties if names is None or declared.name in names]
+    recorder = ClientHistory._record_operations.__name__
+    return any(name.rpartition(".")[2] == recorder for name in needed_histories(model.program, properties))
 
 
 def _extend(model: ProofModel, proofs: Sequence[type[Protocol]]) -> ProofModel:

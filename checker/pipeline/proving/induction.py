@@ -8,12 +8,12 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 
 from ....models.language import ModelError, Protocol
-from ....models.language.aliases import is_bundled
 from ....models.language.proofs import proof_ghosts
 from ....traces import Trace
 from ...core import Limits, ModelFailed, Result, SelfCheckFailed, Violation, reconstruct_trace
 from ...core.results.proof import Answer, Obligation, ObligationResult, Proof
 from ...engines.reference.sampling import survey
+from ...engines.symbolic.deadline import STUCK_SECONDS
 from ...engines.symbolic.prove import ProofOptions, Prover
 from ...engines.symbolic.solving.houdini import drop_reasons, prove_with_candidates
 from ...strategies.changes import Change
@@ -21,15 +21,18 @@ from ...strategies.problem import build_problem
 from ..execute import run_check
 from ..request import BoundsMode, CheckRequest, NetworkMode
 from .checks import check_above_bounds
-from .goal import ProofGoal, ProofModel, add_proof_classes
+from .goal import RECORDER_LEMMA, ProofGoal, ProofModel, add_proof_classes
 from .limits import check_limits
 from .search import ViolationSearch
 
-REFUTATION_LIMITS = Limits(states=100_000, seconds=10.0)
+REFUTATION_LIMITS = Limits(states=100_000, seconds=STUCK_SECONDS)
 """Limits of the explicit search that refutes candidate lemmas."""
 
-OPTIONAL_LEMMAS = frozenset({"appends_come_from_the_leader", "indices_stay_in_the_log"})
-"""Bundled lemmas that only exclude failures. A correct extension of the protocol need not preserve them."""
+FAILURE_LIMITS = Limits(states=30_000_000, seconds=STUCK_SECONDS)
+"""Limits of the search for a failing step, unless the user sets a time."""
+
+OPTIONAL_LEMMAS = frozenset({"appends_come_from_the_leader", "indices_stay_in_the_log", RECORDER_LEMMA})
+"""Bundled lemmas that a proof may not need. A correct extension of the protocol need not preserve them."""
 
 
 @dataclass(frozen=True)
@@ -75,8 +78,7 @@ class ProofAttempt:
 
     def _drop_optional_lemmas(self, proof: Proof) -> Proof:
         """Repeat the induction without the optional lemmas if nothing else failed."""
-        bundled = {lemma.__name__ for lemma in self.model.protocol.lemmas if is_bundled(lemma)}
-        optional = (bundled & OPTIONAL_LEMMAS) - set(proof.invariants)
+        optional = (self.model.bundled_lemmas & OPTIONAL_LEMMAS) - set(proof.invariants)
         failed = drop_reasons(proof)
         if proof.interrupted or not failed or not failed.keys() <= optional:
             return proof
@@ -135,7 +137,8 @@ class ProofAttempt:
 
     def _search_for_failures(self, proof: Proof, undecided: Proof) -> Proof:
         """Decide by exhaustive search whether a failure that the hypothesis allows is reachable."""
-        limits = Limits(seconds=self.options.time_limit)
+        limit = self.options.limit
+        limits = Limits(seconds=limit) if isinstance(limit, int | float) else FAILURE_LIMITS
         result = _search(self.goal.plain.protocol, proof.invariants, limits)
         if result.interrupted:
             raise KeyboardInterrupt
@@ -178,6 +181,17 @@ def _discharge(proof: Proof) -> Proof:
 
 def _extend(proof: Proof, outcomes: Iterable[ObligationResult]) -> Proof:
     return replace(proof, outcomes=(*proof.outcomes, *outcomes))
+
+
+def find_false_lemma(model: ProofModel, names: Sequence[str]) -> Trace | None:
+    """Return a run that violates one of these lemmas, if a short search finds one."""
+    try:
+        result = _search(model.protocol, names, REFUTATION_LIMITS)
+    except ModelError:  # the search for a violation reports a step that fails
+        return None
+    if result.interrupted:
+        raise KeyboardInterrupt
+    return next((found.found for found in result.violations if found.name in names), None)
 
 
 def _refute_by_search(goal: ProofGoal, protocol: Protocol, names: Sequence[str]) -> list[str]:

@@ -3,31 +3,33 @@
 from __future__ import annotations
 
 import itertools
-import math
-import time
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
-from functools import partial
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
-from ....models.language import Protocol
+from ....models.language import ModelError, Protocol
 from ....models.language.parameters import dependent_parameters, without_derived
 from ....models.language.parsing import parse_python, register_source
 from ....models.language.proofs import with_lemmas
 from ....models.language.protocol import explicit_parameters, model_globals
 from ....models.semantics import State, System
 from ... import ir
+from ...engines.symbolic.context import EncodingContext
+from ...engines.symbolic.deadline import Deadline, Limit, LimitReached, Work, limited, scale_limit
 from ...frontend.compile import lower_protocol
 from ...frontend.scope import CompilationAborted
 from ...frontend.timers.lowering import define_outlasts, lower_timers
+from ...inference import source
+from ...inference.candidates import Candidates
+from ...inference.grammar import Grammar
+from ...inference.search import Stop, find_first_gap, search_lemmas
+from ...inference.slicing import sliced
+from ...inference.terms import Namespace
 from ...runtime.pool import run_forked
 
-if TYPE_CHECKING:
-    from ...inference.search import Stop
-
 SEARCH_SHARE = 0.9
-"""The share of the time in which lemmas are added. The rest is for finding out which of them are inductive."""
+"""The share of the limit in which lemmas are added. The rest is for finding out which of them are inductive."""
 
 
 @dataclass(frozen=True)
@@ -66,90 +68,117 @@ def infer_lemmas(
     seeds: Sequence[str],
     *,
     unbounded: Sequence[str],
-    seconds: float | None,
+    limit: Limit,
     seed: int,
     history: bool = False,
+    hidden: Collection[str] = (),
     on_failure: Callable[[Inferred], object] = lambda lemmas: None,
     heartbeat: Callable[[], None] = lambda: None,
 ) -> Inferred | None:
     """Search for lemmas that make the invariants inductive and, if possible, show that no step fails.
 
     `seeds` are declared lemmas to start from. `unbounded` names the parameters whose bounds the proof will lift. With
-    `history`, the lemmas speak of the messages sent so far instead of those in flight. Return None if no lemmas are
-    found within `seconds`; `on_failure` then gets what the search has achieved. The model must compile, and the
-    names must exist.
+    `history`, the lemmas speak of the messages sent so far instead of those in flight. They read no `hidden` field.
+    Return None if no lemmas are found within the `limit`; `on_failure` then gets what the search has achieved. The
+    model must compile, and the names must exist.
 
     Raises: `ModelError` if the model cannot be encoded.
     """
-    deadline = math.inf if seconds is None else time.monotonic() + SEARCH_SHARE * seconds
-    work = partial(_drafts, protocol, invariants, seeds, unbounded, seed, history, deadline)
+
+    def work() -> Iterator[_Draft]:
+        deadline = Deadline.after(scale_limit(limit, SEARCH_SHARE))
+        with limited(limit):
+            problem = _Problem(protocol, invariants, seeds, unbounded, seed, history, hidden)
+            yield from problem.search(deadline)
+
     drafts = [_Draft("", {}, ())]
     try:
-        for draft in run_forked(work, heartbeat, seconds):
+        for draft in run_forked(work, heartbeat, None if isinstance(limit, Work) else limit):
             drafts.append(draft)
-    except TimeoutError:  # the last draft stands
+    except (TimeoutError, LimitReached):  # the last draft stands
         drafts.append(drafts[-1]._replace(is_late=True))
-    source, names, goals, stops, is_late = drafts[-1]
+    text, names, goals, stops, is_late = drafts[-1]
     lemmas = tuple(name for name in goals if name not in invariants)
     dropped = tuple(name for name in seeds if name not in (*lemmas, *invariants))
     inductive = tuple(name for name in invariants if name in goals)
-    inferred = Inferred(extended_by(protocol, source, names), lemmas, source, dropped, inductive, stops, is_late)
+    inferred = Inferred(extended_by(protocol, text, names), lemmas, text, dropped, inductive, stops, is_late)
     if len(inductive) == len(invariants):
         return inferred
     on_failure(inferred)
     return None
 
 
-def extended_by(protocol: Protocol, source: str, names: Mapping[str, Any]) -> Protocol:
+def find_gap(
+    protocol: Protocol,
+    invariants: Sequence[str],
+    lemmas: Sequence[str],
+    *,
+    unbounded: Sequence[str],
+    limit: Limit,
+    seed: int,
+    history: bool,
+) -> Stop | None:
+    """Return the first CTI that the derived lemmas leave, or None if there is none or it is hard to find."""
+    with suppress(ModelError, LimitReached), limited(limit):
+        return _Problem(protocol, invariants, lemmas, unbounded, seed, history).find_gap()
+    return None
+
+
+def extended_by(protocol: Protocol, members: str, names: Mapping[str, Any]) -> Protocol:
     """Return the protocol with the members of a class body, which reads the global `names`."""
-    if not source:
+    if not members:
         return protocol
-    cls = with_lemmas(type(protocol), source, names)
+    cls = with_lemmas(type(protocol), members, names)
     extended = cls(**without_derived(type(protocol), protocol.parameters))
     extended._explicit = explicit_parameters(protocol)
     return extended
 
 
-def _drafts(
-    protocol: Protocol,
-    invariants: Sequence[str],
-    seeds: Sequence[str],
-    unbounded: Sequence[str],
-    seed: int,
-    history: bool,
-    deadline: float,
-) -> Iterator[_Draft]:
-    """Yield the results of `search_lemmas`."""
-    # z3 takes a third of a second to load, which no other command should pay
-    from ...engines.symbolic.context import EncodingContext
-    from ...inference import source
-    from ...inference.candidates import Candidates
-    from ...inference.grammar import Grammar
-    from ...inference.search import search_lemmas
-    from ...inference.slicing import sliced
-    from ...inference.terms import Namespace
+class _Problem:
+    """A model with the ghost fields of one view of its messages, and the candidates for it."""
 
-    model, cls = protocol, type(protocol)
-    names = Namespace(model_globals(cls))
-    compiler = _IncrementalCompiler(cls, names.values)
-    ghosts = list((source.history if history else source.ghosts)(compiler.program, names))
-    if ghosts:
-        text = "\n\n".join(ghost.source for ghost in ghosts)
-        protocol = extended_by(protocol, text, source.globals_used(text, names))
-        compiler = _IncrementalCompiler(type(protocol), names.values)
-    free = dependent_parameters(cls, tuple(unbounded))
-    program, hidden = sliced(compiler.program, (*invariants, *seeds), [ghost.name for ghost in ghosts])
-    context = EncodingContext(program, dict(protocol.parameters), free, failures=True)
-    candidates = Candidates(protocol, Grammar(context, names, hidden, history), compiler.compile, invariants, seed)
-    for needs, stops, is_late in search_lemmas(protocol, context, candidates, invariants, seeds, seed, deadline):
-        text, goals = source.write(needs, candidates.clauses, ghosts, names, type(protocol))
-        yield _Draft(
-            text,
-            source.globals_used(text, names),
-            tuple(goals),
-            tuple(_on_model(stop, model) for stop in stops),
-            is_late,
+    def __init__(
+        self,
+        model: Protocol,
+        invariants: Sequence[str],
+        seeds: Sequence[str],
+        unbounded: Sequence[str],
+        seed: int,
+        history: bool,
+        hidden: Collection[str] = (),
+    ) -> None:
+        self._model, self._invariants, self._seeds, self._seed = model, invariants, seeds, seed
+        protocol, cls = model, type(model)
+        self._names = names = Namespace(model_globals(cls))
+        compiler = _IncrementalCompiler(cls, names.values)
+        self._ghosts = list((source.history if history else source.ghosts)(compiler.program, names))
+        if self._ghosts:
+            text = "\n\n".join(ghost.source for ghost in self._ghosts)
+            protocol = extended_by(protocol, text, source.globals_used(text, names))
+            compiler = _IncrementalCompiler(type(protocol), names.values)
+        self._protocol = protocol
+        free = dependent_parameters(cls, tuple(unbounded))
+        program, stale = sliced(compiler.program, (*invariants, *seeds), [ghost.name for ghost in self._ghosts])
+        self._context = EncodingContext(program, dict(protocol.parameters), free, failures=True)
+        grammar = Grammar(self._context, names, stale.union(hidden), history)
+        self._candidates = Candidates(protocol, grammar, compiler.compile, invariants, seed)
+
+    def search(self, deadline: Deadline) -> Iterator[_Draft]:
+        """Yield the results of `search_lemmas`."""
+        protocol, candidates = self._protocol, self._candidates
+        results = search_lemmas(
+            protocol, self._context, candidates, self._invariants, self._seeds, self._seed, deadline
         )
+        for needs, stops, is_late in results:
+            text, goals = source.write(needs, candidates.clauses, self._ghosts, self._names, type(protocol))
+            on_model = tuple(_on_model(stop, self._model) for stop in stops)
+            yield _Draft(text, source.globals_used(text, self._names), tuple(goals), on_model, is_late)
+
+    def find_gap(self) -> Stop | None:
+        """Return the result of `find_first_gap`."""
+        goals = list(dict.fromkeys((*self._invariants, *self._seeds)))
+        stop = find_first_gap(self._protocol, self._context, self._candidates, goals, self._seed)
+        return stop and _on_model(stop, self._model)
 
 
 def _on_model(stop: Stop, model: Protocol) -> Stop:

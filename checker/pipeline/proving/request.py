@@ -5,8 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-OBLIGATION_SECONDS = 60.0
-
 
 @dataclass(frozen=True, kw_only=True)
 class ProofRequest:
@@ -22,11 +20,6 @@ class ProofRequest:
     time_limit: float | None = None
     seed: int = 0
     jobs: int | None = None
-
-    @property
-    def seconds(self) -> float:
-        """The time limit of each obligation."""
-        return OBLIGATION_SECONDS if self.time_limit is None else self.time_limit
 
     @property
     def named(self) -> tuple[str, ...]:

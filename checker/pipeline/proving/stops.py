@@ -27,19 +27,26 @@ def with_partial_proof(failed: Proof, partial: Proof) -> Proof:
 
 def with_stops(failed: Proof, stops: Sequence[Stop], program: ir.Program) -> Proof:
     """Put the counterexamples at which inference gave up first. The earlier ones may be excluded by its lemmas."""
-    traces = [trace for trace in map(_take_step, stops) if trace is not None]
+    traces = [trace for trace in map(take_step, stops) if trace is not None]
     if not traces:
         return failed
+    limits = describe_limits(program, traces[0].violated, traces[0].moments[-1].step.name)
+    return replace(with_failures_first(failed, traces), inexpressible=tuple(limits))
+
+
+def with_failures_first(failed: Proof, traces: Sequence[Trace]) -> Proof:
+    """Make these traces the first failures of a proof. The last step of each breaks a property."""
     first = {}
     for trace in traces:
-        obligation = Obligation("consecution", trace.violated, trace.moments[-1].step.title)
+        obligation = Obligation("initiation", trace.violated)
+        if trace.length:
+            obligation = Obligation("consecution", trace.violated, trace.moments[-1].step.title)
         first[obligation] = ObligationResult(obligation, Answer.NOT_INDUCTIVE, 0.0, trace=trace)
-    outcomes = (*first.values(), *(outcome for outcome in failed.outcomes if outcome.obligation not in first))
-    limits = describe_limits(program, traces[0].violated, traces[0].moments[-1].step.name)
-    return replace(failed, outcomes=outcomes, inexpressible=tuple(limits))
+    others = (outcome for outcome in failed.outcomes if outcome.obligation not in first)
+    return replace(failed, outcomes=(*first.values(), *others))
 
 
-def _take_step(stop: Stop) -> Trace | None:
+def take_step(stop: Stop) -> Trace | None:
     """Return the step that breaks the invariant, if the reference engine can take one."""
     system, before = System(stop.protocol), stop.state
     evaluator = PropertyEvaluator(system, [stop.invariant])

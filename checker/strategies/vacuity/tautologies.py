@@ -106,14 +106,14 @@ def _cannot_fail(program: ir.Program, protocol: Protocol, declared: ir.Property)
     # These load z3.
     from ...engines.symbolic.code.properties import encode_property
     from ...engines.symbolic.context import EncodingContext
-    from ...engines.symbolic.deadline import EncodingTimeout, encoding_limit
+    from ...engines.symbolic.deadline import LimitReached, limited
     from ...engines.symbolic.formulas.fresh import VariableFactory
     from ...engines.symbolic.formulas.logic import neg
     from ...engines.symbolic.solving.queries import Sat, solve_once
     from ...engines.symbolic.system.states import arbitrary_state_for, with_plain_network
 
     try:
-        with encoding_limit(ENCODING_SECONDS):
+        with limited(ENCODING_SECONDS):
             context = EncodingContext(with_plain_network(program), dict(protocol.parameters))
             variables = VariableFactory(context)
             prefixes = ("before.", "after.") if declared in program.step_invariants else ("",)
@@ -122,10 +122,11 @@ def _cannot_fail(program: ir.Program, protocol: Protocol, declared: ir.Property)
             encoded = encode_property(declared, *states)
     except ModelError as error:
         raise _Refused(error.what) from error
-    except EncodingTimeout as error:
+    except LimitReached as error:
         raise _Refused("its formula is too large") from error
     formulas = [*variables.known, *encoded.facts, neg(encoded.holds)]
-    answer = solve_once(formulas, SOLVER_UNITS, ENCODING_SECONDS).sat
+    with limited(ENCODING_SECONDS):
+        answer = solve_once(formulas, SOLVER_UNITS).sat
     if answer is Sat.UNKNOWN:
         raise _Refused("it gave up")
     return answer is Sat.UNSAT

@@ -272,7 +272,10 @@ def _require_bounded(value: Value, e: ir.Expr) -> v.SymSequence:
         return value
     if isinstance(value, v.SymTuple):
         return v.SymSequence(v.constant(len(value.items)), value.items)
-    raise unsupported_error(e.place, "this operation needs a bounded sequence")
+    advice = (
+        "use in, any or all, or keep the count in a field that each step updates" if isinstance(e, ir.Count) else ""
+    )
+    raise unsupported_error(e.place, "this operation needs a bounded sequence", instead=advice)
 
 
 def _make_seq(f: SymbolicFrame, e: ir.MakeSeq) -> Value:
@@ -433,7 +436,7 @@ def _sorted(f: SymbolicFrame, e: ir.Sorted) -> Value:
     sequence = v.SymSequence(v.constant(0), ())
     for element in iterate_items(f, f.value(e.value), e.value.type):
         if element.variables:
-            raise unsupported_error(e.place, "cannot sort an unbounded collection")
+            raise unsupported_error(e.place, "cannot sort an unbounded collection", instead="use min or max")
         sequence = choose(element.guard, _insert(sequence, element.item), sequence)
     return sequence
 

@@ -97,7 +97,14 @@ def _unroll(f: SymbolicFrame, e: Any) -> Iterator[tuple[SymbolicFrame, Formula]]
 
 
 def _unrolling_error(e: ir.Expr) -> ModelError:
-    return unsupported_error(e.place, "cannot unroll a comprehension over an unbounded collection")
+    advice = "ask any, all, min or max about the items, or use a slice or a set comprehension instead of a new list"
+    if isinstance(e, ir.Sum):
+        advice = "use any or all, or keep the total in a field that each step updates"
+    elif isinstance(e, ir.ExtremeOf):
+        advice = "take the min or max of the keys, and choose an item with that key as an argument of the action"
+    elif isinstance(e, ir.OnlyOf):
+        advice = "choose the item as an argument of the action, and require that it fits"
+    return unsupported_error(e.place, "cannot unroll a comprehension over an unbounded collection", instead=advice)
 
 
 def _sum(f: SymbolicFrame, e: ir.Sum) -> Value:
@@ -275,7 +282,7 @@ def _total_map(f: SymbolicFrame, e: ir.MapOf) -> v.SymTotalMap:
         or not (is_domain or isinstance(source, v.SymTotalMap))
     ):
         what = "a map comprehension with unbounded keys must have every key of a domain or of another Map"
-        raise unsupported_error(e.place, what)
+        raise unsupported_error(e.place, what, instead="use a set of (key, value) pairs")
     if _has_skolem_term(f, [e.value]):
         raise unsupported_error(e.place, "cannot encode min, max or a count in a map comprehension with unbounded keys")
     for frame, _ in _bind_generators(f, e.generators):

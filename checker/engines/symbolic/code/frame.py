@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from functools import partial
-from typing import Any, Concatenate, ParamSpec, TypeVar
+from typing import Any, Concatenate, NamedTuple, ParamSpec, TypeVar
 
 import z3
 
@@ -14,7 +14,7 @@ from .....models.language import ModelError, Place
 from .... import ir
 from ....ir.variables import variable_key
 from ..context import EncodingContext
-from ..deadline import check_deadline
+from ..deadline import Cost, check_deadline
 from ..formulas import values as v
 from ..formulas.algebra import choose
 from ..formulas.logic import Formula, all_of, any_of, conj, disj, exists, forall, implies, ite, neg
@@ -53,6 +53,13 @@ class GuardedSend:
     variables: tuple[z3.ExprRef, ...] = ()
 
 
+class Omission(NamedTuple):
+    """The fields to which a statement that was left out gives any value, and why it cannot be encoded."""
+
+    fields: frozenset[str]
+    error: ModelError
+
+
 @dataclass
 class Effects:
     """The effects accumulated while executing a step."""
@@ -72,6 +79,10 @@ class Effects:
     """Whether a history method is running. Its counts of unbounded collections are approximated, not refused."""
     weakened: dict[Place, None] = field(default_factory=dict)
     """Locations of omitted guards."""
+    omitted: dict[Place, Omission] = field(default_factory=dict)
+    """The statements that were left out."""
+    unknown_fields: dict[str, ModelError] = field(default_factory=dict)
+    """The fields that those may have assigned since the last check of the domains, each with the error for a read."""
     memo: dict[Any, tuple[Value, Formula]] | None = None
     """Results and failure conditions of state functions. Enabled for properties, which assign nothing."""
     branches: list[tuple[object, Formula]] = field(default_factory=list)
@@ -103,6 +114,8 @@ class SymbolicFrame:
     broken: Formula = False
     continued: Formula = False
     result: Value = None
+    unknown_locals: dict[str, ModelError] = field(default_factory=dict)
+    """The locals that an omitted statement may have assigned, each with the error for a read."""
 
     @property
     def context(self) -> EncodingContext:
@@ -111,7 +124,7 @@ class SymbolicFrame:
 
     def value(self, expr: ir.Expr) -> Value:
         """Encode an expression."""
-        check_deadline()
+        check_deadline(Cost.EXPRESSION)
         if isinstance(expr, ir.Conditional):
             self.effects.tests.add(id(expr.test))
         try:
@@ -204,7 +217,8 @@ class SymbolicFrame:
         Failures are not recorded: the caller evaluates the actual items now.
         """
         then = self.save_fields()
-        frame = replace(self.inner(), effects=replace(self.effects))
+        effects = replace(self.effects, unknown_fields=dict(self.effects.unknown_fields))
+        frame = replace(self.inner(), effects=effects, unknown_locals=dict(self.unknown_locals))
 
         def run(*arguments: P.args, **named: P.kwargs) -> T:
             now = frame.save_fields()
@@ -238,7 +252,8 @@ class SymbolicFrame:
         function = self.context.code.functions[name]
         names = [variable_key(parameter.name, parameter.type) for parameter in function.parameters]
         given = dict(zip(names, arguments, strict=True))
-        frame = replace(self, owner=owner, locals=given, returned=False, broken=False, continued=False, result=None)
+        frame = replace(self, owner=owner, locals=given, unknown_locals={}, result=None)
+        frame.returned = frame.broken = frame.continued = False
         frame.block(function.body)
         return frame.result
 
@@ -281,6 +296,11 @@ class SymbolicFrame:
         with self.under(test):
             body()
         return self._snapshot()
+
+    def roll_back(self, earlier: SymbolicFrame) -> None:
+        """Return to a copy of this frame, which has dictionaries of its own for the fields and the locals."""
+        self._restore(earlier._snapshot())
+        self.path = earlier.path
 
     def _snapshot(self) -> _Snapshot:
         exits = (self.returned, self.broken, self.continued)

@@ -47,7 +47,16 @@ def _literal(f: SymbolicFrame, e: ir.Literal) -> Value:
     return v.SymOptional(False, None) if e.value is None else lift(f.context, e.type, e.value)
 
 
+def _read_local(f: SymbolicFrame, e: ir.Local) -> Value:
+    key = variable_key(e.name, e.type)
+    if key in f.unknown_locals:
+        raise f.unknown_locals[key]
+    return f.locals[key]
+
+
 def _read_field(f: SymbolicFrame, e: ir.ReadField) -> Value:
+    if e.name in f.effects.unknown_fields:
+        raise f.effects.unknown_fields[e.name]
     owner = f.value(e.owner)
     if isinstance(owner, SymbolicState):
         return owner.shared[e.name]
@@ -475,7 +484,7 @@ def _not(f: SymbolicFrame, e: ir.Not) -> Formula:
 SCALARS: MappingProxyType[type[ir.Expr], Callable[[SymbolicFrame, Any], Value]] = MappingProxyType(
     {
         ir.Literal: _literal,
-        ir.Local: lambda f, e: f.locals[variable_key(e.name, e.type)],
+        ir.Local: _read_local,
         ir.Self: lambda f, e: f.owner,
         ir.ReadField: _read_field,
         ir.Parameter: _parameter,

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from types import MappingProxyType
 from typing import Any
 
@@ -28,6 +29,7 @@ from .frame import Effects, GuardedSend, SymbolicFrame, restore_fields, unsuppor
 from .hearing import HEARING
 from .initial import assign_to_process
 from .maps import MAPS, check_keys, normalize_map
+from .omissions import encode_or_omit
 from .scalars import SCALARS, require_countable
 
 EXPRESSIONS: MappingProxyType[type[ir.Expr], Callable[[SymbolicFrame, Any], Value]] = MappingProxyType(
@@ -172,7 +174,7 @@ def _unbounded_loop_error(s: ir.For) -> ModelError:
         s.place,
         "cannot unroll a loop over an unbounded collection",
         because="such a loop may only send messages",
-        instead="compute the result with a comprehension, or keep the bound",
+        instead="compute the result with any, all, min, max or a set comprehension",
     )
 
 
@@ -251,17 +253,17 @@ def _interrupt(f: SymbolicFrame, s: ir.Interrupt) -> None:
 
 STATEMENTS: MappingProxyType[type[ir.Stmt], Callable[[SymbolicFrame, Any], None]] = MappingProxyType(
     {
-        ir.Assign: _assign,
+        ir.Assign: partial(encode_or_omit, encode=_assign),
         ir.Require: _require,
-        ir.Assert: _assert,
+        ir.Assert: partial(encode_or_omit, encode=_assert),
         ir.Send: _send,
         ir.Broadcast: _broadcast,
         ir.Disconnect: _disconnect,
-        ir.Perform: _perform,
+        ir.Perform: partial(encode_or_omit, encode=_perform),
         ir.Sync: _sync,
         ir.Interrupt: _interrupt,
-        ir.If: _if,
-        ir.For: _for,
+        ir.If: partial(encode_or_omit, encode=_if),
+        ir.For: partial(encode_or_omit, encode=_for),
         ir.Return: _return,
         ir.Break: _break,
         ir.Continue: _continue,

@@ -18,8 +18,8 @@ RLIMIT = 400_000
 class PinnedState:
     """Formulas that fix a symbolic state, and the solver's `result` for them alone."""
 
-    def __init__(self, matcher: StateMatcher, pins: Sequence[Formula], seconds: float | None) -> None:
-        self._matcher, self._pins, self._seconds = matcher, [*matcher.universe, *pins], seconds
+    def __init__(self, matcher: StateMatcher, pins: Sequence[Formula]) -> None:
+        self._matcher, self._pins = matcher, [*matcher.universe, *pins]
         self.result = self._solve(self._pins)
 
     def admits(self, formulas: Sequence[Formula]) -> Sat:
@@ -49,11 +49,11 @@ class PinnedState:
             if formula is False or id(formula) not in pinned
         ]
         rest = [model.eval(as_term(all_of([*new, *self._order_axioms(new)]))), *_universes(model)]
-        return solve_once(rest, RLIMIT, self._seconds).sat is Sat.SAT
+        return solve_once(rest, RLIMIT).sat is Sat.SAT
 
     def _solve(self, formulas: Sequence[Formula]) -> SolverResult:
         fixed = [*formulas, *self._matcher.parameters()]
-        return solve_once([*fixed, *self._order_axioms(fixed)], RLIMIT, self._seconds)
+        return solve_once([*fixed, *self._order_axioms(fixed)], RLIMIT)
 
     def _order_axioms(self, formulas: Sequence[Formula]) -> list[Formula]:
         if self._matcher.context.numbers != order.SORT:

@@ -21,7 +21,7 @@ from .... import ir
 from ....core import SelfCheckFailed
 from ....ir.callgraph import fields_read, fields_written
 from ..code.properties import Footprint, encode_property
-from ..deadline import EncodingTimeout, encoding_limit
+from ..deadline import Limit, LimitReached, limited
 from ..formulas import quorums
 from ..formulas.logic import Formula, all_of, any_of, iff, neg
 from ..solving.induction import Induction
@@ -49,12 +49,12 @@ class Sample(NamedTuple):
 class UnboundedCheck:
     """Compares samples with the formulas of a 1-induction, whose `others` are the step invariants.
 
-    `k` is the depth of the proof, and `seconds` the time limit of one comparison. `optional` limits the properties
+    `k` is the depth of the proof, and `limit` that of one comparison. `optional` limits the properties
     evaluated after each step, and the further states in which properties are false.
     """
 
-    def __init__(self, induction: Induction, k: int, seconds: float | None, optional: int) -> None:
-        self._induction, self._k, self._seconds, self._optional = induction, k, seconds, optional
+    def __init__(self, induction: Induction, k: int, limit: Limit, optional: int) -> None:
+        self._induction, self._k, self._limit, self._optional = induction, k, limit, optional
         self._context = induction.context
         self._matcher = cache(partial(StateMatcher, self._context, known={}))
         self._evaluator = cache(lambda system: PropertyEvaluator(system, [p.name for p in induction.assumed]))
@@ -70,7 +70,7 @@ class UnboundedCheck:
         counts = Counter[str]()
         for unit, compare in self._comparisons(samples):
             is_confirmed = False
-            with suppress(ModelError, EncodingTimeout), encoding_limit(self._seconds):
+            with suppress(ModelError, LimitReached), limited(self._limit):
                 is_confirmed = compare()
             counts[unit if is_confirmed else "undecided"] += 1
         for sample in samples:
@@ -102,7 +102,7 @@ class UnboundedCheck:
         """Fix the arbitrary state of the induction to a concrete one."""
         matcher = self._matcher(system)
         pins = [*map(matcher.grounded, self._induction.hypothesis().facts), *matcher.state(self._start, state)]
-        pinned = PinnedState(matcher, pins, self._seconds)
+        pinned = PinnedState(matcher, pins)
         what = f"the domain constraints and axioms of the unbounded encoding exclude {_describe(system, state)}"
         _require([pinned.result.sat], what)
         return pinned
@@ -159,7 +159,7 @@ class UnboundedCheck:
 
         def answer(first: Transition) -> Sat:
             pins = [first.enabled, *first.facts, *map(matcher.grounded, quorums.axioms(self._context))]
-            pinned = PinnedState(matcher, [*pins, *matcher.state(first.state, sample.after)], self._seconds)
+            pinned = PinnedState(matcher, [*pins, *matcher.state(first.state, sample.after)])
             return pinned.admits(self._values(sample, first.state, self._induction.assumed))
 
         what = f"the unbounded encoding lacks the initial state or misjudges {_describe(sample.system, sample.after)}"

@@ -16,7 +16,7 @@ import z3
 from ....ir import types as t
 from ..code.domain_checks import check_domain
 from ..context import EncodingContext
-from ..deadline import check_deadline
+from ..deadline import Cost, check_deadline
 from . import values as v
 from .algebra import merge_values, occurs_in
 from .lifting import lifter, make_bit_set
@@ -75,7 +75,7 @@ class VariableFactory:
 
     def _value(self, type_: t.Type, name: str, at: Sequence[z3.ExprRef]) -> Value:
         """Return an arbitrary value. The same name and arguments give the same value."""
-        check_deadline()
+        check_deadline(Cost.EXPRESSION)
         match type_:
             case t.Bool():
                 return _variable(name, BOOLEAN, at)

@@ -14,6 +14,8 @@ from typing import Any, ClassVar
 
 import z3
 
+from ..deadline import Cost, spend
+
 Address = int
 
 BOOLEAN, INTEGER = z3.BoolSort(), z3.IntSort()
@@ -115,6 +117,7 @@ def _own(cls: type[z3.ExprRef], ast: z3.Ast) -> Any:
     """Return an object that keeps a new term alive. Raises: `z3.Z3Exception` if Z3 could not make the term."""
     if not ast:
         raise _last_error()
+    spend(Cost.TERM)
     _keep(_HANDLE, ast)
     term = object.__new__(cls)
     term.ast = ast

@@ -79,6 +79,7 @@ def instances(protocol: Protocol, induction: Induction) -> Iterator[SmallInstanc
             instance = SmallInstance(small, induction.at(bounded))
             # Enumerate the domains now, to detect an instance that is too large.
             list(instance.induction.kinds)
+            instance.induction.some_state()
             instance.induction.prepare()
         except ModelError as error:
             if error.code not in ("too-many-values", "does-not-fit"):

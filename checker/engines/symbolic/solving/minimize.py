@@ -2,20 +2,21 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Iterator, Sequence
 from typing import Any
 
 import z3
 
+from ..deadline import Cost, Work, is_over, limited
 from ..formulas import values as v
 from ..formulas.logic import Formula, any_of, as_term, neg
 from ..formulas.values import Value
 from ..system.faults import faulty_processes
 from ..system.symbolic_state import SymbolicState
+from .metering import check_within_limit
 
-MINIMIZE_SECONDS = 2.0
-"""Time budget for minimising one state."""
+MINIMIZE_WORK = Work(2.0)
+"""The limit for minimising one state."""
 
 
 def minimize_model(formulas: Sequence[Formula], state: SymbolicState, model: z3.ModelRef) -> z3.ModelRef:
@@ -23,15 +24,16 @@ def minimize_model(formulas: Sequence[Formula], state: SymbolicState, model: z3.
 
     The preferences are soft constraints, satisfied greedily in order.
     """
-    solver, ends = z3.Solver(), time.monotonic() + MINIMIZE_SECONDS
+    solver = z3.Solver()
     for formula in formulas:
         solver.add(as_term(formula))
-    for preference in preferences(state):
-        if not z3.is_true(model.eval(as_term(preference), model_completion=True)):
-            if time.monotonic() > ends or solver.check(as_term(preference)) != z3.sat:
-                continue
-            model = solver.model()
-        solver.add(as_term(preference))
+    with limited(MINIMIZE_WORK):
+        for preference in map(as_term, preferences(state)):
+            if not z3.is_true(model.eval(preference, model_completion=True)):
+                if is_over() or check_within_limit(solver, Cost.SMT_UNIT, preference) != z3.sat:
+                    continue
+                model = solver.model()
+            solver.add(preference)
     return model
 
 

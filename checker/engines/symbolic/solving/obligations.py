@@ -15,7 +15,8 @@ from .... import ir
 from ....core import SelfCheckFailed
 from ....core.results.proof import Answer, Obligation
 from ....ir.routes import Route
-from ..deadline import EncodingTimeout, encoding_limit
+from ..code.frame import Omission
+from ..deadline import Limit, LimitReached, Work, limited
 from ..formulas import order
 from ..formulas.logic import Formula, any_of
 from ..system.transitions import Move, Transition
@@ -32,8 +33,8 @@ CORE_ROUNDS = QUICK_ROUNDS + 2
 POSTPONED = "not pursued, because another obligation fails"
 """The reason for an obligation that the quick rounds left open."""
 
-INSTANCE_SECONDS = 20.0
-"""Time limit for an auxiliary query on a small instance."""
+INSTANCE_WORK = Work(20.0)
+"""The limit of an auxiliary query on a small instance."""
 
 
 @dataclass(frozen=True)
@@ -52,11 +53,11 @@ class SolverDecision:
 
 @dataclass(frozen=True)
 class ObligationSolver:
-    """Solver for the obligations of one induction. `seconds` is the time limit per obligation, with its encoding."""
+    """Solver for the obligations of one induction. `limit` is that of each obligation, with its encoding."""
 
     protocol: Protocol
     induction: Induction
-    seconds: float | None
+    limit: Limit
     seed: int
 
     def instances(self) -> Iterator[SmallInstance]:
@@ -65,7 +66,7 @@ class ObligationSolver:
             if number == len(self._built_instances):
                 try:
                     self._built_instances.extend(itertools.islice(self._pending_instances, 1))
-                except EncodingTimeout:  # which ends the generator, so the next obligation needs a new one
+                except LimitReached:  # which ends the generator, so the next obligation needs a new one
                     self._built_instances.clear()
                     del vars(self)["_pending_instances"]
                     raise
@@ -84,12 +85,13 @@ class ObligationSolver:
     @cached_property
     def moves(self) -> dict[str, list[tuple[Move, Transition]]]:
         """The possible moves and their transitions, by step title."""
-        by_title: dict[str, list[tuple[Move, Transition]]] = {}
-        for move in self.induction.kinds:
+        by_title: dict[str, list[tuple[Move, Transition]]] = {move.title: [] for move in self.induction.kinds}
+        # Few protocols send to themselves, so a counterexample with such a message would only distract.
+        for move in sorted(self.induction.kinds, key=_is_to_itself):
             taken = self.induction.encode_move(move)
             if taken is not None:
-                by_title.setdefault(move.title, []).append((move, taken))
-        return by_title
+                by_title[move.title].append((move, taken))
+        return {title: options for title, options in by_title.items() if options}
 
     def titles(self, property_: ir.Property) -> list[str]:
         """Return the titles of the steps that must preserve a property."""
@@ -106,7 +108,9 @@ class ObligationSolver:
         domains = replace(self.induction, assumed=(), k=1) if self.induction.context.free else self.induction
         for instance in itertools.islice(instances(self.protocol, domains), 1):
             formulas = instance.induction.some_state().formulas
-            if solve_bounded(formulas, SolverBudget(time.monotonic() + INSTANCE_SECONDS, self.seed)).sat is Sat.UNSAT:
+            with limited(INSTANCE_WORK):
+                reply = solve_bounded(formulas, SolverBudget(self.seed))
+            if reply.sat is Sat.UNSAT:
                 raise SelfCheckFailed("the domain constraints are unsatisfiable, so the proof would be vacuous")
 
     @property
@@ -114,6 +118,12 @@ class ObligationSolver:
         """The locations of omitted guards."""
         transitions = (taken for same in self.moves.values() for _, taken in same)
         return tuple(dict.fromkeys(place for taken in transitions for place in taken.weakened))
+
+    @property
+    def omitted(self) -> dict[Place, Omission]:
+        """The statements that were left out."""
+        transitions = (taken for same in self.moves.values() for _, taken in same)
+        return {place: omission for taken in transitions for place, omission in taken.omitted.items()}
 
     def is_easily_refuted(self, query: SolverQuery, budget: SolverBudget) -> bool:
         """Return whether a shortcut refutes a query from its hinted hypotheses, or from all without a hint."""
@@ -123,7 +133,7 @@ class ObligationSolver:
         names = query.first_assumed
         if names not in self._shortcuts:
             self._shortcuts[names] = Shortcut(hypotheses.only(names), self.seed)
-        return self._shortcuts[names].refutes([*query.facts, query.negated_goal], budget.deadline)
+        return self._shortcuts[names].refutes([*query.facts, query.negated_goal])
 
     @cached_property
     def _shortcuts(self) -> dict[frozenset[str], Shortcut]:
@@ -132,10 +142,8 @@ class ObligationSolver:
     def is_impossible(self, move: Move, taken: Transition, budget: SolverBudget) -> bool:
         """Return whether the hypothesis plainly rules out a move, such as a message from a process to itself."""
         if (key := (move.title, move.about)) not in self._impossible:
-            is_to_itself = any(
-                isinstance(subject, Route) and subject.source == subject.target for subject in move.about
-            )
-            self._impossible[key] = is_to_itself and self.is_easily_refuted(self.induction.possibility(taken), budget)
+            query = self.induction.possibility(taken)
+            self._impossible[key] = _is_to_itself(move) and self.is_easily_refuted(query, budget)
         return self._impossible[key]
 
     @cached_property
@@ -166,22 +174,22 @@ class ObligationSolver:
         return self._timed(lambda budget: _PropertyQueries(self, budget, quick, property_, on_step).parts(obligation))
 
     def _timed(self, parts: Callable[[SolverBudget], Iterator[SolverDecision]]) -> SolverDecision:
-        """Return the worst of an obligation's decisions, within the time limit."""
+        """Return the worst of an obligation's decisions, within the limit."""
         started = time.monotonic()
         worst, attempts = SolverDecision(Answer.PROVED), 0
         needs: frozenset[str] | None = frozenset()
         # Abstract quorums rely on model-based instantiation, which merged quantifiers slow down.
         flatten = not self.induction.context.sizes
-        budget = SolverBudget(None if self.seconds is None else started + self.seconds, self.seed, flatten=flatten)
+        budget = SolverBudget(self.seed, flatten=flatten)
         try:
-            with encoding_limit(self.seconds):
+            with limited(self.limit):
                 for decision in parts(budget):
                     attempts += decision.attempts
                     needs = None if needs is None or decision.needs is None else needs | decision.needs
                     worst = max(worst, decision, key=_rank)
                     if worst.answer is Answer.NOT_INDUCTIVE or worst.reason == POSTPONED:
                         break
-        except EncodingTimeout:
+        except LimitReached:
             worst = SolverDecision(Answer.UNKNOWN, reason="timeout")
         return replace(worst, seconds=time.monotonic() - started, attempts=attempts, needs=needs)
 
@@ -230,7 +238,7 @@ class _Queries:
         if decision.answer is Answer.UNKNOWN and self.quick:
             return replace(decision, reason=POSTPONED)
         if decision.answer is Answer.NOT_INDUCTIVE:
-            with suppress(EncodingTimeout):
+            with suppress(LimitReached):
                 return self._first_counterexample(small) or decision
         if decision.answer is not Answer.UNKNOWN:
             return decision
@@ -280,20 +288,15 @@ class _Queries:
 
     def _solve_instance(self, instance: SmallInstance, about: SolverQuery) -> SolverDecision | None:
         """Return a counterexample or None. An unknown result is reported only if the proof itself is bounded."""
-        reply = solve_bounded(about.formulas, self._instance_budget())
+        is_auxiliary = bool(self._induction.context.free)
+        with limited(INSTANCE_WORK if is_auxiliary else None):
+            reply = solve_bounded(about.formulas, self.budget)
         if reply.sat is Sat.SAT:
             states = instance.states(about, reply)
             return SolverDecision(Answer.NOT_INDUCTIVE, attempts=1, states=states, protocol=instance.protocol)
-        if reply.sat is Sat.UNKNOWN and not self._induction.context.free:
+        if reply.sat is Sat.UNKNOWN and not is_auxiliary:
             return _to_decision(reply)
         return None
-
-    def _instance_budget(self) -> SolverBudget:
-        """Return the budget for an instance query, capped if the query is only auxiliary."""
-        if not self._induction.context.free:
-            return self.budget
-        soon = time.monotonic() + INSTANCE_SECONDS
-        return replace(self.budget, deadline=min(soon, self.budget.deadline or soon))
 
     def _core(self, about: SolverQuery) -> frozenset[str] | None:
         return minimal_core(about.hypotheses, [*about.facts, about.negated_goal], self.budget)
@@ -348,6 +351,10 @@ class _PropertyQueries(_Queries):
         for instance, taken in self._instance_steps(move):
             if query := instance.induction.consecution(taken, self.claim, self.on_step):
                 yield instance, query
+
+
+def _is_to_itself(move: Move) -> bool:
+    return any(isinstance(subject, Route) and subject.source == subject.target for subject in move.about)
 
 
 def _nth(queries: Iterator[SolverQuery], number: int) -> SolverQuery:

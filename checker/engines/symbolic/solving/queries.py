@@ -7,16 +7,18 @@ limits are in Z3's resource units (`rlimit`), so the result of an attempt does n
 from __future__ import annotations
 
 import itertools
-import time
+import math
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from enum import Enum
 from typing import Any
 
 import z3
 
+from ..deadline import Cost, Work, is_over, limited
 from ..formulas.logic import Formula, as_term
 from ..formulas.terms import add_assertion
+from .metering import check_within_limit
 
 BASE_RLIMIT = 3_000_000
 """Resource limit of the first restarts, a few seconds at most."""
@@ -42,8 +44,8 @@ ALL_TERMS_ROUND = 1
 NESTED_ROUND, NESTED_RLIMIT = 2, 150_000
 """The round that first tries nested triggers, and their resource limit. An earlier round slows the proof of Raft."""
 
-CORE_SECONDS = 5.0
-"""Time limit for one unsat core query."""
+CORE_WORK = Work(5.0)
+"""The limit of one unsat core query."""
 
 
 class Sat(Enum):
@@ -68,9 +70,8 @@ class SolverResult:
 
 @dataclass(frozen=True)
 class SolverBudget:
-    """A monotonic deadline or None, a seed, the range of rounds to run, and whether to merge quantifiers."""
+    """A seed, the range of rounds to run, and whether to merge quantifiers."""
 
-    deadline: float | None = None
     seed: int = 0
     first: int = 0
     last: int | None = None
@@ -87,18 +88,17 @@ class Shortcut:
 
     def __init__(self, shared: Sequence[Formula], seed: int) -> None:
         self._shared = {formula.get_id(): formula for formula in shared if not isinstance(formula, bool)}
-        self._solver = _configured({**_FLATTENED, "smt.mbqi": False}, seed, QUICK_RLIMITS[0])
+        self._solver = _configured({**_FLATTENED, "smt.mbqi": False}, seed)
         _add(self._solver, shared)
 
-    def refutes(self, formulas: Sequence[Formula], deadline: float | None) -> bool:
+    def refutes(self, formulas: Sequence[Formula]) -> bool:
         """Return True only if the formulas contradict the shared ones."""
         self._solver.push()
-        _set_timeout(self._solver, deadline)
         _add(
             self._solver,
             [formula for formula in formulas if isinstance(formula, bool) or formula.get_id() not in self._shared],
         )
-        answer = self._solver.check()
+        answer = check_within_limit(self._solver, Cost.SMT_UNIT, units=QUICK_RLIMITS[0])
         self._solver.pop()
         return bool(answer == z3.unsat)
 
@@ -113,20 +113,20 @@ def solve(variants: Sequence[Sequence[Formula]], budget: SolverBudget) -> Solver
         if number in hopeless:
             continue
         attempts += 1
-        reply = _attempt(variants[number], configuration, seed, units, budget.deadline)
+        reply = _attempt(variants[number], configuration, seed, units)
         if reply.sat is Sat.UNSAT or (reply.sat is Sat.SAT and number == len(variants) - 1):
             return SolverResult(reply.sat, attempts, "", reply.model, number)
         if reply.sat is Sat.SAT:
             hopeless.add(number)
         reason = reply.reason or reason
-        if budget.deadline is not None and time.monotonic() >= budget.deadline:
+        if is_over():
             break
     return SolverResult(Sat.UNKNOWN, attempts, reason or "timeout")
 
 
-def solve_once(formulas: Sequence[Formula], units: int, seconds: float | None) -> SolverResult:
+def solve_once(formulas: Sequence[Formula], units: int) -> SolverResult:
     """Check satisfiability in a single attempt, within a resource limit."""
-    return _attempt(formulas, {}, 0, units, None if seconds is None else time.monotonic() + seconds)
+    return _attempt(formulas, {}, 0, units)
 
 
 def _schedule(variants: int, budget: SolverBudget) -> Iterator[tuple[int, Mapping[str, Any], int, int]]:
@@ -146,19 +146,16 @@ def _schedule(variants: int, budget: SolverBudget) -> Iterator[tuple[int, Mappin
             yield from ((number, configuration, budget.seed + turn, units) for number in range(variants))
 
 
-def _attempt(
-    formulas: Sequence[Formula], configuration: Mapping[str, Any], seed: int, units: int, deadline: float | None
-) -> SolverResult:
-    solver = _configured(configuration, seed, units)
-    _set_timeout(solver, deadline)
+def _attempt(formulas: Sequence[Formula], configuration: Mapping[str, Any], seed: int, units: int) -> SolverResult:
+    solver = _configured(configuration, seed)
     _add(solver, formulas)
-    return _check(solver)
+    return _to_result(solver, check_within_limit(solver, Cost.SMT_UNIT, units=units))
 
 
-def _configured(configuration: Mapping[str, Any], seed: int, units: int) -> z3.Solver:
+def _configured(configuration: Mapping[str, Any], seed: int) -> z3.Solver:
     # The default solver can exhaust its limit simplifying a large step, so only the last configuration uses it.
     solver = z3.Solver() if configuration is CONFIGURATIONS[-1] else z3.SimpleSolver()
-    for name, value in {"rlimit": units, "smt.random_seed": seed, **configuration}.items():
+    for name, value in {"smt.random_seed": seed, **configuration}.items():
         solver.set(name, value)
     return solver
 
@@ -170,28 +167,21 @@ def _add(solver: z3.Solver, formulas: Sequence[Formula]) -> None:
             add_assertion(solver, term.ast.value)
 
 
-def _set_timeout(solver: z3.Solver, deadline: float | None) -> None:
-    if deadline is not None:
-        solver.set("timeout", max(1, int((deadline - time.monotonic()) * 1000)))
-
-
 def solve_bounded(formulas: Sequence[Formula], budget: SolverBudget) -> SolverResult:
     """Check the satisfiability of propositional formulas."""
     solver = _propositional(budget)
     for formula in formulas:
         solver.add(as_term(formula))
-    return _check(solver)
+    return _to_result(solver, check_within_limit(solver, Cost.SAT_UNIT))
 
 
 def _propositional(budget: SolverBudget) -> z3.Solver:
     solver = z3.SolverFor("QF_FD")
     solver.set("random_seed", budget.seed)
-    _set_timeout(solver, budget.deadline)
     return solver
 
 
-def _check(solver: z3.Solver) -> SolverResult:
-    answer = solver.check()
+def _to_result(solver: z3.Solver, answer: z3.CheckSatResult) -> SolverResult:
     if answer == z3.sat:
         return SolverResult(Sat.SAT, 1, "", solver.model())
     if answer == z3.unsat:
@@ -218,8 +208,8 @@ def minimal_core(
 def _unsat_core(
     hypotheses: Mapping[str, Sequence[Formula]], rest: Sequence[Formula], budget: SolverBudget
 ) -> frozenset[str] | None:
-    soon = time.monotonic() + CORE_SECONDS
-    return _core_of(_propositional(replace(budget, deadline=min(soon, budget.deadline or soon))), hypotheses, rest)
+    with limited(CORE_WORK):
+        return _core_of(_propositional(budget), hypotheses, rest, Cost.SAT_UNIT)
 
 
 def quantified_core(
@@ -227,19 +217,24 @@ def quantified_core(
 ) -> frozenset[str] | None:
     """Return the names of some hypotheses of one variant that are unsatisfiable with `rest`, if a round shows that."""
     for number, configuration, seed, units in _schedule(len(variants), budget):
-        if (core := _core_of(_configured(configuration, seed, units), variants[number], rest)) is not None:
+        core = _core_of(_configured(configuration, seed), variants[number], rest, Cost.SMT_UNIT, units)
+        if core is not None:
             return core
     return None
 
 
 def _core_of(
-    solver: z3.Solver, hypotheses: Mapping[str, Sequence[Formula]], rest: Sequence[Formula]
+    solver: z3.Solver,
+    hypotheses: Mapping[str, Sequence[Formula]],
+    rest: Sequence[Formula],
+    unit_cost: float,
+    units: float = math.inf,
 ) -> frozenset[str] | None:
     _add(solver, rest)
     literals = {name: z3.Bool(f"needs {name}") for name in hypotheses}
     for name, formulas in hypotheses.items():
         _add(solver, [z3.Implies(literals[name], as_term(formula)) for formula in formulas])
-    if solver.check(*literals.values()) != z3.unsat:
+    if check_within_limit(solver, unit_cost, *literals.values(), units=units) != z3.unsat:
         return None
     core = {literal.get_id() for literal in solver.unsat_core()}
     return frozenset(name for name, literal in literals.items() if literal.get_id() in core)

@@ -72,7 +72,7 @@ class CrashMoves:
     ) -> Transition:
         """Complete a step in which the process has crashed, if the fault's condition holds in the state before it."""
         if (condition := self._context.program.fault_condition(self.number, self._class)) is not None:
-            own = Effects(defined=effects.defined)
+            own = Effects(defined=effects.defined, weakened=effects.weakened, omitted=effects.omitted)
             allowed = run(before, condition, before, [self.steps.process(before, self.ref)], own)
             is_asked = disj(effects.enabled, effects.failed)
             effects.failed = disj(conj(effects.failed, allowed), conj(is_asked, own.failed))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Container, Sequence
+from collections.abc import Callable, Container, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any
@@ -13,7 +13,7 @@ from .....models.language import Place, Ref, proof_ghosts
 from .... import ir
 from ....ir.callgraph import walk_reachable
 from ..code.domain_checks import check_domain
-from ..code.frame import Effects
+from ..code.frame import Effects, Omission
 from ..code.statements import run
 from ..context import EncodingContext
 from ..formulas import groups
@@ -37,6 +37,7 @@ class Transition:
     facts: list[Formula] = field(default_factory=list)
     weakened: tuple[Place, ...] = ()
     branches: Sequence[tuple[object, Formula]] = ()
+    omitted: Mapping[Place, Omission] = field(default_factory=dict)
 
 
 Take = Callable[[SymbolicState, str], Transition | None]
@@ -121,9 +122,13 @@ class StepEncoder:
             effects.enabled = conj(effects.enabled, run(inside, assumption.function, inside, (), effects))
         enabled = conj(effects.enabled, neg(effects.failed))
         facts = [*source.known, *effects.defined]
-        if self.context.failures and effects.weakened and _can_raise(self.context.code, effects.weakened):
+        # A proof that omits code says nothing about its failures, and reports that.
+        covers_guards = self.context.failures and not self.context.omits
+        if covers_guards and effects.weakened and _can_raise(self.context.code, effects.weakened):
             effects.failed = True  # nothing is known about a guard that was left out
-        return Transition(inside, enabled, effects.failed, facts, tuple(effects.weakened), effects.branches)
+        return Transition(
+            inside, enabled, effects.failed, facts, tuple(effects.weakened), effects.branches, effects.omitted
+        )
 
     def _run_histories(self, before: SymbolicState, state: SymbolicState, effects: Effects) -> SymbolicState:
         own, effects.in_history = state.copy_for_write(None), True
@@ -138,6 +143,7 @@ class StepEncoder:
             ref: self._fields(self.context.class_of(ref).fields, before.processes[ref], fields, effects)
             for ref, fields in after.processes.items()
         }
+        effects.unknown_fields.clear()
         return replace(after, shared=shared, processes=processes)
 
     def check_group(self, ref: Ref[Any], old: groups.GroupFields, new: groups.GroupFields, effects: Effects) -> None:

@@ -17,7 +17,7 @@ from .....traces.show import format_bounds
 from .... import ir
 from ....core import Parameters
 from ....engines.symbolic.context import EncodingContext
-from ....engines.symbolic.deadline import EncodingTimeout, encoding_limit
+from ....engines.symbolic.deadline import LimitReached, Work, limited
 from ....engines.symbolic.formulas.lifting import is_enumerable
 from ....engines.symbolic.formulas.values import SymListSet, SymOptional, SymTuple, Value
 from ....engines.symbolic.solving.queries import BASE_RLIMIT, Sat, SolverResult, solve_once
@@ -30,8 +30,8 @@ from ....strategies.bounds.choices import Bounds
 from .queries import Query
 from .transplant import Undecided
 
-PROOF_SECONDS = 180.0
-"""The time after which a proof builds no more formulas. A count of expressions would not predict how long they take."""
+PROOF_WORK = Work(300.0)
+"""The limit of the proofs for one definition."""
 
 SOLVER_UNITS = 10 * BASE_RLIMIT
 
@@ -94,7 +94,7 @@ class Instances:
 
     def prove(self, program: ir.Program, code: Sequence[ir.Function], question: Question) -> None:
         """Return if no query about some code has a model. Raises: `Refuted`, `Undecided`."""
-        with encoding_limit(PROOF_SECONDS):
+        with limited(PROOF_WORK):
             self._prove_at_all_sizes(with_plain_network(program), code, question)
 
     def _prove_at_all_sizes(self, program: ir.Program, code: Sequence[ir.Function], question: Question) -> None:
@@ -137,7 +137,7 @@ class Instances:
                 ranges[node.name] = range(least, max(SMALL_VALUES, given[node.name] + 2) + 1)
         if math.prod(map(len, ranges.values())) > MAX_COMBINATIONS:
             raise Undecided("it reads too many parameters")
-        with encoding_limit(PROOF_SECONDS):
+        with limited(PROOF_WORK):
             for values in product(*ranges.values()):
                 self._prove_bounded(program, {**given, **dict(zip(ranges, values, strict=True))}, question)
         self.bounded |= {name: values[-1] for name, values in ranges.items()}
@@ -155,17 +155,17 @@ class Instances:
                     raise Refuted([*lines, *([f"  with {format_bounds(changed)}"] if changed else [])])
         except ModelError as error:
             raise Undecided(f"{error.what}{where}") from error
-        except EncodingTimeout as error:
-            raise Undecided(f"its formulas take over {PROOF_SECONDS:.0f} seconds to build{where}") from error
+        except LimitReached as error:
+            raise Undecided(f"its formulas are too large{where}") from error
 
 
 def _solve_all(context: EncodingContext, question: Question) -> Iterator[tuple[Query, SolverResult]]:
     for query in list(question(context)):
-        yield query, solve_once(query.formulas, SOLVER_UNITS, None)
+        yield query, solve_once(query.formulas, SOLVER_UNITS)
 
 
 def _ask_unbounded(program: ir.Program, parameters: Parameters, free: frozenset[str], question: Question) -> Sat:
-    with suppress(ModelError, EncodingTimeout, Undecided):
+    with suppress(ModelError, LimitReached, Undecided):
         context = EncodingContext(program, dict(parameters), free)
         for _, result in _solve_all(context, question):
             if result.sat is not Sat.UNSAT:

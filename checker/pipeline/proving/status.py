@@ -1,0 +1,85 @@
+"""Follow a proof while it runs, for the progress display and for the report after an interrupt."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from dataclasses import replace
+
+from ....traces import Trace
+from ...core.results.proof import KeptBound, Obligation, Proof, ProofNews
+from ...engines.symbolic.prove import Progress
+from .side_jobs import Job
+from .stops import with_failures_first
+
+QUIET_SECONDS = 3.0
+"""A counterexample to induction is held back for this long, since a quick inference makes it pointless."""
+
+
+class ProofStatus:
+    """The current stage, and what the user has been told. Without a receiver of `news`, no work is spent on any."""
+
+    def __init__(
+        self, progress: Progress, stage: Callable[[str], None], news: Callable[[ProofNews], None] | None
+    ) -> None:
+        self._progress, self._show_stage, self._news = progress, stage, news
+        self._stage = "encoding the model"
+        self._told = set[KeptBound]()
+        self._counterexample: Trace | None = None
+        self._job: Job[Trace | None] | None = None
+        self._due = 0.0
+
+    def show_obligation(self, done: int, total: int, obligation: Obligation) -> None:
+        """Report the progress of an induction."""
+        self._stage = f"proving obligation {done + 1} of {total}"
+        self._progress(done, total, obligation)
+        self.poll()
+
+    def show_stage(self, description: str) -> None:
+        """Report other work."""
+        self._stage = description
+        self._show_stage(description)
+        self.poll()
+
+    def tell_bound(self, bound: KeptBound) -> None:
+        """Pass on a bound, unless that has been done."""
+        if self._news is not None and bound not in self._told:
+            self._told.add(bound)
+            self._news(bound)
+
+    def tell_counterexample(self, trace: Trace) -> None:
+        """Pass on the counterexample that the user should work on."""
+        self._counterexample = trace
+        if self._news is not None:
+            self._news(trace)
+
+    @contextmanager
+    def seeking_counterexample(self, find: Callable[[], Trace | None]) -> Iterator[None]:
+        """Look for a counterexample beside the work within the block. It cannot change the verdict."""
+        if self._news is None or self._counterexample is not None:
+            yield
+            return
+        job = self._job = Job(lambda heartbeat: find())
+        self._due = time.monotonic() + QUIET_SECONDS
+        job.start()
+        try:
+            yield
+        finally:
+            self._job = None
+            job.stop()
+
+    def poll(self) -> None:
+        """Pass on that counterexample, if it has arrived."""
+        job = self._job
+        if job is None or time.monotonic() < self._due or job.is_in_worker:
+            return
+        self._job = None
+        if trace := job.result(lambda: None):
+            self.tell_counterexample(trace)
+
+    def interrupted(self, proof: Proof) -> Proof:
+        """Mark a proof as interrupted, with the stage and the latest counterexample."""
+        if self._counterexample is not None and not proof:
+            proof = with_failures_first(proof, [self._counterexample])
+        return replace(proof, interrupted=True, stage=self._stage)

@@ -1,0 +1,192 @@
+"""What `prove` tells a user whose own protocol it cannot prove at once."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from quorate.checker.cli import progress
+from quorate.checker.engines.symbolic.deadline import Work
+from quorate.checker.pipeline.proving import repairs, status
+from quorate.checker.pipeline.proving.goal import RECORDER_LEMMA
+
+from ..budgets import wait_until
+from ..compare.pairs import edited
+from ..manual import FILES
+
+AUDIT = """\
+from typing import Annotated
+
+from quorate.models.language import *
+
+Count = Annotated[int, Range(0, "most")]
+
+
+class Audit(Protocol):
+    most: int = 2
+    made: Count = shared(0)
+    shipped: Count = shared(0)
+    received: Count = shared(0)
+    notes: Annotated[list[bool], AtMost("most")] = shared([])
+
+    @action
+    def make(self) -> None:
+        self.made += 1
+        self.notes.append(False)
+
+    @action
+    def ship(self) -> None:
+        self.shipped = self.made
+        self.notes = [True for note in self.notes]
+
+    @action
+    def take(self) -> None:
+        self.received = self.shipped
+
+    @invariant
+    def safe(self) -> bool:
+        return self.received <= self.made
+"""
+MARKING = "self.notes = [True for note in self.notes]"
+COUNTING = "self.shipped = sum(1 for note in self.notes if not note)"
+
+STORE = """\
+from quorate.invariants import ClientHistory, RecordedClient, linearizable
+from quorate.models.language import *
+
+
+class Value(Symbol, size="values"):
+    pass
+
+
+class Client(RecordedClient[Value]):
+    @action
+    def give_up(self, is_known: bool) -> None:
+        self.invoke("read")
+        if is_known:
+            self.fail()
+        else:
+            self.time_out()
+
+    @action
+    def read(self) -> None:
+        self.invoke("read")
+        self.respond(None)
+
+
+class Store(ClientHistory[Client]):
+    clients: Cluster[Client] = cluster(1)
+    values: int = 1
+    is_open: bool = shared(False)
+    invariants = (linearizable,)
+
+    @action
+    def open(self) -> None:
+        self.is_open = True
+
+    @lemma
+    def nothing_is_written(self) -> bool:
+        return all(not operation.writes and operation.value is None for operation in self.past)
+
+    @invariant
+    def is_either(self) -> bool:
+        return self.is_open or not self.is_open
+"""
+
+
+@pytest.fixture
+def prove(quorate, monkeypatch):
+    monkeypatch.setattr(progress, "_meter", lambda style, name: progress.PlainMeter(name))
+
+    def run(source, *options):
+        Path("own.py").write_text(source)
+        return quorate("prove", "own.py", "--jobs", "1", *options)
+
+    return run
+
+
+def report(done):
+    return json.loads(done.stdout)
+
+
+def test_a_list_that_the_invariant_does_not_need_keeps_no_bound(prove):
+    done = prove(AUDIT, "--format", "json")
+    assert (done.exit_code, report(done)["unbounded"]) == (0, ["most"])
+    assert report(done)["omitted"] == [f"own.py:23:9: {MARKING}"]
+    assert report(done)["warnings"] == ["that the omitted code cannot fail is shown only for most=2"]
+    assert "most=2 stays, unless the proof can do without this code: cannot unroll" in done.stderr
+
+
+def test_omitted_code_that_fails_above_the_bound_is_not_proved(prove):
+    done = prove(edited(AUDIT, MARKING, f"{MARKING}\n        assert self.notes.count(True) < 3"))
+    assert done.exit_code == 1
+    assert "an assertion fails" in done.stdout
+
+
+def test_the_bound_stays_if_the_proof_needs_the_code(prove):
+    done = prove(edited(AUDIT, MARKING, COUNTING))
+    assert done.exit_code == 0
+    assert done.stdout.splitlines()[3].strip().startswith("no bound is lifted, so this covers no more than")
+    assert "warning: bound kept on most; without it, cannot unroll a comprehension" in done.stdout
+
+
+def test_a_bound_that_must_stay_is_told_with_its_line_and_another_spelling(prove, monkeypatch):
+    limits = []
+    monkeypatch.setattr(repairs, "infer_lemmas", lambda *arguments, limit, **options: limits.append(limit))
+    source = edited(AUDIT, "self.received <= self.made", "self.received <= sum(1 for note in self.notes)")
+    told = prove(source).stderr
+    assert "most=2 must stay: cannot unroll a comprehension over an unbounded collection, at own.py:31" in told
+    assert "to lift it, use any or all, or keep the total in a field" in told
+    prove(source, "--time-limit", "90")
+    prove(AUDIT)
+    assert limits == [Work(25), 90, repairs.INFERENCE_WORK]
+
+
+LARGE = edited(
+    AUDIT,
+    "    notes:",
+    "    marks: set[tuple[Count, Count, Count, Count]] = shared(set())\n    notes:",
+    "most: int = 2",
+    "most: int = 12",
+)
+
+
+def test_a_refusal_shows_the_first_obstacle_and_does_not_advise_what_was_tried(prove):
+    done = prove(edited(LARGE, "self.received <= self.made", "sum(1 for note in self.notes) <= self.made"))
+    assert done.exit_code == 2
+    assert "own.py:32:16: error[too-many-values]: cannot unroll a comprehension" in done.stderr
+    assert "because this keeps the bound on most, and then the type" in done.stderr
+    assert "--unbounded" not in done.stderr
+
+
+def test_a_model_that_is_too_large_with_its_bound_is_proved_without_the_code(prove):
+    done = prove(edited(LARGE, "self.received <= self.made", "self.shipped <= self.made"), "--format", "json")
+    assert (done.exit_code, report(done)["unbounded"]) == (0, ["most"])
+    assert report(done)["warnings"] == ["it is not shown that the omitted code cannot fail"]
+
+
+def test_the_history_of_clients_brings_its_lemma_to_the_properties_that_read_it(prove):
+    done = prove(STORE, "--no-infer", "--format", "json")
+    assert (done.exit_code, set(report(done)["lemmas"])) == (0, {"nothing_is_written", RECORDER_LEMMA})
+    done = prove(edited(STORE, "@lemma", "@invariant"), "--invariant", "is_either", "--format", "json")
+    assert (report(done)["verdict"], report(done)["lemmas"]) == ("proved", [])
+
+
+def test_a_counterexample_is_shown_while_inference_goes_on_and_after_an_interrupt(prove, monkeypatch):
+    told = []
+    tell = status.ProofStatus.tell_counterexample
+
+    def wait_and_interrupt(*arguments, heartbeat, **options):
+        wait_until(lambda: heartbeat() or told)
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(status, "QUIET_SECONDS", 0)
+    monkeypatch.setattr(status.ProofStatus, "tell_counterexample", lambda *both: told.append(tell(*both)))
+    monkeypatch.setattr(repairs, "infer_lemmas", wait_and_interrupt)
+    done = prove(FILES["baton.py"])
+    assert "no verdict yet: inference goes on" in done.stderr
+    assert "does not preserve one_owner" in done.stderr
+    assert done.exit_code == 130
+    assert "interrupted while inferring lemmas" in done.stdout
+    assert "does not preserve one_owner" in done.stdout
+    assert len(done.stdout.splitlines()) <= 25

@@ -1,0 +1,1 @@
+"""Models with code that a proof can only leave out."""
