@@ -211,6 +211,7 @@ FIELDS: dict[str, Any] = {
     "unbounded_check": {"type": ["object", "null"], "additionalProperties": {"type": "integer"}},
     "left_out": {"type": "array", "items": {"type": "object", "required": ["name", "kind", "searched"]}},
     "weakened": NAMES,
+    "omitted": NAMES,
     "assumptions": NAMES,
     "assumes": NAMES,
     "elapsed_seconds": {"type": "number", "minimum": 0},
@@ -273,7 +274,7 @@ def test_the_options_reach_the_engine(quorate: Quorate, engine: StubEngine) -> N
     calls = engine("prove", lambda protocol: COMPLETE)
     options = ("--lemma", "small", "--houdini", "a,b", "--houdini", "c", "--unbounded", "limit", "--any", "servers")
     quorate(*PROVE, *options, "--k", "2", "--time-limit", "1m", "--seed", "7", "--jobs", "3", "--no-infer")
-    del calls[0]["progress"], calls[0]["stage"]
+    del calls[0]["progress"], calls[0]["stage"], calls[0]["news"]
     assert calls[0] == {
         "arguments": (("not_seven",), ("small",)),
         "houdini": ("a", "b", "c"),
