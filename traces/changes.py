@@ -93,10 +93,22 @@ def diff_fields(owner: str, old: dict[str, Json], new: dict[str, Json]) -> Itera
     """Yield the changes between the encoded fields of a process, or of the protocol if `owner` is empty."""
     for name in declared_only(new):
         path = f"{owner}.{name}" if owner else name
-        if old[name] and new[name] and old.get(TAG + name) != new.get(TAG + name):
-            yield FieldChange(owner, path, old[name], f"another {new[name]}")
+        if TAG + name in old and TAG + name in new:
+            yield from _diff_timers(owner, path, (old[name], new[name]), (old[TAG + name], new[TAG + name]))
         else:
             yield from _diff_values(owner, path, old[name], new[name])
+
+
+def _diff_timers(owner: str, path: str, values: tuple[Any, Any], tags: tuple[Any, Any]) -> Iterator[FieldChange]:
+    """Yield the changes of a timer, or of a map of them, given its values and tags before and after a step."""
+    old, new = values
+    if isinstance(new, dict):
+        for peer in new:
+            yield from _diff_timers(owner, f"{path}[{peer}]", (old[peer], new[peer]), (tags[0][peer], tags[1][peer]))
+    elif old and new and tags[0] != tags[1]:
+        yield FieldChange(owner, path, old, f"another {new}")
+    elif old != new:
+        yield FieldChange(owner, path, old, new)
 
 
 def _diff_values(owner: str, path: str, old: Json, new: Json) -> Iterator[FieldChange]:

@@ -72,7 +72,8 @@ def is_expiry(recording: Recording, number: int) -> bool:
         return False
     fields = recording.steps[number - 1]["state"]["processes"].get(step["process"], {})
     timer = fields.get(step["action"].removeprefix(EXPIRY_PREFIX).rstrip("_"))
-    return isinstance(timer, str) and timer.startswith("Timer(")
+    timers = timer.values() if isinstance(timer, dict) else [timer]
+    return any(isinstance(one, str) and one.startswith("Timer(") for one in timers)
 
 
 class DetourSearch:
@@ -206,7 +207,7 @@ class DetourSearch:
                 yield moment
 
     def _list_expiries(self, state: State) -> list[Step]:
-        return [Step(Kind.ACTION, timer.field.expiry, timer.process) for timer in running_timers(self._system, state)]
+        return [timer.expiry for timer in running_timers(self._system, state)]
 
     def _list_own_steps(self, state: State, recorded: RecordedStep) -> list[Step]:
         """Return the steps of a recorded step's process, starting with those that are most like it. None is a fault."""

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ..models.semantics import Kind, Step
 from ..models.semantics.timers.running import running_timers
 from .partial_replay import PartialReplayer
 from .real_clocks import NO_CLOCK
@@ -36,10 +35,9 @@ def _with_one_expiry(trace: Trace, number: int) -> Iterator[Trace]:
     """Yield the counterexamples in which one more timer expires just before a step."""
     steps, replayer = [moment.step for moment in trace.moments], PartialReplayer(trace.system, trace)
     for timer in running_timers(trace.system, trace.moments[number - 1].state):
-        expiry = Step(Kind.ACTION, timer.field.expiry, timer.process)
         if timer.expires_in(steps[number]):
             continue
-        variant = replayer.take(trace, [*steps[:number], expiry, *steps[number:]])
+        variant = replayer.take(trace, [*steps[:number], timer.expiry, *steps[number:]])
         if variant is None or variant.length < number or not timer.expires_in(variant.moments[number].step):
             continue
         if _is_possible_until(variant, number):

@@ -85,8 +85,8 @@ class _Clocks:
         if drift_rate(self.system) == 1:
             return False
         for timers in self._running:
-            distinct = {(timer.process, timer.tag) for timer in timers if timer.keeps_time}
-            if len(distinct) > len({process for process, _ in distinct}):
+            distinct = {timer.identity: timer.process for timer in timers if timer.keeps_time}
+            if len(distinct) > len(set(distinct.values())):
                 return True
         return False
 
@@ -124,10 +124,10 @@ class _Clocks:
     def view(self, state: State, number: int) -> View:
         """Return a view of the state after a step, in which `outlasts` knows all that follows from the run."""
         view = self.system.filled_view(state)
-        timers = {(timer.process, timer.field.name): timer for timer in self._running[number] if timer.keeps_time}
+        timers = {(timer.process, timer.field, timer.peer): timer for timer in self._running[number] if timer.keeps_time}
 
         def outlasts(first: FieldTimer, second: FieldTimer) -> bool:
-            pair = [timers.get((given.process.id, given.field.name)) for given in (first, second)]
+            pair = [timers.get((given.process.id, given.field, given.peer)) for given in (first, second)]
             if pair[0] is None or pair[1] is None:
                 return False
             least, most = (self._time_left(timer, number) for timer in (pair[0], pair[1]))
@@ -137,16 +137,15 @@ class _Clocks:
             self.has_new_order |= is_later
             return is_later
 
-        for process in view.processes:
-            for value in vars(process).values():
-                if isinstance(value, FieldTimer):
-                    value.also_outlasts = outlasts
+        for own in view.timers:
+            for field_timer in own:
+                field_timer.also_outlasts = outlasts
         return view
 
     def _time_left(self, timer: Running, number: int) -> str:
         """Return the time on its own clock for which a timer still runs after a step."""
         start = number
-        while any((earlier.process, earlier.tag) == (timer.process, timer.tag) for earlier in self._running[start - 1]):
+        while any(earlier.identity == timer.identity for earlier in self._running[start - 1]):
             start -= 1
         return f"(- {timer.duration} {self._elapsed(timer.process, start, number)})"
 

@@ -27,7 +27,11 @@ def encode_state(system: System, state: State) -> dict[str, Json]:
         repr(ref): encode_fields(get_process_fields(system, ref), values) for ref, values in stored
     }
     for timer in running_timers(system, state):
-        processes[repr(timer.process)][timer.field.name] = f"Timer({timer.duration})"
+        fields, text = processes[repr(timer.process)], f"Timer({timer.duration})"
+        if timer.peer is None:
+            fields[timer.field.name] = text
+        else:
+            fields[timer.field.name][repr(timer.peer)] = text
     return {
         "shared": encode_fields(system.shape.fields, state.shared),
         "processes": processes,
@@ -66,9 +70,16 @@ def _decode_process(system: System, ref: Ref[Any], data: Json, at: str) -> tuple
     members = dict(as_object(data, at))
     if system.shape.timing:
         for field in system.shape.timing.of(ref.cluster):
-            if isinstance(members.get(field.name), str):  # A ghost field has the duration.
-                members[field.name] = {"slot": field.slot}
+            if field.name in members:
+                members[field.name] = _as_stored_timers(members[field.name], field.slot)
     return decode_fields(get_process_fields(system, ref), members, at, system.shape.classes[ref.cluster])
+
+
+def _as_stored_timers(data: Json, slot: int) -> Json:
+    """Replace a timer's text, or those in a map, by the record that a state has. A ghost field has the duration."""
+    if isinstance(data, dict):
+        return {peer: _as_stored_timers(entry, slot) for peer, entry in data.items()}
+    return {"slot": slot} if isinstance(data, str) else data
 
 
 def encode_envelope(system: System, envelope: Envelope) -> dict[str, Any]:

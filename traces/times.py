@@ -55,10 +55,10 @@ def list_constraints(system: System, moments: Sequence[Moment], rate: Decimal) -
     running = [[live for live in running_timers(system, moment.state) if live.keeps_time] for moment in moments]
     started: dict[object, int] = {}
     for number, (before, after) in enumerate(pairwise(running), 1):
-        new = {(live.process, live.tag) for live in after} - {(live.process, live.tag) for live in before}
+        new = {live.identity for live in after} - {live.identity for live in before}
         yield Constraint(number - 1, number, Decimal(0), bool(new) and number > 1)
         for timer in before:
-            start = started[timer.process, timer.tag]
+            start = started[timer.identity]
             yield Constraint(number, start, -rate * timer.duration, bool(new), timer.process)
             if timer.expires_in(moments[number].step):
                 yield Constraint(start, number, Decimal(timer.duration), False, timer.process)

@@ -18,12 +18,13 @@ from ...models.language.inheritance import find_witness
 from ...models.language.proofs import premises_of
 from ...models.language.records import is_signed
 from ...models.language.temporal import temporal_predicates
+from ...models.language.values import MapDefault
 from ...models.semantics.properties import interface
 from ...models.semantics.retransmissions import retransmitting, takes_retransmissions
 from ...models.semantics.shape import action_names
 from .. import ir
 from ..ir.callgraph import reachable_functions
-from ..ir.timers import is_timer
+from ..ir.timers import is_timer, peers_of
 from ..ir.verify import verify
 from .aliasing.objects import declared as declared_value
 from .aliasing.objects import forget_field_hints
@@ -293,6 +294,8 @@ class ProgramBuilder:
                 value = declared_fields(cls)[name].default
                 if is_timer(wanted) and (value is not None or not isinstance(wanted, ir.OptionalT)):
                     raise make_error("timer-default", place, name=name)
+                if isinstance(wanted, ir.MapT) and peers_of(wanted) and not _starts_empty(wanted, value):
+                    raise make_error("timer-map-default", place, name=name)
                 translator = DefaultTranslator(place, name, self.symbols, self.compiler.annotations)
                 first = translator.lower(value, wanted, declared_value(declared.hint, False))
                 fields.append(ir.Field(place, name, wanted, declared.keeping, first))
@@ -518,3 +521,7 @@ def _count_state_arguments(mark: MethodRole) -> int:
 _KINDS = MappingProxyType({MethodRole.STEP_INVARIANT: "a step invariant", MethodRole.ASSUME: "an assumption"})
 _PROTOCOL_STEPS = (MethodRole.INITIAL, MethodRole.ACTION)
 _NONDETERMINISTIC_STEPS = (MethodRole.INITIAL, MethodRole.ACTION, MethodRole.RESTART)
+
+
+def _starts_empty(timers: ir.MapT, default: object) -> bool:
+    return isinstance(timers.value, ir.OptionalT) and isinstance(default, MapDefault) and default.value is None

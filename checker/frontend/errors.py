@@ -488,10 +488,20 @@ ERROR_TEMPLATES: Mapping[str, ErrorTemplate] = MappingProxyType(
             "only a step can start a timer, and it becomes None when it expires",
             "write {name}: Timer | None = volatile(None), and start it in an action or a @restart method",
         ),
+        "timer-map-default": ErrorTemplate(
+            "each timer of {name} must be a Timer | None that starts as None",
+            "only a step can start a timer, and it becomes None when it expires",
+            "write {name}: Map[Ref[Peer], Timer | None] = volatile(every(None))",
+        ),
         "timer-start": ErrorTemplate(
             "a timer is started {where}",
             "a timer starts on the clock of the process that takes the step",
             "write self.lease = Timer(duration) in an action, a handler or a method that they call",
+        ),
+        "timer-copy": ErrorTemplate(
+            "this may copy a running timer to {name}, but the entries of a map share theirs with nothing",
+            "an entry can only be started with Timer(duration), stopped with None, and tested",
+            "leave the timer where it is, and note in a set of peers for whom it counts",
         ),
         "timer-read": ErrorTemplate(
             "timers cannot be compared, collected or inspected",

@@ -17,7 +17,7 @@ from .expressions import Arithmetic, ArithmeticOp, Call, Equal, Expr, Literal, O
 from .frozen import Node
 from .program import Program
 from .statements import Require
-from .timers import is_timer
+from .timers import is_timer_field, list_timers
 from .types import Int, MapT, OptionalT, Type
 from .value_flow import Value, ValueFlow
 from .walk import walk
@@ -70,8 +70,8 @@ class _Analysis:
         )
         unread, tested = set[Value](), set[Value]()
         for (_, field), values in list(self._flow.stored.items()):
-            if any(is_timer(value.expr.type) for value in values):
-                (tested if field in read else unread).update(self._flow.origins(values))
+            if any(is_timer_field(value.expr.type) for value in values):
+                (tested if field in read else unread).update(list_timers(self._flow, field, values))
         return unread - tested
 
     def classify(self, name: str) -> TimeRole:

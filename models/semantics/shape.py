@@ -213,7 +213,8 @@ class Shape:
             self.resolver.count(bound)
         for field in timing.fields:
             process = self.shapes[field.cluster]
-            process.actions += (MethodShape(field.expiry, ()),)
+            peers = (NamedDomain("peer", IdentityDomain(self.members(field.peers))),) if field.peers else ()
+            process.actions += (MethodShape(field.expiry, peers),)
             process.restart = process.restart or RESTART
         if timing.failure:
             self.actions += (MethodShape(timing.failure, (NamedDomain("process", IdentityDomain(self.refs)),)),)

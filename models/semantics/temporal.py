@@ -133,7 +133,7 @@ class TemporalSpecification:
             yield step._replace(is_optional=True) if is_optional else step, tried
 
     def with_timer(self, state: State, step: Step) -> Step:
-        """Return a step that, if it is an expiry, has the tag of its timer as an argument.
+        """Return a step that, if it is an expiry, has the tag of its timer as its last argument.
 
         A timer that is started again changes its tag, so fairness does not make it expire. A failed clock may stand
         still, so its expiries are optional.
@@ -141,7 +141,7 @@ class TemporalSpecification:
         if step.title not in self.expiries:
             return step
         timer = next(running for running in running_timers(self.system, state) if running.expires_in(step))
-        return step._replace(arguments=(timer.tag,), is_optional=not timer.keeps_time)
+        return step._replace(arguments=(*step.arguments, timer.tag), is_optional=not timer.keeps_time)
 
     def conditions(self, step: Step) -> list[Condition]:
         """Return the fairness conditions that taking a step meets. An optional step does not enable them."""

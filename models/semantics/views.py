@@ -156,10 +156,9 @@ class View:
         return self.protocol
 
     def _show_timers(self, number: int) -> None:
-        fields = vars(self.processes[number])
         for timer in self.timers[number]:
-            if fields[timer.field.name] is not None:
-                fields[timer.field.name] = timer
+            if timer.read(timer.field.name) is not None:
+                timer.write(timer)
 
     def lend_protocol(self, state: State) -> Protocol:
         """Return the protocol object for a step that may modify it, reloading the state only if necessary."""

@@ -40,7 +40,7 @@ def stale_digests(changed: Word) -> Word:
 def digest_kernel(context: Context, packing: Packing, fields: Sequence[tuple[str, str]]) -> str:
     """Generate `field_digest` and `stale_digests`. A field is a cluster, or "" if shared, and a name."""
     timing = context.program.timing
-    timers = [(timer.cluster, timer.name) for timer in timing.fields] if timing else []
+    timers = [(timer.cluster, timer.name) for timer in timing.single] if timing else []
     rows: list[tuple[int, ...]] = []
     starts = [0]
     for number in range(min(len(fields), FIELD_BITS)):

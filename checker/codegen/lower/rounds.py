@@ -42,7 +42,7 @@ def gradual_kernels(program: ir.Program, packing: Packing, bounds: Collection[st
 
 def stale_timer_kernel(program: ir.Program, packing: Packing, bounds: Collection[str | int]) -> Iterator[str]:
     """Generate `stale_timer` for the round numbers that these `bounds` limit."""
-    layout, timers = packing.layout, program.timing.fields if program.timing else ()
+    layout, timers = packing.layout, program.timing.single if program.timing else ()
     yield from ("def stale_timer(s: Words) -> Word:", "    found = 0")
     for cluster, (first, size) in layout.clusters.items():
         members = range(first, first + size)

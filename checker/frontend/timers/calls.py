@@ -41,19 +41,22 @@ def lower_outlasts(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> i
     place, owner = scope.place(node), scope.unit.owner
     if not isinstance(owner, ir.ProtocolT):
         raise scope.error("outlasts-place", node)
-    first, second = (_timer_field(scope, argument) for argument in node.args)
+    (first, first_place), (second, second_place) = (_timer_field(scope, argument) for argument in node.args)
     state, unknown = ir.Self(place, owner), ir.Literal(place, ir.Bool(), False)
-    call = _placeholder(scope, f"outlasts${first.name}${second.name}", None, unknown, state, first.owner, second.owner)
+    call = _placeholder(scope, f"outlasts${first.name}${second.name}", None, unknown, state, *first_place, *second_place)
     scope.compiler.notes.outlasts[call.functions[0]] = first, second
     return call
 
 
-def _timer_field(scope: LocalScope, node: ast.expr) -> ir.ReadField:
-    read = scope.expr(node)
+def _timer_field(scope: LocalScope, node: ast.expr) -> tuple[ir.ReadField, list[ir.Expr]]:
+    """Return the field of a timer, with its process and, in a map, its key."""
+    read, keys = scope.expr(node), []
     if isinstance(read, ir.Unwrap):
         read = read.value
-    timer = ir.OptionalT(scope.compiler.annotations.record(RunningTimer))
-    if not isinstance(read, ir.ReadField) or read.type != timer or len(ir.owner_classes(read.owner.type)) != 1:
+    is_timer = read.type == ir.OptionalT(scope.compiler.annotations.record(RunningTimer))
+    if isinstance(read, ir.MapItem):
+        read, keys = read.value, [read.key]
+    if not isinstance(read, ir.ReadField) or not is_timer or len(ir.owner_classes(read.owner.type)) != 1:
         details = {"wanted": "two timer fields, such as server.key", "actual": ast.unparse(node)}
         raise scope.error("wrong-arguments", node, function="outlasts", **details)
-    return read
+    return read, [read.owner, *keys]

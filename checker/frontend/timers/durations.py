@@ -12,7 +12,7 @@ from ....models.language.timers import MAX_DURATION
 from ....models.semantics.timers.timing import EXACT, EXPIRY_PREFIX, Durations, TimerField, Timing
 from ....models.semantics.traversal import BreadthFirst
 from ... import ir
-from ...ir.timers import is_timer
+from ...ir.timers import is_timer, is_timer_field, list_timers, peers_of
 from ...ir.value_flow import Value, ValueFlow
 
 MAX_KNOWN = 16
@@ -40,6 +40,18 @@ def find_timing(program: ir.Program, starts: Collection[str]) -> Timing:
     )
 
 
+def find_starts_of_entries(program: ir.Program, starts: Collection[str]) -> set[str]:
+    """Return those of the functions that stand for `Timer(...)` whose timers only go into maps."""
+    flow, into_maps, into_fields = ValueFlow(program, starts), set[str](), set[str]()
+    for process in program.processes:
+        for field in process.fields:
+            if is_timer_field(field.type):
+                origins = list_timers(flow, field.name, flow.stored[process.type, field.name])
+                calls = (origin.expr.functions[0] for origin in origins if isinstance(origin.expr, ir.Call))
+                (into_fields if is_timer(field.type) else into_maps).update(calls)
+    return into_maps - into_fields
+
+
 def _free_name(name: str, taken: Collection[str]) -> str:
     while name in taken:
         name += "_"
@@ -62,11 +74,12 @@ class _Analysis:
         """Yield the timer fields of a cluster."""
         owner = cluster.process
         (process,) = (declared for declared in self._program.processes if declared.type == owner)
+        peers = {field.name: peers_of(field.type) for field in process.fields if is_timer_field(field.type)}
         names = [field.name for field in process.fields if is_timer(field.type)]
-        copied: dict[str, set[str]] = {name: set() for name in names}
-        started: dict[str, set[Value]] = {name: set() for name in names}
-        for name in names:
-            for origin in self.flow.origins(self.flow.stored[owner, name]):
+        copied: dict[str, set[str]] = {name: set() for name in peers}
+        started: dict[str, set[Value]] = {name: set() for name in peers}
+        for name in peers:
+            for origin in list_timers(self.flow, name, self.flow.stored[owner, name]):
                 if origin in self.durations:
                     started[name].add(origin)
                 elif isinstance(origin.expr, ir.ReadField):
@@ -75,13 +88,14 @@ class _Analysis:
                     copied[name].update(names)
                     started[name].update(self.durations)
         taken = dir(owner.classes[0])
-        for slot, name in enumerate(names):
+        for slot, name in enumerate(peers):
             sources = set(BreadthFirst([name], copied.__getitem__))
             starts = {start for source in sources for start in started[source]}
-            # Two fields that get one new timer share it, although neither copies from the other.
-            sources.update(other for other in names if started[other] & starts)
+            if name in names:  # two fields that get one new timer share it, although neither copies from the other
+                sources.update(other for other in names if started[other] & starts)
             taken.append(_free_name(EXPIRY_PREFIX + name, taken))
-            yield TimerField(cluster.name, name, slot, taken[-1], tuple(sorted(sources)), self.summarise(starts))
+            durations = self.summarise(starts)
+            yield TimerField(cluster.name, name, slot, taken[-1], tuple(sorted(sources)), durations, peers[name])
 
     def summarise(self, starts: Iterable[Value]) -> Durations:
         """Return the durations of these starts."""

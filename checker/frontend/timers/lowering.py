@@ -10,20 +10,20 @@ from types import MappingProxyType
 from ....models.language import Crash
 from ....models.language.fields import StorageClass
 from ....models.semantics.timers.source import generated_code
-from ....models.semantics.timers.timing import ASSUMPTION, HISTORY, RESTART, SETTLE, START, STARTED, Ghost, Timing
+from ....models.semantics.timers.timing import ASSUMPTION, HISTORY, RESTART, SETTLE, START, START_ENTRY, STARTED, Ghost, Timing
 from ... import ir
 from ...ir.callgraph import fields_written
-from ...ir.timers import is_timer
+from ...ir.timers import is_timer_field
 from ..aliasing.objects import declared
 from ..declarations.constants import DefaultTranslator
 from ..declarations.symbols import FieldInfo, ParameterBinding
 from ..statements.functions import FunctionCompiler
-from .durations import find_timing
+from .durations import find_starts_of_entries, find_timing
 
 
 def lower_timers(program: ir.Program, compiler: FunctionCompiler) -> ir.Program:
     """Return a program in which timers are ordinary fields and steps. It breaks the rules for ghosts, invisibly."""
-    if not any(is_timer(field.type) for process in program.processes for field in process.fields):
+    if not any(is_timer_field(field.type) for process in program.processes for field in process.fields):
         return program
     timing = find_timing(program, compiler.notes.timer_starts)
     lowering, owner = _Lowering(program, compiler, timing), ir.ProtocolT(program.cls)
@@ -75,6 +75,7 @@ class _Lowering:
 
     def __init__(self, program: ir.Program, compiler: FunctionCompiler, timing: Timing) -> None:
         self._program, self._compiler, self._timing = program, compiler, timing
+        self._entry_starts = find_starts_of_entries(program, compiler.notes.timer_starts) if timing.has_maps else set()
         added = {alias: ParameterBinding(ir.Int(), name) for alias, name in timing.bindings().items()}
         bindings = {cls: {**own, **added} for cls, own in compiler.symbols.bindings.items()}
         compiler.symbols = replace(compiler.symbols, bindings=bindings)
@@ -107,7 +108,8 @@ class _Lowering:
         start, settle = (self.compile(name, process.type, cluster) for name in (START, SETTLE))
         for name in self._compiler.notes.timer_starts:
             if functions[name].owner == process.type:
-                functions[name] = start.replaced(name=name)
+                code = self.compile(START_ENTRY, process.type, cluster) if name in self._entry_starts else start
+                functions[name] = code.replaced(name=name)
 
         def settled(name: str) -> str:
             step = functions[name]

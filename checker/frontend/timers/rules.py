@@ -9,7 +9,8 @@ from ....models.language.fields import StorageClass
 from ....models.language.timers import MAX_TIMERS, RunningTimer
 from ... import ir
 from ...ir.callgraph import entry_points, walk_reachable
-from ...ir.timers import is_timer
+from ...ir.timers import is_timer, is_timer_field, list_timers, peers_of
+from ...ir.value_flow import ValueFlow
 from ..declarations.symbols import defining_class
 from ..errors import make_error
 from ..scope import Notes
@@ -18,6 +19,11 @@ from ..statements.functions import FunctionCompiler
 _IN_MESSAGE = (
     "if the real receiver counts from the arrival, send an int and start Timer(m.duration) there; if it compares a "
     "timestamp with its own clock, see the recipe for a stored deadline in docs/timers.md"
+)
+
+_IN_COLLECTION = (
+    "for a timer for each peer, write Map[Ref[Peer], Timer | None] = volatile(every(None)); otherwise use one field for "
+    "each timer, or one timer for the latest deadline"
 )
 
 
@@ -30,13 +36,17 @@ def check_timers(program: ir.Program, compiler: FunctionCompiler) -> Iterator[Mo
     """Report the declarations and uses of timers that have no meaning."""
     if RunningTimer not in compiler.annotations.records:
         return
-    for place, where, advice in _misplaced(program, compiler):
+    misplaced = list(_misplaced(program, compiler))
+    for place, where, advice in misplaced:
         yield make_error("timer-place", place, where=where, advice=advice)
     declared = sum(isinstance(fault, Clocks) for fault in program.cls.faults)
     if declared != 1:
         owner = defining_class(program.cls, "faults")
         place = compiler.sources.attribute(owner, "faults") if program.cls.faults else program.place
         yield make_error("no-clocks", place, protocol=program.name, count="several" if declared else "no")
+    if misplaced:  # each use of such a timer would repeat that error
+        return
+    yield from _check_copies(program, compiler.notes)
     for node in ir.walk(*program.functions.values()):
         if _observes_timer(node):
             yield make_error("timer-read", node.place)
@@ -72,12 +82,27 @@ def _misplaced(program: ir.Program, compiler: FunctionCompiler) -> Iterator[tupl
         backups = (fault.of for fault in program.faults if isinstance(fault, RestoredDisk))
         has_backups = issubclass(process.type.classes[0], tuple(backups))
         for field in timers:
-            if not is_timer(field.type):
-                yield field.place, "a collection", "use one field for each timer, or one timer for the latest deadline"
+            if not is_timer_field(field.type):
+                yield field.place, "this collection", _IN_COLLECTION
             elif has_backups and field.keeping is StorageClass.DURABLE:
                 yield field.place, "a backup of RestoredDisk", "make it volatile, and start it in a @restart method"
         for field in timers[MAX_TIMERS:]:
             yield field.place, f"more than {MAX_TIMERS} fields of a process", "model other timeouts as actions"
+
+
+def _check_copies(program: ir.Program, notes: Notes) -> Iterator[ModelError]:
+    """Report a running timer that may get into an entry of a map, or out of one."""
+    owners = [process for process in program.processes if any(peers_of(field.type) for field in process.fields)]
+    if not owners:
+        return
+    flow = ValueFlow(program, notes.timer_starts)
+    for process in owners:
+        for field in (declared for declared in process.fields if is_timer_field(declared.type)):
+            for _, origin in list_timers(flow, field.name, flow.stored[process.type, field.name]):
+                is_start = isinstance(origin, ir.Call) and origin.functions[0] in notes.timer_starts
+                is_shared = is_timer(field.type) and isinstance(origin, ir.ReadField)
+                if not (is_start or is_shared or isinstance(origin, ir.Literal)):
+                    yield make_error("timer-copy", origin.place, name=field.name)
 
 
 def _observes_timer(node: ir.Node) -> bool:
@@ -90,7 +115,7 @@ def _observes_timer(node: ir.Node) -> bool:
         case ir.RecordItem(value=value) | ir.Replace(value=value) | ir.Sorted(value=value):
             return _holds_timer(value.type)
         case ir.ExtremeOf() | ir.Domain() | ir.Expr(type=ir.SetT() | ir.MapT()):
-            return _holds_timer(node.type)
+            return _holds_timer(node.type) and not peers_of(node.type)
     return False
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
 from ...language import Ref
@@ -13,7 +13,7 @@ from .timing import FAILED, TimerField
 
 
 class Running(NamedTuple):
-    """A timer in a field. It `keeps_time` unless its clock has failed or its process is down."""
+    """A timer in a field, or in a `peer`'s entry. It `keeps_time` unless its clock has failed or its process is down."""
 
     process: Ref[Any]
     field: TimerField
@@ -21,10 +21,23 @@ class Running(NamedTuple):
     duration: int
     keeps_time: bool
     has_failed_clock: bool
+    peer: Ref[Any] | None = None
+
+    @property
+    def identity(self) -> tuple[object, ...]:
+        """What tells this timer from the others, and from those one step earlier. Fields may share a timer."""
+        return self.process, self.peer, self.tag
+
+    @property
+    def expiry(self) -> Step:
+        """The step in which it expires."""
+        return Step(Kind.ACTION, self.field.expiry, self.process, () if self.peer is None else (self.peer,))
 
     def expires_in(self, step: Step) -> bool:
         """Return whether a step is the expiry of this field."""
-        return step.kind is Kind.ACTION and (step.process, step.name) == (self.process, self.field.expiry)
+        if step.kind is not Kind.ACTION or (step.process, step.name) != (self.process, self.field.expiry):
+            return False
+        return self.peer is None or step.arguments[0] == self.peer
 
 
 def running_timers(system: System, state: State | None) -> Iterator[Running]:
@@ -40,9 +53,15 @@ def running_timers(system: System, state: State | None) -> Iterator[Running]:
         has_failed_clock = ref in shared.get(FAILED, ())
         keeps_time = not has_failed_clock and not system.is_down(state, ref)
         for field in shape.timing.of(ref.cluster):
-            if values[field.name] is not None:
-                duration = field.durations.decode(values[field.code], system.protocol.parameters)
-                yield Running(ref, field, values[field.tag], duration, keeps_time, has_failed_clock)
+            timers, tags, codes = (_by_peer(field, values[name]) for name in (field.name, field.tag, field.code))
+            for peer, timer in timers.items():
+                if timer is not None:
+                    duration = field.durations.decode(codes[peer], system.protocol.parameters)
+                    yield Running(ref, field, tags[peer], duration, keeps_time, has_failed_clock, peer)
+
+
+def _by_peer(field: TimerField, value: Any) -> Mapping[Ref[Any] | None, Any]:
+    return value if field.peers else {None: value}
 
 
 def without_timers(system: System, state: State, timers: Iterable[Running]) -> State:
@@ -51,6 +70,7 @@ def without_timers(system: System, state: State, timers: Iterable[Running]) -> S
     for timer in timers:
         number, fields = system.number(timer.process), system.shape.shapes[timer.process.cluster].fields
         values = list(processes[number])
-        values[[field.name for field in fields].index(timer.field.name)] = None
+        position = [field.name for field in fields].index(timer.field.name)
+        values[position] = None if timer.peer is None else values[position] | {timer.peer: None}
         processes[number] = tuple(values)
     return state._replace(processes=tuple(processes))

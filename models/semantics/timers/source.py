@@ -17,7 +17,7 @@ from collections.abc import Iterator, Mapping
 from functools import lru_cache
 from itertools import product
 from types import FunctionType
-from typing import Any
+from typing import Any, NamedTuple
 
 from ...language import Process, Protocol, Ref, is_down, require
 from ...language.arithmetic import divisors_in
@@ -34,6 +34,7 @@ from .timing import (
     RESTART,
     SETTLE,
     START,
+    START_ENTRY,
     STARTED,
     STOPPED,
     WHOLE,
@@ -42,7 +43,7 @@ from .timing import (
     TimerField,
     Timing,
 )
-from .zones import ZONE_FUNCTIONS, ZONE_UPDATE
+from .zones import ORIGIN, ORIGIN_WITH_PEERS, ZONE_FUNCTIONS, ZONE_UPDATE
 
 _NAME = re.compile(r"\b[^\W\d]\w*")
 
@@ -58,6 +59,7 @@ def generated_code(timing: Timing, cluster: str = "") -> Mapping[str, FunctionTy
     used = Process, Protocol, Ref, RunningTimer, is_down, require
     scope: dict[str, Any] = {function.__name__: function for function in used}
     scope |= {"__name__": "timing", "Key": timing.key_type(), "Time": Time}
+    scope |= {f"Peer{n}": field.peer_type for n, field in enumerate(timing.fields) if field.peers}
     exec(compile(tree, file, "exec", dont_inherit=True), scope)
     return scope
 
@@ -93,6 +95,43 @@ def _coding(name: object, durations: Durations) -> Iterator[str]:
     yield f"    return {_read(durations.known[-1]) if durations.known else 'code + 1'}"
 
 
+class _Cell(NamedTuple):
+    """The text that names one timer: field `number` of the process `owner` and, in a map, the entry of `key`."""
+
+    number: int
+    field: TimerField
+    owner: str = "p"
+    key: str = "k"
+
+    def _with_key(self, first: str, key: str) -> str:
+        return f"{first}, {key}" if self.field.peers else first
+
+    @property
+    def parameters(self) -> str:
+        return self._with_key(f"{self.owner}: Process", f"{self.key}: Peer{self.number}")
+
+    @property
+    def arguments(self) -> str:
+        return self._with_key(self.owner, self.key)
+
+    @property
+    def identity(self) -> str:
+        return self._with_key(f"{self.owner}.id", self.key)
+
+    def read(self, name: str) -> str:
+        """Return the timer's value in its field, or in one of the field's ghosts."""
+        return f"{self.owner}.{name}[{self.key}]" if self.field.peers else f"{self.owner}.{name}"
+
+    def loop(self, state: str) -> str:
+        """Return the clauses of a comprehension over all timers of the field."""
+        processes = f"for {self.owner} in {state}.{self.field.cluster}"
+        return f"{processes} for {self.key} in {self.owner}.{self.field.name}" if self.field.peers else processes
+
+    def of(self, owner: str) -> _Cell:
+        """Return the same timer of another object of the process."""
+        return self._replace(owner=owner)
+
+
 class _Writer:
     """The generator of source lines. A number in a function's name is a position in `Timing.fields`."""
 
@@ -110,37 +149,92 @@ class _Writer:
         yield f"def rate(p: Process) -> int: return 100 + {_read(self._timing.clocks.drift)}"
         yield from _coding("any", self._timing.durations)
         for n, field in self._fields:
+            p = _Cell(n, field)
             yield from _coding(n, field.durations)
-            yield f"def duration_{n}(p: Process) -> int: return decode_{n}(p, p.{field.code})"
-            yield f"def tag_{n}(s: Protocol, p: Process) -> int:"
+            yield f"def duration_{n}({p.parameters}) -> int: return decode_{n}(p, {p.read(field.code)})"
+            yield f"def tag_{n}(s: Protocol, {p.parameters}) -> int:"
             # A process that stays down takes no step, so no other timer may wait for its expiries.
-            yield f"    if p.{field.name} is None or is_down(p): return 0"
+            yield f"    if {p.read(field.name)} is None or is_down(p): return 0"
             if self._timing.failure:
                 yield f"    if p.id in s.{FAILED}: return 0"
-            yield f"    return p.{field.tag}"
+            yield f"    return {p.read(field.tag)}"
 
     def process(self, cluster: str) -> Iterator[str]:
         """Generate the methods of a process."""
-        own = self._timing.of(cluster)
+        own = [(n, field) for n, field in self._fields if field.cluster == cluster]
+        single = [(n, field) for n, field in own if not field.peers]
+        maps = [(n, field) for n, field in own if field.peers]
         yield f"def {RESTART}(self) -> None: pass"
         yield f"def {START}(self, duration: int) -> RunningTimer:"
         yield f"    self.{STARTED} += (encode_any(self, duration),)"
         yield f"    return RunningTimer({MAX_TIMERS - 1} + len(self.{STARTED}))"
-        for field in own:
+        for _, field in single:
             yield f"def {field.expiry}(self) -> None:"
             yield f"    require(self.{field.name} is not None)"
             yield f"    tag = self.{field.tag}"
-            for other in own:
+            for _, other in single:
                 yield f"    self.{other.tag} = max(self.{other.tag}, 0)"
                 if not set(field.sources).isdisjoint(other.sources):
                     yield f"    if self.{other.tag} == tag:"
                     yield f"        self.{other.name}, self.{other.tag}, self.{other.code} = None, 0, 0"
-        yield from self._settle([(n, timer) for n, timer in self._fields if timer in own])
-
-    def _settle(self, own: list[tuple[int, TimerField]]) -> Iterator[str]:
-        """Generate the end of a step, which brings the ghost fields up to date. Until then they show its start."""
-        known = self._timing.durations.known or ("1",)
+        if maps:
+            # A loop may start a timer for each peer, so those of one duration use one number.
+            yield f"def {START_ENTRY}(self, duration: int) -> RunningTimer:"
+            yield "    code = encode_any(self, duration)"
+            yield f"    if code not in self.{STARTED}: self.{STARTED} += (code,)"
+            yield f"    return RunningTimer({MAX_TIMERS} + self.{STARTED}.index(code))"
+        for n, field in maps:
+            yield from self._entries(_Cell(n, field), len(own))
         yield f"def {SETTLE}(self) -> None:"
+        if single:
+            yield from self._settle(single, len(own))
+        for n, field in maps:
+            yield from self._settle_map(n, field)
+        yield f"    self.{STARTED} = ()"
+
+    def _may_have_margin(self, duration: str, process: str) -> str:
+        """Return the test of whether a timer that is stopped could be mistaken for one that expires too early."""
+        if self._timing.is_exact:
+            return "True"
+        known = self._timing.durations.known or ("1",)
+        return " or ".join(f"100 * {duration} >= rate({process}) * {_read(other, process)}" for other in known)
+
+    def _entries(self, p: _Cell, fields: int) -> Iterator[str]:
+        """Generate the expiry of a map's entry, and its tag and code at the end of a step."""
+        n, field = p.number, p.field
+        yield f"def {field.expiry}(self, peer: Peer{n}) -> None:"
+        yield f"    require(self.{field.name}[peer] is not None)"
+        yield f"    self.{field.name} = self.{field.name} | {{peer: None}}"
+        yield f"    self.{field.code} = self.{field.code} | {{peer: 0}}"
+        tags = f"k: 0 if k == peer else max(self.{field.tag}[k], 0) for k in self.{field.name}"
+        yield f"    self.{field.tag} = self.{field.tag} | {{{tags}}}"
+        yield f"def is_changed_{n}({p.parameters}) -> bool:"
+        yield f"    timer = {p.read(field.name)}"
+        yield f"    return {p.read(field.tag)} > 0 if timer is None else timer.slot != {field.slot}"
+        yield f"def next_tag_{n}({p.parameters}) -> int:"
+        yield f"    timer, tag = {p.read(field.name)}, {p.read(field.tag)}"
+        may_have_margin = self._may_have_margin(f"duration_{n}(p, k)", "p")
+        yield f"    if timer is None: return {STOPPED} if tag > 0 and ({may_have_margin}) else 0"
+        yield f"    if timer.slot == {field.slot}: return tag"
+        yield f"    return {field.slot + 1 + fields} if tag == {field.slot + 1} else {field.slot + 1}"
+        yield f"def next_code_{n}({p.parameters}) -> int:"
+        yield f"    timer = {p.read(field.name)}"
+        yield "    if timer is None: return 0"
+        yield f"    if timer.slot == {field.slot}: return {p.read(field.code)}"
+        yield f"    new = p.{STARTED}[timer.slot - {MAX_TIMERS}]"
+        yield f"    return encode_{n}(p, decode_any(p, new)) if new >= 0 else -1"
+
+    def _settle_map(self, n: int, field: TimerField) -> Iterator[str]:
+        loop = f"for k in self.{field.name}"
+        yield f"    if any(is_changed_{n}(self, k) {loop}):"
+        yield f"        tags{n} = self.{field.tag} | {{k: next_tag_{n}(self, k) {loop}}}"
+        yield f"        self.{field.code} = self.{field.code} | {{k: next_code_{n}(self, k) {loop}}}"
+        yield f"        self.{field.tag} = tags{n}"
+        running = f"k: RunningTimer({field.slot}) {loop} if self.{field.name}[k] is not None"
+        yield f"        self.{field.name} = self.{field.name} | {{{running}}}"
+
+    def _settle(self, own: list[tuple[int, TimerField]], fields: int) -> Iterator[str]:
+        """Generate the end of a step, which brings the ghost fields up to date. Until then they show its start."""
         for n, field in own:
             yield f"    slot{n} = -1 if self.{field.name} is None else self.{field.name}.slot"
             yield f"    tag{n}, duration{n} = self.{field.tag}, duration_{n}(self)"
@@ -148,11 +242,7 @@ class _Writer:
         yield f"    if {' or '.join(f'slot{n} != ({field.slot} if tag{n} > 0 else -1)' for n, field in own)}:"
         yield from (f"        self.{field.tag} = max(tag{n}, 0)" for n, field in own)
         for n, field in own:
-            may_have_margin = " or ".join(
-                f"100 * duration{n} >= rate(self) * {_read(duration, 'self')}" for duration in known
-            )
-            if self._timing.is_exact:
-                may_have_margin = "True"
+            may_have_margin = self._may_have_margin(f"duration{n}", "self")
             yield f"    if slot{n} < 0:"
             yield f"        if tag{n} > 0:"
             yield f"            self.{field.tag}, self.{field.code} = {STOPPED} if {may_have_margin} else 0, 0"
@@ -165,13 +255,12 @@ class _Writer:
             yield f"            new{n} = self.{STARTED}[slot{n} - {MAX_TIMERS}]"
             yield f"            if new{n} >= 0: code = encode_{n}(self, decode_any(self, new{n}))"
             # Each field has tags of its own, and takes the lowest that no timer had before the step.
-            for tag in reversed(range(field.slot + 1, len(own) * (len(own) + 1) + 1, len(own))):
+            for tag in reversed(range(field.slot + 1, fields * (len(own) + 1) + 1, fields)):
                 yield f"            if {' and '.join(f'tag{number} != {tag}' for number, _ in own)}: tag = {tag}"
-            for earlier, other in own[: field.slot]:
+            for earlier, other in own[: own.index((n, field))]:
                 yield f"            if slot{n} == slot{earlier}: tag = self.{other.tag}"
             yield f"        self.{field.tag}, self.{field.code} = tag, code"
             yield f"        self.{field.name} = RunningTimer({field.slot})"
-        yield f"    self.{STARTED} = ()"
 
     def protocol(self) -> Iterator[str]:
         """Generate the methods of the protocol."""
@@ -184,84 +273,110 @@ class _Writer:
         if self._timing.failure:
             yield from self._failure()
         if self._timing.is_exact:
-            yield ZONE_FUNCTIONS
-            yield "def running(s: Protocol) -> dict[Key, tuple[int, Time, Time]]:"
-            yield "    found: dict[Key, tuple[int, Time, Time]] = {}"
-            for n, field in self._fields:
-                entry = f"(p.id, {field.slot}): (tag_{n}(s, p), 100 * duration_{n}(p), rate(p) * duration_{n}(p))"
-                yield f"    found = found | {{{entry} for p in s.{field.cluster} if tag_{n}(s, p) > 0}}"
-            yield "    return found"
-            yield "def untagged(s: Protocol, key: Key) -> bool:"
-            for _, field in self._fields:
-                matches = f"key == (p.id, {field.slot}) and p.{field.tag} == 0"
-                yield f"    if any({matches} for p in s.{field.cluster}): return True"
-            yield "    return False"
+            yield from self._zone()
+
+    def _zone(self) -> Iterator[str]:
+        yield ZONE_FUNCTIONS
+        yield ORIGIN_WITH_PEERS if self._timing.has_maps else ORIGIN
+        cells = [_Cell(n, field) for n, field in self._fields]
+        yield "def running(s: Protocol) -> dict[Key, tuple[int, Time, Time]]:"
+        yield "    found: dict[Key, tuple[int, Time, Time]] = {}"
+        for p in cells:
+            tag, duration = f"tag_{p.number}(s, {p.arguments})", f"duration_{p.number}({p.arguments})"
+            entry = f"{self._zone_key(p)}: ({tag}, 100 * {duration}, rate(p) * {duration})"
+            yield f"    found = found | {{{entry} {p.loop('s')} if {tag} > 0}}"
+        yield "    return found"
+        yield "def untagged(s: Protocol, key: Key) -> bool:"
+        for p in cells:
+            yield f"    if any(key == {self._zone_key(p)} and {p.read(p.field.tag)} == 0 {p.loop('s')}): return True"
+        yield "    return False"
+
+    def _zone_key(self, p: _Cell) -> str:
+        if not self._timing.has_maps:
+            return f"(p.id, {p.field.slot})"
+        return f"(p.id, {p.field.slot}, {p.key if p.field.peers else 'p.id'})"
 
     def _lead(self, n: int, field: TimerField) -> Iterator[str]:
         """Generate the largest margin of a timer, which is negative if it has none."""
-        leads = []
+        p, leads = _Cell(n, field), []
         for m, other in self._fields:
-            yield f"def lead_{n}_{m}(s: Protocol, p: Process, q: Process) -> int:"
-            yield f"    least, most = 100 * duration_{n}(p), rate(p) * duration_{m}(q)"
+            q = _Cell(m, other, "q", "l")
+            yield f"def lead_{n}_{m}(s: Protocol, {p.parameters}, {q.parameters}) -> int:"
+            yield f"    least, most = 100 * duration_{n}({p.arguments}), rate(p) * duration_{m}({q.arguments})"
             yield "    if least < most: return -1"
-            yield f"    code = s.{self._timing.margins(field, other)}.get((p.id, q.id), -1)"
+            yield f"    code = s.{self._timing.margins(field, other)}.get(({p.identity}, {q.identity}), -1)"
             yield f"    return least - most if code == {WHOLE} else code * most"
-            leads.append(f"max((lead_{n}_{m}(s, p, q) for q in s.{other.cluster}), default=-1)")
-        yield f"def lead_{n}(s: Protocol, p: Process) -> int: return max(-1, {', '.join(leads)})"
+            leads.append(f"max((lead_{n}_{m}(s, {p.arguments}, {q.arguments}) {q.loop('s')}), default=-1)")
+        yield f"def lead_{n}(s: Protocol, {p.parameters}) -> int: return max(-1, {', '.join(leads)})"
 
     def _margin(self, n: int, field: TimerField, m: int, other: TimerField) -> Iterator[str]:
         """Generate the code of a margin after a step, or -1, and `outlasts`."""
+        p, q = _Cell(n, field), _Cell(m, other, "q", "l")
+        old_p, old_q, pair = p.of("old_p").arguments, q.of("old_q").arguments, f"({p.identity}, {q.identity})"
+        least, most = f"100 * duration_{n}({p.arguments})", f"rate(p) * duration_{m}({q.arguments})"
         leads = ", ".join(f"lead{i}: int" for i, _ in self._sources(field))
-        yield f"def margin_{n}_{m}(s: Protocol, before: Protocol, p: Process, q: Process, {leads}) -> int:"
-        yield f"    least, most = 100 * duration_{n}(p), rate(p) * duration_{m}(q)"
+        yield f"def margin_{n}_{m}(s: Protocol, before: Protocol, {p.parameters}, {q.parameters}, {leads}) -> int:"
+        yield f"    least, most = {least}, {most}"
         yield "    if least < most or most < 1: return -1"
-        yield f"    a, b = tag_{n}(s, p), tag_{m}(s, q)"
+        yield f"    a, b = tag_{n}(s, {p.arguments}), tag_{m}(s, {q.arguments})"
         yield "    if a == 0 or b == 0: return -1"
         yield f"    old_p, old_q = before.{field.cluster}[p.id], before.{other.cluster}[q.id]"
-        yield f"    is_b_new = {' and '.join(f'b != tag_{j}(before, old_q)' for j, _ in self._sources(other))}"
-        yield f"    if {' and '.join(f'a != tag_{i}(before, old_p)' for i, _ in self._sources(field))}:"
+        yield f"    is_b_new = {' and '.join(f'b != tag_{j}(before, {old_q})' for j, _ in self._sources(other))}"
+        yield f"    if {' and '.join(f'a != tag_{i}(before, {old_p})' for i, _ in self._sources(field))}:"
         yield f"        return -1 if is_b_new and least == most else {WHOLE}"  # a tie in one step goes either way
         yield "    code = -1"
         for i, first in self._sources(field):
-            yield f"    if a == tag_{i}(before, old_p):"
+            yield f"    if a == tag_{i}(before, {old_p}):"
             yield f"        if is_b_new: code = max(code, min(lead{i} // most, {WHOLE}) - 1)"
             for j, second in self._sources(other):
-                kept = f"before.{self._timing.margins(first, second)}.get((p.id, q.id), -1)"
-                yield f"        if b == tag_{j}(before, old_q): code = max(code, {kept})"
+                kept = f"before.{self._timing.margins(first, second)}.get({pair}, -1)"
+                yield f"        if b == tag_{j}(before, {old_q}): code = max(code, {kept})"
         yield "    return code"
-        yield f"def outlasts_{n}_{m}(s: Protocol, p: Process, q: Process) -> bool:"
-        yield f"    if tag_{n}(s, p) == 0 or tag_{m}(s, q) == 0: return False"
-        yield f"    if 100 * duration_{n}(p) < rate(p) * duration_{m}(q): return False"
-        yield f"    return (p.id, q.id) in s.{self._timing.margins(field, other)}"
+        yield f"def outlasts_{n}_{m}(s: Protocol, {p.parameters}, {q.parameters}) -> bool:"
+        yield f"    if tag_{n}(s, {p.arguments}) == 0 or tag_{m}(s, {q.arguments}) == 0: return False"
+        yield f"    if {least} < {most}: return False"
+        yield f"    return {pair} in s.{self._timing.margins(field, other)}"
 
     def _history(self) -> Iterator[str]:
+        cells = [_Cell(n, field) for n, field in self._fields]
         same, early = [], []
-        for n, field in self._fields:
-            old, loop = f"before.{field.cluster}[p.id]", f"for p in self.{field.cluster}"
-            same.append(f"all(tag_{n}(self, p) == tag_{n}(before, {old}) {loop})")
-            early.append(f"any(p.{field.tag} == 0 < tag_{n}(before, {old}) and leads{n}[p.id] >= 0 {loop})")
+        for p in cells:
+            n, loop = p.number, p.loop("self")
+            old_tag = f"tag_{n}(before, {p.of(f'before.{p.field.cluster}[p.id]').arguments})"
+            same.append(f"all(tag_{n}(self, {p.arguments}) == {old_tag} {loop})")
+            early.append(f"any({p.read(p.field.tag)} == 0 < {old_tag} and leads{n}[{p.identity}] >= 0 {loop})")
         yield f"def {HISTORY}(self, before: Protocol) -> None:"
         yield f"    if {' and '.join(same)}: return"
-        for n, field in self._fields:  # once, because the native engine inlines every call
-            entries = f"p.id: lead_{n}(before, p) for p in before.{field.cluster}"
-            yield f"    leads{n}: dict[Ref[Process], Time] = {{{entries}}}"
+        for p in cells:  # once, because the native engine inlines every call
+            key, key_type = "p.id", "Ref[Process]"
+            if p.field.peers:
+                key, key_type = f"({p.identity})", f"tuple[Ref[Process], Peer{p.number}]"
+            entries = f"{key}: lead_{p.number}(before, {p.arguments}) {p.loop('before')}"
+            yield f"    leads{p.number}: dict[{key_type}, Time] = {{{entries}}}"
         yield f"    self.{EARLY} = {' or '.join(early)}"
-        for (n, field), (m, other) in product(self._fields, repeat=2):
-            pairs = f"for p in self.{field.cluster} for q in self.{other.cluster}"
-            leads = ", ".join(f"leads{i}[p.id]" for i, _ in self._sources(field))
-            codes = f"for code in (margin_{n}_{m}(self, before, p, q, {leads}),) if code >= 0"
-            yield f"    self.{self._timing.margins(field, other)} = {{(p.id, q.id): code {pairs} {codes}}}"
+        for p, (m, other) in product(cells, self._fields):
+            q = _Cell(m, other, "q", "l")
+            leads = ", ".join(f"leads{i}[{p.identity}]" for i, _ in self._sources(p.field))
+            code = f"margin_{p.number}_{m}(self, before, {p.arguments}, {q.arguments}, {leads})"
+            loops = f"{p.loop('self')} {q.loop('self')} for code in ({code},) if code >= 0"
+            yield f"    self.{self._timing.margins(p.field, other)} = {{({p.identity}, {q.identity}): code {loops}}}"
         if self._timing.is_exact:
             yield ZONE_UPDATE
 
     def _assumption(self) -> Iterator[str]:
         """Generate the assumption. It also states what every step ensures, which an induction would not know."""
+        settled = []
         for n, field in self._fields:
-            yield f"def is_settled_{n}(p: Process) -> bool:"
+            p = _Cell(n, field)
+            timer, tag = p.read(field.name), p.read(field.tag)
+            yield f"def is_settled_{n}({p.parameters}) -> bool:"
             yield f"    if p.{STARTED}: return False"
-            yield f"    if p.{field.name} is None: return p.{field.tag} <= 0 or is_down(p)"
-            yield f"    return p.{field.tag} > 0 and p.{field.name}.slot == {field.slot}"
-        settled = (f"all(is_settled_{n}(p) for p in self.{field.cluster})" for n, field in self._fields)
+            if field.peers:
+                yield f"    timer = {timer}"
+                timer = "timer"
+            yield f"    if {timer} is None: return {tag} <= 0 or is_down(p)"
+            yield f"    return {tag} > 0 and {timer}.slot == {field.slot}"
+            settled.append(f"all(is_settled_{n}({p.arguments}) {p.loop('self')})")
         yield f"def {ASSUMPTION}(self) -> bool:"
         if self._timing.failure:
             yield f"    if len(self.{FAILED}) > {self._most_failures()}: return False"

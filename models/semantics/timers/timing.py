@@ -8,11 +8,12 @@ from itertools import product
 from types import GenericAlias
 from typing import Annotated, Any, NamedTuple, TypeVar
 
-from ...language import AtMost, Clocks, Process, Protocol, Range, Ref
+from ...language import AtMost, Clocks, Map, Process, Protocol, Range, Ref, every
 from ...language.arithmetic import evaluate_bound, names_in
 from ...language.decorators import REFINEMENT_PREFIX
 from ...language.domains import Bound
 from ...language.protocol import Extension
+from ...language.timers import MAX_TIMERS
 
 T = TypeVar("T")
 
@@ -28,6 +29,7 @@ EXPIRY_PREFIX = "expire_"
 """The start of the name of the action in which a timer expires. The name of its field follows."""
 
 START, SETTLE, RESTART = f"{PREFIX}start", f"{PREFIX}settle", f"{PREFIX}restart"
+START_ENTRY = f"{PREFIX}start_entry"
 HISTORY, ASSUMPTION = f"{PREFIX}history", f"{PREFIX}assumption"
 STARTED, FAILED, EARLY = f"{PREFIX}started", f"{PREFIX}failed", f"{PREFIX}early"
 TAG, ZONE, EXACT = f"{PREFIX}tag_", f"{PREFIX}zone", f"{PREFIX}exact"
@@ -72,7 +74,11 @@ class Durations(NamedTuple):
 
 
 class TimerField(NamedTuple):
-    """A timer field of a cluster. `sources` are the fields whose timers it may come to hold, including itself."""
+    """A timer field of a cluster. `sources` are the fields whose timers it may come to hold, including itself.
+
+    A field with `peers` is a map with a timer for each process of that class. Its entries share none with others, so
+    their tags need not differ, and no tag depends on the order of the peers.
+    """
 
     cluster: str
     name: str
@@ -80,6 +86,12 @@ class TimerField(NamedTuple):
     expiry: str
     sources: tuple[str, ...]
     durations: Durations
+    peers: type[Process] | None = None
+
+    @property
+    def peer_type(self) -> Any:
+        """The type of the keys of a map."""
+        return GenericAlias(Ref, self.peers)
 
     @property
     def tag(self) -> str:
@@ -117,6 +129,16 @@ class Timing(NamedTuple):
         return [field for field in self.fields if field.cluster == cluster]
 
     @property
+    def single(self) -> list[TimerField]:
+        """The fields that hold one timer, and not a map of them."""
+        return [field for field in self.fields if field.peers is None]
+
+    @property
+    def has_maps(self) -> bool:
+        """Whether some field has a timer for each peer."""
+        return len(self.single) < len(self.fields)
+
+    @property
     def expiries(self) -> frozenset[str]:
         """The titles of the steps in which timers expire."""
         return frozenset(f"{field.cluster}.{field.expiry}" for field in self.fields)
@@ -136,16 +158,22 @@ class Timing(NamedTuple):
         """Yield the generated fields of a process."""
         own = self.of(cluster)
         for field in own:
-            yield Ghost(field.tag, Annotated[int, Range(STOPPED, len(own) * (len(own) + 1))], 0)
-            yield Ghost(field.code, Annotated[int, Range(0, field.durations.last_code)], 0)
+            tags = Annotated[int, Range(STOPPED, len(own) * (len(own) + 1))]
+            for name, hint in ((field.tag, tags), (field.code, Annotated[int, Range(0, field.durations.last_code)])):
+                if field.peers:
+                    yield Ghost(name, GenericAlias(Map, (field.peer_type, hint)), every(0))
+                else:
+                    yield Ghost(name, hint, 0)
         if own:
             codes = GenericAlias(tuple, (Annotated[int, Range(-1, self.durations.last_code)], ...))
-            yield Ghost(STARTED, Annotated[codes, AtMost(len(own) + 1)], ())
+            most_starts = MAX_TIMERS if any(field.peers for field in own) else len(own) + 1
+            yield Ghost(STARTED, Annotated[codes, AtMost(most_starts)], ())
 
     def protocol_ghosts(self, classes: Mapping[str, type[Process]]) -> Iterator[Ghost]:
         """Yield the generated fields of the protocol, given the class of each cluster."""
         for pair in product(self.fields, repeat=2):
-            owners = GenericAlias(tuple, tuple(GenericAlias(Ref, classes[field.cluster]) for field in pair))
+            identities = (cls for field in pair for cls in (classes[field.cluster], field.peers) if cls)
+            owners = GenericAlias(tuple, tuple(GenericAlias(Ref, cls) for cls in identities))
             yield Ghost(self.margins(*pair), GenericAlias(dict, (owners, Annotated[int, Range(0, WHOLE)])), {})
         yield Ghost(EARLY, bool, False)
         if self.failure:
@@ -155,8 +183,9 @@ class Timing(NamedTuple):
             yield Ghost(ZONE, GenericAlias(dict, (keys, Time)), {})
 
     def key_type(self) -> Any:
-        """Return the type that identifies a timer field of any process."""
-        return GenericAlias(tuple, (Ref[Process], Annotated[int, Range(0, max(field.slot for field in self.fields))]))
+        """Return the type that identifies a timer of any process: its owner, its field and, with maps, its peer."""
+        slots = Annotated[int, Range(0, max(field.slot for field in self.fields))]
+        return GenericAlias(tuple, (Ref[Process], slots, Ref[Process]) if self.has_maps else (Ref[Process], slots))
 
     def describe(self, parameters: Mapping[str, Any]) -> str:
         """Describe what a result assumes of clocks."""

@@ -16,9 +16,19 @@ def entry(before: Protocol, i: Key | None, j: Key | None, upper: dict[Key, Time]
     if i is None: return 1 if j is None else lower[j]
     if j is None: return upper[i]
     return min(gap(before, i, j), plus(upper[i], lower[j]))
+"""
+
+ORIGIN = """
 def origin(key: Key, tag: int, old: dict[Key, tuple[int, Time, Time]]) -> Key | None:
     slot = max((k[1] for k in old if k[0] == key[0] and old[k][0] == tag), default=-1)
     return None if slot < 0 else (key[0], slot)
+"""
+"""The place of a timer before the step, or None if it is new."""
+
+ORIGIN_WITH_PEERS = """
+def origin(key: Key, tag: int, old: dict[Key, tuple[int, Time, Time]]) -> Key | None:
+    slot = max((k[1] for k in old if k[0] == key[0] and k[2] == key[2] and old[k][0] == tag), default=-1)
+    return None if slot < 0 else (key[0], slot, key[2])
 """
 
 ZONE_UPDATE = f"""
