@@ -16,7 +16,7 @@ from ..models.language.protocol import cluster_classes
 from ..models.language.specifications.freezing import define_conversions
 from .clients import Ending, Recorded, optional
 from .orders import History
-from .recording import sequential_object
+from .recording import has_choices, sequential_object
 
 MONITOR = "monitor_has_a_guess"
 """The invariant of the variant, which is true if and only if the history is linearizable."""
@@ -27,7 +27,8 @@ def types_of_monitor(cls: Any) -> tuple[Any, Any, Any]:
     if sequential_object(cls) is None:
         value_type, key_type = cls._recorded_types
         return optional(key_type) if key_type is None else key_type, optional(value_type), optional(value_type)
-    state_type, answer_type = type_hints(cls._recorded_perform, include_extras=True)["return"].__args__[0].__args__
+    perform = cls._recorded_outcomes if has_choices(cls) else cls._recorded_perform
+    state_type, answer_type = type_hints(perform, include_extras=True)["return"].__args__[0].__args__
     return optional(None), state_type, answer_type
 
 
@@ -46,7 +47,11 @@ def with_monitor(model: Any) -> type[Protocol]:
         state: state_type  # type: ignore[valid-type]
         effects: Map[Ref[Recorded], Effect | None]
 
-    class Monitored(_OfObject if sequential_object(model) else _OfRegisters, model):  # type: ignore[misc]
+    kind: type = _OfRegisters
+    if sequential_object(model):
+        kind = _OfObjectWithChoices if has_choices(model) else _OfObject
+
+    class Monitored(kind, model):  # type: ignore[misc]
         invariants = ()
         _recorded_freeze, _recorded_thaw = freeze, thaw
         _recorded_guesses: Map[key_type, frozenset[Guess] | None] = ghost(every(None))  # type: ignore[valid-type]
@@ -72,28 +77,24 @@ def with_monitor(model: Any) -> type[Protocol]:
             guesses = self._recorded_guesses[key]
             if guesses is None:
                 no_effects: Map[Ref[Recorded], Effect | None] = Map({other: None for other in self.domain(Recorded)})
-                guesses = frozenset({Guess(self._recorded_freeze(self._recorded_first()), no_effects)})
+                guesses = frozenset({Guess(self._recorded_first(), no_effects)})
             if caller._recorded_ending == "failed":
                 self._recorded_guesses[key] = frozenset(old for old in guesses if old.effects[caller.id] is None)
                 return
             for _ in range(len(self._recorded_clients)):
                 guesses |= {
-                    self._recorded_take_effect(guess, self._recorded_invocation(other))
+                    Guess(outcome[0], guess.effects | {other.id: Effect(outcome[1])})
                     for other in self._recorded_clients
                     if other._recorded_is_pending or other.id == caller.id
                     if self._recorded_key_of(self._recorded_invocation(other)) == key
                     for guess in guesses
                     if guess.effects[other.id] is None
+                    for outcome in self._recorded_effects(guess.state, self._recorded_invocation(other))
+                    if outcome is not None
                 }
             seen = Effect(self._recorded_answer(self._recorded_answered(operation, caller)))
             right = (old for old in guesses if old.effects[caller.id] == seen)
             self._recorded_guesses[key] = frozenset(Guess(old.state, old.effects | {caller.id: None}) for old in right)
-
-        def _recorded_take_effect(self, guess: Guess, operation: Any) -> Guess:
-            outcome = self._recorded_apply(self._recorded_thaw(guess.state), operation)
-            if outcome is None:
-                return guess
-            return Guess(self._recorded_freeze(outcome[0]), guess.effects | {operation.client: Effect(outcome[1])})
 
         @invariant
         def monitor_has_a_guess(self) -> bool:
@@ -110,12 +111,12 @@ class _OfRegisters:
     def _recorded_key_of(self, operation: Any) -> Any:
         return operation.key
 
-    def _recorded_first(self) -> None:
-        return None
+    def _recorded_first(self: Any) -> Any:
+        return self._recorded_freeze(None)
 
-    def _recorded_apply(self, state: Any, operation: Any) -> Any:
-        value = operation.value if operation.writes else state
-        return value, value
+    def _recorded_effects(self: Any, state: Any, operation: Any) -> Any:
+        value = operation.value if operation.writes else self._recorded_thaw(state)
+        return ((self._recorded_freeze(value), value),)
 
 
 class _OfObject:
@@ -123,10 +124,20 @@ class _OfObject:
         return None
 
     def _recorded_first(self: Any) -> Any:
-        return self._recorded_start()
+        return self._recorded_freeze(self._recorded_start())
 
-    def _recorded_apply(self: Any, state: Any, operation: Any) -> Any:
-        return self._recorded_perform(state, operation)
+    def _recorded_effects(self: Any, state: Any, operation: Any) -> Any:
+        """Return the hashable states after an operation, each with its answer. None stands for no outcome."""
+        outcome = self._recorded_perform(self._recorded_thaw(state), operation)
+        return (None if outcome is None else (self._recorded_freeze(outcome[0]), outcome[1]),)
+
+
+class _OfObjectWithChoices(_OfObject):
+    def _recorded_first(self: Any) -> Any:
+        return only(self._recorded_start())
+
+    def _recorded_effects(self: Any, state: Any, operation: Any) -> Any:
+        return self._recorded_outcomes(state, operation)
 
 
 def _without_counters(client: Any) -> Any:

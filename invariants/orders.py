@@ -61,7 +61,7 @@ def first_state(p: History) -> Any:
     state = p._recorded_start()
     for operation in p._recorded_data():
         outcome = p._recorded_perform(state, operation)
-        assert outcome is not None, "the object makes an operation of @initial wait"
+        assert outcome is not None, "the object makes an operation of @initial wait, or cannot choose its answer"
         state = outcome[0]
     return state
 

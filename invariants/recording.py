@@ -55,6 +55,7 @@ class ClientHistory(Protocol, Generic[Client]):
         # The sequential object, for the search in `orders`.
         def _recorded_start(self) -> Any: ...
         def _recorded_perform(self, state: Any, operation: Any) -> tuple[Any, Any] | None: ...
+        def _recorded_outcomes(self, state: Any, operation: Any) -> frozenset[tuple[Any, Any]]: ...
         def _recorded_only_reads(self, operation: Any) -> bool: ...
         def _recorded_answer(self, operation: Any) -> Any: ...
     else:
@@ -298,7 +299,7 @@ def _unpickle_object_operation(cls: type, fields: tuple[Any, ...]) -> Any:
 
 @cache
 def _object_history_class(cls: type) -> type:
-    from ..models.language.specifications.objects import define_object_methods  # as above
+    from ..models.language.specifications.performing import define_object_methods  # as above
 
     operation_class = _object_operation_class(cls)
 
@@ -306,7 +307,7 @@ def _object_history_class(cls: type) -> type:
         if not TYPE_CHECKING:
             past: Annotated[tuple[operation_class, ...], AtMost("operations")] = ghost(())
             _recorded_preloads: Annotated[tuple[operation_class, ...], AtMost(MAX_PRELOADS)] = ()
-            _recorded_start, _recorded_perform, _recorded_only_reads = define_object_methods(cls, operation_class)
+            vars().update(define_object_methods(cls, operation_class))
         _recorded_types = (cls,)
 
         def _recorded_data(self) -> tuple[operation_class, ...]:  # type: ignore[valid-type]
@@ -334,6 +335,11 @@ def sequential_object(cls: type) -> type | None:
     """Return the object of a protocol whose clients derive from `ClientOf`, and otherwise None."""
     types: tuple[Any, ...] = getattr(cls, "_recorded_types", ()) if issubclass(cls, ClientHistory) else ()
     return types[0] if len(types) == 1 else None
+
+
+def has_choices(cls: type) -> bool:
+    """Return whether a protocol records the operations on an object that can choose its outcomes."""
+    return hasattr(cls, "_recorded_outcomes")
 
 
 def object_to_objects(cls: Any) -> ModelError | None:

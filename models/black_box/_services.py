@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Generic, Literal, Ty
 
 from ...invariants import ClientHistory, ClientOf, linearizable
 from ...invariants.clients import declaration_error, optional
+from ...invariants.recording import has_choices
 from ..language import (
     AtMost,
     Cluster,
@@ -65,6 +66,8 @@ class Service(Protocol, Generic[Object]):
 
 
 def _sees_a_change(service: Any) -> bool:
+    if has_choices(type(service)):  # each answer may be possible at the start, but they need not fit together
+        return sum(operation.ended is not None for operation in service.past) > 1
     start = service._recorded_start()
     for operation in service.past:
         if operation.ended is not None:

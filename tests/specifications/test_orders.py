@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from copy import deepcopy
+from contextlib import suppress
+from copy import copy
 from dataclasses import dataclass, replace
 from itertools import combinations, permutations
 from random import Random
@@ -77,6 +78,33 @@ class Cell:
         return getattr(self, type(request).__name__.lower())(request)
 
 
+class LooseCell:
+    """It has a choice that no answer shows, one that the answer shows, and a read that rules out earlier choices."""
+
+    value: Small = 0
+
+    def put(self, m: Put, is_lost: bool) -> None:
+        if not is_lost:
+            self.value = m.value
+
+    def add(self, m: Add) -> None:
+        self.value = (self.value + 1) % 3
+
+    def take(self, m: Take, amount: Small) -> Small:
+        require(0 < amount <= self.value)
+        self.value -= amount
+        return amount
+
+    def get(self, m: Get) -> Small:
+        return self.value
+
+    def _run(self, request, *choices):
+        return getattr(self, type(request).__name__.lower())(request, *choices)
+
+
+CHOICES = {(LooseCell, Put): [(False,), (True,)], (LooseCell, Take): [(0,), (1,), (2,)]}
+
+
 class Register:
     value = None
 
@@ -109,6 +137,13 @@ class CellClient(Ending, ClientOf[Cell]):
         self.invoke(request)
 
 
+class LooseClient(Ending, ClientOf[LooseCell]):
+    @action
+    def begin(self, request: Request) -> None:
+        self.is_waiting = True
+        self.invoke(request)
+
+
 class RegisterClient(Ending, RecordedClient[Small]):
     @action
     def begin(self, request: Put | Get) -> None:
@@ -131,7 +166,13 @@ class Registers(ClientHistory[RegisterClient]):
     invariants = PROPERTIES
 
 
-OBJECTS = {Cells: Cell, Registers: Register}
+class LooseCells(ClientHistory[LooseClient]):
+    clients: Cluster[LooseClient] = cluster(3)
+    operations: int = 6
+    invariants = PROPERTIES
+
+
+OBJECTS = {Cells: Cell, Registers: Register, LooseCells: LooseCell}
 
 
 @dataclass(frozen=True)
@@ -151,15 +192,23 @@ def must_come_first(name, first, second):
     return name != "sequentially_consistent" or first.client == second.client
 
 
+def list_outcomes(target, request):
+    """Yield the object after a request, and its answer, for each choice that it allows."""
+    for choices in CHOICES.get((type(target), type(request)), [()]):
+        after = copy(target)
+        with suppress(Disabled):
+            yield after, after._run(request, *choices)
+
+
 def is_explained(order, target):
-    for call in order:
-        try:
-            answer = target._run(call.request)
-        except Disabled:
-            return False
-        if call.how == "answered" and answer != call.answer:
-            return False
-    return True
+    if not order:
+        return True
+    call, *rest = order
+    return any(
+        is_explained(rest, after)
+        for after, answer in list_outcomes(target, call.request)
+        if call.how != "answered" or answer == call.answer
+    )
 
 
 def holds_naively(name, calls, cls):
@@ -179,17 +228,14 @@ def plausible_answer(calls, position, cls, random):
     target = cls()
     for other in calls:
         if other is not calls[position] and random.random() < 0.7:
-            is_explained([replace(other, how="pending")], target)
-    try:
-        return deepcopy(target)._run(calls[position].request)
-    except Disabled:
-        return 1
+            target, _ = [(target, None), *list_outcomes(target, other.request)][-1]
+    return next((answer for _, answer in list_outcomes(target, calls[position].request)), 1)
 
 
 def walk(model, seed, *, is_orderly=False):
     """Yield the steps of a random history, with its calls so far. An orderly client ends each, and never times out."""
     random, calls, pending = Random(seed), [], {}
-    requests = [Put(1), Put(2), Get(), Get(), *([Add(), Add(), Take()] if model is Cells else [])]
+    requests = [Put(1), Put(2), Get(), Get(), *([Add(), Add(), Take()] if model is not Registers else [])]
     for time in range(13):
         client = random.randrange(3)
         if client in pending and (is_orderly or random.random() < 0.9):
@@ -259,8 +305,16 @@ class Pruned(Cells):
         return orders.has_order(self, orders.Order.STRICT) == orders.has_order(self, orders.Order.PER_CLIENT)
 
 
+class LoosePruned(LooseCells):
+    clients: Cluster[LooseClient] = cluster(2)
+    operations: int = 2
+    invariants = ()
+    has_orders = Pruned.has_orders
+
+
 @pytest.mark.slow
-def test_machine_code_has_the_same_verdict_in_every_state():
-    reference, native = (check(Pruned(), engine=name, symmetry=True) for name in ("reference", "native"))
+@pytest.mark.parametrize("model", [Pruned, LoosePruned])
+def test_machine_code_has_the_same_verdict_in_every_state(model):
+    reference, native = (check(model(), engine=name, symmetry=True) for name in ("reference", "native"))
     assert (native.distinct_states, native.cut) == (reference.distinct_states, reference.cut)
     assert native.cut["has_orders"] > 0

@@ -7,11 +7,14 @@ from typing import Any, NamedTuple
 
 from ...invariants import consistency, orders
 from ...invariants.orders import Order
-from ...invariants.recording import sequential_object
+from ...invariants.recording import has_choices, sequential_object
 from ...models.language import Place
 from ...models.language.errors import place_of
 from ..operations import format_request
 from ..show import show
+
+MAX_ANSWERS = 4
+"""The most answers that a sentence lists."""
 
 
 class Conflict(NamedTuple):
@@ -97,26 +100,34 @@ class _Search:
         ]
         prefix, position = max(stuck, key=self._rank)
         wrong, target = self._past[position], sequential_object(type(self._protocol))
-        outcome = self._protocol._recorded_perform(prefix.state, wrong)
         start = "after " + ", then ".join(map(self._name, prefix.placed)) if prefix.placed else "at the start"
         answer, request = self._protocol._recorded_answer(wrong), format_request(wrong)
         seen, right = f"got {show(answer)} for {request}", "does not allow it"
-        if outcome is not None:
-            right = f"answers {show(outcome[1])}"
+        if allowed := self._list_answers(prefix.state, wrong):
+            right = f"answers {_join_alternatives(allowed)}"
         elif answer is None:
             seen = f"completed {request}"
         sentence = f"{wrong.client} {seen}; {start}, {target.__name__ if target else 'a register'} {right}"
-        remark, excused = self._find_excuse()
+        remark, excused = self._find_excuse(prefix, position)
         writes = [at for at in prefix.placed if not self._protocol._recorded_only_reads(self._past[at])]
         return Conflict(
             f"{sentence}{remark}", _locate_method(target, wrong), frozenset((position, *writes[-1:], *excused))
         )
 
-    def _rank(self, stuck: tuple[_Prefix, int]) -> tuple[int, int, int]:
-        prefix, position = stuck
-        return self._count_explained(prefix), self._past[position].ended, -len(prefix.placed)
+    def _list_answers(self, state: Any, operation: Any) -> list[str]:
+        """Return the answers that the object can give in a state."""
+        if has_choices(type(self._protocol)):
+            outcomes = [outcome for one in state for outcome in self._protocol._recorded_outcomes(one, operation)]
+        else:
+            outcomes = [self._protocol._recorded_perform(state, operation)]
+        return sorted({show(outcome[1]) for outcome in outcomes if outcome is not None})
 
-    def _find_excuse(self) -> tuple[str, list[int]]:
+    def _rank(self, stuck: tuple[_Prefix, int]) -> tuple[int, int, bool, int]:
+        prefix, position = stuck
+        has_answer = bool(self._list_answers(prefix.state, self._past[position]))  # which says more than a refusal
+        return self._count_explained(prefix), self._past[position].ended, has_answer, -len(prefix.placed)
+
+    def _find_excuse(self, prefix: _Prefix, wrong: int) -> tuple[str, list[int]]:
         """Return the end of the sentence, with the failed or abandoned operations that would explain the history."""
         for position in sorted(self._failures):
             if _Search(self._protocol, self._order, position).has_order():
@@ -125,10 +136,25 @@ class _Search:
             timeouts = self._protocol._recorded_timeouts
             late = [at for at in sorted(timeouts) if not self._protocol._recorded_only_reads(self._past[at])]
             return f". It is as if {' or '.join(map(self._name, late))} had taken effect after its time-out", late
-        return ", and no other order explains more", []
+        return self._describe_precedence(prefix, wrong), []
+
+    def _describe_precedence(self, prefix: _Prefix, position: int) -> str:
+        """Name the latest write that must come before the wrong answer, which rules out the other order."""
+        wrong = self._past[position]
+        for earlier in reversed(prefix.placed):
+            is_read = self._protocol._recorded_only_reads(self._past[earlier])
+            if not is_read and orders.must_precede(self._order, self._past[earlier], wrong):
+                return f". {self._name(earlier)} ended before it began, and no other order explains more"
+        return ", and no other order explains more"
 
     def _name(self, position: int) -> str:
         return f"{self._past[position].client}'s {format_request(self._past[position])}"
+
+
+def _join_alternatives(answers: list[str]) -> str:
+    if len(answers) > MAX_ANSWERS:
+        answers = [*answers[: MAX_ANSWERS - 1], f"one of {len(answers) - MAX_ANSWERS + 1} others"]
+    return " or ".join(answers)
 
 
 def _locate_method(target: type | None, operation: Any) -> Place | None:

@@ -1,4 +1,4 @@
-"""Lower a sequential object, a plain class with a method for each request, to functions for the search for an order."""
+"""Read a sequential object: a plain class with a method for each request."""
 
 from __future__ import annotations
 
@@ -6,11 +6,11 @@ import ast
 import inspect
 import typing
 from collections import deque
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache, reduce
 from operator import or_
-from types import FunctionType, GenericAlias, NoneType, UnionType
+from types import FunctionType, NoneType, UnionType
 from typing import Any, ClassVar
 
 from ..aliases import nested_code
@@ -22,21 +22,20 @@ from ..process import Process
 from ..protocol import Protocol
 from ..records import is_frozen_dataclass
 from ..values import Map, MapDefault
-from .functions import PureFunctions
-from .references import Lowered
-from .scope import GeneratedScope, evaluate_hints, locate, read_definition, visible_names
-from .state import Field, Specification, list_parts, without_bounds
+from .scope import evaluate_hints, locate, read_definition, visible_names
+from .state import Field, list_parts, without_bounds
 
 _EXAMPLE = "def get(self, m: Get) -> Found, where Get and Found are records"
 
 
 @dataclass(frozen=True)
 class Method:
-    """An operation of the object, with the classes of its requests and the type of its answer."""
+    """An operation of the object, with the classes of its requests and the types of its answer and its choices."""
 
     function: FunctionType
     requests: tuple[type, ...]
     answer: Any
+    choices: tuple[Any, ...] = ()
 
 
 class SequentialObject:
@@ -53,20 +52,23 @@ class SequentialObject:
             raise _error(f"{cls.__name__} has no operation", place_of(cls), f"write a method such as {_EXAMPLE}")
         self.request_type = reduce(or_, self._index_requests())
         self.answer_type = self._unite_answers()
+        self.has_choices = any(method.choices for method in self.methods)
 
     def _list_methods(self) -> Iterator[Method]:
         members = {name: member for base in reversed(self.cls.__mro__) for name, member in vars(base).items()}
-        functions = [getattr(member, "fget", member) for member in members.values()]
-        codes = [function.__code__ for function in functions if isinstance(function, FunctionType)]
-        mentioned = {name for code in codes for inner in nested_code(code) for name in inner.co_names}
         for name, function in members.items():
             if name.startswith("_") or not isinstance(function, FunctionType):
                 continue
-            hints, parameters = self._inherited_hints(name), function.__code__.co_varnames[1:][:1]
-            requests = _list_members(hints.get(parameters[0])) if function.__code__.co_argcount == 2 else ()
-            if requests and all(map(is_frozen_dataclass, requests)) and "return" in hints:
+            hints, parameters = self._inherited_hints(name), function.__code__.co_varnames[1 : function.__code__.co_argcount]
+            requests = _list_members(hints.get(parameters[0])) if parameters else ()
+            takes_request = bool(requests) and all(map(is_frozen_dataclass, requests)) and "return" in hints
+            if takes_request and len(parameters) == 1:
                 yield Method(function, requests, hints["return"])
-            elif name not in mentioned:
+            elif _is_called_by_others(name, members):
+                continue  # a helper
+            elif takes_request:
+                yield Method(function, requests, hints["return"], _read_choices(function, parameters[1:], hints))
+            elif not _mentions(function, name):
                 what = f"{function.__qualname__} does not take one request and declare its answer"
                 raise _error(what, place_of(function), f"write {_EXAMPLE}; start the name of a helper with _")
 
@@ -116,6 +118,25 @@ def _error(what: str, place: Place | None, advice: str) -> ModelError:
     return ModelError("sequential-object", what, place=place, instead=advice)
 
 
+def _mentions(member: object, name: str) -> bool:
+    function = getattr(member, "fget", member)
+    return isinstance(function, FunctionType) and any(name in code.co_names for code in nested_code(function.__code__))
+
+
+def _is_called_by_others(name: str, members: Mapping[str, object]) -> bool:
+    return any(_mentions(member, name) for other, member in members.items() if other != name)
+
+
+def _read_choices(function: FunctionType, names: Sequence[str], hints: Mapping[str, Any]) -> tuple[Any, ...]:
+    """Return the types of the parameters that follow the request."""
+    for name in names:
+        if name not in hints or _is_unbounded(hints[name]):
+            what = f"the choice {name} of {function.__qualname__} has no finite domain"
+            advice = f'write {name}: Annotated[int, Range(0, "operations")], or start the name of a helper with _'
+            raise _error(what, place_of(function), advice)
+    return tuple(hints[name] for name in names)
+
+
 def _list_members(hint: Any) -> tuple[Any, ...]:
     return typing.get_args(hint) if typing.get_origin(hint) in (typing.Union, UnionType) else (hint,)
 
@@ -131,7 +152,7 @@ def _is_unbounded(hint: Any) -> bool:
     return any(map(_is_unbounded, list_parts(plain)))
 
 
-def _read_fields(cls: type) -> tuple[dict[str, Field], dict[str, str]]:
+def read_fields(cls: type) -> tuple[dict[str, Field], dict[str, str]]:
     """Return the fields of an object with their first values, and the attributes that stand for parameters."""
     try:
         instance = cls()
@@ -201,43 +222,3 @@ def _list_hints_of_constructors(cls: type) -> Iterator[tuple[str, Any]]:
                 except NameError as error:
                     place = locate(constructor.__code__.co_filename, node.annotation)
                     raise _error(f"{error.name} is not defined yet", place, "define it above the protocol") from error
-
-
-def define_object_methods(cls: type, operation_class: type) -> tuple[FunctionType, FunctionType, FunctionType]:
-    """Define the protocol's methods `_recorded_start`, `_recorded_perform` and `_recorded_only_reads`.
-
-    The second returns the next state of the object with the answer, or None if the operation must wait.
-    """
-    target, (fields, parameters) = read_object(cls), _read_fields(cls)
-    scope = GeneratedScope(operation_class.__module__, place_of(cls))
-    spec = Specification(cls, fields, parameters, lambda name, model: f"{model}.{name}", {}, scope)
-    functions, state = PureFunctions(spec), spec.state_type
-    answer = evaluate_hints(operation_class)["answer"]
-    lines = ["def _recorded_perform(self, state, operation):", "request = operation.request"]
-    # With one result, the alias analysis does not take the None of one method for a tuple beside the list of another.
-    lines += [f"after: {scope.name_of(state)} = state", f"answer: {scope.name_of(answer)} = None"]
-    reads = []
-    requests = [(request, method) for method in target.methods for request in method.requests]
-    for number, (request, method) in enumerate(sorted(requests, key=lambda pair: -len(pair[0].__mro__))):
-        lowered = functions.lower_method(method.function)
-        lines.append(f"{'elif' if number else 'if'} isinstance(request, {scope.name_of(request)}):")
-        call = f"{scope.name_of(lowered.function)}(self, state, request)"
-        lines += (f"    {line}" for line in _write_outcome(lowered, call, f"outcome{number}"))
-        reads.append(
-            f"if isinstance(operation.request, {scope.name_of(request)}): return {not lowered.effects.written}"
-        )
-    outcome = GenericAlias(tuple, (state, answer)) | None
-    perform = scope.define(
-        "\n    ".join([*lines, "return after, answer"]), state=state, operation=operation_class, returns=outcome
-    )
-    lines = ["def _recorded_only_reads(self, operation):", *reads, "return False"]
-    only_reads = scope.define("\n    ".join(lines), operation=operation_class, returns=bool)
-    start = scope.define(f"def _recorded_start(self): return {spec.write_defaults('self')}", returns=state)
-    return start, perform, only_reads
-
-
-def _write_outcome(lowered: Lowered, call: str, variable: str) -> list[str]:
-    if lowered.effects.is_pure:
-        return [f"answer = {call}" if lowered.has_result else call]
-    outcome = f"after, answer = {variable}[0], {variable}[1]" if lowered.has_result else f"after = {variable}"
-    return [f"{variable} = {call}", f"if {variable} is None: return None", outcome]
