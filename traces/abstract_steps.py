@@ -39,7 +39,7 @@ class AbstractView:
             return []
         if self.refinement.named_steps:
             return self.attempts.list_named(earlier, later, old)[0]
-        return [call for call in self.attempts.list_matching(earlier, old, new) if not call.refusals]
+        return [call for call in self.attempts.list_calls(earlier, old) if call.result == new and not call.refusals]
 
     def list_changes(self, old: AbstractState, new: AbstractState) -> Iterator[tuple[str, str]]:
         """Yield the path and the description of each change between two abstract states."""

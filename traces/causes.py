@@ -1,4 +1,4 @@
-"""The steps and tests of a trace that a reader should look at first."""
+"""The tests and timers of a trace that a reader should look at first."""
 
 from __future__ import annotations
 
@@ -14,12 +14,13 @@ from ..models.semantics.timers.timing import declared_only
 from .data import TraceData
 from .dependence import Field, Slice, list_domains, read_fields, with_value
 from .partial_replay import PartialReplayer, plan_steps
+from .reactions import list_missed_reactions
 from .show import show
 from .why.decisions import Decision, StepAnalysis
 from .why.statements import BoundStep, Executed
 
-MIN_MARKED_STEPS, MAX_ANALYSED_STEPS = 8, 150
-"""The length from which a trace has marks, and the length above which its steps are not analysed."""
+MAX_ANALYSED_STEPS = 150
+"""The length above which the steps of a trace are not analysed."""
 
 MAX_OMISSIONS = 2
 """The most fields of which a trace says that a step has kept them."""
@@ -27,9 +28,8 @@ MAX_OMISSIONS = 2
 
 @dataclass(frozen=True)
 class Causes:
-    """The `marked` steps, on which the violated values depend, and the `decisions` that mattered in each step."""
+    """The `decisions` that mattered in each step."""
 
-    marked: frozenset[int]
     decisions: Mapping[int, list[Decision]]
     analyses: Mapping[int, StepAnalysis]
 
@@ -51,7 +51,7 @@ def find_causes(trace: TraceData) -> Causes:
         # The experiments run the model on unreachable states, and nothing that it does there may hide the trace.
         with suppress(Exception):
             return analyse_steps(trace)
-    return Causes(frozenset(), {}, {})
+    return Causes({}, {})
 
 
 def analyse_steps(trace: TraceData) -> Causes:
@@ -64,21 +64,16 @@ def analyse_steps(trace: TraceData) -> Causes:
             analyses[number] = StepAnalysis(partial(BoundStep, trace.system, before, moment.step))
             if decision := _explain_refusal(trace, number, analyses[number]):
                 decisions[number].append(decision)
+    for number, reaction in list_missed_reactions(trace):
+        decisions[number].append(Decision(reaction))
     is_safety = trace.kind in ("invariant", "step invariant", "assertion") and not trace.from_anywhere
     if not (is_safety and trace.length):
-        return Causes(frozenset(), dict(decisions), analyses)
-    wide = Slice(trace, analyses, is_wide=True)
-    omissions = _list_omissions(trace, analyses, wide)
-    for number, decision in (*omissions, *_explain_violating_write(analyses, wide)):
+        return Causes(dict(decisions), analyses)
+    sliced = Slice(trace, analyses)
+    for number, decision in (*_list_omissions(trace, analyses, sliced), *_explain_violating_write(analyses, sliced)):
         if not decision.reasons or all(decision.reasons != other.reasons for other in decisions[number]):
             decisions[number].append(decision)
-    # A fault assigns constants, so a later test is all that shows its effect.
-    faults = {number for number in wide.steps if trace.moments[number].step.is_crash}
-    marked = Slice(trace, analyses, is_wide=False).steps | faults
-    marked |= wide.steps.intersection(decisions) | {number for number, _ in omissions}
-    if trace.length < MIN_MARKED_STEPS or len(marked) == trace.length:
-        marked.clear()
-    return Causes(frozenset(marked), dict(decisions), analyses)
+    return Causes(dict(decisions), analyses)
 
 
 def _explain_refusal(trace: TraceData, number: int, analysis: StepAnalysis) -> Decision | None:
@@ -96,17 +91,17 @@ def _explain_refusal(trace: TraceData, number: int, analysis: StepAnalysis) -> D
     return Decision("changes nothing", reasons) if reasons else None
 
 
-def _explain_violating_write(analyses: Mapping[int, StepAnalysis], wide: Slice) -> Iterator[tuple[int, Decision]]:
+def _explain_violating_write(analyses: Mapping[int, StepAnalysis], sliced: Slice) -> Iterator[tuple[int, Decision]]:
     """Yield the `if` behind the last write of a violated value, if there is one."""
-    for number, field, write in wide.violating:
-        if number != wide.violating[0][0]:
+    for number, field, write in sliced.violating:
+        if number != sliced.violating[0][0]:
             return
         if declared_only({field.name: None}) and (reasons := analyses[number].explain_arrival(write)):
             yield number, Decision(f"sets {field.name}", reasons)
             return
 
 
-def _list_omissions(trace: TraceData, analyses: Mapping[int, StepAnalysis], wide: Slice) -> list[tuple[int, Decision]]:
+def _list_omissions(trace: TraceData, analyses: Mapping[int, StepAnalysis], sliced: Slice) -> list[tuple[int, Decision]]:
     """Return the latest steps that keep a field as it is, although another value would make the same steps harmless."""
     system, plan = trace.system, plan_steps(trace)
     replayer, states = PartialReplayer(system, trace), [moment.state for moment in trace.moments if moment.state]
@@ -120,8 +115,8 @@ def _list_omissions(trace: TraceData, analyses: Mapping[int, StepAnalysis], wide
         return not replayer.extend(moments, plan[number + 1 :]) and len(moments) == len(plan)
 
     omissions: dict[Field, tuple[int, Decision]] = {}
-    for number in sorted(analyses.keys() & wide.needed.keys(), reverse=True):
-        analysis, needed = analyses[number], wide.needed[number] | wide.needed.get(number - 1, frozenset())
+    for number in sorted(analyses.keys() & sliced.needed.keys(), reverse=True):
+        analysis, needed = analyses[number], sliced.needed[number] | sliced.needed.get(number - 1, frozenset())
         for field, value, test in _list_other_values(trace, number, analysis, needed):
             if field in omissions or len(omissions) == MAX_OMISSIONS:
                 continue

@@ -1,7 +1,7 @@
-"""The steps on which the violated values of a trace depend: a backward slice of its run.
+"""The fields on which the violated values of a trace depend after each step: a backward slice of its run.
 
-A value depends on those from which it was computed. A wide slice also follows the tests that led to a violated value or
-to a message. In a short trace that takes in most steps, since each enables a later one.
+A value depends on those from which it was computed, and on the tests that led to a violated value or to a message.
+The slice takes in most steps of a short trace, and can still lack one whose guard is too weak, so no step is marked.
 """
 
 from __future__ import annotations
@@ -59,20 +59,17 @@ class Slice:
     """The slice of a trace that violates a safety property, given the `analyses` of its actions and deliveries.
 
     Attributes:
-        steps: The numbers of its steps.
         needed: For each step, the fields whose values after it matter.
         violating: The step, the field and the statement of each write of a violated value, latest first.
     """
 
-    def __init__(self, trace: TraceData, analyses: Mapping[int, StepAnalysis], *, is_wide: bool) -> None:
-        self._is_wide = is_wide
+    def __init__(self, trace: TraceData, analyses: Mapping[int, StepAnalysis]) -> None:
         self._trace, self._system = trace, trace.system
         self._states = [moment.state for moment in trace.moments if moment.state is not None]
         self._flights = track_messages(trace)
         self._fields: set[Field] = set()
         self._violated: set[Field] = set()
         self._messages: set[tuple[int, Envelope]] = set()
-        self.steps = {trace.length}
         self.needed: dict[int, frozenset[Field]] = {}
         self.violating: list[tuple[int, Field, Executed]] = []
         for number in range(trace.length, 0, -1):
@@ -151,26 +148,19 @@ class Slice:
             self._fields.difference_update(written)
             self._violated.difference_update(written)
         for field in written:
-            self.steps.add(number)
             if write := record.assignments.get(field.name):
                 self._follow(number, [write], follows_tests=field in violated)
                 if field in violated and field.name in record.writes:
                     self.violating.append((number, field, write))
         for envelope in (envelope for sent, envelope in list(self._messages) if sent == number):
-            self.steps.add(number)
             route = envelope.target, type(envelope.message)
             senders = [statement for to, message, statement in record.sends if (to, type(message)) == route]
-            self._follow(number, senders, follows_tests=self._is_wide)
+            self._follow(number, senders, follows_tests=True)
 
     def _follow_history(self, number: int, step: Step, record: StepRecord) -> None:
         """Find the fields of the step's process from which a history method has computed a value that matters."""
         ghosts = self._list_changed(number, None) & self._fields
-        if step.process is None:
-            ghosts = {field for field in ghosts if field.name not in record.writes}
-        if not ghosts:
-            return
-        self.steps.add(number)
-        if step.process is None:
+        if not ghosts or step.process is None:
             return
         recorded = [write for name, write in record.writes.items() if not declared_only({name: write})]
         self._follow(number, recorded, follows_tests=False)  # the calls of `invoke` and `respond`
@@ -193,9 +183,7 @@ class Slice:
         for statement in statements:
             inputs = statement.inputs
             if follows_tests:  # a value also comes from the message or the votes that bring it about
-                inputs |= {RECEIVED, HEARD}
-            if follows_tests and self._is_wide:
-                inputs |= statement.tested_inputs
+                inputs |= {RECEIVED, HEARD, *statement.tested_inputs}
             self._fields.update(Field(process, name) for name in inputs - {RECEIVED, HEARD})
             for flight in self._flights:
                 if (RECEIVED in inputs and number in flight.received) or (HEARD in inputs and number in flight.heard):

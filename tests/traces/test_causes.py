@@ -1,4 +1,4 @@
-"""A trace shows the tests that mattered, and marks the steps from which the violated values come."""
+"""A trace shows the tests that mattered."""
 
 from __future__ import annotations
 
@@ -29,7 +29,8 @@ from quorate.models.language import (
     volatile,
 )
 from quorate.traces import causes
-from quorate.traces.export.text import MARK_MEANING, format_decisions, format_steps
+from quorate.traces.dependence import Slice
+from quorate.traces.export.text import format_decisions, format_steps
 from quorate.traces.export.viewer_data import build_viewer_data
 
 Small = Annotated[int, Range(0, 3)]
@@ -217,10 +218,9 @@ def test_code_that_the_garbage_collector_runs_is_no_part_of_a_step():
     assert phases == {"start", "stop"}
 
 
-def test_the_steps_that_only_enable_others_have_no_mark():
+def test_no_step_is_singled_out():
     lines = format_steps(counterexample(Replication.with_process(SkipsOneField))).splitlines()
-    assert [line[:4] for line in lines if line.startswith("*")] == ["*  7", "*  8", "*  9", "* ma"]
-    assert lines[-1].endswith(MARK_MEANING)
+    assert not any(line.startswith("*") for line in lines)
     assert "   6  writers[0] tick()" in lines
 
 
@@ -237,9 +237,8 @@ def test_the_other_tests_come_on_request():
     assert any(guard in note for note in build_viewer_data(trace)["steps"][7]["notes"])
 
 
-def test_the_diagram_has_the_marks_and_the_test():
+def test_the_diagram_has_the_test():
     picture = counterexample(Replication).export("svg")
-    assert re.findall(r'class="step cause[^"]*" data-step="(\d+)"', picture) == ["7", "8", "9"]
     assert "changes nothing, because" in picture
 
 
@@ -248,8 +247,13 @@ class Asserting(Writer):
         assert self.version < 2
 
 
+def list_needed(trace, number):
+    """Return the names of the fields whose values after a step matter to the violation."""
+    return {field.name for field in Slice(trace, causes.analyse_steps(trace).analyses).needed[number]}
+
+
 def test_a_failed_assertion_depends_on_what_it_reads():
-    assert causes.analyse_steps(counterexample(Replication.with_process(Asserting))).marked == {7, 8, 9}
+    assert "version" in list_needed(counterexample(Replication.with_process(Asserting)), 7)
 
 
 class Queued(Replication):
@@ -257,9 +261,7 @@ class Queued(Replication):
 
 
 def test_the_network_makes_no_difference():
-    assert (
-        causes.analyse_steps(counterexample(Queued)).marked == causes.analyse_steps(counterexample(Replication)).marked
-    )
+    assert list_needed(counterexample(Queued), 7) == list_needed(counterexample(Replication), 7)
 
 
 class Lockable(Store):
@@ -285,14 +287,10 @@ class Locking(Replication):
         return not any(store.was_locked and store.version for store in self.stores)
 
 
-def test_a_crash_that_only_changes_the_outcome_of_a_test_is_marked():
+def test_a_field_that_only_changes_the_outcome_of_a_test_matters():
     trace = counterexample(Locking)
-    assert {trace.moments[number].step.name for number in causes.analyse_steps(trace).marked} == {
-        "write",
-        "lock",
-        "crash",
-        "on_write",
-    }
+    crash = next(number for number, moment in enumerate(trace.moments) if moment.step.is_crash)
+    assert "is_locked" in list_needed(trace, crash)
 
 
 def test_a_failure_of_the_analysis_leaves_the_trace_readable(monkeypatch):

@@ -21,8 +21,6 @@ from .assumed_state import list_assumed_entries, list_initialised_entries
 
 LOOP_STARTS = "the loop starts here"
 
-MARK, MARK_MEANING = "*", "marks the steps from which the violated values come"
-
 
 def export_text(trace: TraceData, *, all_tests: bool = False) -> str:
     """Render the numbered steps with their changes and messages, the violation, and a legend of the phases.
@@ -45,11 +43,8 @@ def format_steps(trace: TraceData, *, all_tests: bool = False) -> str:
         number = step["number"]
         if number - 1 == trace.loop:
             lines.append(f"      {LOOP_STARTS}")
-        label = f"{MARK}{number:>3}" if number in causes.marked else f"{number:>4}"
         notes += format_decisions(causes, number, all_tests=all_tests)
-        lines += [f"{label}  {format_headline(trace, number)}", *(f"        {note}" for note in notes)]
-    if causes.marked:
-        lines.append(f"{MARK} {MARK_MEANING}")
+        lines += [f"{number:>4}  {format_headline(trace, number)}", *(f"        {note}" for note in notes)]
     return "\n".join([*lines, *_format_forgeries(trace)])
 
 

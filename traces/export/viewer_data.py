@@ -11,7 +11,7 @@ from ..formatting import format_encoded, format_envelope, list_fault_entries
 from ..graph import build_causality_graph
 from ..show import format_bounds
 from ..summaries import property_summaries
-from .text import MARK, MARK_MEANING, annotate_steps, format_decisions, format_headline, format_violation_lines
+from .text import annotate_steps, format_decisions, format_headline, format_violation_lines
 
 Fields = dict[str, dict[str, Any]]
 """Formatted field values, grouped by owner."""
@@ -42,8 +42,6 @@ def build_viewer_data(trace: TraceData) -> dict[str, Any]:
     violated = list(format_violation_lines(trace))
     if expected := property_summaries(trace.system).get(trace.violated):
         violated.insert(1, f"  expected: {expected}")
-    if found.marked:
-        violated.append(f"  {MARK} {MARK_MEANING}")
     return {
         "model": f"{trace.name}  {format_bounds(trace.system.protocol.parameters)}".rstrip(),
         "violated": violated,

@@ -114,15 +114,31 @@ class _Mismatch:
         return None
 
     def _object_to_change(self, model: Protocol, old: AbstractState, new: AbstractState) -> Objection:
-        if matching := list(self._attempts.list_matching(model, old, new)):
+        calls = list(self._attempts.list_calls(model, old))
+        if matching := [call for call in calls if call.result == new]:
             closest = min(matching, key=_distance)
             if closest.refusals:
                 return _describe_refusal(closest)
+        if objection := self._object_to_state(model, new) or self._object_to_part(calls, old, new):
+            return objection
         advice = f"if it takes several, name them with @{self._view.refinement.name}.steps"
-        return self._object_to_state(model, new) or (
-            f"no action makes that change, even without its guards; {advice}",
-            None,
-        )
+        return f"no action makes that change, even without its guards; {advice}", None
+
+    def _object_to_part(self, calls: Sequence[Call], old: AbstractState, new: AbstractState) -> Objection | None:
+        """Name the action that makes the whole change and the least besides, with the rest of what it does."""
+        candidates = []
+        for call in calls:
+            if call.result is None or call.result == new:
+                continue
+            fields = list(zip(old, new, call.result, strict=True))
+            if all(reached == wanted for first, wanted, reached in fields if first != wanted):
+                more = sum(reached != wanted for _, wanted, reached in fields)
+                candidates.append(((len(call.refusals), more), call, call.result))
+        if not candidates:
+            return None
+        _, call, result = min(candidates, key=lambda candidate: candidate[0])
+        place = place_of(getattr(self._spec.cls, call.action))
+        return f"no action makes only that change: {format_call(call)} also has {self._format_changes(new, result)}", place
 
     def _object_to_named(self, before: Protocol, after: Protocol, old: AbstractState, new: AbstractState) -> Objection:
         calls, own_refusals = self._attempts.list_named(before, after, old)

@@ -330,9 +330,10 @@ def _lower_process(scope: LocalScope, node: ast.Subscript, processes: ir.Expr, i
     if not isinstance(index.type, ir.Int):
         return ir.ProcessAt(scope.place(node), item, processes, scope.as_type(index, ir.RefT(Process), "a cluster"))
     if isinstance(processes, ir.Processes) and not getattr(processes.owner.type, "members", ()):
+        cluster, position = ast.unparse(node.value), ast.unparse(node.slice)
         advice = (
-            f"index it by a Ref, write only(p for p in {ast.unparse(node.value)} if rank(p.id) == "
-            f"{ast.unparse(node.slice)}), or give that process a cluster of its own"
+            f"if it has one process, write only({cluster}); otherwise index it by a Ref, write only(p for p in "
+            f"{cluster} if rank(p.id) == {position}), or give that process a cluster of its own"
         )
         raise scope.error("no-index", node, actual="a cluster", advice=advice)
     return ir.SeqItem(scope.place(node), item, processes, index)

@@ -58,9 +58,9 @@ class Attempts:
             self._named_steps(before, after, old)
         return self._calls, list(self._refusals)
 
-    def list_matching(self, model: Protocol, old: AbstractState, new: AbstractState) -> Iterator[Call]:
-        """Yield the actions that lead from one state to the other if their guards are ignored."""
-        return (call for call in self._try_all(model, old, self._links.actions) if call.result == new)
+    def list_calls(self, model: Protocol, old: AbstractState) -> Iterator[Call]:
+        """Yield all actions in a state, with the results that they have if their guards are ignored."""
+        return self._try_all(model, old, self._links.actions)
 
     def list_starts(self, model: Protocol) -> Iterator[Call]:
         """Yield the initial states, and those that an `@initial` method would give without its guards."""

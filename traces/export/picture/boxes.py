@@ -15,7 +15,7 @@ from ...graph import ENVIRONMENT
 from ...message_flow import track_messages
 from ...states import encode_envelope
 from ...steps import is_fault
-from ..text import MARK, annotate_steps, format_circumstances, format_decisions
+from ..text import annotate_steps, format_circumstances, format_decisions
 from .columns import Columns
 
 MAX_NOTE_LINES = 12
@@ -54,8 +54,7 @@ def build_boxes(trace: TraceData, causes: Causes, columns: Columns, briefly: boo
         owner = step["process"] or ENVIRONMENT
         characters = columns.characters(owner)
         heading = trace.format_time(step["number"]) + format_whole_step(step).removeprefix(f"{owner} ")
-        label = f"{MARK if step['number'] in causes.marked else ''}{step['number']}"
-        title = tuple(wrap_lines(f"{label}  {heading}", characters, 1 if briefly else _MAX_LINES_PER_ITEM))
+        title = tuple(wrap_lines(f"{step['number']}  {heading}", characters, 1 if briefly else _MAX_LINES_PER_ITEM))
         if "crash" in step:
             title += _wrap([f"and {format_interruption(step['crash'])}"], characters, _MAX_LINES_PER_ITEM)
         first = len(format_circumstances(step))  # These explain the step, so they are never left out.

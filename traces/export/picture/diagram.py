@@ -13,7 +13,7 @@ from ...formatting import format_assumed
 from ...graph import ENVIRONMENT
 from ..assumed_state import group_non_default_entries
 from ..fold import describe_gap, select_visible_steps
-from ..text import LOOP_STARTS, MARK, MARK_MEANING, format_trace_title, format_violation_lines
+from ..text import LOOP_STARTS, format_trace_title, format_violation_lines
 from .arrows import ArrowRouter, list_arrows
 from .boxes import Row, StepBox, build_boxes, build_forgery_boxes, place_forgeries
 from .columns import MARGIN, TARGET_WIDTH, Columns
@@ -42,7 +42,6 @@ def draw_trace(trace: TraceData, numbers: Iterable[int], width: float = TARGET_W
 class _SpaceTimeDiagram:
     def __init__(self, trace: TraceData, numbers: set[int], width: float) -> None:
         self._trace = trace
-        self._causes = find_causes(trace)
         self._has_phases = any(trace.phases)
         names = [repr(ref) for ref in trace.system.refs] or [type(trace.system.protocol).__name__]
         arrows = list(list_arrows(trace, numbers))
@@ -52,7 +51,7 @@ class _SpaceTimeDiagram:
         self._columns = Columns(names, LABEL_WIDTH * self._has_phases, self._router.tracks, width)
         self._width = max(self._columns.width, LEGEND_WIDTH * self._has_phases)
         entries = [
-            *build_boxes(trace, self._causes, self._columns, briefly=len(numbers) > _MAX_DETAILED_STEPS),
+            *build_boxes(trace, find_causes(trace), self._columns, briefly=len(numbers) > _MAX_DETAILED_STEPS),
             *build_forgery_boxes(trace, self._columns, place_forgeries(trace, numbers)),
         ]
         self._boxes = {box.row: box for box in sorted(entries, key=lambda box: box.row) if box.row.step in numbers}
@@ -72,8 +71,7 @@ class _SpaceTimeDiagram:
             middle = self._columns.middle(name)
             add(behind, "line", class_="life", x1=middle, x2=middle, y1=first - 4, y2=self._y)
         self._router.draw(messages, self._columns, self._boxes, self._tops)
-        legend = [f"{MARK} {MARK_MEANING}"] if self._causes.marked else []
-        self._draw_note(front, "wrong", [*format_violation_lines(self._trace), *legend])
+        self._draw_note(front, "wrong", list(format_violation_lines(self._trace)))
         has_faulty, height = bool(self._trace.faulty), self._y + MARGIN - ROW_GAP
         drawing = create_svg(self._width, height, format_trace_title(self._trace), read_diagram_css(has_faulty))
         _define_markers(drawing, has_faulty)
@@ -148,8 +146,6 @@ class _SpaceTimeDiagram:
         classes = "step"
         if box.is_fault:
             classes += " fault"
-        if number in self._causes.marked:
-            classes += " cause"
         if last:
             classes += " wrong"
         return add(parent, "g", class_=classes, data_step=number)
