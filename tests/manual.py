@@ -18,7 +18,8 @@ SAVED = re.compile(r"[Ss]ave\s[^`:]*?as\s`([\w.]+)`:\n\n```\w+\n(.*?)^```$", re.
 VARYING = {
     r"[\d.]+ s\b": "N s",
     r"(quorate/\S+\.py):\d+": r"\1",
-    r"(simulated +)[\d,]+": r"\1",
+    r"(simulated +)[\d,]+ steps": r"\1N steps",
+    r"(simulated .*?\d)  +[\d,.]+( million)? steps": r"\1  N steps",
 }
 """Replacements for what differs between machines, or with any edit of the library."""
 

@@ -101,7 +101,9 @@ def _explain_violating_write(analyses: Mapping[int, StepAnalysis], sliced: Slice
             return
 
 
-def _list_omissions(trace: TraceData, analyses: Mapping[int, StepAnalysis], sliced: Slice) -> list[tuple[int, Decision]]:
+def _list_omissions(
+    trace: TraceData, analyses: Mapping[int, StepAnalysis], sliced: Slice
+) -> list[tuple[int, Decision]]:
     """Return the latest steps that keep a field as it is, although another value would make the same steps harmless."""
     system, plan = trace.system, plan_steps(trace)
     replayer, states = PartialReplayer(system, trace), [moment.state for moment in trace.moments if moment.state]

@@ -33,9 +33,22 @@ def needs(trace: Trace) -> str:
     peak = peak_in_flight(trace)
     if not peak or not isinstance(type(trace.system.protocol).network, Bag):
         return ""
-    times = Counter(len(flight.received) for flight in track_messages(trace) if not flight.forged)
-    repeats = [f"{times[n]} delivered {'twice' if n == 2 else f'{n} times'}" for n in sorted(times) if n > 1]
+    repeats = (f"{count} delivered {how_often}" for count, how_often in _count_repeats(trace))
     return ", ".join([f"{pluralise(peak, 'message')} in flight", *repeats])
+
+
+def describe_repeats(trace: Trace) -> str:
+    """Describe only the duplicates of a `Bag`, which are easy to overlook in the steps: `1 message delivered twice`."""
+    if not isinstance(type(trace.system.protocol).network, Bag):
+        return ""
+    return ", ".join(
+        f"{pluralise(count, 'message')} delivered {how_often}" for count, how_often in _count_repeats(trace)
+    )
+
+
+def _count_repeats(trace: Trace) -> list[tuple[int, str]]:
+    times = Counter(len(flight.received) for flight in track_messages(trace) if not flight.forged)
+    return [(times[n], "twice" if n == 2 else f"{n} times") for n in sorted(times) if n > 1]
 
 
 def find_repeats(trace: Trace) -> list[int]:

@@ -24,6 +24,7 @@ def list_missed_reactions(trace: TraceData) -> Iterator[tuple[int, str]]:
         if moment.step.title not in timing.expiries:
             continue
         taken = {later.step.title for later in trace.moments[number:] if later.step.process == moment.step.process}
+        taken |= timing.expiries  # one that is enabled need not be due
         for step, _ in system.attempts(states[number]):
             if step.kind is not Kind.ACTION or step.process != moment.step.process or step.crash or step.title in taken:
                 continue

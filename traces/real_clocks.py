@@ -124,7 +124,9 @@ class _Clocks:
     def view(self, state: State, number: int) -> View:
         """Return a view of the state after a step, in which `outlasts` knows all that follows from the run."""
         view = self.system.filled_view(state)
-        timers = {(timer.process, timer.field, timer.peer): timer for timer in self._running[number] if timer.keeps_time}
+        timers = {
+            (timer.process, timer.field, timer.peer): timer for timer in self._running[number] if timer.keeps_time
+        }
 
         def outlasts(first: FieldTimer, second: FieldTimer) -> bool:
             pair = [timers.get((given.process.id, given.field, given.peer)) for given in (first, second)]

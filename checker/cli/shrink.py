@@ -11,12 +11,12 @@ import click
 
 from ...models.language.external import Implementation
 from ...traces import Replay, Replayed, write
-from ...traces.show import pluralise
+from ...traces.show import format_bounds, pluralise
 from .. import Limits, Violation, shrink
 from ..loading.parameters import parameter_to_json
 from ..reporting import trace_files
 from ..reporting.console import print_stdout
-from ..reporting.coverage_text import list_changed_bounds
+from ..reporting.coverage_text import find_changed_bounds
 from ..reporting.output import require_writable
 from ..reporting.text import format_counterexample
 from ..reporting.wrapping import fit_terminal
@@ -112,12 +112,15 @@ def _summarise(replayed: Replayed, shrunk: Violation) -> str:
     length, recorded = shrunk.length, replayed.recorded_length
     instead = f" instead of {recorded:,}" if length < recorded else ""
     protocol = shrunk.trace.system.protocol
-    changed = list(list_changed_bounds(shrunk, protocol.parameters, type(protocol)().parameters))
+    bounds = find_changed_bounds(protocol.parameters, type(protocol)().parameters)
+    required = {name: value for name, value in bounds.items() if name in shrunk.requires}
+    others = {name: value for name, value in bounds.items() if name not in required}
+    changed = [(label, format_bounds(some)) for label, some in (("requires", required), ("found with", others)) if some]
     first = f"{shrunk.name} is violated after {pluralise(length, 'step')}{instead}"
     return "\n".join(
         [
             click.style(first, fg="red"),
-            *(f"  {label} {bounds}" for label, bounds in changed or [("requires", "only the default parameters")]),
+            *(f"  {label} {text}" for label, text in changed or [("requires", "only the default parameters")]),
             f"  {'no shorter counterexample exists' if shrunk.shortest else 'a shorter one may exist'}",
         ]
     )

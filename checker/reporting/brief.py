@@ -8,19 +8,21 @@ from dataclasses import replace
 
 import click
 
-from ...traces import needs
 from ...traces.export.text import format_causes, format_steps
+from ...traces.network_usage import describe_repeats
 from ...traces.show import format_bounds, pluralise
 from ...traces.summaries import property_summaries
 from ..core import ANY, Coverage, Parameters, Result, StopReason, Verdict, Violation
 from ..core.results.recovery import RecoveryResult
-from . import coverage_text, shards, text
+from . import coverage_table, coverage_text, shards, text
 from .fallbacks import fallback_rows
 from .verdicts import headline_label
 from .warnings import format_warnings
+from .wrapping import terminal_width
 
 Rows = Iterator[tuple[str, str]]
-_LABEL_WIDTH = len("exhaustive")
+
+_COVER_MORE = "to check these too, set the bounds with -p, or buy more work with --time"
 
 
 def report(result: Result, command: Callable[[Result], str]) -> str:
@@ -29,14 +31,25 @@ def report(result: Result, command: Callable[[Result], str]) -> str:
     if result.violations:
         blocks = [block for violation in result.violations for block in _violation_blocks(result, violation, command)]
         return "\n\n".join(filter(None, [warnings, *blocks]))
-    rows = [*_coverage_rows(result), (headline_label(result), _conclusion(result))]
+    label = headline_label(result)
+    # A longer label, such as INCONCLUSIVE, moves every row to the right.
+    indent = max(0, len(click.unstyle(label)) - coverage_table.LABEL_WIDTH)
+    width = min(terminal_width() or coverage_table.MAX_WIDTH, coverage_table.MAX_WIDTH) - indent
+    rows = [*_coverage_rows(result, width), (label, _conclusion(result))]
     blocks = [text.format_unconfirmed(result, format_steps), str(result.diagnosis or ""), warnings, _format_rows(rows)]
     return "\n\n".join(filter(None, blocks))
 
 
+def format_coverage(result: Result) -> str:
+    """Return the rows on what a check has covered, if they have a table, for a report that is not a terminal's."""
+    if not coverage_table.tabulate(result):
+        return ""
+    return _format_rows(list(_coverage_rows(result, coverage_table.MAX_WIDTH)))
+
+
 def _format_rows(rows: list[tuple[str, str]]) -> str:
     widths = [len(click.unstyle(label)) for label, _ in rows]
-    width = max(_LABEL_WIDTH, *widths)
+    width = max(coverage_table.LABEL_WIDTH, *widths)
     return "\n".join(f"{label}{'':{width - own}}  {row}" for (label, row), own in zip(rows, widths, strict=True))
 
 
@@ -63,20 +76,28 @@ def _violation_rows(result: Result, violation: Violation) -> Rows:
     if guarantees := text.describe_guarantees(result.guarantees):
         yield "guarantees", guarantees
     bounds = trace.system.protocol.parameters if trace and violation.follow_up else result.parameters
-    yield "model", f"{text.model_label(result)}  {format_bounds(bounds)}".rstrip()
-    if trace and (result.coverage or result.any_messages) and (needed := needs(trace)):
-        yield "needs", needed
-    if result.coverage:
-        yield from coverage_text.list_changed_bounds(violation, bounds, result.coverage.given)
+    changed = coverage_text.find_changed_bounds(bounds, result.coverage.given) if result.coverage else {}
+    required = {name: value for name, value in changed.items() if name in violation.requires}
+    others = {name: value for name, value in bounds.items() if name not in required}
+    yield "model", f"{text.model_label(result)}  {format_bounds(others)}".rstrip()
+    if required:
+        yield "requires", format_bounds(required)
+    if trace and (result.coverage or result.any_messages) and (repeats := describe_repeats(trace)):
+        yield "needs", repeats
 
 
-def _coverage_rows(result: Result) -> Rows:
+def _coverage_rows(result: Result, width: int) -> Rows:
     is_simulation = result.stop_reason is StopReason.WALKS and not result.exhaustive
     if result.workload and not (result.coverage and any(run.kind == "search" for run in result.coverage.runs)):
         is_simulation |= bool(result.workload.seconds)  # nodes with clocks get no search
-    yield ("simulated", _describe_simulation(result)) if is_simulation else _search_row(result)
+    table = [] if is_simulation else coverage_table.tabulate(result, width)
+    if table:
+        yield from table
+    else:
+        yield ("simulated", _describe_simulation(result)) if is_simulation else _search_row(result)
     if result.coverage and result.exhaustive:
-        yield from (("also", search) for search in coverage_text.list_others(result.coverage))
+        if not table:
+            yield from (("also", search) for search in coverage_text.list_others(result.coverage))
         if lower := coverage_text.describe_lower(result.coverage):
             yield "up to", lower
     yield from (("faults", fault) for fault in result.faults)
@@ -87,16 +108,29 @@ def _coverage_rows(result: Result) -> Rows:
         yield "assumes", f"{', '.join(restrictions)}: other executions are not checked"
     if result.waived:
         yield "waived", ", ".join(result.waived)
-    yield from (("recovery", _describe_recovery(goal, result.parameters)) for goal in result.recovery)
+    if not table:
+        yield from (("recovery", _describe_recovery(goal, result.parameters)) for goal in result.recovery)
     if result.verdict is Verdict.HOLDS and result.unchecked_goals:
         yield "recovery", f"not checked; add --recovery to check {', '.join(result.unchecked_goals)}"
     if result.temporal:
         yield "temporal", f"{', '.join(result.temporal.properties)}: {result.temporal}"
         yield "fairness", "; ".join(result.temporal.fairness) or "none"
     if result.coverage and not is_simulation:
+        if coverage_text.shows_walks(result.coverage) and not table:
+            yield "simulated", coverage_text.describe_walks(result.coverage)
         yield from _larger_bounds_rows(result, result.coverage)
-    yield from result.limit_rows
+    yield from _limit_rows(result)
     yield from ((label, row) for label, row in shards.rows(result) if label != "disk")
+
+
+def _limit_rows(result: Result) -> Rows:
+    """Yield the limits of a pass. The work that was left out is followed by the way to get it."""
+    rows = result.limit_rows
+    last = max((number for number, (label, _) in enumerate(rows) if label == "left out"), default=None)
+    for number, row in enumerate(rows):
+        yield row
+        if number == last:
+            yield "", _COVER_MORE
 
 
 def _search_row(result: Result) -> tuple[str, str]:
@@ -149,8 +183,6 @@ def _describe_recovery(recovery: RecoveryResult, safety: Parameters) -> str:
 def _larger_bounds_rows(result: Result, coverage: Coverage) -> Rows:
     if coverage.complete:
         yield "bounds", "complete: raising them would add no states"
-    elif coverage.walked_beyond or (coverage.walked and (coverage.unraised or not coverage.is_final)):
-        yield "simulated", coverage_text.describe_walks(coverage)
     if coverage.reasons:
         yield "not raised", coverage_text.describe_kept(coverage)
     if result.passing:

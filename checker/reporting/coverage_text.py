@@ -1,18 +1,16 @@
-"""The coverage table and follow-up command of a search with automatic bounds."""
+"""The lines on the coverage, and the follow-up command of a search with automatic bounds."""
 
 from __future__ import annotations
 
 import shlex
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
+from typing import NamedTuple
 
-from ...models.language.parameters import format_parameter_value
 from ...traces.show import format_bounds, pluralise
-from ..core import ANY, Coverage, Parameters, Result, Violation
+from ..core import ANY, Coverage, Parameters, Result
 from ..core.results.coverage import NetworkLevel, includes
 from ..core.runs import is_within
 from ..loading.model import WITH
-
-HEADER = ("bound", "initial", "exhaustive", "partial", "random walks", "pruned")
 
 LEVELS: Mapping[NetworkLevel, str] = {
     "repeating": "any number of messages, which may repeat",
@@ -21,32 +19,48 @@ LEVELS: Mapping[NetworkLevel, str] = {
 }
 
 
-def format_coverage(coverage: Coverage, cut: Mapping[str, int]) -> str:
-    """Tabulate the highest value of each bound in exhaustive searches, partial searches and random walks."""
-    others = (
-        f"also explored exhaustively with {format_bounds(search.changed) or 'the same bounds'}: "
-        f"{search.distinct_states:,} states{_name_level(search.network_level, coverage)}"
+class Searched(NamedTuple):
+    """An exhaustive search with all its bounds. It may be `only_for` one property."""
+
+    parameters: Parameters
+    states: int
+    level: NetworkLevel
+    only_for: str = ""
+
+
+def list_other_searches(coverage: Coverage) -> list[Searched]:
+    """Return the exhaustive searches besides the main one that no other covers."""
+    seen = coverage.seen or coverage.given
+    searches = [
+        Searched({**seen, **search.changed}, search.distinct_states, search.network_level)
         for search in coverage.also_explored
-    )
-    return "\n".join(filter(None, [align_columns([HEADER, *_rows(coverage, cut)]), *others]))
+    ]
+    listed = [Searched(seen, 0, coverage.network_level), *searches]
+    largest = []
+    for search in searches:
+        wider = (other for other in listed if other is not search and includes(other.level, search.level))
+        if not any(is_within(search.parameters, other.parameters) for other in wider):
+            largest.append(search)
+    if monitored := coverage.any_operations:
+        parameters = {**seen, **monitored.changed, "operations": ANY}
+        largest.append(Searched(parameters, monitored.distinct_states, monitored.network_level, "linearizable"))
+    return largest
 
 
 def list_others(coverage: Coverage) -> list[str]:
-    """Describe the largest other exhaustive searches, each by all its bounds and its states."""
-    seen = coverage.seen or coverage.given
-    searches = [({**seen, **search.changed}, search) for search in coverage.also_explored]
-    listed = [(seen, coverage.network_level), *((parameters, search.network_level) for parameters, search in searches)]
+    """Describe the same searches, each by all its bounds and its states."""
     lines = []
-    for parameters, search in searches:
-        wider = (other for other, level in listed if other is not parameters and includes(level, search.network_level))
-        if not any(is_within(parameters, other) for other in wider):
-            states = pluralise(search.distinct_states, "state") + _name_level(search.network_level, coverage)
-            lines.append(f"{format_searched(parameters, coverage)}: {states}")
-    if monitored := coverage.any_operations:
-        states = pluralise(monitored.distinct_states, "state") + _name_level(monitored.network_level, coverage)
-        bounds = format_searched({**seen, **monitored.changed, "operations": ANY}, coverage)
-        lines.append(f"{bounds}, for linearizable: {states}")
+    for search in list_other_searches(coverage):
+        bounds = format_searched(search.parameters, coverage) + (f", for {search.only_for}" if search.only_for else "")
+        lines.append(f"{bounds}: {pluralise(search.states, 'state')}{_name_level(search.level, coverage)}")
     return lines
+
+
+def shows_walks(coverage: Coverage) -> bool:
+    """Return whether the random walks add anything to the exhaustive searches."""
+    if coverage.complete:
+        return False
+    return bool(coverage.walked_beyond or (coverage.walked and (coverage.unraised or not coverage.is_final)))
 
 
 def _name_level(level: NetworkLevel, coverage: Coverage) -> str:
@@ -96,14 +110,9 @@ def format_runs(coverage: Coverage) -> str:
     return "\n".join(lines)
 
 
-def list_changed_bounds(violation: Violation, bounds: Parameters, initial: Parameters) -> Iterator[tuple[str, str]]:
-    """Yield the labelled `bounds` of a violation that differ from the `initial` ones, first those that it requires."""
-    changed = {name: value for name, value in bounds.items() if value not in (initial[name], ANY)}
-    required = {name: value for name, value in changed.items() if name in violation.requires}
-    if required:
-        yield "requires", format_bounds(required)
-    if others := {name: value for name, value in changed.items() if name not in required}:
-        yield "found with", format_bounds(others)
+def find_changed_bounds(bounds: Parameters, initial: Parameters) -> Parameters:
+    """Return the `bounds` of a violation that differ from the `initial` ones."""
+    return {name: value for name, value in bounds.items() if value not in (initial[name], ANY)}
 
 
 def align_columns(rows: Sequence[Sequence[str]]) -> str:
@@ -116,22 +125,6 @@ def align_columns(rows: Sequence[Sequence[str]]) -> str:
 def _pad(column: Sequence[str], justified: Callable[[str, int], str]) -> list[str]:
     width = max(map(len, column))
     return [justified(cell, width) for cell in column]
-
-
-def _rows(coverage: Coverage, cut: Mapping[str, int]) -> Iterator[tuple[str, ...]]:
-    seen = coverage.given if coverage.seen is None else coverage.seen
-    for name in seen:
-        partial = [step.changed[name] for step in coverage.begun if name in step.changed]
-        walked = coverage.widest[name] if coverage.walked and seen[name] is not ANY else seen[name]
-        if name in coverage.next or seen[name] != coverage.given[name] or walked != seen[name]:
-            yield (
-                name,
-                format_parameter_value(coverage.given[name]),
-                format_parameter_value(seen[name]) if coverage.seen else "",
-                format_parameter_value(max(partial)) if partial else "",
-                format_parameter_value(walked) if walked != seen[name] else "",
-                f"{cut.get(name, 0):,}" if cut.get(name) else "",
-            )
 
 
 def command(result: Result, *options: str) -> str:

@@ -8,6 +8,13 @@ from ..core import Result
 from ..core.results.diagnosis import DisabledOptimisation
 from ..core.source_files import PACKAGE_ROOT
 
+_CONSEQUENCES = {
+    "symmetry": ". Searches are larger without it, and so reach lower bounds; --time buys more work",
+    "network_reduction": ". Those searches use the declared network, and so cover less; --time buys more work",
+    "native_engine": "",  # one that loses work is a warning
+}
+"""What a fallback has cost, and what the user can do."""
+
 
 def fallback_rows(result: Result, *, is_short: bool = False) -> Iterator[tuple[str, str]]:
     """Yield the rows. The short report leaves out the asymmetry of a bundled protocol, which its user did not write."""
@@ -25,7 +32,7 @@ def fallback_rows(result: Result, *, is_short: bool = False) -> Iterator[tuple[s
         lost = [fallback for fallback in lost if fallback.name != "network_reduction"]
     for fallback in lost:
         if not (is_short and fallback.name == "symmetry" and _is_bundled(fallback)):
-            yield "fallback", str(fallback)
+            yield "fallback", f"{fallback}{_CONSEQUENCES[fallback.name]}"
 
 
 def _is_bundled(fallback: DisabledOptimisation) -> bool:

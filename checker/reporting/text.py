@@ -15,10 +15,11 @@ from ...traces.network_usage import find_repeats
 from ...traces.show import format_bounds, pluralise
 from ...traces.summaries import property_summaries
 from ..core import Coverage, Result, StartState, StopReason, Verdict, Violation
-from . import coverage_text, shards
+from . import coverage_table, coverage_text, shards
 from .fallbacks import fallback_rows
 from .verdicts import VERDICT_WIDTH, headline_label, verdict_label
 from .warnings import format_warnings
+from .wrapping import terminal_width
 
 MIN_STATES_FOR_AVERAGE = 100_000
 """Below this number of states, fixed allocations dominate and bytes per state would mislead."""
@@ -26,15 +27,21 @@ MIN_STATES_FOR_AVERAGE = 100_000
 
 def report(result: Result) -> str:
     """Return the full report."""
-    bounds = (
-        coverage_text.format_coverage(result.coverage, result.cut) if result.coverage and not result.violations else ""
-    )
+    bounds = "" if result.violations else _format_searches(result)
     statistics = _summary_table(result), bounds, shards.format_shards(result.usage.shards), _actions(result)
     counterexamples = (_format_with_command(result, violation) for violation in result.violations)
     runs = coverage_text.format_runs(result.coverage) if result.coverage and not result.violations else ""
     blocks = [_format_verdicts(result), *counterexamples, format_unconfirmed(result), *statistics, runs]
     blocks += [str(result.diagnosis or ""), format_warnings(result.warnings)]
     return "\n\n".join(block for block in blocks if block)
+
+
+def _format_searches(result: Result) -> str:
+    """Return the table of all exhaustive searches or, if that is too wide, a line for each but the main one."""
+    rows = coverage_table.tabulate(result, terminal_width() or coverage_table.MAX_WIDTH, in_full=True)
+    if result.coverage and not rows:
+        rows = [("also", search) for search in coverage_text.list_others(result.coverage)]
+    return "\n".join(f"{label:{coverage_table.LABEL_WIDTH}}  {row}" for label, row in rows)
 
 
 def _format_with_command(result: Result, violation: Violation) -> str:
@@ -212,8 +219,10 @@ def _temporal_rows(result: Result) -> Iterator[tuple[str, str]]:
 def _automatic_bounds_rows(result: Result, coverage: Coverage) -> Iterator[tuple[str, str]]:
     """Yield the bounds that a violation requires or the coverage of random walks, and the follow-up command."""
     if result.violations:
-        changed = list(coverage_text.list_changed_bounds(result.violations[0], result.parameters, coverage.given))
-        yield from changed or [("requires", "only the initial bounds")]
+        changed = coverage_text.find_changed_bounds(result.parameters, coverage.given)
+        required = {name: value for name, value in changed.items() if name in result.violations[0].requires}
+        if required or not changed:
+            yield "requires", format_bounds(required) or "only the initial bounds"
         yield "rerun", coverage_text.command(result)
     elif coverage.complete:
         yield "bounds", "complete: raising them would add no states"

@@ -21,11 +21,13 @@ _CHARACTER = re.compile(r"(?:\x1b\[[0-9;]*m)*.(?:\x1b\[0m)?")
 
 def fit_terminal(text: str, *, stderr: bool = False) -> str:
     """Wrap text to the width of the terminal, or to `COLUMNS`. Text for a pipe or file is otherwise unchanged."""
-    width = _terminal_width(sys.stderr if stderr else sys.stdout)
+    width = terminal_width(stderr=stderr)
     return wrap(text, max(width, _MIN_WIDTH)) if width else text
 
 
-def _terminal_width(stream: TextIO | None) -> int:
+def terminal_width(*, stderr: bool = False) -> int:
+    """Return the width of the terminal, or `COLUMNS`, or else 0."""
+    stream: TextIO | None = sys.stderr if stderr else sys.stdout
     if (columns := os.environ.get("COLUMNS", "")).isdecimal():
         return int(columns)
     try:

@@ -62,10 +62,18 @@ def test_names_are_unique(quorate: Quorate) -> None:
     assert len(names) == len(set(names))
 
 
+def test_the_overview_has_one_line_for_each_model_by_family(quorate: Quorate) -> None:
+    *lines, _, _ = quorate("list").stdout.splitlines()
+    assert [line for line in lines if not line.startswith(" ")][:3] == ["Raft", "Paxos", "Zab"]
+    names = [line.split()[0] for line in lines if line.startswith(" ")]
+    assert names[0] == "raft"
+    assert sorted(names) == sorted(re.findall(r"(?m)^\S+$", quorate("list", "-v").stdout))
+
+
 def test_text_output_lists_every_model(quorate: Quorate) -> None:
-    result = quorate("list")
+    result = quorate("list", "-v")
     assert result.exit_code == 0
-    assert "\nraft\n    Raft (Ongaro and Ousterhout" in result.stdout
+    assert result.stdout.startswith("raft\n    Raft (Ongaro and Ousterhout")
     assert "\ntoys:ToyPaxos\n" in result.stdout
     assert "  fast=1  fast_quorum=2 (acceptors - acceptors // 4)\n" in result.stdout
     for entry in listed(quorate):

@@ -132,6 +132,8 @@ def test_a_choice_needs_a_finite_domain(tmp_path):
 
 
 def test_a_public_helper_with_a_record_and_more_parameters_is_no_operation(tmp_path):
-    helper = "return self.store(Done(m.job), True)\n\n    def store(self, m: Done, flag: bool) -> Done:\n        return m\n"
+    helper = (
+        "return self.store(Done(m.job), True)\n\n    def store(self, m: Done, flag: bool) -> Done:\n        return m\n"
+    )
     jobs = load(tmp_path, edited(POOL, "return Done(None)\n", helper)).Jobs
     assert [method.function.__name__ for method in read_object(jobs).methods] == ["add", "take"]

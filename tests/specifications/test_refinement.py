@@ -100,6 +100,10 @@ def because(result):
         (("self.is_ready and ", ""), "in Pool, used 0 -> 1, but take(count=1) needs require(self.is_open)"),
         (("self.taken < 2", "self.taken < 3"), "in Pool, used 2 -> 3, but that value of used is outside its type"),
         (TAKES_TWO, "in Pool, used 0 -> 2, but no action makes that change"),
+        (
+            ("self.used += count", "self.used += count\n        self.is_open = False"),
+            "in Pool, used 0 -> 1, but no action makes only that change: take(count=1) also has is_open True -> False",
+        ),
         (("is_ready: bool = shared(False)", "is_ready: bool = shared(True)"), "Pool cannot start with is_open = True"),
         (
             to_pool("    @assume\n    def has_one_user(self) -> bool:\n        return self.used <= 1"),

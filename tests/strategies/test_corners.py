@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+import re
 import shlex
 from dataclasses import replace
 from typing import Annotated
@@ -168,6 +169,8 @@ def test_a_search_with_costly_steps_does_not_start():
 def test_the_summary_has_the_highest_bounds_of_the_walks_and_the_reason_for_each_fixed_one(monkeypatch):
     keep_only(monkeypatch, lambda run: run.parameters["makers"] == 3 and isinstance(run, Search), walks_far=True)
     result = check_for(Factory(), recovery=False)
+    assert re.search(r"\nsimulated +2,3,5 +2,3,5 +15 +15 +5 +15 ", brief.report(result, str))
+    monkeypatch.setenv("COLUMNS", "40")  # too narrow for the table
     rows = [line.partition("  ") for line in brief.report(result, str).splitlines()]
     lines = {label: content.strip() for label, _, content in rows}
     assert "up to buyers=2,3,5 makers=2,3,5 serials=15 shifts=15 colours=5 crashes=15 (" in lines["simulated"]

@@ -9,7 +9,7 @@ from quorate.checker import check, check_for
 from quorate.checker.core.results.leading_search import LEADER_CHANGE
 from quorate.checker.core.runs import Outcome, Search, Walks
 from quorate.checker.loading.bundled import everything
-from quorate.checker.reporting.coverage_text import format_coverage
+from quorate.checker.reporting.coverage_text import list_others
 from quorate.checker.strategies.auto_bounds import required
 from quorate.models.language import (
     AtMost,
@@ -134,7 +134,7 @@ def test_pass_reports_both_searches_and_what_either_exercised():
     assert (result.verdict, result.parameters) == ("holds", {"members": 3, "eras": 2, "pages": 2})
     assert result.distinct_states == check(Council(**result.parameters), symmetry=True).distinct_states
     assert [each.changed for each in result.coverage.also_explored] == [Council().parameters]
-    assert "members=2 eras=1 pages=3" in format_coverage(result.coverage, result.cut)
+    assert "members=2 eras=1 pages=3" in list_others(result.coverage)[0]
     assert result.actions["archive"]
     assert (result.warnings, result.coverage.simulated_only) == ((), None)
 

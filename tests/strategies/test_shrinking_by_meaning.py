@@ -220,7 +220,7 @@ def test_the_summary_tells_required_bounds_from_the_others():
     assert "requires    top=4" in brief.report(result, lambda _: "").splitlines()
     unsure = replace(result, violations=(replace(result.violation, requires=()),))
     rows = brief.report(unsure, lambda _: "").splitlines()
-    assert "found with  top=4" in rows
+    assert any(row.startswith("model") and "top=4" in row for row in rows)
     assert not any(row.startswith("requires") for row in rows)
 
 

@@ -138,7 +138,10 @@ class _Mismatch:
             return None
         _, call, result = min(candidates, key=lambda candidate: candidate[0])
         place = place_of(getattr(self._spec.cls, call.action))
-        return f"no action makes only that change: {format_call(call)} also has {self._format_changes(new, result)}", place
+        return (
+            f"no action makes only that change: {format_call(call)} also has {self._format_changes(new, result)}",
+            place,
+        )
 
     def _object_to_named(self, before: Protocol, after: Protocol, old: AbstractState, new: AbstractState) -> Objection:
         calls, own_refusals = self._attempts.list_named(before, after, old)

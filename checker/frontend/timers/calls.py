@@ -43,7 +43,9 @@ def lower_outlasts(scope: LocalScope, node: ast.Call, hint: ir.Type | None) -> i
         raise scope.error("outlasts-place", node)
     (first, first_place), (second, second_place) = (_timer_field(scope, argument) for argument in node.args)
     state, unknown = ir.Self(place, owner), ir.Literal(place, ir.Bool(), False)
-    call = _placeholder(scope, f"outlasts${first.name}${second.name}", None, unknown, state, *first_place, *second_place)
+    call = _placeholder(
+        scope, f"outlasts${first.name}${second.name}", None, unknown, state, *first_place, *second_place
+    )
     scope.compiler.notes.outlasts[call.functions[0]] = first, second
     return call
 

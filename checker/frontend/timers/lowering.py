@@ -10,7 +10,17 @@ from types import MappingProxyType
 from ....models.language import Crash
 from ....models.language.fields import StorageClass
 from ....models.semantics.timers.source import generated_code
-from ....models.semantics.timers.timing import ASSUMPTION, HISTORY, RESTART, SETTLE, START, START_ENTRY, STARTED, Ghost, Timing
+from ....models.semantics.timers.timing import (
+    ASSUMPTION,
+    HISTORY,
+    RESTART,
+    SETTLE,
+    START,
+    START_ENTRY,
+    STARTED,
+    Ghost,
+    Timing,
+)
 from ... import ir
 from ...ir.callgraph import fields_written
 from ...ir.timers import is_timer_field

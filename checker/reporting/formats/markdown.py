@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
 
 from ....models.language import ModelError
@@ -12,6 +12,7 @@ from ....traces.export.text import format_reason_lines
 from ....traces.show import printable
 from ...core import Result
 from ...core.results.proof import Proof
+from ..brief import format_coverage
 from .case import CaseOutcome, ReportCase
 from .entries import ReportEntry, report_entries
 from .review import ChangeReview
@@ -52,7 +53,19 @@ def render_markdown(cases: Sequence[ReportCase], limit: int) -> str:
     sections = [_section(case, entry, budget) for case, entry in shown]
     hidden = len(failures) - len(shown)
     more = [f"{hidden} more omitted to fit the size limit."] if hidden else []
-    return "\n\n".join([head, *sections, *more]) + "\n"
+    report = "\n\n".join([head, *sections, *more])
+    for coverage in _list_coverage(cases):
+        if len(report) + len(coverage) + _MAX_LABEL_CHARS < limit:
+            report += f"\n\n{coverage}"
+    return report + "\n"
+
+
+def _list_coverage(cases: Sequence[ReportCase]) -> Iterator[str]:
+    """Yield a section for each pass that took several searches, since the table of verdicts has room for only one."""
+    for case in cases:
+        if isinstance(case.found, Result) and case.found and (table := format_coverage(case.found)):
+            title = f"#### {inline_code(truncate(case.name, 60))} covers"
+            yield f"{title}\n\n{_code_block(table.splitlines(), _MIN_SECTION_CHARS)}"
 
 
 def _title(cases: Sequence[ReportCase]) -> str:

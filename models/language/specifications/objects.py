@@ -59,7 +59,10 @@ class SequentialObject:
         for name, function in members.items():
             if name.startswith("_") or not isinstance(function, FunctionType):
                 continue
-            hints, parameters = self._inherited_hints(name), function.__code__.co_varnames[1 : function.__code__.co_argcount]
+            hints, parameters = (
+                self._inherited_hints(name),
+                function.__code__.co_varnames[1 : function.__code__.co_argcount],
+            )
             requests = _list_members(hints.get(parameters[0])) if parameters else ()
             takes_request = bool(requests) and all(map(is_frozen_dataclass, requests)) and "return" in hints
             if takes_request and len(parameters) == 1:

@@ -96,8 +96,12 @@ class _Writer:
             body = [*self._declare(), *self._call(method, "outcome"), f"return {scope.name_of(freeze)}(after), answer"]
             hints = {"self": Protocol, "state": self._spec.state_type, "request": request, **choices}
             choose = scope.define(_join([header, *body]), **hints, returns=self._pair(frozen) | None)
-            loops = [f"for {name} in self.domain({scope.name_of(domain_argument(hint))})" for name, hint in choices.items()]
-            loops.append(f"for outcome in ({scope.name_of(choose)}({', '.join(['self', 'plain', 'request', *choices])}),)")
+            loops = [
+                f"for {name} in self.domain({scope.name_of(domain_argument(hint))})" for name, hint in choices.items()
+            ]
+            loops.append(
+                f"for outcome in ({scope.name_of(choose)}({', '.join(['self', 'plain', 'request', *choices])}),)"
+            )
             lines.append(f"if isinstance(request, {scope.name_of(request)}):")
             lines.append(f"    return frozenset(outcome {' '.join(loops)} if outcome is not None)")
         return self._define([*lines, "return frozenset()"], frozen, outcomes)

@@ -39,7 +39,7 @@ FOOTER = """
 class Model(Protocol):
     hubs: Cluster[Hub] = cluster(1)
     peers: Cluster[Peer] = cluster(2)
-    network = Bag()
+    network = Bag(copies=1)
     faults = (Clocks({drift}, {faulty}), {crash})
 """
 
@@ -53,7 +53,7 @@ def _change(random):
             f"self.single = {new}",
             f"if self.each[peer] is None:\n    self.each[peer] = {new}",
             f"for other in self.members(Peer):\n    self.each[other] = {new}",
-            f"for other in self.members(Peer):\n    if other != peer:\n        self.each[other] = None",
+            "for other in self.members(Peer):\n    if other != peer:\n        self.each[other] = None",
         ]
     )
 
