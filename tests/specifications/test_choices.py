@@ -127,7 +127,7 @@ def test_the_monitor_follows_the_choices(tmp_path, edits, holds):
 
 
 def test_a_choice_needs_a_finite_domain(tmp_path):
-    with pytest.raises(ModelError, match="the choice job of Jobs.take has no finite domain"):
+    with pytest.raises(ModelError, match=r"the choice job of Jobs\.take has no finite domain"):
         load(tmp_path, edited(POOL, "m: Take, job: Job", "m: Take, job: int"))
 
 

@@ -22,8 +22,8 @@ _IN_MESSAGE = (
 )
 
 _IN_COLLECTION = (
-    "for a timer for each peer, write Map[Ref[Peer], Timer | None] = volatile(every(None)); otherwise use one field for "
-    "each timer, or one timer for the latest deadline"
+    "for a timer for each peer, write Map[Ref[Peer], Timer | None] = volatile(every(None)); otherwise use one field "
+    "for each timer, or one timer for the latest deadline"
 )
 
 

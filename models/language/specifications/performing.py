@@ -96,12 +96,10 @@ class _Writer:
             body = [*self._declare(), *self._call(method, "outcome"), f"return {scope.name_of(freeze)}(after), answer"]
             hints = {"self": Protocol, "state": self._spec.state_type, "request": request, **choices}
             choose = scope.define(_join([header, *body]), **hints, returns=self._pair(frozen) | None)
-            loops = [
-                f"for {name} in self.domain({scope.name_of(domain_argument(hint))})" for name, hint in choices.items()
-            ]
-            loops.append(
-                f"for outcome in ({scope.name_of(choose)}({', '.join(['self', 'plain', 'request', *choices])}),)"
-            )
+            domains = (scope.name_of(domain_argument(hint)) for hint in method.choices)
+            loops = [f"for {name} in self.domain({domain})" for name, domain in zip(choices, domains, strict=True)]
+            arguments = ", ".join(["self", "plain", "request", *choices])
+            loops.append(f"for outcome in ({scope.name_of(choose)}({arguments}),)")
             lines.append(f"if isinstance(request, {scope.name_of(request)}):")
             lines.append(f"    return frozenset(outcome {' '.join(loops)} if outcome is not None)")
         return self._define([*lines, "return frozenset()"], frozen, outcomes)
@@ -113,7 +111,7 @@ class _Writer:
         return self._scope.define(_join(lines), state=state_type, operation=self._operation_class, returns=result)
 
     def _declare(self) -> list[str]:
-        # With one result, the alias analysis does not take the None of one method for a tuple beside the list of another.
+        # With one result, the alias analysis does not take one method's None for a tuple beside another's list.
         state, answer = map(self._scope.name_of, (self._spec.state_type, self._answer_type))
         return [f"after: {state} = state", f"answer: {answer} = None"]
 

@@ -13,7 +13,7 @@ from .timing import FAILED, TimerField
 
 
 class Running(NamedTuple):
-    """A timer in a field, or in a `peer`'s entry. It `keeps_time` unless its clock has failed or its process is down."""
+    """A timer in a field or a `peer`'s entry. It `keeps_time` unless its clock has failed or its process is down."""
 
     process: Ref[Any]
     field: TimerField

@@ -58,7 +58,8 @@ def test_exact_time_allows_the_situations_of_the_twin(seeds, tmp_path):
 
 
 def with_invariant(text, is_safe):
-    return f"{text}\n    @invariant\n    def avoided(self) -> bool:\n        return all({is_safe} for hub in self.hubs for peer in self.peers)\n"
+    body = f"return all({is_safe} for hub in self.hubs for peer in self.peers)"
+    return f"{text}\n    @invariant\n    def avoided(self) -> bool:\n        {body}\n"
 
 
 OUTLASTS = "peer.own is None or peer.id not in hub.asked or hub.each[peer.id] is not None"
