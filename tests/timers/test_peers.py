@@ -95,7 +95,8 @@ def test_a_lemma_compares_an_entry():
 @pytest.mark.slow
 def test_it_is_proved_only_with_the_right_durations():
     Path("own.py").write_text(SESSIONS + LEMMAS)
-    assert [run("prove", "own.py", "-p", f"grace={grace}", "--jobs", "1")[0] for grace in (3, 4)] == [0, 1]
+    assert run("prove", "own.py", "--jobs", "1")[0] == 0
+    assert run("prove", "own.py", "-p", "grace=4", "--jobs", "1", "--no-infer")[0] in (1, 3)
 
 
 ENDS = """

@@ -57,7 +57,7 @@ def _timer_field(scope: LocalScope, node: ast.expr) -> tuple[ir.ReadField, list[
         read = read.value
     is_timer = read.type == ir.OptionalT(scope.compiler.annotations.record(RunningTimer))
     if isinstance(read, ir.MapItem):
-        read, keys = read.value, [read.key]
+        keys, read = [read.key], read.value
     if not isinstance(read, ir.ReadField) or not is_timer or len(ir.owner_classes(read.owner.type)) != 1:
         details = {"wanted": "two timer fields, such as server.key", "actual": ast.unparse(node)}
         raise scope.error("wrong-arguments", node, function="outlasts", **details)

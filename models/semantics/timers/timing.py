@@ -86,7 +86,7 @@ class TimerField(NamedTuple):
     expiry: str
     sources: tuple[str, ...]
     durations: Durations
-    peers: type[Process] | None = None
+    peers: type | None = None
 
     @property
     def peer_type(self) -> Any:
