@@ -30,7 +30,7 @@ SUBCOMMANDS = {
         "mutate": "Break one line of MODEL at a time, and list the edits that no property catches.",
     },
     "Inspect a model": {
-        "list": "List the bundled models and their default parameters.",
+        "list": "List the bundled models, by family.",
         "explore": "Step through MODEL interactively in the browser.",
         "graph": "Draw the state graph of MODEL.",
         "cost": "Measure the cost of one decision in each MODEL: message delays, messages and disk writes.",

@@ -53,8 +53,9 @@ def tabulate(result: Result, width: int = MAX_WIDTH, *, in_full: bool = False) -
 
 
 def _select(main: Searched, others: Sequence[Searched], names: Sequence[str]) -> list[Searched]:
-    """Return the main search and, for each bound that others have raised further, the largest of those."""
-    selected = [main, *(search for search in others if search.only_for)]
+    """Return the main search, a larger one if any, and for each bound the largest search that raises it further."""
+    largest = max([main, *others], key=lambda search: search.states)
+    selected = [main, *(search for search in others if search.only_for or search is largest)]
     for name in names:
         numbered = [search for search in others if type(search.parameters[name]) is int]
         if not numbered or type(main.parameters[name]) is not int:

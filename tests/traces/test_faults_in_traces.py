@@ -158,7 +158,7 @@ def test_only_the_writes_since_the_previous_sync_point_are_lost():
 
 def test_text_shows_restart_arguments_and_backups():
     assert "2 nodes[0] crashes and restarts with kept=0" in lines(torn_tail())
-    assert {"2 nodes[0] has its disk backed up", "* 4 nodes[0] restarts from a backup of its disk"} <= {
+    assert {"2 nodes[0] has its disk backed up", "4 nodes[0] restarts from a backup of its disk"} <= {
         *lines(restored_vote())
     }
 

@@ -144,7 +144,8 @@ class _Search:
         for earlier in reversed(prefix.placed):
             is_read = self._protocol._recorded_only_reads(self._past[earlier])
             if not is_read and orders.must_precede(self._order, self._past[earlier], wrong):
-                return f". {self._name(earlier)} ended before it began, and no other order explains more"
+                name = "That" if prefix.placed == (earlier,) else self._name(earlier)
+                return f". {name} ended before this one began, and no other order explains more"
         return ", and no other order explains more"
 
     def _name(self, position: int) -> str:
