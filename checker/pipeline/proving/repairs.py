@@ -69,6 +69,7 @@ class Repairs:
         refutation = self._refute_own_lemma(failed)
         seeking = self._status.seeking_counterexample(partial(self._find_gap, failed))
         with seeking if self.infers else nullcontext():
+            self._status.wait_for_counterexample()
             result = failed if search.thorough else self._try_other_lemmas(failed)
         if refutation is not None and not is_decided(result):
             return result._replace(proof=with_failures_first(result.proof, [refutation]))

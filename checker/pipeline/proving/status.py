@@ -69,6 +69,14 @@ class ProofStatus:
             self._job = None
             job.stop()
 
+    def wait_for_counterexample(self) -> None:
+        """Let that search finish first. Beside a compiled search, it would get only a part of the cores."""
+        if self._job is not None:
+            self.show_stage("looking for the next lemma")
+        if (job := self._job) is not None:
+            job.result(lambda: None)
+            self.poll()
+
     def poll(self) -> None:
         """Pass on that counterexample, if it has arrived."""
         job = self._job
