@@ -148,7 +148,8 @@ def measure_sampled(name: str) -> str:
     try:
         proof = prove(SAMPLED[name](), news=note)
         outcome = str(proof.outcome)
-        kept = ", ".join(warning.subject for warning in proof.warnings if warning.code is Code.BOUND_KEPT)
+        warned = (warning.subject for warning in proof.warnings if warning.code is Code.BOUND_KEPT)
+        kept = ", ".join(name for names in warned for name in names.split(",") if name not in proof.unbounded)
     except ModelError:
         outcome, kept = "refused", ""
     ended = time.monotonic()

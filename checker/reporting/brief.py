@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import textwrap
 from collections import Counter
 from collections.abc import Callable, Iterator
 from dataclasses import replace
@@ -119,16 +120,23 @@ def _coverage_rows(result: Result, width: int) -> Rows:
         if coverage_text.shows_walks(result.coverage) and not table:
             yield "simulated", coverage_text.describe_walks(result.coverage)
         yield from _larger_bounds_rows(result, result.coverage)
-    yield from _limit_rows(result)
+    yield from _limit_rows(result, width if table else None)
     yield from ((label, row) for label, row in shards.rows(result) if label != "disk")
 
 
-def _limit_rows(result: Result) -> Rows:
-    """Yield the limits of a pass. The work that was left out is followed by the way to get it."""
+def _limit_rows(result: Result, width: int | None) -> Rows:
+    """Yield the limits of a pass. The work that was left out is followed by the way to get it.
+
+    Below a table, those lines keep to its `width`.
+    """
     rows = result.limit_rows
     last = max((number for number, (label, _) in enumerate(rows) if label == "left out"), default=None)
-    for number, row in enumerate(rows):
-        yield row
+    for number, (label, row) in enumerate(rows):
+        lines = [row]
+        if label == "left out" and width:
+            lines = textwrap.wrap(row, width - coverage_table.LABEL_WIDTH - 2, break_long_words=False)
+        yield label, lines[0]
+        yield from (("", line) for line in lines[1:])
         if number == last:
             yield "", _COVER_MORE
 

@@ -82,6 +82,10 @@ def generate_pair(seed):
 def _unroll(source, storage):
     fields = "".join(f"    each{rank}: Timer | None = {storage}(None)\n" for rank in range(2))
     source = re.sub(r"    each: Map.*\n", fields, source)
+    loop = r"(?m)^( +)for other in .*\n +"
+    source = re.sub(loop + r"self.each\[other\] = (.*)$", r"\1self.each0 = \2\n\1self.each1 = \2", source)
+    stop = r"\1if rank(peer) == 0:\n\1    self.each1 = None\n\1else:\n\1    self.each0 = None"
+    source = re.sub(loop + r"if other != peer:\n.*$", stop, source)
     assignment = r"\1if rank(\2) == 0:\n\1    self.each0 = \3\n\1else:\n\1    self.each1 = \3"
     source = re.sub(r"(?m)^( +)self\.each\[(\w+)\] = (.*)$", assignment, source)
     return re.sub(r"self\.each\[(\w+)\]", r"(self.each0 if rank(\1) == 0 else self.each1)", source)

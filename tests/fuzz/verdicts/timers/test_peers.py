@@ -77,14 +77,11 @@ def test_machine_code_and_symmetry_find_the_same_states(seeds, tmp_path):
 
 
 @pytest.mark.slow
-def test_a_proof_has_the_verdict_of_the_search(tmp_path):
-    verdicts = set()
+def test_no_broken_model_is_proved(tmp_path):
     for seed in range(6):
         model = load(tmp_path, with_invariant(generate_pair(seed)[0], OUTLASTS)).Model()
-        holds = bool(check(model, engine="reference"))
-        assert holds or not prove(model, jobs=1, infer=False), seed
-        verdicts.add(holds)
-    assert verdicts == {True, False}
+        assert not check(model, engine="reference"), seed
+        assert not prove(model, jobs=1, infer=False), seed
 
 
 def test_the_twin_shows_a_missed_restart(monkeypatch, request, tmp_path):
