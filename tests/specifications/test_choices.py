@@ -8,7 +8,7 @@ from quorate.models.language import ModelError
 from quorate.models.language.specifications.objects import read_object
 
 from ..codegen.lower.harness import load
-from ..compare.pairs import edited
+from ..compare.pairs import edited, weakenings
 from ..support.commands import quorate
 
 POOL = """\
@@ -137,3 +137,9 @@ def test_a_public_helper_with_a_record_and_more_parameters_is_no_operation(tmp_p
     )
     jobs = load(tmp_path, edited(POOL, "return Done(None)\n", helper)).Jobs
     assert [method.function.__name__ for method in read_object(jobs).methods] == ["add", "take"]
+
+
+def test_a_wider_choice_is_a_weakening(tmp_path):
+    lax = edited(POOL, "require(job in self.waiting)\n        self.waiting.remove(job)", "self.waiting.discard(job)")
+    (weakening,) = weakenings(load(tmp_path, POOL).Pool(), load(tmp_path, lax).Pool())
+    assert "Jobs.take" in weakening

@@ -310,7 +310,7 @@ def test_a_jepsen_history_has_the_failed_write(tmp_path):
 
 @thin("*VIOLATED")
 @pytest.mark.usefixtures("given_bounds")
-@pytest.mark.parametrize(("edits", "status", "text"), [((), 0, "operations=any"), (TIRES, 1, "VIOLATED")])
+@pytest.mark.parametrize(("edits", "status", "text"), [((), 0, "(only for linearizable)"), (TIRES, 1, "VIOLATED")])
 def test_the_default_check_covers_any_number_of_operations(edits, status, text, tmp_path):
     found, output = run("check", write_store(edits, tmp_path))
     assert (found, text in output) == (status, True)
