@@ -23,7 +23,7 @@ from .wrapping import terminal_width
 
 Rows = Iterator[tuple[str, str]]
 
-_COVER_MORE = "to check these too, set the bounds with -p, or buy more work with --time"
+_COVER_MORE = "to check these too, set bounds with -p, or give more --time"
 
 
 def report(result: Result, command: Callable[[Result], str]) -> str:

@@ -72,8 +72,8 @@ def test_interrupt_prints_a_partial_result(spawn: Spawn, how: signal.Signals) ->
 @pytest.mark.parametrize(
     ("command", "how", "expected"),
     [
-        (("bmc", "--depth", "1", "-v"), signal.SIGTERM, "INCONCLUSIVE"),
-        (("prove", "--invariant", "two_share", "--jobs", "2"), signal.SIGINT, "UNKNOWN"),
+        (("bmc", "--depth", "1", "-v"), signal.SIGTERM, "INCONCLUSIVE covered interrupted"),
+        (("prove", "--invariant", "two_share", "--jobs", "2"), signal.SIGINT, "UNKNOWN interrupted established"),
     ],
 )
 def test_solver_can_be_interrupted(spawn: Spawn, command: tuple[str, ...], how: signal.Signals, expected: str) -> None:
@@ -83,7 +83,7 @@ def test_solver_can_be_interrupted(spawn: Spawn, command: tuple[str, ...], how: 
     # This returns only when every process that holds the pipes has exited.
     out, err = process.communicate()
     assert process.returncode == 130
-    assert mentions(out, expected, "covered", "interrupted")
+    assert mentions(out, *expected.split())
     assert "Traceback" not in err
 
 

@@ -49,7 +49,7 @@ def test_each_bound_is_named_once(passed):
         "recovery          3      2        1        1    1,393 states, 2 goals",
         "simulated       3,7     15        8       15      4.8 million steps",
         "left out    exhaustive searches at terms=5",
-        "            to check these too, set the bounds with -p, or buy more work with --time",
+        "            to check these too, set bounds with -p, or give more --time",
     ]
 
 

@@ -162,7 +162,7 @@ def test_step_of_a_mutant_is_a_counterexample_to_induction(name):
     matcher = StateMatcher(induction.context, system, {})
     moves, before = as_representative(matcher, induction.kinds, step, before)
     start = induction.hypothesis()
-    pinned = PinnedState(matcher, [*start.facts, *matcher.state(start.states[0], before)], None)
+    pinned = PinnedState(matcher, [*start.facts, *matcher.state(start.states[0], before)])
 
     tasks = ObligationSolver(system.protocol, induction, None, 0)
     queries = goals_to_refute(tasks, moves, properties[broken])
