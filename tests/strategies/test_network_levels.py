@@ -11,7 +11,7 @@ import pytest
 from quorate.checker import Scale, check, check_for, replay
 from quorate.checker.core import COMPLETED
 from quorate.checker.core.runs import Outcome, Search
-from quorate.checker.reporting import brief
+from quorate.checker.reporting import brief, coverage_table
 from quorate.checker.reporting.result_json import as_data
 from quorate.checker.strategies import network_levels
 from quorate.checker.strategies.auto_bounds import initial
@@ -465,7 +465,8 @@ def test_a_protocol_that_needs_order_at_higher_bounds_says_so_without_a_warning(
     result = check_for(SortedLater())
     assert (result.verdict, result.warnings, result.network_level) == ("holds", (), "declared")
     assert result.parameters["parcels"] > 3
-    assert all(text in rows(result) for text in ("must keep its order", "loses no queued message", "which may repeat"))
+    assert all(text in rows(result) for text in ("must keep its order", "loses no queued message"))
+    assert "which may repeat" in str(coverage_table.tabulate(result, in_full=True))
 
 
 def test_a_counterexample_that_needs_a_duplicate_is_settled_at_raised_bounds(monkeypatch):
