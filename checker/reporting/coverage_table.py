@@ -1,4 +1,4 @@
-"""What a check with automatic bounds has covered, as a table with a column for each bound."""
+"""The coverage table of a check with automatic bounds, with a column for each bound."""
 
 from __future__ import annotations
 

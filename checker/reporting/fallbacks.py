@@ -13,7 +13,7 @@ _CONSEQUENCES = {
     "network_reduction": ". Those searches use the declared network, and so cover less; --time buys more work",
     "native_engine": "",  # one that loses work is a warning
 }
-"""What a fallback has cost, and what the user can do."""
+"""The consequence of each fallback, with advice."""
 
 
 def fallback_rows(result: Result, *, is_short: bool = False) -> Iterator[tuple[str, str]]:

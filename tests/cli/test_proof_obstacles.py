@@ -1,4 +1,4 @@
-"""What `prove` tells a user whose own protocol it cannot prove at once."""
+"""The output of `prove` for kept bounds, refusals, false lemmas and interrupts."""
 
 import json
 from pathlib import Path

@@ -109,7 +109,7 @@ class KeptBound:
 
 
 ProofNews = KeptBound | Trace
-"""What a user can act on before a proof ends: a bound, a counterexample to induction, or a run that refutes a lemma."""
+"""An intermediate result of a proof: a kept bound, a counterexample to induction, or a run that refutes a lemma."""
 
 
 @dataclass(frozen=True)
@@ -202,7 +202,7 @@ class Proof:
     omitted: tuple[str, ...] = ()
     """Statements that were replaced by any value of their fields. The proof does not show that they cannot fail."""
     stage: str = ""
-    """What the prover was doing when it was interrupted."""
+    """The stage at which the proof was interrupted."""
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "warnings", as_diagnostics(self.warnings))

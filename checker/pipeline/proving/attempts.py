@@ -34,7 +34,7 @@ class ScopedProof(NamedTuple):
 
 @dataclass(frozen=True)
 class Attempts:
-    """What all attempts for one request share. `warnings` collects those that outlast an attempt."""
+    """The shared context of a request's proof attempts. `warnings` collects the warnings of all attempts."""
 
     goal: ProofGoal
     request: ProofRequest

@@ -25,7 +25,7 @@ class Running(NamedTuple):
 
     @property
     def identity(self) -> tuple[object, ...]:
-        """What tells this timer from the others, and from those one step earlier. Fields may share a timer."""
+        """A key that is unique among the timers before and after a step. Fields that share a timer have one key."""
         return self.process, self.peer, self.tag
 
     @property
