@@ -56,7 +56,7 @@ from quorate.models.mutants import MUTANTS
 from quorate.models.mutants.mutant import Mutant
 from quorate.models.semantics import System
 from quorate.models.semantics.properties import properties
-from quorate.traces.partial_replay import PartialReplayer
+from quorate.traces.replaying.partial_replay import PartialReplayer
 
 from .peers.process import MeasuredProcess, last_line, run
 from .reported import CANDIDATES

@@ -8,8 +8,8 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from types import CodeType
 
-from ..traces.show import format_source_path
-from ..traces.why.scope import Unexplained, find_function_node, load_source_text
+from ..traces.display.model_values import format_source_path
+from ..traces.explanation.why.scope import Unexplained, find_function_node, load_source_text
 from .validator import LogValidator
 
 

@@ -10,7 +10,7 @@ from ..models.language.errors import suggest_names
 from ..models.semantics import Domain, OutOfDomainError
 from ..models.semantics.domains import NamedDomain
 from ..models.semantics.state import freeze_value
-from ..traces.values import get_record_fields
+from ..traces.stored.values import get_record_fields
 from .events import DISK_FATES, BacksUp, Begins, Crashes, Looks, Observation, Receives, Saves, Sent, Size, Takes
 from .formatting import format_value
 from .signature import ProcessSignature, unknown_process_advice

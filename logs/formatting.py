@@ -8,7 +8,7 @@ from typing import Any
 
 from ..models.language import Map
 from ..models.semantics.state import Locals
-from ..traces.show import show
+from ..traces.display.model_values import show
 from .events import BacksUp, Begins, Crashes, Looks, Observation, Receives, Saves, Sent, Size, Takes
 from .messages import Packet
 

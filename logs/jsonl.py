@@ -10,7 +10,7 @@ from ..models.language.errors import suggest_names
 from ..models.semantics import Domain
 from ..models.semantics.domains import IntDomain, NamedDomain
 from ..traces.errors import Json, TraceError, abbreviate_json, as_object, join_pointer, make_mismatch_error
-from ..traces.values import decode, get_record_fields
+from ..traces.stored.values import decode, get_record_fields
 from .events import DISK_FATES, BacksUp, Begins, Crashes, Looks, Observation, Receives, Saves, Sent, Size, Takes
 from .signature import ProcessSignature, unknown_process_advice
 from .unbounded import NO_BOUND, is_collection, unbounded

@@ -13,9 +13,9 @@ from ..models.language import Place, Process, Ref, RestoredDisk
 from ..models.language.decorators import Disabled
 from ..models.semantics import OutOfDomainError
 from ..models.semantics.locate import trace_assignments
+from ..traces.display.model_values import format_source_path
+from ..traces.explanation.why import StopSite, explain_assertion, explain_field, explain_guard
 from ..traces.moments import Reason
-from ..traces.show import format_source_path
-from ..traces.why import StopSite, explain_assertion, explain_field, explain_guard
 from .events import BacksUp, Crashes, Looks, Observation, Receives, Sent, Size
 from .execution import ProcessExecutor
 from .formatting import format_call, format_changes, format_event, format_message, format_sends, format_value

@@ -24,7 +24,7 @@ from ..models.semantics import (
 from ..models.semantics.domains import NamedDomain
 from ..models.semantics.network import NetworkFull
 from ..traces import ASSUMED, Moment, Trace
-from ..traces.steps import get_restart_parameters, get_step_parameters
+from ..traces.stored.steps import get_restart_parameters, get_step_parameters
 from .global_state import GlobalState
 from .messages import Packet
 from .steps import LocalMove

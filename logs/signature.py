@@ -12,7 +12,7 @@ from ..models.language.errors import suggest_names
 from ..models.semantics import Domain
 from ..models.semantics.domains import IntDomain, NamedDomain, SequenceDomain
 from ..models.semantics.shape import HandlerShape, MethodShape, Shape
-from ..traces.values import get_record_fields
+from ..traces.stored.values import get_record_fields
 
 MAX_CHOICES = 64
 """Largest domain that is enumerated for an argument, or a field of a forged message, that the log omits."""

@@ -9,7 +9,7 @@ from typing import Any
 
 from ..models.language import ModelError
 from ..traces.errors import TraceError
-from ..traces.why import explain_failure
+from ..traces.explanation.why import explain_failure
 from .events import Observation
 from .lines import read_lines
 from .readers import Reader

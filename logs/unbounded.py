@@ -22,7 +22,7 @@ from ..models.semantics.domains import (
     UnionDomain,
 )
 from ..traces.errors import Json, make_mismatch_error
-from ..traces.values import decode
+from ..traces.stored.values import decode
 
 NO_BOUND = 2**63
 """A bound that no log reaches."""

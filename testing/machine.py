@@ -10,8 +10,8 @@ from hypothesis.stateful import RuleBasedStateMachine, initialize, rule
 
 from ..models.language import Protocol
 from ..models.semantics import Outcome, State, Step, System, Tried
-from ..traces.evidence import encode_step_in, find_evidence
-from ..traces.formatting import format_encoded_step
+from ..traces.display.encoded_values import format_encoded_step
+from ..traces.stored.evidence import encode_step_in, find_evidence
 
 P = TypeVar("P", bound=Protocol)
 

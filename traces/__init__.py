@@ -4,20 +4,20 @@ Replay recomputes the evidence of a step: heard messages and lost writes are in 
 edit renumbers sync points, so replay tries every place for a crash.
 """
 
-from .decoding import read
 from .errors import TraceError
+from .explanation.why import explain
 from .export import EXPORTERS
-from .format import Header, Recording, Source, open_recording, read_header, recorded_parameters, write
-from .migration import retrace
 from .moments import ASSUMED, Moment, Reason
-from .naming import name_of
-from .network_usage import needs
-from .replay import replay
-from .replayed import Replay, Replayed, stale
+from .replaying.migration import retrace
+from .replaying.network_usage import needs
+from .replaying.outcome import Replay, Replayed, stale
+from .replaying.replay import replay
+from .replaying.verify import DoesNotReplay, verify
+from .replaying.violations import explained
+from .stored.decoding import read
+from .stored.files import Header, Recording, Source, open_recording, read_header, recorded_parameters, write
+from .stored.naming import name_of
 from .trace import Trace
-from .verify import DoesNotReplay, verify
-from .violations import explained
-from .why import explain
 
 __all__ = [
     "ASSUMED",

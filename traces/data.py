@@ -13,20 +13,20 @@ from ..models.language.protocol import source_class, substituted_processes
 from ..models.semantics import State, System
 from ..models.semantics.properties import properties
 from ..models.semantics.recovery import UNRESTRICTED, RecoveryScope
-from .abstract_steps import describe_abstract_steps
 from .errors import Json
-from .evidence import encode_step_in, find_evidence
+from .explanation.abstract_steps import describe_abstract_steps
+from .explanation.operations import Interval, list_intervals
+from .explanation.phases import assign_phases
+from .explanation.watching import WatchList
 from .moments import ASSUMED, NO_EVIDENCE, Evidence, Kind, Moment, Reason
-from .operations import Interval, list_intervals
-from .phases import assign_phases
-from .real_clocks import find_objection
-from .states import encode_sent, encode_state
-from .steps import encode_faulty
-from .times import NO_TIMES, find_times
-from .watching import WatchList
+from .stored.evidence import encode_step_in, find_evidence
+from .stored.states import encode_sent, encode_state
+from .stored.steps import encode_faulty
+from .timing.real_clocks import find_objection
+from .timing.times import NO_TIMES, find_times
 
 if TYPE_CHECKING:
-    from .why.orders import Conflict
+    from .explanation.why.orders import Conflict
 
 
 class StoredDefinition(NamedTuple):
@@ -142,7 +142,7 @@ class TraceData:
         last = self.moments[-1].state
         if self.kind != "invariant" or last is None or not self.intervals:
             return None
-        from .why.orders import find_conflict  # it imports the properties, which few checks need
+        from .explanation.why.orders import find_conflict  # it imports the properties, which few checks need
 
         checked = [declared.function for declared in properties(self.system.shape) if declared.name == self.violated]
         return find_conflict(self.system.new_view().load(last), checked[0]) if checked else None

@@ -9,8 +9,8 @@ from ..models.language import ModelError
 from ..models.language.errors import suggest_names
 from .data import TraceData
 from .export import EXPORTERS
+from .export.graph import build_causality_graph, build_state_path
 from .export.text import format_trace_title
-from .graph import build_causality_graph, build_state_path
 
 if TYPE_CHECKING:
     import networkx
@@ -39,7 +39,7 @@ class Trace(TraceData):
         return f"<trace of {type(self.system.protocol).__name__}: {shown}, length={self.length}>"
 
     def _repr_html_(self) -> str:
-        from .canvas import embed_image, to_markup  # slow to import
+        from .export.canvas import embed_image, to_markup  # slow to import
 
         return to_markup(embed_image(self.export("svg"), format_trace_title(self)))
 

@@ -11,7 +11,7 @@ import click
 
 from ...models.language import ModelError, Place
 from ...models.language.diagnostics import Code, select_warnings
-from ...traces.show import printable
+from ...traces.display.model_values import printable
 from ..core import Result
 from ..reporting.cases import format_case_table, format_counterexamples, format_replay_details
 from ..reporting.console import print_stderr, print_stdout

@@ -6,7 +6,7 @@ import json
 from typing import Any
 
 from ...traces import write
-from ...traces.formatting import format_encoded_step
+from ...traces.display.encoded_values import format_encoded_step
 from ..reporting.result_json import as_data
 from ..workflows.compare.comparison import Comparison
 from ..workflows.compare.difference import Difference, StepOutcome

@@ -10,9 +10,9 @@ import click
 
 from ...models.language.parameters import format_parameter_value
 from ...models.semantics.timers.timing import declared_only
-from ...traces.changes import FieldChange, diff_states, list_changed_parts
-from ...traces.formatting import format_encoded, format_encoded_message, format_encoded_step
-from ...traces.show import format_bounds, pluralise
+from ...traces.display.changes import FieldChange, diff_states, list_changed_parts
+from ...traces.display.encoded_values import format_encoded, format_encoded_message, format_encoded_step
+from ...traces.display.model_values import format_bounds, pluralise
 from ..core import Result, Verdict
 from ..reporting import coverage_text
 from ..reporting.text import format_labelled_rows

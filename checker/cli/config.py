@@ -8,7 +8,7 @@ from pathlib import Path
 import click
 
 from ...models.language import Place
-from ...traces.show import format_bounds
+from ...traces.display.model_values import format_bounds
 from ..loading.model_errors import relative_to_cwd
 from ..pipeline.commands import option_values
 from ..reporting.console import print_stdout

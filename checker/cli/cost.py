@@ -8,7 +8,7 @@ from pathlib import Path
 import click
 
 from ...traces import write as as_json
-from ...traces.naming import slugify
+from ...traces.stored.naming import slugify
 from ..loading.bundled import with_processes
 from ..loading.model import ModelSpec
 from ..reporting.console import keep_verdict

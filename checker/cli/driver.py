@@ -23,7 +23,7 @@ from ...models.language.diagnostics import (
     select_warnings,
 )
 from ...traces import Trace
-from ...traces.show import pluralise
+from ...traces.display.model_values import pluralise
 from ..core import LimitExceeded, Limits, ModelFailed, Result, Stop
 from ..loading.model import ModelSpec
 from ..reporting import brief, text, trace_files

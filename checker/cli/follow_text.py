@@ -9,7 +9,7 @@ import click
 
 from ...logs import Coverage, Followed, Refusal, Verdict
 from ...traces import Trace
-from ...traces.show import pluralise
+from ...traces.display.model_values import pluralise
 from ..reporting.text import format_labelled_rows
 from ..reporting.verdicts import format_label
 from ..reporting.warnings import format_warnings

@@ -10,7 +10,7 @@ import click
 
 from ...models.language import Protocol
 from ...models.semantics import System
-from ...traces.show import format_bounds, pluralise
+from ...traces.display.model_values import format_bounds, pluralise
 from ..codegen.layout.pack import Packing
 from ..codegen.layout.show import FieldSummary, LayoutSummary, SectionSummary, summarise_layout
 from ..codegen.layout.state import StateLayout

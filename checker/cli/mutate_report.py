@@ -6,7 +6,7 @@ import json
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from ...traces.show import format_source_path, pluralise
+from ...traces.display.model_values import format_source_path, pluralise
 from ..reporting import text
 from ..reporting.result_json import as_data
 from ..reporting.verdicts import format_label

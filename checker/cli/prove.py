@@ -15,7 +15,7 @@ from ...models.language.proofs import with_proofs_defining
 from ...models.language.protocol import as_instance_of
 from ...models.semantics import System
 from ...traces import Trace
-from ...traces.summaries import property_summaries
+from ...traces.display.summaries import property_summaries
 from ..core.results.proof import InductionGap, Obligation, Proof, ProofNews
 from ..loading.model import ModelSpec
 from ..reporting.console import keep_verdict, print_stderr

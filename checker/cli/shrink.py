@@ -11,7 +11,7 @@ import click
 
 from ...models.language.external import Implementation
 from ...traces import Replay, Replayed, write
-from ...traces.show import format_bounds, pluralise
+from ...traces.display.model_values import format_bounds, pluralise
 from .. import Limits, Violation, shrink
 from ..loading.parameters import parameter_to_json
 from ..reporting import trace_files

@@ -12,8 +12,8 @@ from typing import Any
 import click
 
 from ...models.language import Protocol
-from ...traces.branches import Arm
-from ...traces.show import pluralise
+from ...traces.display.model_values import pluralise
+from ...traces.explanation.branches import Arm
 from ..core import LimitExceeded, Result, Statistics, WalkOptions
 from ..loading.model import ModelSpec, options_for
 from ..pipeline.execute import run_check

@@ -11,7 +11,7 @@ import click
 from ...models.language import ModelError
 from ...models.language.external import Implementation
 from ...traces import Recording, Replay, Replayed, name_of, open_recording, write
-from ...traces.show import pluralise
+from ...traces.display.model_values import pluralise
 from .. import Refound, refind
 from ..loading.model_errors import relativize_error
 from ..loading.trace_matching import with_recorded_proofs

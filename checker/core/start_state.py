@@ -9,7 +9,7 @@ from ...models.language.faults import byzantine_parameters
 from ...models.semantics import PropertyFailed, State, System
 from ...traces import Recording, Replay, Replayed, Source, Trace, open_recording
 from ...traces import replay as follow
-from ...traces.violations import InductionHypothesis
+from ...traces.replaying.violations import InductionHypothesis
 
 
 @dataclass(frozen=True)

@@ -21,7 +21,7 @@ from ...models.language.decorators import MethodRole, methods_with_role
 from ...models.language.fields import ParameterDescriptor
 from ...models.language.protocol import cluster_classes
 from ...models.language.records import is_record_like
-from ...traces.why.scope import Unexplained, load_source_text
+from ...traces.explanation.why.scope import Unexplained, load_source_text
 from .compiled import ValueEncoder
 from .parts import make_name
 

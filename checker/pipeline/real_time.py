@@ -16,9 +16,9 @@ from ...models.language.protocol import as_instance_of, with_extension
 from ...models.semantics import Outcome, State, System
 from ...models.semantics.timers.timing import ExactTime
 from ...traces import Moment, Trace
-from ...traces.missing_expiries import add_missing_expiries
-from ...traces.times import NO_TIMES
-from ...traces.verify import retake
+from ...traces.replaying.verify import retake
+from ...traces.timing.missing_expiries import add_missing_expiries
+from ...traces.timing.times import NO_TIMES
 from ..core import (
     Doubt,
     LimitExceeded,

@@ -14,8 +14,8 @@ from ...models.semantics import PropertyEvaluator, PropertyFailed, System
 from ...models.semantics.evaluator import violated_properties
 from ...models.semantics.properties import properties
 from ...traces import Trace
+from ...traces.display.model_values import format_source_path
 from ...traces.moments import Kind
-from ...traces.show import format_source_path
 from ..core import Doubt, ModelFailed, SearchResult, Verdict, decide
 from .budget import guarantee_seconds
 from .request import CheckRequest

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from itertools import pairwise
 
-from ...traces.canvas import LINE_HEIGHT, Element, add, create_svg, to_markup, wrap_lines
-from ...traces.show import pluralise
+from ...traces.display.model_values import pluralise
+from ...traces.export.canvas import LINE_HEIGHT, Element, add, create_svg, to_markup, wrap_lines
 from .base import GraphData
 from .distances import compute_depths
 from .labels import MAX_LINE_LENGTH, PADDING, Text, draw_text, group_edges, label_edge, label_node, measure_text

@@ -6,9 +6,9 @@ from collections.abc import Iterator
 
 import networkx
 
+from ...traces.display.model_values import printable
 from ...traces.export.dot import quote
 from ...traces.export.graphml import serialise_graphml
-from ...traces.show import printable
 from .base import GraphData
 from .labels import group_edges, label_edge, label_node
 from .merging import with_labels

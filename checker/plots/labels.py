@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from ...traces.canvas import CHAR_WIDTH, LINE_HEIGHT, Element, add, wrap_lines
+from ...traces.export.canvas import CHAR_WIDTH, LINE_HEIGHT, Element, add, wrap_lines
 from .base import GraphData
 from .layers import Box
 

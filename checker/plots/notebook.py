@@ -6,8 +6,8 @@ from collections.abc import Iterable, Mapping
 
 from ...models.language.diagnostics import Diagnostic
 from ...traces import Trace
-from ...traces.canvas import Element, add, embed_image, to_markup
-from ...traces.show import printable
+from ...traces.display.model_values import printable
+from ...traces.export.canvas import Element, add, embed_image, to_markup
 
 _NO_MATH = "tex2jax_ignore mathjax_ignore"
 """Classes that stop notebooks from rendering text between dollar signs as a formula."""

@@ -7,7 +7,7 @@ from typing import cast
 
 from ...models.language import ModelError
 from ...models.language.errors import suggest_names
-from ...traces.canvas import add, embed_image, to_markup
+from ...traces.export.canvas import add, embed_image, to_markup
 from . import diagram, exports, merging
 from .base import GraphData
 

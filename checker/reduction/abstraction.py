@@ -18,9 +18,9 @@ from ...models.semantics import Envelope, Kind, Outcome, State, Step, StepFailed
 from ...models.semantics.network import NetworkSemantics, StandIn, build_network_semantics
 from ...models.semantics.retransmissions import takes_retransmissions, with_retransmissions
 from ...traces import Moment, Trace
-from ...traces.network_usage import needed_capacity
-from ...traces.partial_replay import PartialReplayer
-from ...traces.verify import retake
+from ...traces.replaying.network_usage import needed_capacity
+from ...traces.replaying.partial_replay import PartialReplayer
+from ...traces.replaying.verify import retake
 from ..core import SelfCheckFailed, verify_and_explain
 from ..core.reduction.send_only import ends_in_violation
 from .queues import follow_on_queues

@@ -18,7 +18,7 @@ from typing import NamedTuple
 from ...models.semantics import Envelope, Kind, Outcome, PropertyFailed, State, Step, StepFailed, System
 from ...models.semantics.local_transitions import Effect
 from ...traces import Moment, Trace
-from ...traces.violations import ExpectedViolation
+from ...traces.replaying.violations import ExpectedViolation
 from ..core import is_send_only
 from ..runtime.meter import STEP_SECONDS, charge
 

@@ -14,7 +14,7 @@ from ...models.semantics import Envelope, Kind, Outcome, PropertyFailed, State, 
 from ...models.semantics.traversal import BreadthFirst
 from ...models.semantics.walks import candidate_steps
 from ...traces import Moment, Trace
-from ...traces.partial_replay import PartialReplayer
+from ...traces.replaying.partial_replay import PartialReplayer
 from ..runtime.meter import STEP_SECONDS, charge
 
 REPLAYABLE_KINDS = "invariant", "step invariant", "assertion"

@@ -10,7 +10,7 @@ from ...models.language.diagnostics import Code, Diagnostic
 from ...models.language.errors import place_of
 from ...models.semantics import Envelope, System
 from ...traces import Trace
-from ...traces.network_usage import find_repeats
+from ...traces.replaying.network_usage import find_repeats
 from ..core.reduction.consumption import Consumption
 from .network_reads import NetworkReads
 

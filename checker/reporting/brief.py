@@ -9,10 +9,10 @@ from dataclasses import replace
 
 import click
 
+from ...traces.display.model_values import format_bounds, pluralise
+from ...traces.display.summaries import property_summaries
 from ...traces.export.text import format_causes, format_steps
-from ...traces.network_usage import describe_repeats
-from ...traces.show import format_bounds, pluralise
-from ...traces.summaries import property_summaries
+from ...traces.replaying.network_usage import describe_repeats
 from ..core import ANY, Coverage, Parameters, Result, StopReason, Verdict, Violation
 from ..core.results.recovery import RecoveryResult
 from . import coverage_table, coverage_text, shards, text

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from ...models.language import ModelError
 from ...traces import Replay, Replayed
-from ...traces.show import format_bounds, pluralise
+from ...traces.display.model_values import format_bounds, pluralise
 from ..core import Result, Verdict
 from ..core.results.proof import Proof
 from ..core.results.search_result import describe_assumptions

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from ...models.language.parameters import format_parameter_value
-from ...traces.show import format_bounds, pluralise
+from ...traces.display.model_values import format_bounds, pluralise
 from ..core import ANY, Coverage, Parameters, Result
 from ..core.results.recovery import RecoveryResult
 from . import coverage_text

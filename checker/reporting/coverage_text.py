@@ -6,7 +6,7 @@ import shlex
 from collections.abc import Callable, Mapping, Sequence
 from typing import NamedTuple
 
-from ...traces.show import format_bounds, pluralise
+from ...traces.display.model_values import format_bounds, pluralise
 from ..core import ANY, Coverage, Parameters, Result
 from ..core.results.coverage import NetworkLevel, includes
 from ..core.runs import is_within

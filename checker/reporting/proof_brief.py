@@ -6,8 +6,8 @@ import textwrap
 from collections.abc import Callable, Iterator, Sequence
 
 from ...traces import Trace
+from ...traces.display.model_values import pluralise
 from ...traces.export.text import annotate_steps, format_headline
-from ...traces.show import pluralise
 from ..core.results.proof import Answer, InductionGap, KeptBound, Proof, ProofNews
 from .proof_text import ProofReport, format_refuting_run, headline, limit_rows, reason, report
 from .text import format_labelled_rows, format_titled_trace

@@ -14,7 +14,7 @@ import click
 
 from ...models.language.parameters import format_parameter_value
 from ...traces import Trace
-from ...traces.show import pluralise
+from ...traces.display.model_values import pluralise
 from ..core.results.proof import Answer, Obligation, ObligationResult, Proof, ProofOutcome
 from ..core.results.search_result import Violation, describe_assumptions
 from ..runtime.exit_status import ExitStatus

@@ -10,10 +10,10 @@ from dataclasses import replace
 import click
 
 from ...traces import EXPORTERS, Trace, needs
-from ...traces.lasso import describe_loop
-from ...traces.network_usage import find_repeats
-from ...traces.show import format_bounds, pluralise
-from ...traces.summaries import property_summaries
+from ...traces.display.model_values import format_bounds, pluralise
+from ...traces.display.summaries import property_summaries
+from ...traces.replaying.lasso import describe_loop
+from ...traces.replaying.network_usage import find_repeats
 from ..core import Coverage, Result, StartState, StopReason, Verdict, Violation
 from . import coverage_table, coverage_text, shards
 from .fallbacks import fallback_rows

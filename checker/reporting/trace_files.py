@@ -14,7 +14,7 @@ from pathlib import Path
 from ...models.language.external import node_arguments
 from ...traces import EXPORTERS, Trace, name_of, open_recording
 from ...traces import write as as_json
-from ...traces.naming import slugify
+from ...traces.stored.naming import slugify
 from ..core import Result
 from ..loading.model import options_for
 from .console import keep_verdict, print_stderr

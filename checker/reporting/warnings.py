@@ -8,7 +8,7 @@ from typing import Any
 import click
 
 from ...models.language.diagnostics import Diagnostic
-from ...traces.show import format_source_path
+from ...traces.display.model_values import format_source_path
 
 
 def format_warning(warning: Diagnostic) -> str:

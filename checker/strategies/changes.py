@@ -9,7 +9,7 @@ from functools import cached_property
 from ...models.language import Protocol
 from ...models.language.protocol import cluster_classes
 from ...models.semantics import Outcome, State, System
-from ...traces.branches import Arm, BranchCoverage
+from ...traces.explanation.branches import Arm, BranchCoverage
 from .. import ir
 from ..core.focus import Focus
 from ..ir.callgraph import fields_read, fields_written, reachable_functions, walk_reachable

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from quorate.checker.reporting.formats import REPORTS
-from quorate.traces.show import printable
+from quorate.traces.display.model_values import printable
 
 from ..reports.cases import all_cases, holds, hostile
 from .conftest import NARROW, WIDE, find_accessibility_issues, show

@@ -3,8 +3,8 @@
 from itertools import islice, product
 
 from quorate.models.semantics import Outcome, PropertyFailed, StepFailed, System
-from quorate.traces.states import decode_state, encode_state
-from quorate.traces.steps import encode_step
+from quorate.traces.stored.states import decode_state, encode_state
+from quorate.traces.stored.steps import encode_step
 
 NETWORKS = 12
 

@@ -37,7 +37,7 @@ from quorate.models.language import (
     step_invariant,
 )
 from quorate.models.semantics import Outcome
-from quorate.traces.states import decode_state, encode_state
+from quorate.traces.stored.states import decode_state, encode_state
 
 from ..examples import examples
 

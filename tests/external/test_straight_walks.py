@@ -34,7 +34,7 @@ from quorate.models.raft.external import ExternalRaft
 from quorate.models.raft.external_fifo import ExternalFifoRaft
 from quorate.models.semantics import Outcome, System
 from quorate.traces import Replay, read, write
-from quorate.traces.graph import build_causality_graph
+from quorate.traces.export.graph import build_causality_graph
 
 from ..examples import examples
 from ..fuzz.verdicts.models.generator import generate

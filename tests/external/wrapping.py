@@ -15,7 +15,7 @@ from quorate.models.semantics import domains as d
 from quorate.models.semantics.faults import FaultEffect
 from quorate.models.semantics.local_transitions import Effect
 from quorate.models.semantics.node_protocol import from_json
-from quorate.traces.states import decode_envelope, encode_envelope
+from quorate.traces.stored.states import decode_envelope, encode_envelope
 
 NEVER_BLOCKED = """
     @assume

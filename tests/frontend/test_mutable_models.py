@@ -12,7 +12,7 @@ from quorate.checker.frontend import ModelErrors, compile_model
 from quorate.models.language import ModelError
 from quorate.models.raft import Raft
 from quorate.models.semantics import StepFailed, System
-from quorate.traces.values import decode, encode
+from quorate.traces.stored.values import decode, encode
 
 from ..codegen.lower.harness import load
 from ..support.everyday import source_of

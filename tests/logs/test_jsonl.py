@@ -18,7 +18,7 @@ from quorate.logs.validator import LogValidator
 from quorate.models.semantics import System
 from quorate.models.semantics.domains import NamedDomain
 from quorate.traces import TraceError
-from quorate.traces.values import encode, get_record_fields
+from quorate.traces.stored.values import encode, get_record_fields
 
 from ..support.logged_models import MODELS
 from ..tiers import thin

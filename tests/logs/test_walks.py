@@ -15,7 +15,7 @@ from quorate.logs import Looks, Observation, Receives, Sent, Takes
 from quorate.logs.merge import LogMerger
 from quorate.logs.validator import LogValidator
 from quorate.models.semantics import Domain, System
-from quorate.traces.values import get_record_fields
+from quorate.traces.stored.values import get_record_fields
 
 from ..support.logged_models import MODELS
 from ..tiers import thin

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from quorate.models.mutants import MUTANTS
 from quorate.models.semantics import System
-from quorate.traces.states import encode_state
+from quorate.traces.stored.states import encode_state
 
 from . import counterexamples
 

@@ -8,8 +8,8 @@ from quorate.models.mutants import MUTANTS
 from quorate.models.semantics import System
 from quorate.traces import Moment, Replay, Trace
 from quorate.traces import replay as replay_trace
-from quorate.traces.format import open_recording, write
-from quorate.traces.violations import explained, find_property
+from quorate.traces.replaying.violations import explained, find_property
+from quorate.traces.stored.files import open_recording, write
 
 from ..tiers import thin
 from . import divergences

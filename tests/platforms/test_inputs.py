@@ -10,8 +10,8 @@ from hypothesis import strategies as st
 from quorate.checker.workflows.ci.values import KEYS
 from quorate.models.semantics import domains
 from quorate.models.semantics.cardinality import cardinality
-from quorate.traces.document import load_validator
-from quorate.traces.inputs import MAX_NESTING, walk
+from quorate.traces.stored.document import load_validator
+from quorate.traces.stored.inputs import MAX_NESTING, walk
 
 CONFIG = '[[check]]\nname = "relay"\nmodel = "relay.py"\n'
 SCALARS = st.one_of(

@@ -26,7 +26,7 @@ from quorate.invariants.monitoring import MONITOR, with_monitor
 from quorate.models.language import Cluster, Range, action, cluster, constraint, durable, record, require
 from quorate.models.language.decorators import Disabled
 from quorate.models.semantics import Kind, Outcome, PropertyEvaluator, Step, StepFailed, System
-from quorate.traces.why.orders import find_conflict
+from quorate.traces.explanation.why.orders import find_conflict
 
 Small = Annotated[int, Range(0, 2)]
 PROPERTIES = (linearizable, strictly_linearizable, sequentially_consistent, serializable)

@@ -32,8 +32,8 @@ from quorate.models.language import (
 )
 from quorate.models.semantics import Outcome, System
 from quorate.traces import Moment, Trace, verify
-from quorate.traces.formatting import format_encoded_step
-from quorate.traces.steps import encode_step
+from quorate.traces.display.encoded_values import format_encoded_step
+from quorate.traces.stored.steps import encode_step
 
 Round = Annotated[int, Range(0, "rounds")]
 

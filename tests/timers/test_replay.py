@@ -7,7 +7,7 @@ from quorate.checker.core import Limits
 from quorate.checker.workflows.compare.lockstep import Lockstep
 from quorate.models.semantics import System
 from quorate.traces import Replay
-from quorate.traces.verify import verify
+from quorate.traces.replaying.verify import verify
 
 from ..codegen.lower.harness import load
 from ..tiers import thin

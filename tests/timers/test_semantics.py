@@ -10,7 +10,7 @@ from quorate.checker.pipeline import real_time
 from quorate.checker.strategies.traces import shrinking
 from quorate.models.language import ModelError
 from quorate.traces import read
-from quorate.traces.partial_replay import PartialReplayer
+from quorate.traces.replaying.partial_replay import PartialReplayer
 
 from ..codegen.lower.harness import load
 from ..tiers import thin

@@ -9,7 +9,7 @@ import pytest
 
 from quorate.models.language import Cluster, Process, Protocol, Range, Ref, action, cluster, require, volatile
 from quorate.models.semantics import Kind, Outcome, Step, System
-from quorate.traces.branches import BranchCoverage
+from quorate.traces.explanation.branches import BranchCoverage
 
 Number = Annotated[int, Range(0, 9)]
 

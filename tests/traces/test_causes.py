@@ -28,8 +28,8 @@ from quorate.models.language import (
     require,
     volatile,
 )
-from quorate.traces import causes
-from quorate.traces.dependence import Slice
+from quorate.traces.explanation import causes
+from quorate.traces.explanation.dependence import Slice
 from quorate.traces.export.text import format_decisions, format_steps
 from quorate.traces.export.viewer_data import build_viewer_data
 

@@ -21,10 +21,10 @@ from quorate.models.language import (
     record,
     require,
 )
-from quorate.traces.changes import FieldChange
-from quorate.traces.encoded import EncodedRecord, EncodedSet, EncodedTuple
+from quorate.traces.display.changes import FieldChange
 from quorate.traces.export.viewer_data import build_viewer_data
-from quorate.traces.similarity import describe_differences
+from quorate.traces.replaying.similarity import describe_differences
+from quorate.traces.stored.encoded import EncodedRecord, EncodedSet, EncodedTuple
 
 Small = Annotated[int, Range(0, 2)]
 

@@ -4,7 +4,7 @@ import pytest
 
 from quorate.checker import check, replay
 from quorate.traces import Replay
-from quorate.traces.verify import verify
+from quorate.traces.replaying.verify import verify
 
 from ..codegen.lower.harness import load
 

@@ -16,7 +16,8 @@ from hypothesis import strategies as st
 
 from quorate.models.language import ModelError, Protocol
 from quorate.models.semantics import System
-from quorate.traces import Trace, TraceError, document, explained, read, read_header, write
+from quorate.traces import Trace, TraceError, explained, read, read_header, write
+from quorate.traces.stored import document
 
 from ..examples import examples
 from .toys import Faulty, Noted, Odd, OneVote, Queued, Remembering, Ticks, TwoLeaders, find, walk

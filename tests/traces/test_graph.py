@@ -14,8 +14,8 @@ import pytest
 from quorate.models.language import Bag, Protocol
 from quorate.models.semantics import Kind, Outcome
 from quorate.traces import Moment, Trace, read
-from quorate.traces.format import write
-from quorate.traces.message_flow import track_messages
+from quorate.traces.explanation.message_flow import track_messages
+from quorate.traces.stored.files import write
 
 from .toys import Election, Faulty, Noted, Odd, Queued, Ticks, TwoLeaders, find, walk
 

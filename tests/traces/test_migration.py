@@ -9,7 +9,7 @@ import pytest
 from quorate.models.language import Protocol
 from quorate.models.semantics import System
 from quorate.traces import open_recording, retrace, verify, write
-from quorate.traces.migration import count_differences
+from quorate.traces.replaying.migration import count_differences
 
 from . import louder
 from .toys import Election, Pings, SoundPings, TwoLeaders, find

@@ -14,8 +14,8 @@ from quorate.models.language import ModelError, in_phase
 from quorate.models.language.phases import PHASES, phase_of
 from quorate.models.raft.raft import Server
 from quorate.traces import Trace, read, write
+from quorate.traces.explanation.phases import PHASE_MEANINGS
 from quorate.traces.export.viewer_data import build_viewer_data
-from quorate.traces.phases import PHASE_MEANINGS
 
 
 @cache

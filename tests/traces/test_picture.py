@@ -12,10 +12,10 @@ import pytest
 from quorate.models.language import Protocol
 from quorate.models.semantics import System
 from quorate.traces import Reason, Trace, explained
-from quorate.traces.canvas import wrap_lines
+from quorate.traces.explanation.message_flow import track_messages
+from quorate.traces.export.canvas import wrap_lines
 from quorate.traces.export.fold import MAX_DRAWN_STEPS
 from quorate.traces.export.picture import draw_trace
-from quorate.traces.message_flow import track_messages
 
 from .random_states import walk_from_random_state
 from .toys import Callers, Faulty, Noted, Queued, Ticks, TwoLeaders, find, walk

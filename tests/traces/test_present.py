@@ -1,7 +1,7 @@
 """Explanation of a step disabled by `present`."""
 
 from quorate.models.semantics import Kind, Outcome, Step, System
-from quorate.traces.disabled import explain_disabled
+from quorate.traces.explanation.disabled import explain_disabled
 
 from ..zoo.optionals import Present
 

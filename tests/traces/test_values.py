@@ -27,7 +27,7 @@ from quorate.models.semantics.domains import (
     TupleDomain,
 )
 from quorate.traces import TraceError
-from quorate.traces.values import decode, encode
+from quorate.traces.stored.values import decode, encode
 
 from .toys import Hostile, Role, Value
 

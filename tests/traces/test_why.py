@@ -328,7 +328,7 @@ def test_step_invariant_trace_is_explained() -> None:
 
 
 def test_messages_that_were_sent_are_shown() -> None:
-    from quorate.traces.show import show
+    from quorate.traces.display.model_values import show
 
     one, other = Ref[Any]("nodes", 0), Ref[Any]("nodes", 10)
     assert show(Sent(one, other, News())) == "News() from nodes[0] to nodes[10]"

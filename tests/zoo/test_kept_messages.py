@@ -8,7 +8,7 @@ from quorate.checker.reduction.abstraction import concretise_trace
 from quorate.models.language import Bag, Cluster, Network, cluster, receive
 from quorate.models.language.decorators import keeps_message
 from quorate.models.semantics import Kind, System
-from quorate.traces.message_flow import track_messages
+from quorate.traces.explanation.message_flow import track_messages
 
 from ..language.errors import mentions
 from ..logs.generation import random_walk

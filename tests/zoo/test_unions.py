@@ -14,10 +14,10 @@ from quorate.checker.ir import parts
 from quorate.checker.reduction.network_reads import find_network_reads
 from quorate.models.language import MessageSet, invariant
 from quorate.models.semantics import System
+from quorate.traces.display.encoded_values import format_encoded
 from quorate.traces.errors import TraceError
 from quorate.traces.export.itf import to_itf
-from quorate.traces.formatting import format_encoded
-from quorate.traces.values import decode, encode, matches_domain
+from quorate.traces.stored.values import decode, encode, matches_domain
 
 from .unions import Annex, Annexed, Board, Call, Halt, Note, Offer, Vote
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from ..data import TraceData
-from ..format import write
+from ..stored.files import write
 from .dot import export_dot
 from .graphml import export_events_graphml, export_graphml
 from .history import export_history_edn, export_history_json

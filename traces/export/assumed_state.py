@@ -8,9 +8,9 @@ from typing import Any, NamedTuple
 from ...models.semantics import State, System
 from ...models.semantics.timers.timing import declared_only
 from ..data import TraceData
+from ..display.encoded_values import format_encoded, format_envelope, list_fault_entries
 from ..errors import Json
-from ..formatting import format_encoded, format_envelope, list_fault_entries
-from ..states import encode_state
+from ..stored.states import encode_state
 
 
 class StateEntry(NamedTuple):

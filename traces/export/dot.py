@@ -6,12 +6,12 @@ from collections.abc import Iterator
 from typing import Any
 
 from ..data import TraceData
-from ..formatting import format_assumed, format_interruption
-from ..graph import ENVIRONMENT, build_causality_graph
-from ..lasso import describe_loop
-from ..steps import is_fault
+from ..display.encoded_values import format_assumed, format_interruption
+from ..replaying.lasso import describe_loop
+from ..stored.steps import is_fault
 from .assumed_state import group_non_default_entries
 from .fold import describe_gap, select_visible_steps
+from .graph import ENVIRONMENT, build_causality_graph
 from .text import format_cut
 
 STYLES = {

@@ -6,7 +6,7 @@ import io
 from typing import TYPE_CHECKING
 
 from ..data import TraceData
-from ..graph import build_causality_graph, build_state_path
+from .graph import build_causality_graph, build_state_path
 
 if TYPE_CHECKING:
     import networkx

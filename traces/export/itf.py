@@ -32,14 +32,14 @@ from ...models.semantics.domains import (
 )
 from ...models.semantics.timers.timing import declared_only
 from ..data import TraceData
-from ..document import pretty_print
+from ..display.encoded_values import format_assumed
 from ..errors import Json
-from ..format import encode_parameters
-from ..formatting import format_assumed
 from ..moments import Evidence
-from ..states import get_process_fields
-from ..steps import get_restart_parameters, get_step_parameters, list_step_methods
-from ..values import encode
+from ..stored.document import pretty_print
+from ..stored.files import encode_parameters
+from ..stored.states import get_process_fields
+from ..stored.steps import get_restart_parameters, get_step_parameters, list_step_methods
+from ..stored.values import encode
 
 
 def export_itf(trace: TraceData) -> str:

@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from typing import Any
 
 from ..data import TraceData
-from ..formatting import format_assumed, format_encoded_message, format_interruption, format_whole_step
-from ..lasso import describe_loop
-from ..message_flow import TrackedMessage, track_messages
-from ..states import encode_envelope
+from ..display.encoded_values import format_assumed, format_encoded_message, format_interruption, format_whole_step
+from ..explanation.message_flow import TrackedMessage, track_messages
+from ..replaying.lasso import describe_loop
+from ..stored.states import encode_envelope
 from .assumed_state import group_non_default_entries
 from .fold import describe_gap, select_visible_steps
 from .text import LOOP_STARTS, annotate_steps, format_circumstances

@@ -9,11 +9,11 @@ from typing import Any
 from ...models.language import ModelError
 from ...models.semantics.timers.timing import declared_only
 from ..data import TraceData
-from ..document import is_extended
-from ..format import encode_parameters
-from ..formatting import format_encoded_step
-from ..message_flow import TrackedMessage, track_messages
-from ..states import encode_envelope
+from ..display.encoded_values import format_encoded_step
+from ..explanation.message_flow import TrackedMessage, track_messages
+from ..stored.document import is_extended
+from ..stored.files import encode_parameters
+from ..stored.states import encode_envelope
 
 SCHEMA = "quorate.script/1"
 """The name and version of the format; `traces/schema/script-1.json` describes a line."""

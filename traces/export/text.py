@@ -6,17 +6,17 @@ import itertools
 from collections.abc import Iterator
 from typing import Any
 
-from ..causes import Causes, find_causes
-from ..changes import FieldChange, list_changed_parts
 from ..data import TraceData
-from ..formatting import format_encoded_message, format_encoded_step, format_envelope, format_sender
-from ..lasso import describe_loop
-from ..message_flow import track_messages
+from ..display.changes import FieldChange, list_changed_parts
+from ..display.encoded_values import format_encoded_message, format_encoded_step, format_envelope, format_sender
+from ..display.model_values import pluralise, printable
+from ..explanation.causes import Causes, find_causes
+from ..explanation.message_flow import track_messages
+from ..explanation.operations import describe_calls, describe_preloads
+from ..explanation.phases import PHASE_MEANINGS
 from ..moments import Reason
-from ..operations import describe_calls, describe_preloads
-from ..phases import PHASE_MEANINGS
-from ..show import pluralise, printable
-from ..states import encode_envelope
+from ..replaying.lasso import describe_loop
+from ..stored.states import encode_envelope
 from .assumed_state import list_assumed_entries, list_initialised_entries
 
 LOOP_STARTS = "the loop starts here"

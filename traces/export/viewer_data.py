@@ -5,12 +5,12 @@ from __future__ import annotations
 from typing import Any
 
 from ...models.semantics.timers.timing import declared_only
-from ..causes import find_causes
 from ..data import TraceData
-from ..formatting import format_encoded, format_envelope, list_fault_entries
-from ..graph import build_causality_graph
-from ..show import format_bounds
-from ..summaries import property_summaries
+from ..display.encoded_values import format_encoded, format_envelope, list_fault_entries
+from ..display.model_values import format_bounds
+from ..display.summaries import property_summaries
+from ..explanation.causes import find_causes
+from .graph import build_causality_graph
 from .text import annotate_steps, format_decisions, format_headline, format_violation_lines
 
 Fields = dict[str, dict[str, Any]]

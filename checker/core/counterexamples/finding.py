@@ -10,7 +10,7 @@ from typing import Literal
 from ....models.language import Place
 from ....models.semantics import State, StepFailed
 from ....traces import Trace
-from ....traces.violations import reproduce_exception
+from ....traces.replaying.violations import reproduce_exception
 from ..source_files import raising_line
 
 FindingKind = Literal["invariant", "step invariant", "assertion", "deadlock", "error", "stuck", "temporal", "run"]

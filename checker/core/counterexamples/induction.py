@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 
 from ....models.semantics import Outcome, PropertyFailed, State, Step, StepFailed, System
 from ....traces import ASSUMED, Moment, Trace
-from ....traces.violations import ExpectedViolation, find_property
+from ....traces.replaying.violations import ExpectedViolation, find_property
 from ..failures import SelfCheckFailed
 from .finding import FindingKind, failed_step
 from .reconstruction import verify_and_explain

@@ -13,7 +13,7 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import replace
 
-from ....traces.show import pluralise
+from ....traces.display.model_values import pluralise
 from ..results.search_result import SearchResult, Violation
 from ..stages import report_news
 

@@ -8,7 +8,7 @@ from itertools import pairwise
 
 from ....models.semantics import Kind, Outcome, State, Step, System
 from ....traces import Moment, Trace
-from ....traces.violations import ExpectedViolation
+from ....traces.replaying.violations import ExpectedViolation
 from .dead_messages import is_eager
 
 

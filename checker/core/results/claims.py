@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from ....models.language.diagnostics import Code, drop_warnings, select_warnings
-from ....traces.show import format_bounds
+from ....traces.display.model_values import format_bounds
 from ..focus import ALL_STATES
 from ..run_kinds import WalkEngine, WalkKind
 from ..runs import Frontier, Log, Outcome, Scope, Search, Walks, covers, is_within, reached_by

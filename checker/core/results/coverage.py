@@ -9,7 +9,7 @@ from typing import Any, Final, Literal, NamedTuple, get_args
 
 from ....models.language import Protocol
 from ....models.semantics import State
-from ....traces.show import format_bounds
+from ....traces.display.model_values import format_bounds
 
 Parameters = Mapping[str, Any]
 """A value for each parameter of a protocol, and the size of each cluster."""

@@ -11,7 +11,7 @@ from ....models.language.errors import place_of_attribute
 from ....models.language.excess import NETWORK, name_excess
 from ....models.language.refinement import refinements_of
 from ....traces import Trace
-from ....traces.show import format_changes
+from ....traces.display.model_values import format_changes
 from .omissions import describe_steps
 from .search_result import Violation
 

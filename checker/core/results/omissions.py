@@ -12,9 +12,9 @@ from ....models.language import Place
 from ....models.language.diagnostics import ENGINE_FALLBACKS, Code, Diagnostic, checksum, select_warnings
 from ....models.semantics import Step, System
 from ....traces import Trace
-from ....traces.formatting import format_encoded_step
-from ....traces.show import format_bounds, format_changes
-from ....traces.steps import encode_step
+from ....traces.display.encoded_values import format_encoded_step
+from ....traces.display.model_values import format_bounds, format_changes
+from ....traces.stored.steps import encode_step
 from ..run_kinds import SearchKind, WalkEngine
 from ..runs import MAX_MEMBERS, Log, Outcome, Scope, Search, Walks, covers, find_plateaus, is_within
 from .coverage import ANY, Coverage, Parameters

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator, Sequence
 from itertools import accumulate
 from typing import NamedTuple
 
-from ....traces.canvas import CHAR_WIDTH, LINE_HEIGHT, Element, add, create_svg, to_markup, wrap_lines
+from ....traces.export.canvas import CHAR_WIDTH, LINE_HEIGHT, Element, add, create_svg, to_markup, wrap_lines
 from ..statistics import Level
 from ..trend import describe_trend
 

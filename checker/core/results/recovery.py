@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from ....traces.show import format_bounds, pluralise
+from ....traces.display.model_values import format_bounds, pluralise
 from .coverage import ANY, Parameters
 
 

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from ....models.language import ModelError
 from ....models.language.diagnostics import Diagnostic, accept_warnings, list_unaccepted, parse_acceptances
 from ....models.language.excess import NETWORK
-from ....traces.show import format_keyword_call, show
+from ....traces.display.model_values import format_keyword_call, show
 from ...plots import notebook
 from .coverage import OVERTIME
 from .diagnosis import Diagnosis, DisabledOptimisation

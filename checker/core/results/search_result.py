@@ -12,7 +12,7 @@ from ....models.language.diagnostics import (
     as_diagnostics,
 )
 from ....traces import Trace
-from ....traces.show import format_keyword_call
+from ....traces.display.model_values import format_keyword_call
 from ...runtime.stop import StopReason
 from ..counterexamples.finding import FindingKind
 from ..start_state import StartState

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from ....traces.show import format_bounds, pluralise, show
+from ....traces.display.model_values import format_bounds, pluralise, show
 from .coverage import Parameters
 
 VACUOUS = "no reachable state satisfies its premise"

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from ....traces.show import format_bounds, pluralise
+from ....traces.display.model_values import format_bounds, pluralise
 from ...runtime.stop import COMPLETED, StopReason
 from ..runs import Log, Outcome, Scope, Search
 from ..statistics import Statistics

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from ....traces.show import pluralise
+from ....traces.display.model_values import pluralise
 
 
 @dataclass(frozen=True)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ....models.semantics import Kind, State, Step, System
 from ....models.semantics.steps import DUPLICATE, INTERRUPTED
-from ....traces.branches import Arm, BranchCoverage, may_sync
+from ....traces.explanation.branches import Arm, BranchCoverage, may_sync
 
 CoverageTarget = str | Arm
 """A `Step.title`, or one arm of an `if` statement."""

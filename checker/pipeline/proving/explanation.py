@@ -11,9 +11,9 @@ from random import Random
 from ....models.semantics import Envelope, State, Step, System
 from ....models.semantics.timers.timing import HIDDEN
 from ....traces import Trace
-from ....traces.formatting import format_encoded, format_envelope
-from ....traces.states import encode_envelope
-from ....traces.values import encode
+from ....traces.display.encoded_values import format_encoded, format_envelope
+from ....traces.stored.states import encode_envelope
+from ....traces.stored.values import encode
 from ... import ir
 from ...core.results.proof import InductionGap
 from ...frontend import compile_model

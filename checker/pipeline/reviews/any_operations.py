@@ -13,7 +13,7 @@ from dataclasses import replace
 from ....models.language import AtMost, ModelError, Protocol, Range
 from ....models.semantics import Outcome, PropertyEvaluator, StepFailed, System
 from ....traces import Moment, Trace, explained
-from ....traces.operations import records_operations
+from ....traces.explanation.operations import records_operations
 from ...core import INTERRUPTED, Limits, ModelFailed, Verdict, failed_step
 from ...core.results.coverage import PartialSearch
 from ...core.results.search_result import Violation

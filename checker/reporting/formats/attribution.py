@@ -15,7 +15,7 @@ from ....models.language.errors import place_of
 from ....models.semantics import Kind, Outcome, State, Step, StepFailed, System
 from ....models.semantics.facts import set_facts
 from ....traces import Trace
-from ....traces.verify import retake
+from ....traces.replaying.verify import retake
 from ...core.source_files import PACKAGE_ROOT, is_model_file
 
 _LIBRARY = (PACKAGE_ROOT / "models", PACKAGE_ROOT / "invariants")

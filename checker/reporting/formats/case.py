@@ -9,7 +9,7 @@ from enum import Enum
 from ....models.language import ModelError
 from ....models.language.diagnostics import Acceptance, Diagnostic, accept_warnings, list_unaccepted
 from ....traces import Replay, Replayed, Trace
-from ....traces.show import format_bounds, pluralise, show
+from ....traces.display.model_values import format_bounds, pluralise, show
 from ...core import Result, Verdict
 from ...core.results.proof import Proof, ProofOutcome
 from ...runtime.exit_status import ExitStatus

@@ -11,10 +11,10 @@ from typing import Any
 from ....models.language import ModelError, Place
 from ....models.language.diagnostics import Diagnostic, list_unaccepted
 from ....traces import Trace
-from ....traces.formatting import format_encoded_step
-from ....traces.lasso import describe_loop
+from ....traces.display.encoded_values import format_encoded_step
+from ....traces.display.model_values import pluralise, printable
 from ....traces.moments import find_sentence
-from ....traces.show import pluralise, printable
+from ....traces.replaying.lasso import describe_loop
 from ...core import ModelFailed, Result, Verdict, Violation
 from ...core.results.proof import Proof
 from ..proof_text import describe_scope, reason

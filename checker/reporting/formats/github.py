@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 
 from ....models.language import ModelError, Place
-from ....traces.show import printable
+from ....traces.display.model_values import printable
 from ...core import Result
 from ...core.results.proof import Proof
 from ..proof_text import reason

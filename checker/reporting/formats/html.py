@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ....traces import Trace
-from ....traces.canvas import Element, add
+from ....traces.export.canvas import Element, add
 from ....traces.export.page import render_trace_page
 from .case import CaseOutcome, ReportCase
 from .entries import ReportEntry, report_entries

@@ -7,7 +7,7 @@ from xml.etree import ElementTree
 
 from ....models.language import ModelError
 from ....traces import EXPORTERS
-from ....traces.show import printable
+from ....traces.display.model_values import printable
 from ...core import Result
 from ...core.results.proof import Proof
 from .case import CaseOutcome, ReportCase

@@ -8,8 +8,8 @@ from itertools import groupby
 
 from ....models.language import ModelError
 from ....traces import EXPORTERS
+from ....traces.display.model_values import printable
 from ....traces.export.text import format_reason_lines
-from ....traces.show import printable
 from ...core import Result
 from ...core.results.proof import Proof
 from ..brief import format_coverage

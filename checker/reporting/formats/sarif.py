@@ -15,9 +15,9 @@ from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.temporal import temporal_docstrings
 from ....models.semantics.properties import properties
 from ....traces import Trace
-from ....traces.changes import diff_states
-from ....traces.formatting import format_encoded, format_encoded_step
-from ....traces.show import printable
+from ....traces.display.changes import diff_states
+from ....traces.display.encoded_values import format_encoded, format_encoded_step
+from ....traces.display.model_values import printable
 from .attribution import locate_protocol, locate_step
 from .case import CaseOutcome, ReportCase
 from .entries import ReportEntry, decided_entries, fingerprint, locate_warning

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from ....traces.show import format_bounds, pluralise
+from ....traces.display.model_values import format_bounds, pluralise
 from ...core import Parameters, Statistics
 from ...core.run_kinds import SearchKind
 from ...core.runs import Outcome, Run, Search

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ....traces.show import format_bounds, pluralise
+from ....traces.display.model_values import format_bounds, pluralise
 from ...core import Coverage, Parameters
 from ...core.run_kinds import SearchNetwork
 from ...core.runs import Outcome, Search

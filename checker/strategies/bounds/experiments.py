@@ -20,7 +20,7 @@ from ....models.semantics.temporal import TemporalSpecification
 from ....models.semantics.traversal import BreadthFirst
 from ....models.semantics.walks import advance
 from ....traces import Trace
-from ....traces.verify import retake
+from ....traces.replaying.verify import retake
 from ...core.source_files import raising_line
 from ..vacuity.walks import list_initial_moments, take_walk
 

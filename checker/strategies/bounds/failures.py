@@ -24,8 +24,8 @@ from ....models.semantics.evaluator import violated_properties
 from ....models.semantics.properties import properties
 from ....models.semantics.recovery import Undecided
 from ....traces import Trace
-from ....traces.recovery import recovery_checker
-from ....traces.show import format_bounds, format_changes
+from ....traces.display.model_values import format_bounds, format_changes
+from ....traces.replaying.recovery import recovery_checker
 from ...core import ModelFailed, Parameters, Violation, assertion_place
 from ...core.results.excess import find_outgrown_specification
 from ...core.results.omissions import describe_undecided

@@ -11,7 +11,7 @@ from ....models.semantics import Outcome, Step, StepFailed
 from ....models.semantics.node_protocol import format_request
 from ....models.semantics.node_recovery import RECOVERY
 from ....traces import Moment, Trace
-from ....traces.recovery import find_silence
+from ....traces.replaying.recovery import find_silence
 from ...core import (
     Finding,
     LimitExceeded,

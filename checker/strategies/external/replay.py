@@ -15,11 +15,11 @@ from ....models.semantics import Cut, Kind, Outcome, State, StepFailed, System
 from ....models.semantics.node_protocol import DISCONNECT
 from ....traces import Recording, Replay, Replayed, stale
 from ....traces import replay as follow
+from ....traces.display.encoded_values import format_envelope, is_reset
 from ....traces.errors import TraceError
-from ....traces.formatting import format_envelope, is_reset
-from ....traces.matching import StepDisabled, match_step
-from ....traces.similarity import agree
-from ....traces.states import encode_sent, encode_state
+from ....traces.replaying.matching import StepDisabled, match_step
+from ....traces.replaying.similarity import agree
+from ....traces.stored.states import encode_sent, encode_state
 from .probe import doubt_fix
 
 RecordedStep = dict[str, Any]

@@ -13,7 +13,7 @@ from ....models.semantics.external import ExternalTransitions
 from ....models.semantics.node_faults import FAULTS, POWER_LOSS
 from ....models.semantics.node_protocol import parse_reply
 from ....models.semantics.properties import properties
-from ....traces.show import format_bounds, pluralise
+from ....traces.display.model_values import format_bounds, pluralise
 from ...core import (
     COMPLETED,
     Doubt,

@@ -10,8 +10,8 @@ from ....models.language.limits import declared_bounds
 from ....models.semantics import System
 from ....models.semantics.recovery.checker import HEADROOM
 from ....traces import Trace
-from ....traces.recovery import recovery_checker
-from ....traces.show import pluralise
+from ....traces.display.model_values import pluralise
+from ....traces.replaying.recovery import recovery_checker
 from ...core import (
     COMPLETED,
     Doubt,

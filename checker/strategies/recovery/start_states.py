@@ -13,7 +13,7 @@ from ....models.language import Bag
 from ....models.language.arithmetic import evaluate_bound
 from ....models.semantics import State
 from ....traces import Trace
-from ....traces.network_usage import find_repeats
+from ....traces.replaying.network_usage import find_repeats
 from ...core import Options, SearchResult
 from ..exhaustive import Engine, explore
 from ..network_levels import CHEAP_SEARCH

@@ -15,8 +15,8 @@ from ....models.semantics import Outcome as StepOutcome
 from ....models.semantics import State, StepFailed, System
 from ....models.semantics.recovery.predicates import Down
 from ....traces import Trace
-from ....traces.recovery import list_changed_fields
-from ....traces.show import format_bounds
+from ....traces.display.model_values import format_bounds
+from ....traces.replaying.recovery import list_changed_fields
 from ...core.runs import Outcome
 from ..scheduler import Schedule
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from ....models.language.protocol import try_parameters
 from ....models.semantics import System
 from ....traces import Trace
-from ....traces.network_usage import needed_capacity
-from ....traces.partial_replay import PartialReplayer
+from ....traces.replaying.network_usage import needed_capacity
+from ....traces.replaying.partial_replay import PartialReplayer
 from ...core import Parameters
 from ...reduction.abstraction import with_capacity
 

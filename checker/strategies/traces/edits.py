@@ -11,7 +11,7 @@ from ....models.language import Crash
 from ....models.semantics import Kind, State, Step, System
 from ....models.semantics.domains import Renaming
 from ....traces import Trace
-from ....traces.partial_replay import PlannedStep, plan_steps, rename_steps
+from ....traces.replaying.partial_replay import PlannedStep, plan_steps, rename_steps
 from ...core.symmetry.orbits import list_members
 
 Plan = list[PlannedStep]

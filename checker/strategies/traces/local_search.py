@@ -8,8 +8,8 @@ from random import Random
 from ....models.language import ModelError
 from ....models.semantics import State, Step, System
 from ....traces import Trace
-from ....traces.partial_replay import PartialReplayer, plan_steps, rename_steps
-from ....traces.violations import ExpectedViolation
+from ....traces.replaying.partial_replay import PartialReplayer, plan_steps, rename_steps
+from ....traces.replaying.violations import ExpectedViolation
 from ...core import Parameters
 from ...core.property_price import PropertyPrice
 from ...runtime.meter import charge, check_allowance

@@ -9,9 +9,9 @@ from typing import Any
 from ....models.semantics import Outcome, PropertyFailed, State, System
 from ....models.semantics.timers.timing import is_generated_file
 from ....traces import Recording, TraceError
-from ....traces.matching import StepDisabled, match_step
-from ....traces.states import decode_state, encode_state
-from ....traces.violations import ExpectedViolation
+from ....traces.replaying.matching import StepDisabled, match_step
+from ....traces.replaying.violations import ExpectedViolation
+from ....traces.stored.states import decode_state, encode_state
 from ...frontend.declarations.source import SourceIndex
 from ...ir import Function, Parameter, Program, walk
 from ...ir.callgraph import fields_read, reachable_functions

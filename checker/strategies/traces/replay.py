@@ -18,7 +18,7 @@ from ....models.language.protocol import try_parameters
 from ....models.semantics import System
 from ....traces import Recording, Replay, Replayed, Source, open_recording, recorded_parameters, stale, write
 from ....traces import replay as follow
-from ....traces.similarity import describe_missing_name
+from ....traces.replaying.similarity import describe_missing_name
 from ...core.results.excess import warn_beyond
 from ...frontend import compile_model
 from ...ir.parameter_kinds import find_parameter_kinds

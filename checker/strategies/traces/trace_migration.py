@@ -18,9 +18,9 @@ from ....models.language.temporal import temporal_declarations
 from ....models.semantics import System
 from ....models.semantics.properties import properties
 from ....traces import Recording, Replay, Replayed, Source, Trace, open_recording, recorded_parameters, retrace, write
-from ....traces.format import write_recording
-from ....traces.renaming import SIMILAR, follow_renames, has_obsolete_names
-from ....traces.steps import title_of
+from ....traces.replaying.renaming import SIMILAR, follow_renames, has_obsolete_names
+from ....traces.stored.files import write_recording
+from ....traces.stored.steps import title_of
 from ...core import verify_and_explain
 from ...definitions.stored import describe_property, find_edits, list_recorded_steps, with_definition
 from ...frontend import compile_model

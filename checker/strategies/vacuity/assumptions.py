@@ -18,7 +18,7 @@ from ....models.language.errors import place_of
 from ....models.semantics import Outcome, State, Step, System
 from ....models.semantics.walks import advance, candidate_steps
 from ....traces import Moment
-from ....traces.show import format_source_path
+from ....traces.display.model_values import format_source_path
 from ...ir.changes import unchanged_protocols
 from .walks import take_walk
 

@@ -15,7 +15,7 @@ from typing import NamedTuple
 from ....models.language import ModelError
 from ....models.language.diagnostics import Code, Diagnostic
 from ....models.semantics import PropertyFailed, System
-from ....traces.operations import records_operations
+from ....traces.explanation.operations import records_operations
 from ...ir import Program
 from ...ir.callgraph import fields_read
 from ..bounds.choices import Bounds

@@ -22,7 +22,7 @@ from ....models.language.never import NeverInvariant
 from ....models.language.refinement import refinements_of
 from ....models.semantics import Outcome, PropertyFailed, State, System
 from ....models.semantics.walks import advance
-from ....traces.abstract_steps import AbstractView
+from ....traces.explanation.abstract_steps import AbstractView
 from ... import ir
 from ...core import Doubt, SearchResult
 from ...core.results.vacuity import describe_vacuous

@@ -17,7 +17,7 @@ from ....models.language.diagnostics import Diagnostic
 from ....models.language.literals import StringLiteral
 from ....models.language.never import NeverInvariant
 from ....models.semantics import Outcome, PropertyFailed, State, Step, System
-from ....traces.show import format_source_path, show
+from ....traces.display.model_values import format_source_path, show
 from ...core import ModelFailed, SearchResult
 from ...core.results.vacuity import describe_vacuous
 from ...ir import Program

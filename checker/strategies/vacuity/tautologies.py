@@ -11,7 +11,7 @@ from ....models.language import ModelError, Protocol
 from ....models.language.diagnostics import Diagnostic
 from ....models.language.protocol import try_parameters
 from ....models.semantics import System
-from ....traces.show import format_source_path
+from ....traces.display.model_values import format_source_path
 from ... import ir
 from ...core.results.vacuity import describe_vacuous
 from ...frontend import compile_model

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from ....models.language import ModelError, Place
-from ....traces.inputs import MAX_NESTING, decode_text, walk
+from ....traces.stored.inputs import MAX_NESTING, decode_text, walk
 
 MAX_BYTES = 2**20
 

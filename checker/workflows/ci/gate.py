@@ -14,7 +14,7 @@ from typing import NamedTuple
 from ....models.language import ModelError, Place
 from ....models.language.external import is_external
 from ....models.language.protocol import cluster_classes, try_parameters
-from ....traces.show import pluralise
+from ....traces.display.model_values import pluralise
 from ...core import Limits
 from ...definitions.model import Definitions
 from ...definitions.parts import digest_of

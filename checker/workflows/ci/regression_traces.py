@@ -14,7 +14,7 @@ from ....models.language import ModelError
 from ....models.language.diagnostics import Code, Diagnostic, list_unaccepted
 from ....models.language.parameters import format_parameter_value, without_derived
 from ....traces import Header, Replay, Replayed
-from ....traces.format import encode_parameters
+from ....traces.stored.files import encode_parameters
 from ...loading.importing import importable_from
 from ...loading.model import load, options_for
 from ...loading.model_errors import convert_model_errors

@@ -7,11 +7,11 @@ from dataclasses import dataclass
 
 from ....models.semantics import Cut, Outcome, StepFailed
 from ....traces import Moment, Trace
-from ....traces.disabled import describe_step_failure, explain_disabled
 from ....traces.errors import Json
-from ....traces.evidence import encode_step_in, find_evidence
-from ....traces.matching import StepDisabled, match_step
-from ....traces.steps import encode_step
+from ....traces.explanation.disabled import describe_step_failure, explain_disabled
+from ....traces.replaying.matching import StepDisabled, match_step
+from ....traces.stored.evidence import encode_step_in, find_evidence
+from ....traces.stored.steps import encode_step
 from .lockstep import Divergence, Lockstep
 
 

@@ -13,7 +13,7 @@ from ....models.semantics import Envelope, State, Step, System
 from ....models.semantics.domains import NamedDomain
 from ....models.semantics.timers.running import running_timers
 from ....models.semantics.timers.timing import declared_only
-from ....traces.steps import MESSAGE_KINDS
+from ....traces.stored.steps import MESSAGE_KINDS
 from ...definitions.compiled import member_name
 from ...definitions.parts import NO_RENAMES, Renames, rename, split_name
 

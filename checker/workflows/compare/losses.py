@@ -17,9 +17,9 @@ from ....models.language.protocol import try_parameters, with_never
 from ....models.language.refinement import refinements_of
 from ....models.semantics import State, System
 from ....traces import Trace
-from ....traces.formatting import format_encoded_step
-from ....traces.show import pluralise
-from ....traces.steps import encode_step
+from ....traces.display.encoded_values import format_encoded_step
+from ....traces.display.model_values import pluralise
+from ....traces.stored.steps import encode_step
 from ...core import Limits, Options, SearchResult
 from ...core.stored_state import StoredState
 from ...pipeline.request import CheckRequest

@@ -13,8 +13,8 @@ from ....models.semantics import State
 from ....models.semantics.domains import NamedDomain
 from ....models.semantics.shape import Shape
 from ....models.semantics.timers.timing import HIDDEN
-from ....traces.operations import format_request, records_operations
-from ....traces.show import show
+from ....traces.display.model_values import show
+from ....traces.explanation.operations import format_request, records_operations
 from ...definitions.declarations import list_fields, walk_domain
 from ...definitions.parts import Renames, make_name, split_name
 from .encoding import encode_value, fields_of, in_both

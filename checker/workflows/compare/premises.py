@@ -10,10 +10,10 @@ from ....models.language.faults import Fault
 from ....models.semantics import Outcome, State, Step, System
 from ....models.semantics.instance import Instance
 from ....models.semantics.timers.timing import declared_only
-from ....traces.formatting import format_encoded, format_encoded_step
-from ....traces.show import format_bounds, pluralise
-from ....traces.states import encode_state
-from ....traces.steps import encode_step
+from ....traces.display.encoded_values import format_encoded, format_encoded_step
+from ....traces.display.model_values import format_bounds, pluralise
+from ....traces.stored.states import encode_state
+from ....traces.stored.steps import encode_step
 from ...definitions.parts import Renames, make_name
 from .encoding import Encoder
 from .faults import list_lost_faults

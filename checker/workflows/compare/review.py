@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from ....models.language import ModelError
-from ....traces.show import format_bounds
+from ....traces.display.model_values import format_bounds
 from ...core import Limits, Progress
 from ...pipeline.execute import run_check
 from ...pipeline.request import CheckRequest

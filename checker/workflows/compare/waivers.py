@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from ....models.language.refinement import refinements_of
-from ....traces.show import format_source_path
+from ....traces.display.model_values import format_source_path
 from ...frontend.declarations.source import is_bundled_file
 from ...strategies.vacuity.lines import NO_COVER
 from .pair import Pair

@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from ....models.semantics import Envelope, Kind, Outcome, State, Step, System
 from ....traces import Moment
-from ....traces.steps import make_message_step
+from ....traces.stored.steps import make_message_step
 from .lockstep import RunPrefix
 from .stages import Stage
 

@@ -11,7 +11,7 @@ from ....models.language import Ref
 from ....models.semantics import Envelope
 from ....models.semantics.inbox import Inbox, audible
 from ....traces import Trace
-from ....traces.message_flow import track_messages
+from ....traces.explanation.message_flow import track_messages
 
 
 def count_delays(trace: Trace, since: int) -> int:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
-from ....traces.canvas import CHAR_WIDTH, LINE_HEIGHT, Element, add, create_svg, to_markup, wrap_lines
+from ....traces.export.canvas import CHAR_WIDTH, LINE_HEIGHT, Element, add, create_svg, to_markup, wrap_lines
 from .analysis import Cost
 
 WIDTH, LEFT, RIGHT, HEIGHT = 620.0, 50.0, 210.0, 150.0

@@ -11,7 +11,7 @@ from ....models.language import Byzantine, Ref
 from ....models.language.decorators import CostRole
 from ....models.semantics import Kind, Outcome, Step, System
 from ....traces import Moment
-from ....traces.phases import get_declared_phase
+from ....traces.explanation.phases import get_declared_phase
 from .lockstep import MAX_ROUNDS, RoundSearch, RunPrefix
 from .lower_bound import LatencyBound
 from .milestones import Milestone, MilestoneTest, make_milestone_test

@@ -14,12 +14,12 @@ from ....models.semantics import Envelope, Kind, State, Step, System
 from ....models.semantics.choices import combinations
 from ....models.semantics.shape import MethodShape
 from ....traces import Reason
-from ....traces.disabled import explain_disabled
-from ....traces.formatting import format_envelope
-from ....traces.matching import StepDisabled
-from ....traces.show import show
-from ....traces.states import encode_envelope
-from ....traces.steps import get_step_parameters, make_message_step
+from ....traces.display.encoded_values import format_envelope
+from ....traces.display.model_values import show
+from ....traces.explanation.disabled import explain_disabled
+from ....traces.replaying.matching import StepDisabled
+from ....traces.stored.states import encode_envelope
+from ....traces.stored.steps import get_step_parameters, make_message_step
 from .walks import WalkNavigator
 
 MAX_ARGUMENT_SAMPLES = 24

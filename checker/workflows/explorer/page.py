@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ....traces.canvas import Element, add
+from ....traces.export.canvas import Element, add
 from ....traces.export.page import build_viewer, render_document
 from ....traces.export.page.document import embed_json, read_asset
 from ....traces.export.picture.diagram import read_diagram_css

@@ -11,7 +11,7 @@ from typing import Any
 
 from ....models.language.never import NEVER_PREFIX
 from ....traces import read_header
-from ....traces.show import format_bounds
+from ....traces.display.model_values import format_bounds
 from ...runtime.supervisor import SpawnedWorker, describe_exit
 from .service import ExplorerService
 

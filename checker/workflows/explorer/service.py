@@ -22,13 +22,13 @@ from ....traces import (
     replay,
     write,
 )
-from ....traces.canvas import to_markup as as_svg
-from ....traces.disabled import describe_step_failure
-from ....traces.evidence import encode_step_in, find_evidence
+from ....traces.display.encoded_values import format_encoded_step
+from ....traces.explanation.disabled import describe_step_failure
+from ....traces.export.canvas import to_markup as as_svg
 from ....traces.export.page.page import draw_embedded
 from ....traces.export.text import annotate_steps, format_reason_lines
 from ....traces.export.viewer_data import build_viewer_data
-from ....traces.formatting import format_encoded_step
+from ....traces.stored.evidence import encode_step_in, find_evidence
 from ...frontend import compile_model
 from ...ir.roles import ParameterRole, classify_parameters
 from ...strategies.traces.replay import MAX_BOUND_INCREASES

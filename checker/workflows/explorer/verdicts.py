@@ -9,7 +9,7 @@ from enum import Enum
 from ....models.semantics import Property, PropertyEvaluator, PropertyFailed, State, StepFailed
 from ....models.semantics.properties import witnesses
 from ....traces import Reason, Trace, explained
-from ....traces.why import explain_failure
+from ....traces.explanation.why import explain_failure
 from ...core.counterexamples.finding import FindingKind, failed_step
 from .walks import WalkNavigator
 

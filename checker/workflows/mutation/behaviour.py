@@ -16,9 +16,9 @@ from typing import NamedTuple
 from ....models.language import ModelError, Protocol
 from ....models.semantics import Outcome, PropertyFailed, State, Step, System
 from ....models.semantics.traversal import BreadthFirst
-from ....traces.formatting import format_whole_step
-from ....traces.show import show
-from ....traces.steps import encode_step
+from ....traces.display.encoded_values import format_whole_step
+from ....traces.display.model_values import show
+from ....traces.stored.steps import encode_step
 from ...ir import Program
 from ...strategies.bounds.choices import Bounds
 from ...strategies.vacuity.walks import list_initial_moments, take_walk

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from enum import Enum
 
-from ....traces.show import format_source_path, pluralise
+from ....traces.display.model_values import format_source_path, pluralise
 from ...core import Result
 from .edits import Edit
 from .mistakes import EditKind

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 
 from ....models.language import ModelError, Protocol
 from ....models.language.diagnostics import Code, select_warnings
-from ....traces.show import format_bounds
+from ....traces.display.model_values import format_bounds
 from ...core import Result, Verdict
 from ...frontend import compile_model
 from ...pipeline.execute import run_check

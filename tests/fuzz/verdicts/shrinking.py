@@ -7,8 +7,8 @@ from quorate.checker.pipeline import safety_check
 from quorate.checker.strategies.traces import shortest_trace, shrinking
 from quorate.models.language import ModelError
 from quorate.traces import Replay
-from quorate.traces.causes import analyse_steps
-from quorate.traces.dependence import read_fields
+from quorate.traces.explanation.causes import analyse_steps
+from quorate.traces.explanation.dependence import read_fields
 
 from ..differential import MismatchError
 from .oracle.system import ASSERTION, attempt, marked

@@ -9,8 +9,8 @@ from hashlib import sha256
 from importlib import resources
 from xml.etree import ElementTree
 
-from ...canvas import PALETTE, Element, add
 from ...errors import Json
+from ..canvas import PALETTE, Element, add
 
 
 def render_document(

@@ -8,10 +8,10 @@ from base64 import b64encode
 from collections.abc import Sequence
 from typing import Any
 
-from ...canvas import Element, add
 from ...data import TraceData
-from ...format import open_recording, write
-from ...naming import name_of
+from ...stored.files import open_recording, write
+from ...stored.naming import name_of
+from ..canvas import Element, add
 from ..picture.diagram import draw_trace, read_diagram_css
 from ..picture.intervals import INTERVAL_STYLE, draw_intervals
 from ..text import format_trace_title

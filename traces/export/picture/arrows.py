@@ -9,12 +9,12 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple
 
-from ...canvas import Element, add
 from ...data import TraceData
-from ...formatting import format_envelope
-from ...graph import ENVIRONMENT
-from ...message_flow import track_messages
-from ...states import encode_envelope
+from ...display.encoded_values import format_envelope
+from ...explanation.message_flow import track_messages
+from ...stored.states import encode_envelope
+from ..canvas import Element, add
+from ..graph import ENVIRONMENT
 from .boxes import Row, StepBox, place_forgeries
 from .columns import Columns
 

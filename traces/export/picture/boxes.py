@@ -7,14 +7,14 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from ....models.semantics import Envelope
-from ...canvas import LINE_HEIGHT, wrap_lines
-from ...causes import Causes
 from ...data import TraceData
-from ...formatting import format_encoded_message, format_interruption, format_whole_step
-from ...graph import ENVIRONMENT
-from ...message_flow import track_messages
-from ...states import encode_envelope
-from ...steps import is_fault
+from ...display.encoded_values import format_encoded_message, format_interruption, format_whole_step
+from ...explanation.causes import Causes
+from ...explanation.message_flow import track_messages
+from ...stored.states import encode_envelope
+from ...stored.steps import is_fault
+from ..canvas import LINE_HEIGHT, wrap_lines
+from ..graph import ENVIRONMENT
 from ..text import annotate_steps, format_circumstances, format_decisions
 from .columns import Columns
 

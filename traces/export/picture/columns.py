@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
-from ...canvas import CHAR_WIDTH
+from ..canvas import CHAR_WIDTH
 
 MARGIN = 12
 

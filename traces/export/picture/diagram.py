@@ -6,13 +6,13 @@ from collections.abc import Iterable
 from importlib import resources
 from itertools import groupby
 
-from ...canvas import LINE_HEIGHT, Element, add, create_svg, to_markup, wrap_lines
-from ...causes import find_causes
 from ...data import TraceData
-from ...formatting import format_assumed
-from ...graph import ENVIRONMENT
+from ...display.encoded_values import format_assumed
+from ...explanation.causes import find_causes
 from ..assumed_state import group_non_default_entries
+from ..canvas import LINE_HEIGHT, Element, add, create_svg, to_markup, wrap_lines
 from ..fold import describe_gap, select_visible_steps
+from ..graph import ENVIRONMENT
 from ..text import LOOP_STARTS, format_trace_title, format_violation_lines
 from .arrows import ArrowRouter, list_arrows
 from .boxes import Row, StepBox, build_boxes, build_forgery_boxes, place_forgeries

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
-from ...canvas import CHAR_WIDTH, Element, add, create_svg
-from ...operations import Interval
+from ...explanation.operations import Interval
+from ..canvas import CHAR_WIDTH, Element, add, create_svg
 
 MARGIN, ROW_HEIGHT, BAR_HEIGHT, AXIS_HEIGHT = 10, 34, 8, 24
 

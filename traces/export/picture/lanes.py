@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from ....models.language.phases import PHASES, Phase
-from ...canvas import CHAR_WIDTH, LINE_HEIGHT, Element, add
-from ...phases import PHASE_MEANINGS
+from ...explanation.phases import PHASE_MEANINGS
+from ..canvas import CHAR_WIDTH, LINE_HEIGHT, Element, add
 from .columns import MARGIN
 
 LABEL_WIDTH = max(map(len, PHASES)) * CHAR_WIDTH + MARGIN

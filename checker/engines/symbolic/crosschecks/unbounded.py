@@ -16,7 +16,7 @@ from typing import NamedTuple
 from .....models.language import ModelError
 from .....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, State, Step, System
 from .....models.semantics.properties import properties
-from .....traces.show import format_bounds
+from .....traces.display.model_values import format_bounds
 from .... import ir
 from ....core import SelfCheckFailed
 from ....ir.callgraph import fields_read, fields_written

@@ -13,7 +13,7 @@ import z3
 
 from .....models.language import Fifo, ModelError, Protocol
 from .....models.language.arithmetic import names_in
-from .....traces.show import format_bounds
+from .....traces.display.model_values import format_bounds
 from .... import ir
 from ....core import Parameters
 from ....engines.symbolic.context import EncodingContext

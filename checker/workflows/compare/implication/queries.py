@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 from .....models.language import Ref
 from .....models.language.errors import as_written
 from .....models.semantics.timers.timing import PREFIX
-from .....traces.show import show
+from .....traces.display.model_values import show
 from .... import ir
 from ....engines.symbolic.code.domain_checks import check_domain
 from ....engines.symbolic.code.frame import Effects

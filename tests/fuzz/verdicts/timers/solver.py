@@ -10,8 +10,8 @@ from quorate.models.semantics import Outcome, System
 from quorate.models.semantics.timers.running import running_timers
 from quorate.models.semantics.timers.timing import FAILED, ExactTime
 from quorate.traces import Moment, Trace
-from quorate.traces.states import encode_state
-from quorate.traces.times import find_times
+from quorate.traces.stored.states import encode_state
+from quorate.traces.timing.times import find_times
 
 from ..oracle.language import Timer
 from .case import agrees

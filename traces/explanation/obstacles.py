@@ -1,0 +1,279 @@
+"""The tests at which a recovery stalls: the guards of actions, and those by which handlers turn messages down."""
+
+from __future__ import annotations
+
+import ast
+import builtins
+import inspect
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+from functools import partial
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from ...models.language import heard
+from ...models.language.decorators import Disabled
+from ...models.language.fields import ParameterDescriptor
+from ...models.semantics import Kind, Outcome, Step, System
+from ...models.semantics.recovery import Stuck
+from ...models.semantics.recovery.stall import Stall
+from ...models.semantics.recovery.system import Move, Node, Point, RecoverySystem
+from ...models.semantics.timers.timing import is_generated_file
+from ..display.model_values import format_source_path, show
+from ..moments import Reason
+from .why import StopSite, explain_guard
+from .why.decisions import StepAnalysis
+from .why.statements import BoundStep
+
+MAX_GUARDS = 5
+MAX_REFUSALS = 3
+
+_MODELS = Path(__file__).parents[2] / "models"
+
+
+class _Blocked(NamedTuple):
+    """A step whose guard fails, with the number of `senders` that it has heard on the way."""
+
+    step: Step
+    site: StopSite
+    senders: int
+
+    @property
+    def progress(self) -> tuple[tuple[int, ...], int]:
+        """A key that is higher for a later guard, and at the same guard for a step that is nearer to its quorum."""
+        return self.site.progress, self.senders
+
+    @property
+    def reason(self) -> Reason:
+        """The deciding part of the guard."""
+        return (
+            self.site.because[0] if self.site.because else Reason(self.site.statement, self.site.file, self.site.line)
+        )
+
+
+class _Delivery(NamedTuple):
+    """A step in the state `node`, usually one that receives a message. It has no `move` if the handler is disabled."""
+
+    step: Step
+    node: Node
+    move: Move | None
+
+    @property
+    def handler(self) -> tuple[object, str]:
+        """The receiver, and the name of its method."""
+        return self.step.process, self.step.name
+
+    @property
+    def changes_state(self) -> bool:
+        """Whether the receiver has another state afterwards."""
+        return self.move is not None and self.move.local != self.node[self.move.number]
+
+
+def list_guards(stuck: Stuck, stall: Stall, *, has_refusals: bool) -> Iterator[Reason]:
+    """Yield the failing guards in the user's code or, failing that, those of actions that no process can take.
+
+    Each action has one: that of the process and the arguments that get furthest. Those that fail alike share it.
+    Guards that restate the symptom are left out if there is another guard, or if the stall `has_refusals`.
+    """
+    system, node = stuck.search.system, stall.ends[0]
+    furthest: dict[tuple[str, bool], _Blocked] = {}
+    enabled, waiting, reset = set[str](), set[str](), []
+    absent = {*stuck.down, *system.system.faulty(system.decode(node))}
+    for number, steps in enumerate(system.steps):
+        for action in steps:
+            if action.step.process in absent:
+                continue
+            blocked = _find_failed_guard(system, node, action.step)
+            if blocked is not None and is_generated_file(blocked.site.file):
+                continue  # the expiry of a timer that does not run
+            if blocked is not None:
+                key = action.step.title, _is_bundled(blocked.site)
+                is_further = key not in furthest or blocked.progress > furthest[key].progress
+                if is_further and _may_read_field(system.system, action.step, blocked.site):
+                    furthest[key] = blocked
+            elif action.is_timer and system.is_timer_reset(node, number):
+                reset.append(str(action.step.process))
+                waiting.add(action.step.title)
+            else:
+                enabled.add(action.step.title)
+    guards = [guard for guard in furthest.values() if guard.step.title not in enabled | waiting]
+    own = [guard for guard in furthest.values() if not _is_bundled(guard.site)]
+    own.sort(key=lambda guard: guard not in guards)
+    groups = _group_by_test(own or guards)
+    causes = [alike for alike in groups if not _restates_symptom(system.system, alike)]
+    for alike in (causes if causes or has_refusals else groups)[:MAX_GUARDS]:
+        calls = ", ".join(_format_call(system.system, guard.step) for guard in alike)
+        yield replace(alike[0].reason, bindings=(("blocks", calls), *alike[0].reason.bindings))
+    if reset:
+        yield Reason(f"the timers of {', '.join(dict.fromkeys(reset))} are reset before they fire", "", 0)
+
+
+def _group_by_test(guards: Iterable[_Blocked]) -> list[list[_Blocked]]:
+    """Group the guards of a process that fail on the same values, as do all those that need a leader."""
+    groups: dict[object, list[_Blocked]] = defaultdict(list)
+    for guard in guards:
+        innermost = guard.site.because[-1] if guard.site.because else guard.reason
+        groups[guard.step.process, innermost.bindings or innermost.expression].append(guard)
+    return list(groups.values())
+
+
+def _restates_symptom(system: System, alike: Sequence[_Blocked]) -> bool:
+    """Return whether several actions fail on a test that also fails at the start, such as that for a leader."""
+    if len(alike) < 2:
+        return False
+    start = next(tried.state for _, tried in system.initial() if isinstance(tried, Outcome))
+    try:
+        BoundStep(system, start, alike[0].step)()
+    except Disabled as disabled:
+        site = explain_guard(disabled)
+        return site is not None and (site.file, site.line) == (alike[0].site.file, alike[0].site.line)
+    except Exception:  # the safety search reports it
+        return False
+    return False
+
+
+def list_refusals(stuck: Stuck, stall: Stall) -> Iterator[Reason]:
+    """Yield the tests by which handlers turn down the messages of the stalled attempt.
+
+    Each handler of a process has that of its last message. One is left out if it has changed the process, which has
+    sent something since: what it ignores is then mostly late or repeated.
+    """
+    system = stuck.search.system
+    latest: dict[tuple[object, str], _Delivery] = {}
+    accepted: dict[tuple[object, str], set[object]] = defaultdict(set)
+    finished = set[tuple[object, str]]()
+    for taken in _list_steps(stuck, stall):
+        if taken.step.envelope and taken.changes_state:
+            accepted[taken.handler].add(taken.step.envelope.source)
+        elif taken.step.envelope and taken.step.envelope.source not in accepted.get(taken.handler, ()):
+            latest[taken.handler] = taken
+        if taken.move and taken.move.sent and (taken.changes_state or not taken.step.envelope):
+            finished.update(handler for handler in accepted if handler[0] == taken.step.process)
+    lines: set[tuple[str, int]] = set()
+    for handler, delivery in latest.items():
+        assert delivery.step.envelope is not None
+        if handler in finished or delivery.step.envelope.source in accepted.get(handler, ()):
+            continue
+        reasons = _explain_refusal(system, delivery)
+        if reasons and (reasons[0].file, reasons[0].line) not in lines:
+            lines.add((reasons[0].file, reasons[0].line))
+            yield from reasons
+        if len(lines) == MAX_REFUSALS:
+            return
+
+
+def _list_steps(stuck: Stuck, stall: Stall) -> Iterator[_Delivery]:
+    """Yield the steps of the attempt, and then the deliveries after each action that is still enabled, as a resend."""
+    system = stuck.search.system
+    deliveries, point = _deliver_all(stuck, stuck.start)
+    yield from deliveries
+    for step in stall.steps:
+        if step.kind is Kind.ACTION:
+            taken = next((move for move in system.actions(point[0]) if move.step == step), None)
+            if taken is None:  # the attempt has left out an action without effect, after which more was delivered
+                return
+            yield _Delivery(step, point[0], taken)
+            deliveries, point = _deliver_all(stuck, system.apply(*point, taken))
+            yield from deliveries
+    for move in list(system.actions(point[0])):
+        deliveries, _ = _deliver_all(stuck, system.apply(*point, move))
+        yield from (delivery for delivery in deliveries if not delivery.changes_state)
+
+
+def _deliver_all(stuck: Stuck, start: Point) -> tuple[list[_Delivery], Point]:
+    """Return the deliveries from a point on, with those that stay disabled, and the point after them."""
+    system = stuck.search.system
+    moves, end = stuck.search.deliver_all(start)
+    deliveries, (node, queue) = [], start
+    for move in moves:
+        deliveries.append(_Delivery(move.step, node, move))
+        node, queue = system.apply(node, queue, move)
+    delivered = {move.step.envelope for move in moves}
+    for message in queue:
+        envelope = system.messages.value[message].envelope
+        if envelope not in delivered:
+            step = system.system.moves.delivery_step(system.system.number(envelope.target), envelope)
+            deliveries.append(_Delivery(step, node, None))
+    return deliveries, end
+
+
+def _explain_refusal(system: RecoverySystem, delivery: _Delivery) -> list[Reason]:
+    """Return the test that turns a message down and, if that calls a helper, the deciding part inside."""
+    step, node, move = delivery
+    assert step.envelope is not None
+    analysis = StepAnalysis(partial(_bind_step, system, node, step, []))
+    reasons: Sequence[Reason] = ()
+    if move is None:
+        blocked = _find_failed_guard(system, node, step)
+        label, reasons = "refuses", [blocked.reason, *blocked.site.because] if blocked else []
+    elif refusal := analysis.explain_refusal(step.envelope.source):
+        label, reasons = "refuses", refusal.reasons
+    elif not analysis.list_answers(step.envelope.source):  # otherwise its answer is yes
+        label, reasons = "only answers" if move.sent else "ignores", analysis.explain_inaction()
+    if not reasons:
+        return []
+    first = replace(reasons[0], bindings=((label, _format_call(system.system, step)), *reasons[0].bindings))
+    return [first] if reasons[-1] == reasons[0] else [first, reasons[-1]]
+
+
+def _format_call(system: System, step: Step) -> str:
+    arguments = system.shape.thaw_arguments(step.process, step.name, step.arguments)
+    return f"{step.process or ''} {step.name}({', '.join(map(show, arguments))})".lstrip()
+
+
+def _may_read_field(system: System, step: Step, site: StopSite) -> bool:
+    """Return whether a guard may depend on the state. One such as `to != self.id` fails in every state alike."""
+    owner = type(system.protocol) if step.process is None else system.shape.classes[step.process.cluster]
+    method = inspect.unwrap(getattr(owner, step.name))
+    own, *arguments = inspect.signature(method).parameters
+    constants = {**vars(builtins), **method.__globals__}
+    expression = site.because[0].expression if site.because else site.statement
+    for node in ast.walk(ast.parse(f"({expression})")):
+        match node:
+            case ast.Attribute(value=ast.Name(id=name), attr=attribute) if name == own:
+                is_parameter = isinstance(getattr(owner, attribute, None), ParameterDescriptor)
+                if attribute not in ("id", "peers") and not is_parameter:
+                    return True
+            case ast.Name(id=name) if name not in (own, *arguments):
+                if constants.get(name, heard) is heard:  # a local variable may hold the value of a field
+                    return True
+            case ast.Call(args=passed) if any(
+                isinstance(argument, ast.Name) and argument.id == own for argument in passed
+            ):
+                return True
+    return False
+
+
+def _is_bundled(site: StopSite) -> bool:
+    inside = site.file.removeprefix(f"{format_source_path(str(_MODELS))}/")
+    return inside != site.file and not inside.startswith("mutants/")
+
+
+def _find_failed_guard(system: RecoverySystem, node: Node, step: Step) -> _Blocked | None:
+    counts: list[int] = []
+    try:
+        _bind_step(system, node, step, counts)()
+    except Disabled as disabled:
+        senders = sum(counts)  # the explanation calls `heard` again
+        site = explain_guard(disabled)
+        return _Blocked(step, site, senders) if site else None
+    except Exception:  # a failing step is no guard; the safety search reports it
+        return None
+    return None
+
+
+def _bind_step(recovery: RecoverySystem, node: Node, step: Step, counts: list[int]) -> BoundStep:
+    """Return a step on a copy of a state. It adds the number of senders of each `heard` to `counts`."""
+    system, state = recovery.system, recovery.decode(node)
+    inbox = step.process and recovery.hearings(node)[system.number(step.process)].inbox
+    if not inbox:
+        return BoundStep(system, state, step)
+    hear = inbox.hear(system.shape)
+
+    def count_senders(*question: Any) -> Any:
+        senders = hear(*question)
+        counts.append(len(senders))
+        return senders
+
+    return BoundStep(system, state, step, count_senders)

@@ -1,0 +1,160 @@
+"""The values that a reason shows beside its expression: operands, and the processes or items behind them."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Iterator
+from contextlib import suppress
+from types import UnionType
+
+from ....models import language
+from ...display.model_values import show
+from ...moments import Reason
+from .scope import EvaluationScope, iterate_bindings, locate_node
+
+_Comprehension = ast.GeneratorExp | ast.ListComp | ast.SetComp
+
+
+def make_reason(node: ast.expr, scope: EvaluationScope, truth: bool) -> Reason:
+    """Build a reason for a whole expression, with the values of its operands."""
+    values = dict(format_quantified(node, scope))
+    for part in (*_list_operands(node), *_list_heard_calls(node, scope)):
+        text = scope.source.segment(part)
+        if text not in values and not _is_redundant(part, scope):
+            values[text] = show(scope.value(part)) + _format_contributors(part, scope)
+    values |= _describe_candidates(node, scope) | _describe_difference(node, scope)
+    return Reason(scope.source.segment(node), *locate_node(scope, node), tuple(values.items()), truth, scope.describe())
+
+
+def _format_contributors(count: ast.expr, scope: EvaluationScope) -> str:
+    """Say what a `sum` or `len` has counted: `, from workers[0] and workers[1]`."""
+    count, scope = _follow_names(count, scope)
+    match count:
+        case ast.Call(func=ast.Name(id="sum" | "len" as function), args=[argument]):
+            counted, scope = _follow_names(argument, scope)
+        case _:
+            return ""
+    if not isinstance(counted, _Comprehension):
+        return ""
+    parts = []
+    with suppress(Exception):  # a variable may have changed since it was counted
+        for inner in iterate_bindings(counted.generators, scope):
+            amount = 1 if function == "len" else inner.value(counted.elt)
+            items = [show(value) for name, value in inner.quantified.items() if name in _list_targets(counted)]
+            name = items[0] if len(items) == 1 else f"({', '.join(items)})"
+            if amount:
+                parts.append(name if amount == 1 else f"{name} ({amount})")
+    return f", from {' and '.join(parts)}" if parts else ""
+
+
+def _follow_names(node: ast.expr, scope: EvaluationScope) -> tuple[ast.expr, EvaluationScope]:
+    """Return the expression that a variable was given, if it still has that value."""
+    if isinstance(node, ast.Name) and node.id in scope.definitions:
+        definition, where = scope.definitions[node.id]
+        with suppress(Exception):
+            if where.value(definition) == scope.value(node):
+                return definition, where
+    return node, scope
+
+
+def _list_targets(comprehension: _Comprehension) -> set[str]:
+    targets = (node for clause in comprehension.generators for node in ast.walk(clause.target))
+    return {node.id for node in targets if isinstance(node, ast.Name)}
+
+
+def _describe_candidates(node: ast.expr, scope: EvaluationScope) -> dict[str, str]:
+    """Show the fields that an `any` or `all` has read in each process, if no single one decides it."""
+    match node:
+        case ast.Call(func=ast.Name(id="all" | "any"), args=[body]) if isinstance(body, _Comprehension):
+            clause = body.generators[0]
+        case _:
+            return {}
+    processes = scope.value(clause.iter)
+    if not isinstance(clause.target, ast.Name) or not isinstance(processes, language.Cluster | tuple | list):
+        return {}
+    shown = []
+    for process in processes:
+        if not isinstance(process, language.Process):
+            return {}
+        fields = _format_accessed_fields(clause.target.id, list(ast.walk(body)), scope.choose(clause.target, process))
+        shown.append(show(process) + fields)
+    return {scope.source.segment(clause.iter): f"[{', '.join(shown)}]"}
+
+
+def _describe_difference(node: ast.expr, scope: EvaluationScope) -> dict[str, str]:
+    """Say where two sequences that a test compares first have different items."""
+    match node:
+        case ast.Compare(left=left, ops=[ast.Eq() | ast.NotEq()], comparators=[right]):
+            one, other = scope.value(left), scope.value(right)
+        case _:
+            return {}
+    if type(one) in (list, tuple) and type(other) in (list, tuple) and max(len(one), len(other)) > 1:
+        for index, (mine, theirs) in enumerate(zip(one, other, strict=False)):
+            if mine != theirs:
+                return {"first difference": f"index {index}: {show(mine)} and {show(theirs)}"}
+    return {}
+
+
+def _list_operands(node: ast.expr) -> Iterator[ast.expr]:
+    match node:
+        case ast.Compare(left=left, comparators=right):
+            yield from (side for side in (left, *right) if not isinstance(side, ast.Constant))
+        case ast.BoolOp(values=operands):
+            for operand in operands:
+                yield from _list_operands(operand)
+        case ast.UnaryOp(operand=operand):
+            yield from _list_operands(operand)
+        case ast.Call(
+            func=ast.Name(id="all" | "any"), args=[ast.GeneratorExp() | ast.ListComp() | ast.SetComp() as body]
+        ):
+            yield body.generators[0].iter
+        case ast.Call(args=arguments):
+            yield from (a for a in arguments if isinstance(a, ast.Name | ast.Attribute | ast.Subscript | ast.Call))
+
+
+def _list_heard_calls(node: ast.AST, scope: EvaluationScope) -> Iterator[ast.expr]:
+    """Yield the calls of `heard` that an expression has evaluated for certain. They show who is missing."""
+    if not isinstance(node, ast.Compare | ast.Call | ast.BinOp):
+        return
+    for child in ast.iter_child_nodes(node):
+        match child:
+            case ast.Call(func=ast.Name(id=name)) if scope.names.get(name) is language.heard:
+                yield child
+            case _:
+                yield from _list_heard_calls(child, scope)
+
+
+def _is_redundant(part: ast.expr, scope: EvaluationScope) -> bool:
+    """Return whether an operand is a constant or is already shown with its quantified variable."""
+    if isinstance(part, ast.Name):
+        return isinstance(scope.value(part), type | UnionType)
+    if isinstance(part, ast.Call) and not part.args:
+        part = part.func
+    if isinstance(part, ast.Attribute):
+        part = part.value
+        return isinstance(part, ast.Name) and (part.id in scope.quantified or isinstance(scope.value(part), type))
+    return False
+
+
+def format_quantified(node: ast.expr, scope: EvaluationScope) -> tuple[tuple[str, str], ...]:
+    """Show the quantified variables, each process with the fields that an expression reads."""
+    nodes = [n for part in (*scope.filters, node) for n in ast.walk(part)]
+    return tuple(
+        (name, show(value) + _format_accessed_fields(name, nodes, scope)) for name, value in scope.quantified.items()
+    )
+
+
+def _format_accessed_fields(name: str, nodes: list[ast.AST], scope: EvaluationScope) -> str:
+    if not isinstance(scope.quantified[name], language.Process):
+        return ""
+    accessed = {}
+    for node in nodes:
+        match node:
+            case ast.Call(func=ast.Attribute(value=ast.Name(id=owner), attr=method), args=[]) if owner == name:
+                with suppress(Exception):  # the property may not have got as far as this call
+                    accessed[f"{method}()"] = show(scope.value(node))
+            case ast.Attribute(value=ast.Name(id=owner), attr=field) if owner == name and field != "id":
+                with suppress(Exception):
+                    accessed[field] = show(scope.value(node))
+    plain = {f: v for f, v in accessed.items() if not callable(getattr(scope.quantified[name], f, None))}
+    return f" ({', '.join(f'{k}={v}' for k, v in plain.items())})" if plain else ""

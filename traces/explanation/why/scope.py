@@ -1,0 +1,193 @@
+"""Source lookup and name scopes for re-evaluating model code."""
+
+from __future__ import annotations
+
+import ast
+import inspect
+import linecache
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from functools import lru_cache
+from types import CodeType, FrameType, FunctionType, GeneratorType
+from typing import Any
+
+from ....models.language import Process
+from ....models.language.explanations import PLACEHOLDER, explanations_of
+from ....models.language.parsing import parse_python, synthetic_tree
+from ...display.model_values import format_source_path, order_values, printable, show
+
+Function = ast.FunctionDef | ast.Lambda
+
+ZIP_INDEX = "zip_index"
+"""The name by which an `@explanation` knows the position in a `zip`."""
+
+
+class Unexplained(Exception):
+    """The source is unavailable or uses an unsupported construct."""
+
+
+@dataclass(frozen=True)
+class SourceText:
+    """A source file's path and content."""
+
+    file: str
+    text: str
+
+    def segment(self, node: ast.AST) -> str:
+        """Return a node's source on one line."""
+        first, last = (getattr(node, name, 0) for name in ("lineno", "end_lineno"))
+        if not first or first != last:
+            return " ".join(ast.unparse(node).split())
+        # ast.get_source_segment rescans the whole file on every call.
+        line = _lines(self.text)[first - 1].encode()
+        return line[getattr(node, "col_offset", 0) : getattr(node, "end_col_offset", None)].decode()
+
+    def nodes(self) -> Iterator[ast.AST]:
+        """Iterate over all nodes of the file."""
+        asked = synthetic_tree(self.file)
+        return ast.walk(asked) if asked else iter(_nodes(self.text))
+
+
+def load_source_text(code: CodeType) -> SourceText:
+    """Return the source file of a code object. Raises: `Unexplained` if it is unreadable."""
+    linecache.checkcache(code.co_filename)  # Interactive users edit and reload models.
+    text = "".join(linecache.getlines(code.co_filename))
+    if not text:
+        raise Unexplained(code.co_filename)
+    return SourceText(code.co_filename, text)
+
+
+@lru_cache(maxsize=16)
+def _nodes(text: str) -> tuple[ast.AST, ...]:
+    return tuple(ast.walk(parse_python(text)))
+
+
+@lru_cache(maxsize=16)
+def _lines(text: str) -> list[str]:
+    return text.split("\n")
+
+
+def find_function_node(code: CodeType, source: SourceText) -> Function:
+    """Return the AST node that a code object was compiled from."""
+    for node in source.nodes():
+        if isinstance(node, ast.FunctionDef) and node.name == code.co_name:
+            first = min([node.lineno, *(d.lineno for d in node.decorator_list)])
+            if first == code.co_firstlineno:
+                return node
+        if isinstance(node, ast.Lambda) and code.co_name == "<lambda>" and node.lineno == code.co_firstlineno:
+            return node
+    raise Unexplained(code.co_name)
+
+
+@dataclass(frozen=True)
+class EvaluationScope:
+    """The names visible to an expression.
+
+    Attributes:
+        quantified: Variables bound by a quantifier or loop.
+        filters: Conditions of the enclosing comprehensions.
+        definitions: Expressions assigned to local names.
+        tests: Branches taken so far.
+        sentences: The templates of the function's `@explanation`.
+    """
+
+    source: SourceText
+    names: dict[str, Any]
+    quantified: Mapping[str, Any] = field(default_factory=dict)
+    filters: tuple[ast.expr, ...] = ()
+    definitions: dict[str, tuple[ast.expr, EvaluationScope]] = field(default_factory=dict)
+    tests: tuple[tuple[ast.expr, bool], ...] = ()
+    sentences: tuple[str, ...] = ()
+
+    def describe(self) -> str:
+        """Fill in the first sentence that can be evaluated here. Return an empty string if there is none."""
+        for sentence in self.sentences:
+            with suppress(Exception):  # a sentence for another way to fail uses other variables
+                return printable(PLACEHOLDER.sub(lambda part: show(eval(part[1].strip(), self.names)), sentence))
+        return ""
+
+    def value(self, node: ast.expr) -> Any:
+        """Evaluate an expression."""
+        return eval(compile(ast.Expression(node), self.source.file, "eval"), self.names)
+
+    def run(self, statement: ast.stmt) -> None:
+        """Execute a simple statement in this scope."""
+        exec(compile(ast.Module([statement], []), self.source.file, "exec"), self.names)
+        # Materialise iterators, because an explanation evaluates expressions repeatedly.
+        once = {name: value for name, value in self.names.items() if isinstance(value, zip | enumerate | GeneratorType)}
+        self.names.update((name, tuple(value)) for name, value in once.items())
+
+    def choose(self, target: ast.expr, value: Any, filters: Iterable[ast.expr] = ()) -> EvaluationScope:
+        """Return a nested scope with a quantified variable bound."""
+        chosen = _unpack(target, value)
+        names, quantified = {**self.names, **chosen}, {**self.quantified, **chosen}
+        return replace(self, names=names, quantified=quantified, filters=(*self.filters, *filters))
+
+    def loop(self, target: ast.expr, value: Any) -> EvaluationScope:
+        """Bind a loop variable, sharing this scope's names."""
+        chosen = _unpack(target, value)
+        self.names.update(chosen)
+        return replace(self, quantified={**self.quantified, **chosen})
+
+    def at(self, iterable: ast.expr, position: int, value: Any) -> EvaluationScope:
+        """Return this scope with the position of a `zip`, which says where two logs differ."""
+        match iterable:
+            case ast.Call(func=ast.Name(id="zip")) if not any(isinstance(item, Process) for item in value):
+                self.names[ZIP_INDEX] = position  # `choose` has copied the names, and a loop shares them
+                return replace(self, quantified={**self.quantified, "index in zip": position})
+        return self
+
+    def branch(self, test: ast.expr, taken: bool) -> EvaluationScope:
+        """Return this scope with a branch decision recorded."""
+        return replace(self, tests=(*self.tests, (test, taken)))
+
+
+def _unpack(target: ast.expr, value: Any) -> dict[str, Any]:
+    match target:
+        case ast.Name(id=name):
+            return {name: value}
+        case ast.Tuple(elts=parts) | ast.List(elts=parts):
+            pairs = zip(parts, value, strict=True)
+            return {name: v for part, inner in pairs for name, v in _unpack(part, inner).items()}
+    raise Unexplained(ast.unparse(target))
+
+
+def make_function_scope(function: FunctionType, arguments: Mapping[str, Any]) -> EvaluationScope:
+    """Create the scope of a function's body."""
+    outer = inspect.getclosurevars(function).nonlocals
+    names = bind_super({**function.__globals__, **outer, **arguments})
+    return EvaluationScope(load_source_text(function.__code__), names, sentences=explanations_of(function))
+
+
+def make_frame_scope(frame: FrameType) -> EvaluationScope:
+    """Return the scope of a running function, with the assignments to local names that precede its current line."""
+    scope = EvaluationScope(load_source_text(frame.f_code), bind_super({**frame.f_globals, **frame.f_locals}))
+    for node in ast.walk(find_function_node(frame.f_code, scope.source)):
+        match node:
+            case ast.Assign(targets=[ast.Name(id=name)], value=value) if node.lineno < frame.f_lineno:
+                scope.definitions[name] = value, scope
+    return scope
+
+
+def bind_super(names: dict[str, Any]) -> dict[str, Any]:
+    """Add a zero-argument `super()` to a method's names."""
+    own, this = names.get("__class__"), names.get("self")
+    return {**names, "super": lambda: super(own, this)} if isinstance(own, type) else names
+
+
+def iterate_bindings(generators: list[ast.comprehension], scope: EvaluationScope) -> Iterator[EvaluationScope]:
+    """Yield a scope for each binding of a comprehension's variables."""
+    if not generators:
+        yield scope
+        return
+    first, *rest = generators
+    for position, value in enumerate(order_values(scope.value(first.iter))):
+        inner = scope.choose(first.target, value, first.ifs).at(first.iter, position, value)
+        if all(inner.value(test) for test in first.ifs):
+            yield from iterate_bindings(rest, inner)
+
+
+def locate_node(scope: EvaluationScope, node: ast.AST) -> tuple[str, int]:
+    """Return a node's display path and line."""
+    return format_source_path(scope.source.file), getattr(node, "lineno", 0)

@@ -1,0 +1,325 @@
+"""A step that runs under a line tracer, to learn which tests it passes and where its values come from."""
+
+from __future__ import annotations
+
+import ast
+import os
+import sys
+import warnings
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from dataclasses import dataclass, field
+from functools import lru_cache
+from types import CodeType, FrameType
+from typing import Any
+
+from ....models.language.garbage import gc_disabled
+from ....models.language.process import Hear
+from ....models.semantics import State, Step, System
+from ....models.semantics.state import snapshot_value
+from ....models.semantics.timers.timing import is_generated_file
+from .scope import Unexplained, find_function_node, load_source_text
+from .stop import LIBRARY_PACKAGES
+
+Inputs = frozenset[str]
+"""The inputs of a step: the names of fields, with their values before it, and the two constants below."""
+
+RECEIVED, HEARD = "<received>", "<heard>"
+
+_STANDARD_LIBRARY = os.path.dirname(ast.__file__)
+
+MAX_STATEMENTS = 2_000
+"""The statements after which a step is ended, since each of them costs a copy of the fields."""
+
+
+class BoundStep:
+    """An action or a delivery on its own copy of a state. It can be called once."""
+
+    def __init__(self, system: System, state: State, step: Step, hear: Hear | None = None) -> None:
+        view = system.new_view()
+        self.owner: Any = view.load(state)
+        self.outbox: list[tuple[Any, Any]] = []
+        self.is_delivery = step.envelope is not None
+        self._read, declared = view.shared, system.shape.fields
+        if step.process is not None:
+            number = system.number(step.process)
+            self.owner = view.lend(number, state.processes[number])
+            self.outbox = self.owner._seat.outbox
+            self.owner._seat.hear = hear or self.owner._seat.hear
+            self._read, declared = lambda: view.locals(number), system.shape.shapes[step.process.cluster].fields
+        self._names = [named.name for named in declared]
+        self._method = getattr(self.owner, step.name)
+        self._arguments = system.shape.thaw_arguments(step.process, step.name, step.arguments)
+
+    def __call__(self) -> None:
+        self._method(*self._arguments)
+
+    def read_fields(self) -> dict[str, Any]:
+        """Return the current values of the fields of the step's process, or of the protocol."""
+        return dict(zip(self._names, snapshot_value(self._read()), strict=True))
+
+
+@dataclass(eq=False)
+class Executed:
+    """One execution of a statement, the `number`th of its step.
+
+    Attributes:
+        inputs: The inputs from which it computes its values.
+        tests: The executions of the tests that let the step get there, in order.
+        decides_value: Whether it is part of a helper that returns a value.
+    """
+
+    number: int
+    node: ast.stmt
+    inputs: Inputs
+    tests: tuple[Executed, ...]
+    decides_value: bool = False
+
+    @property
+    def condition(self) -> ast.expr | None:
+        """The condition of an `if` or a `require`."""
+        match self.node:
+            case ast.If(test=test) | ast.Expr(value=ast.Call(func=ast.Name(id="require"), args=[test])):
+                return test
+        return None
+
+    @property
+    def tested_inputs(self) -> Inputs:
+        """The inputs of its `tests`."""
+        return frozenset().union(*(test.inputs for test in self.tests))
+
+
+@dataclass
+class StepRecord:
+    """The statements that a step has `executed`, and their effects.
+
+    Attributes:
+        writes: The last statement that has changed each field.
+        assignments: The same, but with statements that assign a field or call its method to no effect.
+        sends: The receiver, the message and the statement of each send.
+    """
+
+    executed: list[Executed] = field(default_factory=list)
+    writes: dict[str, Executed] = field(default_factory=dict)
+    assignments: dict[str, Executed] = field(default_factory=dict)
+    sends: list[tuple[Any, Any, Executed]] = field(default_factory=list)
+
+    @property
+    def tests(self) -> list[Executed]:
+        """The tests of the step itself. A helper that returns a value is a part of the test that calls it."""
+        return [statement for statement in self.executed if statement.condition and not statement.decides_value]
+
+
+Visit = Callable[[Executed, FrameType], None]
+
+
+class _Finished(BaseException):
+    """Raised to end a step early."""
+
+
+def record_step(bound: BoundStep, visit: Visit | None = None) -> StepRecord:
+    """Run a step as far as it gets. `visit` is called before each statement."""
+    tracer, outer = _Tracer(bound, visit), sys.gettrace()
+    # A collection would run finalizers, whose statements would count as the step's.
+    # An explanation is optional, and the search reports a failing step.
+    with gc_disabled(), suppress(Exception, _Finished):
+        sys.settrace(tracer.enter)
+        try:
+            bound()
+        finally:
+            sys.settrace(outer)
+    return tracer.record
+
+
+def inspect_before(bound: BoundStep, statement: Executed, look: Callable[[FrameType], Any]) -> Any:
+    """Run a step again up to a statement, and return what `look` makes of its frame, or None if that fails."""
+    seen = []
+
+    def visit(current: Executed, frame: FrameType) -> None:
+        if (current.number, current.node) == (statement.number, statement.node):
+            seen.append(look(frame))
+            raise _Finished
+
+    record_step(bound, visit)
+    return seen[0] if seen else None
+
+
+def take_other_branch(bound: BoundStep, record: StepRecord, test: Executed) -> StepRecord:
+    """Run the step of a `record` again, but jump from one `if` to the branch that it did not take, if there is one."""
+    node = test.node
+    assert isinstance(node, ast.If)
+    later = [statement for statement in record.executed if test in statement.tests]
+    is_taken = bool(later) and _encloses(node.body, later[0].node)
+
+    def visit(current: Executed, frame: FrameType) -> None:
+        if (current.number, current.node) != (test.number, node):
+            return
+        branch = node.orelse if is_taken else node.body
+        lines = [line for line in _index_statements(frame.f_code) if line > (node.end_lineno or 0)]
+        if not (branch or (lines and _may_leave(node))):
+            raise _Finished
+        with warnings.catch_warnings(action="ignore"):  # newer Pythons warn about unbound variables
+            frame.f_lineno = branch[0].lineno if branch else min(lines)  # type: ignore[misc]  # a tracer may jump
+
+    return record_step(bound, visit)
+
+
+@dataclass
+class _Call:
+    """A running function: the inputs of its `variables`, its tests so far, and its `current` statement."""
+
+    statements: dict[int, ast.stmt]
+    variables: dict[str, Inputs]
+    outer_tests: tuple[Executed, ...]
+    first: int
+    tests: dict[ast.stmt, Executed] = field(default_factory=dict)
+    current: Executed | None = None
+
+
+class _Tracer:
+    def __init__(self, bound: BoundStep, visit: Visit | None) -> None:
+        self._bound, self._visit = bound, visit
+        self._fields = bound.read_fields()
+        self._calls: list[_Call] = []
+        self._guards: list[Executed] = []
+        self.record = StepRecord()
+
+    def enter(self, frame: FrameType, event: str, _: object) -> Any:
+        """Handle the start of a function, and return the tracer for its lines if it is model code."""
+        if not (_is_model_code(frame) and (statements := _index_statements(frame.f_code))):
+            return None
+        self._note_effects()
+        caller = self._calls[-1].current if self._calls else None
+        inputs = frozenset([RECEIVED] if self._bound.is_delivery else []) if caller is None else caller.inputs
+        variables = {name: inputs for name, value in frame.f_locals.items() if value is not self._bound.owner}
+        self._calls.append(_Call(statements, variables, caller.tests if caller else (), len(self.record.executed)))
+        return self._follow
+
+    def _follow(self, frame: FrameType, event: str, returned: object) -> Any:
+        call = self._calls[-1]
+        node = call.statements.get(frame.f_lineno)
+        if event == "line" and node is not None and (call.current is None or node is not call.current.node):
+            self._end_statement(call, frame)
+            self._begin_statement(call, node, frame)
+        elif event == "return":
+            self._end_statement(call, frame)
+            self._calls.pop()
+            self._pass_result(call, returned)
+        return self._follow
+
+    def _begin_statement(self, call: _Call, node: ast.stmt, frame: FrameType) -> None:
+        own = [test for test in call.tests.values() if _encloses([test.node], node) or _may_leave(test.node)]
+        tests = sorted({*self._guards, *call.outer_tests, *own}, key=lambda test: test.number)
+        inputs = frozenset().union(*self._list_inputs(call, node, frame))
+        if len(self.record.executed) == MAX_STATEMENTS:
+            raise _Finished
+        call.current = Executed(len(self.record.executed), node, inputs, tuple(tests))
+        self.record.executed.append(call.current)
+        if isinstance(node, ast.If | ast.While | ast.Match):
+            call.tests[node] = call.current
+        elif call.current.condition:
+            self._guards.append(call.current)
+        if self._visit:
+            self._visit(call.current, frame)
+
+    def _list_inputs(self, call: _Call, node: ast.stmt, frame: FrameType) -> Iterator[Inputs]:
+        for part in _walk_own(node):
+            if isinstance(getattr(part, "ctx", None), ast.Store) and not isinstance(node, ast.AugAssign):
+                continue
+            match part:
+                case ast.Attribute(value=ast.Name(id=owner), attr=name) if name in self._fields:
+                    if frame.f_locals.get(owner) is self._bound.owner:
+                        write = self.record.assignments.get(name)
+                        yield frozenset([name]) if write is None else write.inputs
+                case ast.Name(id="heard"):
+                    yield frozenset([HEARD])
+                case ast.Name(id=name):
+                    yield call.variables.get(name, frozenset())
+
+    def _end_statement(self, call: _Call, frame: FrameType) -> None:
+        self._note_effects()
+        if call.current is None:
+            return
+        for target in _list_targets(call.current.node):
+            match target:
+                case ast.Name(id=name, ctx=ast.Store()):
+                    call.variables[name] = call.current.inputs
+                case ast.Name(id=name) if name in call.variables:
+                    call.variables[name] |= call.current.inputs
+                case ast.Attribute(value=ast.Name(id=owner), attr=name) if name in self._fields:
+                    if frame.f_locals.get(owner) is self._bound.owner:
+                        self.record.assignments[name] = call.current
+
+    def _note_effects(self) -> None:
+        """Attribute the new values and messages to the statement that is running."""
+        current = self._calls[-1].current if self._calls else None
+        old, self._fields = self._fields, self._bound.read_fields()
+        if current is None:
+            return
+        for name, value in self._fields.items():
+            if value != old[name]:
+                self.record.writes[name] = self.record.assignments[name] = current
+        self.record.sends += [(*posted, current) for posted in self._bound.outbox[len(self.record.sends) :]]
+
+    def _pass_result(self, call: _Call, returned: object) -> None:
+        caller = self._calls[-1].current if self._calls else None
+        if caller is None or call.current is None or not isinstance(call.current.node, ast.Return):
+            return
+        if call.current.node.value is not None:
+            caller.inputs = caller.inputs.union(call.current.inputs, *(test.inputs for test in call.tests.values()))
+        if returned is not None:
+            for statement in self.record.executed[call.first :]:
+                statement.decides_value = True
+
+
+def _is_model_code(frame: FrameType) -> bool:
+    module, file = str(frame.f_globals.get("__name__", "")), frame.f_code.co_filename
+    is_standard = file.startswith(_STANDARD_LIBRARY) and module.partition(".")[0] in sys.stdlib_module_names
+    return not (is_standard or module.startswith((*LIBRARY_PACKAGES, __name__)) or is_generated_file(file))
+
+
+@lru_cache(maxsize=256)
+def _index_statements(code: CodeType) -> dict[int, ast.stmt]:
+    """Return the statement of each line of a function. A compound one has only the lines of its head."""
+    try:
+        function = find_function_node(code, load_source_text(code))
+    except Unexplained:  # a comprehension, or a method that a dataclass has generated
+        return {}
+    statements: dict[int, ast.stmt] = {}
+    for node in ast.walk(function):
+        if isinstance(node, ast.stmt) and node is not function:
+            ends = (part.end_lineno or 0 for part in _walk_own(node) if isinstance(part, ast.expr))
+            for line in range(node.lineno, max(ends, default=node.lineno) + 1):
+                statements.setdefault(line, node)
+    return statements
+
+
+def _walk_own(node: ast.stmt) -> Iterator[ast.AST]:
+    """Yield a statement and its expressions, without the statements inside it."""
+    yield node
+    for child in ast.iter_child_nodes(node):
+        if isinstance(child, ast.expr):
+            yield from ast.walk(child)
+
+
+def _list_targets(node: ast.stmt) -> Iterator[ast.expr]:
+    """Yield the variables and fields that a statement assigns, or may change in place."""
+    for part in _walk_own(node):
+        match part:
+            case ast.Name(ctx=ast.Store()) | ast.Attribute(ctx=ast.Store()):
+                yield part
+            case (
+                ast.Subscript(value=whole, ctx=ast.Store() | ast.Del())
+                | ast.Expr(value=ast.Call(func=ast.Attribute(value=whole)))
+            ):
+                while isinstance(whole, ast.Subscript):
+                    whole = whole.value
+                yield whole
+
+
+def _encloses(block: list[ast.stmt], node: ast.stmt) -> bool:
+    return any(part is node for statement in block for part in ast.walk(statement))
+
+
+def _may_leave(node: ast.stmt) -> bool:
+    return any(isinstance(part, ast.Return | ast.Continue | ast.Break) for part in ast.walk(node))

@@ -1,0 +1,165 @@
+"""The result of a replay, and its text."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from enum import Enum
+
+from ...models.language.diagnostics import Diagnostic
+from ..display.model_values import pluralise
+from ..export.text import format_reason_lines
+from ..moments import Reason
+from ..stored.files import Recording
+from ..trace import Trace
+
+
+class Replay(str, Enum):  # noqa: UP042 (StrEnum would change str())
+    """Status of a replay.
+
+    `FIXED`: neither the recorded steps nor detours around them lead to the violation. `STALE`: the trace uses
+    names that the model lacks, exceeds its bounds, or has the same states under a changed property, so it is no
+    evidence either way.
+    """
+
+    REPRODUCED = "reproduced"
+    FIXED = "fixed"
+    STALE = "stale"
+
+    # Deprecated names. `Replayed.reason` tells the two cases apart: it is empty if every step was possible.
+    NOT_POSSIBLE = FIXED
+    NOT_A_VIOLATION = FIXED
+
+    @classmethod
+    def _missing_(cls, value: object) -> Replay | None:
+        return cls.FIXED if value in ("no longer possible", "no longer a violation") else None
+
+
+@dataclass(frozen=True)
+class Replayed:
+    """Result of a replay.
+
+    Attributes:
+        step: Number of the violating step, the disabled step, or else the last step.
+        action: That step as text; empty if the trace is stale before any step.
+        reason: The failed guard, missing message or unknown name that disables the step.
+        differs_from: First step whose state differs from the recording, if any.
+        difference: Description of that difference.
+        why: Reasons for the violation, if reproduced.
+        trace: The steps that were replayed.
+        cut_by: The bound that pruned a step, if any.
+        raised: Bounds that were raised to fit the trace.
+        loop_defect: The reason that a lasso, whose steps are all possible, is no longer a counterexample.
+        has_detours: Whether other steps stand in for some of the recorded ones.
+        warnings: Doubts that do not change the outcome.
+        remarks: The parameters in which the trace and the model differ, and the value that was used.
+        detours_reach: The step that no detour gets past, if that is later than `step`.
+        lacks_message: Whether the `reason` is a message that is not in the network.
+        is_as_recorded: Whether the property now holds although every state is the recorded one.
+        has_recorded_behaviour: The same, apart from ghost fields, and also for a goal or an assertion.
+        tight_bound: A bound that pruned a detour, although the recorded steps fit.
+    """
+
+    outcome: Replay
+    kind: str
+    violated: str
+    recorded_length: int
+    step: int = 0
+    action: str = ""
+    reason: str = ""
+    differs_from: int | None = None
+    difference: str = ""
+    why: tuple[Reason, ...] = ()
+    trace: Trace | None = None
+    cut_by: str = ""
+    raised: Mapping[str, int] = field(default_factory=dict)
+    loop_defect: str = ""
+    has_detours: bool = False
+    warnings: tuple[Diagnostic, ...] = ()
+    remarks: tuple[str, ...] = ()
+    detours_reach: int = 0
+    lacks_message: bool = field(default=False, compare=False, repr=False)
+    is_as_recorded: bool = field(default=False, compare=False, repr=False)
+    has_recorded_behaviour: bool = field(default=False, compare=False, repr=False)
+    tight_bound: str = field(default="", compare=False, repr=False)
+
+    def __str__(self) -> str:
+        match self.outcome:
+            case Replay.REPRODUCED if self.kind == "run":
+                return f"reproduced: {_all_possible(self.step)}"
+            case Replay.REPRODUCED:
+                return f"reproduced: {self._violation_text} after {pluralise(self.step, 'step')}{self._origin_text}"
+            case Replay.STALE:
+                return f"stale: {f'step {self.step}, {self.action}: ' if self.action else ''}{self.reason}"
+        if self.reason:
+            return f"fixed: step {self.step}, {self.action}, is no longer possible: {self.reason}"
+        return f"fixed: {_all_possible(self.recorded_length)}, and {self.loop_defect or self._fixed_text}"
+
+    @property
+    def shows_violation(self) -> bool:
+        """Whether a violation, as opposed to a plain run, was reproduced."""
+        return self.outcome is Replay.REPRODUCED and self.kind != "run"
+
+    @property
+    def possible_steps(self) -> int:
+        """The number of recorded steps that a fixed trace still takes, if necessary by detours."""
+        return max(self.step, self.detours_reach, 1) - 1 if self.reason else self.recorded_length
+
+    @property
+    def _origin_text(self) -> str:
+        return " from the assumed state" if self.trace and self.trace.from_anywhere else ""
+
+    @property
+    def _violation_text(self) -> str:
+        match self.kind:
+            case "invariant" | "step invariant" | "stuck":
+                return f"{self.violated} is violated"
+            case "assertion":
+                return "an assertion fails"
+            case "temporal":
+                return f"{self.violated} is violated by a fair loop"
+        return "a deadlock" if self.kind == "deadlock" else "the model fails"
+
+    @property
+    def _fixed_text(self) -> str:
+        match self.kind:
+            case "invariant":
+                return f"{self.violated} holds in {'the last' if self._origin_text else 'every'} state"
+            case "step invariant":
+                return f"{self.violated} holds for every step"
+            case "assertion":
+                return "no assertion fails"
+            case "stuck":
+                return f"{self.violated} stays reachable"
+        return "another step can be taken at the end" if self.kind == "deadlock" else "nothing fails"
+
+    def describe(self) -> str:
+        """Describe the outcome, the first divergence from the recorded states, and the reasons for a violation."""
+        lines = [str(self), *(f"  {remark}" for remark in self.remarks)]
+        if self.detours_reach > self.recorded_length:
+            lines.append("  detours get past that step, but not to the violation")
+        elif self.detours_reach:
+            lines.append(f"  detours get past that step, and stop at step {self.detours_reach}")
+        if self.raised:
+            lines.append(
+                f"  with {', '.join(f'{name}={value}' for name, value in self.raised.items())} (raised to fit)"
+            )
+        if self.has_detours:
+            lines.append("  with other steps in place of some recorded ones; save the trace again")
+        lines += (f"  {warning.label}: {warning.named}" for warning in self.warnings)
+        if self.differs_from is not None:
+            at = f"from step {self.differs_from} on"
+            lines.append(f"  the states differ from the recorded ones {at}: {self.difference}")
+        for reason in self.why:
+            lines += format_reason_lines(reason)
+        return "\n".join(lines)
+
+
+def stale(recording: Recording, reason: str) -> Replayed:
+    """Return the result for a trace that is stale before its first step."""
+    header = recording.header
+    return Replayed(Replay.STALE, header.kind, header.violated, header.length, reason=reason)
+
+
+def _all_possible(steps: int) -> str:
+    return "the only step is possible" if steps == 1 else f"all {steps} steps are possible"

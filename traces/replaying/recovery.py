@@ -1,0 +1,133 @@
+"""Evaluation and explanation of a trace that ends in a stuck state."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import lru_cache
+from importlib import import_module
+
+from ...models.language import ModelError
+from ...models.language.errors import suggest_names
+from ...models.language.recovery import recovery_goals
+from ...models.semantics import Property, State, System
+from ...models.semantics.node_recovery import Silence
+from ...models.semantics.recovery import RecoveryChecker, RecoveryScope, Stuck
+from ...models.semantics.recovery.stall import Stall, find_stall
+from ...models.semantics.recovery.stuck import Certainty
+from ...models.semantics.timers.timing import declared_only
+from ..display.encoded_values import format_encoded, format_encoded_step
+from ..explanation.obstacles import list_guards, list_refusals
+from ..explanation.why import explain
+from ..moments import Reason
+from ..stored.steps import encode_step
+from ..stored.values import encode
+
+MAX_STALL_STEPS = 16
+
+PROVIDER = "...checker.strategies.recovery.machine_code"
+"""The module whose `MachineSearches` continue in machine code where the reference engine would be too slow."""
+
+
+@lru_cache(maxsize=4)  # verifying and explaining a trace ask about the same state
+def recovery_checker(system: System, name: str, scope: RecoveryScope) -> RecoveryChecker:
+    """Return the checker of a goal. Raises: `ModelError` if the model lacks it."""
+    goals = {goal.name: goal for goal in recovery_goals(type(system.protocol))}
+    if name not in goals:
+        what = f"{type(system.protocol).__name__} has no recovery goal {name}"
+        raise ModelError("unknown-property", what, instead=suggest_names(name, list(goals)))
+    searches = import_module(PROVIDER, __package__).MachineSearches(system.protocol)
+    return RecoveryChecker(system, goals[name], scope, searches.make)
+
+
+def find_silence(system: System, state: State) -> Silence | None:
+    """Test whether real nodes answer again after a state. One that was read from a file has no inputs to go on from."""
+    nodes = system.nodes
+    assert nodes is not None
+    histories = [nodes.history_of(number, fields) for number, fields in enumerate(state.processes)]
+    if not all(histories) or nodes.recovery is None or any(system.is_down(state, ref) for ref in system.refs):
+        return None
+    envelopes = system.network_semantics.deliverable(state.network)
+    sent = [(system.number(source), system.number(target), str(packet.body)) for source, target, packet in envelopes]
+    return nodes.recovery.find_silence(tuple(tuple(history or ()) for history in histories), sent)
+
+
+def explain_stuck(system: System, name: str, scope: RecoveryScope, state: State) -> tuple[Reason, ...]:
+    """Explain under which conditions a state is stuck, which part of the goal stays false, and what blocks it."""
+    if system.nodes:
+        silence = find_silence(system, state)
+        return () if silence is None else (Reason(silence.text, "", 0),)
+    checker = recovery_checker(system, name, scope)
+    stuck = checker.find_stuck(state)
+    if stuck is None:
+        return ()
+    has_lost_messages = bool(system.under_way(state)) and not stuck.search.system.keeps_messages
+    summary = _summarise(stuck, needs_loss=has_lost_messages and not checker.is_stuck_with_messages(state, stuck.down))
+    stall = find_stall(stuck.search, stuck.start)
+    refusals = list(list_refusals(stuck, stall))
+    obstacles = *refusals, *list_guards(stuck, stall, has_refusals=bool(refusals))
+    return summary, *_describe_stall(stuck, stall), *_explain_goal(stuck, stall), *obstacles
+
+
+def _summarise(stuck: Stuck, *, needs_loss: bool) -> Reason:
+    recovery = stuck.search.system
+    conditions = [f"{ref} stays down" for ref in stuck.down]
+    faulty = recovery.system.faulty(recovery.decode(stuck.start[0]))
+    conditions += [f"the faulty {ref} stays silent" for ref in recovery.system.refs if ref in faulty]
+    if needs_loss:
+        conditions.append("the messages in flight are lost")
+    provided = f" if {' and '.join(conditions)}" if conditions else ""
+    provided += f", without {' and '.join(recovery.system.without)}" if recovery.system.without else ""
+    certainty = _describe_certainty(stuck.certainty)
+    return Reason(f"no recovery is possible after the last step{provided} ({certainty})", "", 0)
+
+
+def _describe_certainty(certainty: Certainty) -> str:
+    if certainty.is_certain:
+        return "certain: no bound limited the search"
+    doubts = []
+    if certainty.bounds:
+        doubts.append(f"none with {', '.join(certainty.bounds)} raised by {certainty.headroom}")
+    if certainty.doubts:
+        doubts.append(f"{', '.join(certainty.doubts)} may have limited the search")
+    return f"suspected: {'; '.join(doubts) or 'a bound may have limited the search'}"
+
+
+def _describe_stall(stuck: Stuck, stall: Stall) -> Iterator[Reason]:
+    system = stuck.search.system.system
+    fields = list_changed_fields(system, stuck.search.system.decode(stall.ends[0]), stuck.down)
+    if not stall.steps:
+        yield Reason("recovery stalls in this state", "", 0, fields)
+        return
+    steps = [format_encoded_step(encode_step(system, step)) for step in stall.steps]
+    rows = [(f"+{number}", step) for number, step in enumerate(steps, 1)]
+    if len(rows) > MAX_STALL_STEPS:
+        half = MAX_STALL_STEPS // 2
+        rows[half:-half] = [(f"+{half + 1} to +{len(rows) - half}", "...")]
+    yield Reason("the attempt that gets furthest takes these steps", "", 0, tuple(rows))
+    yield Reason("it stalls in this state", "", 0, fields)
+
+
+def list_changed_fields(system: System, state: State, down: Sequence[object]) -> tuple[tuple[str, str], ...]:
+    """List the fields of the live processes that differ from their initial values."""
+    owners = [("shared", system.shape.fields, state.shared, system.shape.initial)]
+    for ref, values in zip(system.refs, state.processes, strict=True):
+        shape = system.shape.shapes[ref.cluster]
+        if ref not in down and ref not in system.faulty(state):
+            owners.append((str(ref), shape.fields, values, shape.initial))
+    changed = {}
+    for name, *parts in owners:
+        shown = {}
+        for field, value, initial in zip(*parts, strict=True):
+            if value != initial:
+                shown[field.name] = f"{field.name}={format_encoded(encode(field.domain, value))}"
+        changed[name] = ", ".join(declared_only(shown).values())
+    return tuple((name, text or "its initial state") for name, text in changed.items() if text or name != "shared")
+
+
+def _explain_goal(stuck: Stuck, stall: Stall) -> Iterator[Reason]:
+    system, node = stuck.search.system, stall.ends[0]
+    if system.lacks_probe(node):
+        yield Reason("no process accepts a new request", "", 0)
+    else:
+        view = system.predicates.load(system.decode(node), stuck.down)
+        yield from explain(Property(system.goal.name, system.goal.method, lambda seen: seen.protocol), view)

@@ -1,0 +1,1 @@
+"""The trace format: its files, and the JSON encoding of states, steps and values."""

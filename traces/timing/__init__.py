@@ -1,0 +1,1 @@
+"""Real times for the steps of a trace with timers."""
