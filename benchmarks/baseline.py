@@ -20,6 +20,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from .cases import CASES_FOLDER
 from .peers.process import MeasuredProcess, last_line, run
 
 
@@ -117,7 +118,7 @@ MORE_CASES = (
 )
 """The cases that run only on request."""
 
-STANDALONE = Path(__file__).absolute().with_name("standalone")
+STANDALONE = CASES_FOLDER / "standalone"
 COUNTED_MOVES = Path(__file__).absolute().with_name("counted_moves.py")
 
 

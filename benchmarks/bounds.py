@@ -3,22 +3,22 @@
     python -m benchmarks.bounds --out bounds
     python -m benchmarks.bounds --minimum --kind mutant --rules deleted --only 'raft-*' 'zab-*' --out minimum
 
-Runs `quorate check MODEL` without parameters on each mutant, each file in `benchmarks/candidates` and each bundled
-protocol. A violation in a negative control or an unchanged protocol is a false alarm. Updates `bounds.json` after each
-run, skips runs that it already holds for the same budget, and writes `bounds.md`. Exits with 1 on a false alarm or a
-failed run.
+Runs `quorate check MODEL` without parameters on each mutant, each file in `benchmarks/cases/candidates` and each
+bundled protocol. A violation in a negative control or an unchanged protocol is a false alarm. Updates `bounds.json`
+after each run, skips runs that it already holds for the same budget, and writes `bounds.md`. Exits with 1 on a false
+alarm or a failed run.
 
 The rules were written with these bugs in view, so each bug is run again on a model without them, if it is known to
 break a guarantee. `guarantees.txt` has those violations for the bugs whose own record names only a rule.
 
-The bugs in `benchmarks/held_out` are for measuring the search, never for tuning it, so only `--kind held-out` runs
-them. Those of HotStuff, KurrentDB and EPaxos were used for tuning all the same, and no longer count as unseen.
+The bugs in `benchmarks/cases/held_out` are for measuring the search, never for tuning it, so only `--kind held-out`
+runs them. Those of HotStuff, KurrentDB and EPaxos were used for tuning all the same, and no longer count as unseen.
 They have no rules, and their fixed twins count as controls.
 
-The kind `standalone` has the whole protocols in `benchmarks/standalone`, whose fixed twins count as controls.
+The kind `standalone` has the whole protocols in `benchmarks/cases/standalone`, whose fixed twins count as controls.
 
-The kind `respelled` has the bugs in `benchmarks/deep`, as written and after each harmless rewrite in `spellings.py`.
-`--kind held-out respelled` rewrites the held-out bugs too.
+The kind `respelled` has the bugs in `benchmarks/cases/deep`, as written and after each harmless rewrite in
+`spellings.py`. `--kind held-out respelled` rewrites the held-out bugs too.
 
 `--minimum` does only the required runs, without long walks, one at a time, stops at the first violation and does not
 shrink it. It takes a fraction of the time, and finds the same bugs on every machine. It also ignores a violation whose
@@ -58,6 +58,7 @@ from quorate.models.semantics import System
 from quorate.models.semantics.properties import properties
 from quorate.traces.replaying.partial_replay import PartialReplayer
 
+from .cases import CASES_FOLDER
 from .peers.process import MeasuredProcess, last_line, run
 from .reported import CANDIDATES
 from .spellings import REWRITES, respell
@@ -99,11 +100,11 @@ RULES = ("kept", "deleted")
 GUARANTEES = Path(__file__).with_name("guarantees.txt")
 """For each bug that is recorded only with a rule: its name, a guarantee that it breaks, the bounds and the steps."""
 
-HELD_OUT = Path(__file__).with_name("held_out") / "traces.txt"
+HELD_OUT = CASES_FOLDER / "held_out" / "traces.txt"
 """The same for each held-out bug."""
 
-DEEP = sorted(Path(__file__).with_name("deep").glob("[a-z]*.py"))
-STANDALONE = sorted(Path(__file__).with_name("standalone").glob("[a-z]*.py"))
+DEEP = sorted((CASES_FOLDER / "deep").glob("[a-z]*.py"))
+STANDALONE = sorted((CASES_FOLDER / "standalone").glob("[a-z]*.py"))
 
 COLUMNS = ("name", "rules", "verdict", "property", "length", "shortest", "seconds", "cpu")
 

@@ -14,9 +14,10 @@ import sys
 from pathlib import Path
 
 from .baseline import Case, run_case
+from .cases import CASES_FOLDER
 
 CASES = {
-    "by hand": f"{Path(__file__).with_name('encoded_tendermint.py')} --exactly",
+    "by hand": f"{CASES_FOLDER / 'counterparts' / 'encoded_tendermint.py'} --exactly",
     "bundled, every state": "tendermint --exactly",
     "bundled, unbounded network": "tendermint",
 }

@@ -9,8 +9,8 @@ check of another version, that is timed after each `--check`. Times are wall-clo
 
     python -m benchmarks.external --asyncio "tcp_register.py SavesLater" --walks "tcp_register.py Register" --seeds 5
 
-These two take programs of `benchmarks/asyncio_programs`, and count CPU time with that of the nodes. `--asyncio` runs
-the plain `quorate check`. `--walks` takes straight and steered walks in turn, at the same bounds.
+These two take programs of `benchmarks/cases/asyncio_programs`, and count CPU time with that of the nodes. `--asyncio`
+runs the plain `quorate check`. `--walks` takes straight and steered walks in turn, at the same bounds.
 """
 
 from __future__ import annotations
@@ -23,7 +23,6 @@ import subprocess
 import sys
 import time
 from collections.abc import Sequence
-from pathlib import Path
 
 from quorate.checker import Limits, check_for, simulate, with_node
 from quorate.checker.engines.external.straight import StraightWalker
@@ -33,6 +32,8 @@ from quorate.checker.strategies.external.check import STRAIGHT_LENGTH, WALK_LENG
 from quorate.checker.strategies.external.jobs import Selection, Status, Walks
 from quorate.models.black_box.register import Register
 from quorate.models.raft.external import ExternalRaft
+
+from .cases import CASES_FOLDER
 
 BOUNDS = {"terms": 5, "entries": 4, "crashes": 2}
 
@@ -67,7 +68,7 @@ def measure_baseline(command: str, seed: int) -> str:
 def program_command(program: str) -> str:
     """Return the command of a program in `asyncio_programs`, given its file and arguments."""
     file, *arguments = shlex.split(program)
-    return shlex.join([sys.executable, str(Path(__file__).with_name("asyncio_programs") / file), *arguments])
+    return shlex.join([sys.executable, str(CASES_FOLDER / "asyncio_programs" / file), *arguments])
 
 
 def measure_program(program: str, seed: int) -> str:

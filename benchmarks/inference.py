@@ -15,9 +15,9 @@ from quorate.models.paxos import Paxos
 from quorate.models.raft import Raft
 from quorate.models.two_phase_commit import TwoPhaseCommit
 
-from .stalls import rejoins_only_once_fixed
-from .standalone import slot_has_two_owners_fixed, version_reused_fixed
-from .unproved import (
+from .cases.stalls import rejoins_only_once_fixed
+from .cases.standalone import slot_has_two_owners_fixed, version_reused_fixed
+from .cases.unproved import (
     abd,
     commit,
     echo,
@@ -33,7 +33,7 @@ from .unproved import (
     textbook,
     vote_once,
 )
-from .unproved.commits import (
+from .cases.unproved.commits import (
     adopted_logs,
     batches,
     client,
@@ -46,7 +46,7 @@ from .unproved.commits import (
     textbook_commit,
     views,
 )
-from .unproved.sampled import (
+from .cases.unproved.sampled import (
     merge_wrong_prepare_fixed,
     missed_leader_epoch_fixed,
     nack_after_corruption_fixed,
@@ -54,7 +54,7 @@ from .unproved.sampled import (
     quorum_of_uninstalled_view_fixed,
     stray_bucket_fixed,
 )
-from .unproved.set_aside import chain, failover, fetching, pulling, synchronising, whole_logs
+from .cases.unproved.set_aside import chain, failover, fetching, pulling, synchronising, whole_logs
 
 
 class Case(NamedTuple):

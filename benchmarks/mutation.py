@@ -33,7 +33,7 @@ from quorate.models.paxos import Paxos
 from quorate.models.raft import Raft
 from quorate.models.zab import Zab
 
-from .unproved import commit, fencing, register, synod, terms
+from .cases.unproved import commit, fencing, register, synod, terms
 
 Row = dict[str, Any]
 

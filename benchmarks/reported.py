@@ -3,7 +3,7 @@
 Each file in `candidates` describes a bug, cites its report and defines a subclass of a bundled process or protocol.
 Pass the file directly to the command line:
 
-    quorate check raft --with benchmarks/candidates/tikv_forgets_before_first_entry.py -p crashes=1
+    quorate check raft --with benchmarks/cases/candidates/tikv_forgets_before_first_entry.py -p crashes=1
 """
 
 from __future__ import annotations
@@ -11,6 +11,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
+
+from .cases import CASES_FOLDER
 
 
 @dataclass(frozen=True)
@@ -30,7 +32,7 @@ class ReportedBug:
     @property
     def file(self) -> Path:
         """The path of the candidate change."""
-        return Path(__file__).parent / "candidates" / f"{self.name}.py"
+        return CASES_FOLDER / "candidates" / f"{self.name}.py"
 
     @property
     def words(self) -> Sequence[str]:

@@ -17,16 +17,16 @@ import statistics
 import subprocess
 import sys
 import tempfile
-from pathlib import Path
 from typing import NamedTuple
 
 from quorate.checker import check
 from quorate.invariants.monitoring import MONITOR, with_monitor
 from quorate.models.language import Protocol
 
-from .specified import job_queue, on_call, register, swaps
+from .cases import CASES_FOLDER
+from .cases.specified import job_queue, on_call, register, swaps
 
-FOLDER = Path(__file__).parent / "specified"
+FOLDER = CASES_FOLDER / "specified"
 
 
 class Pair(NamedTuple):

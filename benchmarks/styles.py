@@ -16,7 +16,7 @@ from quorate.checker.strategies.exhaustive import Engine
 from quorate.models.language import Protocol
 from quorate.models.raft import Raft
 
-from .everyday_raft import EverydayRaft
+from .cases.counterparts.everyday_raft import EverydayRaft
 
 
 def measure(protocol: Protocol, engine: Engine) -> tuple[int, float]:

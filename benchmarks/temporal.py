@@ -11,10 +11,11 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
 
+from .cases import CASES_FOLDER
 from .peers.process import MeasuredProcess, last_line, run
 from .peers.tlc import COUNTS, MODULES
 
-MODEL = Path(__file__).with_name("fair_lock.py")
+MODEL = CASES_FOLDER / "counterparts" / "fair_lock.py"
 
 
 class Row(NamedTuple):

@@ -14,9 +14,10 @@ import subprocess
 import sys
 import tempfile
 import time
-from pathlib import Path
 
-MODELS = Path(__file__).with_name("timed")
+from .cases import CASES_FOLDER
+
+MODELS = CASES_FOLDER / "timed"
 LOCK_BUGS = "quorate.models.mutants.lease_lock"
 
 BUGS = {

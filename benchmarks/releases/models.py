@@ -18,10 +18,11 @@ from quorate.checker.workflows.mutation.mistakes import substitute
 from quorate.models.language import ModelError
 
 from ..bounds import BoundsCase, cases, held_out_cases
+from ..cases import CASES_FOLDER
 from ..mutation import describe, shuffled_edits
 from ..without_rules import load_arguments
 
-STALLS = sorted((Path(__file__).parents[1] / "stalls").glob("[a-z]*.py"))
+STALLS = sorted((CASES_FOLDER / "stalls").glob("[a-z]*.py"))
 
 
 class Kind(StrEnum):

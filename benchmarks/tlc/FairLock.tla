@@ -1,5 +1,5 @@
 ------------------------------ MODULE FairLock ------------------------------
-(* The state machine of benchmarks/fair_lock.py: clients wait for one lock. *)
+(* The state machine of benchmarks/cases/counterparts/fair_lock.py: clients wait for one lock. *)
 (* Client 1 is served under strong fairness, while the others compete.      *)
 EXTENDS Naturals
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from quorate.benchmarks import external as benchmark
+from quorate.benchmarks.cases import CASES_FOLDER
 from quorate.checker import Verdict, check_for, with_node
 from quorate.checker.engines.external import straight
 from quorate.checker.strategies.external import check, probe
@@ -16,7 +16,7 @@ from quorate.models.black_box.register import Register
 from ..tiers import thin
 from .conftest import write_adapter
 
-STORE = (Path(benchmark.__file__).with_name("asyncio_programs") / "file_store.py").read_text()
+STORE = (CASES_FOLDER / "asyncio_programs" / "file_store.py").read_text()
 
 CLAIMS = "    survives_power_loss = True\n    recovers_within = 10\n"
 

@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+from quorate.benchmarks.cases import CASES_FOLDER
 from quorate.checker import check
 from quorate.checker.frontend import compile_model
 
@@ -24,7 +25,7 @@ def parameters(*without: str) -> list[object]:
 
 
 def test_each_file_is_in_the_table() -> None:
-    files = sorted((ROOT / "benchmarks" / "candidates").glob("*.py"))
+    files = sorted((CASES_FOLDER / "candidates").glob("*.py"))
     assert [each.file for each in CANDIDATES] == files
 
 

@@ -2,17 +2,17 @@
 
 import json
 import re
-from pathlib import Path
 
 import pytest
 
+from quorate.benchmarks.cases import CASES_FOLDER
 from quorate.checker.pipeline.proving import repairs
 
 from ..fuzz.verdicts.logs.generator import write_model
 from ..support.command_line import mentions
 from ..tiers import thin
 
-MODELS = Path(__file__).parents[2] / "benchmarks" / "unproved"
+MODELS = CASES_FOLDER / "unproved"
 UNHURRIED = ("--time-limit", "1h", "--jobs", "1")
 
 BUGS = {

@@ -51,7 +51,7 @@ def counts(protocol, **options):
 )
 def test_raft_has_the_same_states_in_both_styles(parameters, options, monkeypatch):
     monkeypatch.syspath_prepend(Path(__file__).parents[2])
-    everyday = import_module("benchmarks.everyday_raft").EverydayRaft
+    everyday = import_module("benchmarks.cases.counterparts.everyday_raft").EverydayRaft
     expected = counts(Raft(**parameters), **options)
     assert expected[0] == "holds"
     assert counts(everyday(**parameters), **options) == expected

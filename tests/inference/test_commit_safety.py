@@ -2,8 +2,16 @@
 
 import pytest
 
-from quorate.benchmarks.unproved import textbook
-from quorate.benchmarks.unproved.commits import adopted_logs, flags, isr, keepers, reports, rotating, textbook_commit
+from quorate.benchmarks.cases.unproved import textbook
+from quorate.benchmarks.cases.unproved.commits import (
+    adopted_logs,
+    flags,
+    isr,
+    keepers,
+    reports,
+    rotating,
+    textbook_commit,
+)
 from quorate.checker import prove
 from quorate.checker.core.results.proof import ProofOutcome
 from quorate.checker.pipeline.proving import repairs

@@ -5,7 +5,7 @@ from random import Random
 
 import pytest
 
-from quorate.benchmarks.unproved import abd, handoff, shipping, slots, suffixes, textbook
+from quorate.benchmarks.cases.unproved import abd, handoff, shipping, slots, suffixes, textbook
 from quorate.checker import prove
 from quorate.checker.engines.symbolic.context import EncodingContext
 from quorate.checker.inference.derivation import derive_templates

@@ -36,7 +36,7 @@ class Bug(NamedTuple):
 
 
 def load_candidate(candidate):
-    """Load a bug of `benchmarks/candidates` as the command line does, at the recorded parameters."""
+    """Load a bug of `benchmarks/cases/candidates` as the command line does, at the recorded parameters."""
     model, *rest = candidate.words
     return load(model, rest[1:]).model(**candidate.parameters)
 

@@ -5,7 +5,7 @@ import time
 
 import pytest
 
-from quorate.benchmarks.unproved.vote_once import VoteOnce
+from quorate.benchmarks.cases.unproved.vote_once import VoteOnce
 from quorate.checker import prove
 from quorate.checker.pipeline.proving.side_jobs import Job, Refuted, SideJobs
 from quorate.checker.runtime.pool import run_forked

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from quorate.benchmarks.cases import CASES_FOLDER
 from quorate.checker import check
 from quorate.checker.core import Verdict
 from quorate.checker.frontend.caching.fingerprint import fingerprint_of
@@ -19,7 +20,7 @@ from ..manual import run
 from ..support.history_sources import STORE, TWO_LISTS
 from ..tiers import thin
 
-SPECIFIED = Path(__file__).parents[2] / "benchmarks" / "specified"
+SPECIFIED = CASES_FOLDER / "specified"
 
 
 INVOKES = """if isinstance(m, Put):

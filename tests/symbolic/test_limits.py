@@ -6,7 +6,7 @@ from itertools import combinations
 
 import z3
 
-from quorate.benchmarks.unproved.vote_once import VoteOnce
+from quorate.benchmarks.cases.unproved.vote_once import VoteOnce
 from quorate.checker import Answer, prove
 from quorate.checker.engines.symbolic import deadline
 from quorate.checker.engines.symbolic.formulas.logic import conj, disj, exists, neg

@@ -1,0 +1,5 @@
+"""The models and programs that the benchmarks check. README.md describes each folder."""
+
+from pathlib import Path
+
+CASES_FOLDER = Path(__file__).absolute().parent
