@@ -10,8 +10,10 @@ from types import FunctionType
 from typing import Any
 
 from ..models.language import ModelError, design_rule, explanation, vacuous_unless
-from ..models.language.aliases import PROPERTY_ADAPTERS, is_bundled, mentions, methods_using, rewrite
+from ..models.language.aliases import PROPERTY_ADAPTERS, mentions, methods_using
 from ..models.language.errors import place_of
+from ..models.language.origins import is_bundled
+from ..models.language.rewriting import rewrite
 from . import decisions, logs, reads
 
 

@@ -11,11 +11,12 @@ from types import FunctionType
 from typing import TYPE_CHECKING, Annotated, Any, Generic, TypeVar
 
 from ..models.language import AtMost, ModelError, Protocol, Range, Ref, ghost, history, only, record
-from ..models.language.aliases import nested_code, rewrite
 from ..models.language.decorators import MethodRole, methods_with_role
 from ..models.language.errors import place_of, place_of_attribute
 from ..models.language.parsing import parse_python
 from ..models.language.protocol import ProcessesOf, cluster_classes
+from ..models.language.rewriting import rewrite
+from ..models.language.sources import nested_code
 from .clients import ClientOf, Count, Recorded, RecordedClient, declaration_error, optional
 
 Client = TypeVar("Client", bound=Recorded)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Iterator
 from functools import partial
 from itertools import compress, count
@@ -11,6 +10,7 @@ from typing import Any
 
 from ..models.language import Crash, Fifo, Map, Process, Ref
 from ..models.language.decorators import Disabled
+from ..models.language.tracing import Tracing
 from ..models.semantics import OutOfDomainError
 from ..models.semantics.interruptions import unsent_choices
 from ..models.semantics.shape import Shape
@@ -43,7 +43,7 @@ class ProcessExecutor:
         self._who = process.id
         self._cached_fields: Locals | None = None
         self._cached: dict[object, _Effects] = {}
-        self._trace = tracer.trace
+        self._tracing = Tracing(tracer.trace)
         self._messages = messages
         self._attributes = vars(process)
         self._shape = shape
@@ -130,12 +130,11 @@ class ProcessExecutor:
         context.cut.clear()
         method = getattr(self.process, call.method)
         arguments = self._shape.thaw_arguments(self._who, call.method, call.arguments)
-        outer_trace = sys.gettrace()
-        sys.settrace(self._trace if record_coverage else outer_trace)
-        try:
+        if record_coverage:
+            with self._tracing:
+                method(*arguments)
+        else:
             method(*arguments)
-        finally:
-            sys.settrace(outer_trace)
         fields = self._converter.freeze(tuple(map(attributes.__getitem__, self._field_checks)))
         fields = self._check_fields(call.fields, fields)
         checks, freeze = self._message_checks, self._shape.message_converter.freeze

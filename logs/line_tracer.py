@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from types import CodeType, FrameType
 from typing import Any
 
-from ..models import language
-
-TraceFunction = Callable[[FrameType, str, Any], Any]
-"""A callback for `sys.settrace`."""
+from ..models.language.origins import Origin, origin_of
+from ..models.language.tracing import TraceFunction
 
 
 class LineTracer:
@@ -29,15 +27,15 @@ class LineTracer:
             try:
                 return tracers[id(frame.f_code)]
             except KeyError:
-                return self._register(frame.f_code, str(frame.f_globals.get("__name__", "")))
+                return self._register(frame.f_code, origin_of(frame))
 
         return trace
 
-    def _register(self, code: CodeType, module: str) -> TraceFunction | None:
-        """Start tracing a function, unless it is anonymous or part of the modelling language."""
+    def _register(self, code: CodeType, origin: Origin) -> TraceFunction | None:
+        """Start tracing a function, if it is a named one of the model."""
         self._code_objects.append(code)  # Keep it alive so that its id is not reused.
         self._tracers[id(code)] = None
-        if not (module.startswith(language.__name__) or code.co_name.startswith("<")):
+        if origin in Origin.MODEL_CODE and not code.co_name.startswith("<"):
             self._missed[code] = {line for _, _, line in code.co_lines() if line} - {code.co_firstlineno}
             self._tracers[id(code)] = self._line_tracer(code)
         return self._tracers[id(code)]

@@ -166,7 +166,7 @@ class PropertyMonitor:
 
     def _run_history(self, name: str) -> dict[int, Any]:
         """Run a history method, and return the new values of the fields that it accessed, by index."""
-        attributes, fields = vars(self._after.protocol), self._shape.fields
+        fields = self._shape.fields
         dropped = {}
         # Only the original's code tells what else must be dropped.
         if self._equivalents and DROPPED in self._after.state.shared:
@@ -182,7 +182,7 @@ class PropertyMonitor:
             names = self._remaining.names(error.__traceback__ and error.__traceback__.tb_next)
             dropped = {i: DROPPED for i, f in enumerate(fields) if f.name in names}
         finally:
-            new = {i: attributes.pop(f.name) for i, f in enumerate(fields) if f.name in attributes}
+            new = self._after.take_shared()
         return {i: self._update(i, value) for i, value in new.items() if i not in dropped} | dropped
 
     def _update(self, index: int, value: Any) -> Any:

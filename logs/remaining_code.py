@@ -7,6 +7,8 @@ from collections.abc import Iterable, Iterator
 from types import CodeType, FunctionType, ModuleType, TracebackType
 from typing import Any
 
+from ..models.language.sources import function_of
+
 
 class RemainingCode:
     """Finds the `fields` that unfinished calls mention from their current position on, directly or through helpers."""
@@ -35,8 +37,8 @@ class RemainingCode:
         yield from names
         owners = [vars(scope[name]) for name in names if isinstance(scope.get(name), ModuleType | type)]
         for value in [namespace.get(name) for namespace in (scope, *self._classes, *owners) for name in names]:
-            function = getattr(value, "__func__", value)
-            if isinstance(function, FunctionType) and function not in seen:
+            function = function_of(value)
+            if function is not None and function not in seen:
                 seen.add(function)
                 yield from self._walk(function.__code__, 0, function.__globals__, seen)
 

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Iterator
+from collections.abc import Callable, Hashable, Iterator, Sequence
 from functools import cache, partial
 from itertools import count, islice
 from typing import Any, NamedTuple
 
 from ..models.language import Process, Ref
+from ..models.language.fields import FieldDeclaration
 from ..models.language.protocol import Sent
 from ..models.semantics import Domain, View
 from ..models.semantics.domains import NamedDomain
+from ..models.semantics.hidden_fields import watch_fields
 from ..models.semantics.mutable import Converter
 from ..models.semantics.shape import Shape
 from ..models.semantics.state import Locals
@@ -76,6 +78,26 @@ class _LazyField:
         return value
 
 
+class _Watcher:
+    """The reads of an object's fields through `vars`, which would go round its `_LazyField`s."""
+
+    def __init__(self, owner: object, fields: Sequence[NamedDomain]) -> None:
+        self._owner = owner
+        self._names = [field.name for field in fields]
+
+    def read_declared(self, declaration: FieldDeclaration) -> object:
+        return declaration  # only `super()` gets past a `_LazyField`
+
+    def read_named(self, name: str) -> object:
+        if name not in self._names:
+            raise KeyError(name)
+        return getattr(self._owner, name)
+
+    def read_all(self) -> None:
+        for name in self._names:
+            getattr(self._owner, name)
+
+
 class TrackingView(View):
     """Protocol and process objects that load their fields from a state on demand.
 
@@ -113,6 +135,7 @@ class TrackingView(View):
         self.end_bit, self.shared_fields = next(bits), sum(self._bits[-1])
         self.rows: tuple[Locals, ...] = tuple((_UNSEEN,) * len(fields) for fields in declared)
         for row, (owner, fields) in enumerate(zip(owners, declared, strict=True)):
+            watch_fields(owner, vars(owner), _Watcher(owner, fields))
             lazy = {f.name: _LazyField(self, owner, f, row, i, self._bits[row][i]) for i, f in enumerate(fields)}
             _override(owner, lazy | ({"id": owner.id} if isinstance(owner, Process) else {}))
         vars(self.protocol).update(sent=self._read_sent, under_way=self._read_in_flight, domain=self._read_domain)
@@ -146,11 +169,21 @@ class TrackingView(View):
     def reset(self) -> None:
         """Unload all fields, and forget what was read."""
         for attributes, name in self.loaded:
-            attributes.pop(name, None)
+            dict.pop(attributes, name, None)
         self.loaded.clear()
         self.queries.clear()
         self.fields_read = self.largest = 0
         self.saw_part_of_network = False
+
+    def take_shared(self) -> dict[int, Any]:
+        """Unload the protocol's fields that a method has read or assigned, and return their values by position."""
+        attributes = vars(self.protocol)
+        taken = {}
+        for position, field in enumerate(self._shape.fields):
+            value = dict.pop(attributes, field.name, _UNSEEN)
+            if value is not _UNSEEN:
+                taken[position] = value
+        return taken
 
     def _query(self, get: Callable[[], Any], is_history: bool = False) -> Any:
         """Return a part of the state and record the dependency. Raises `OverBudget` if it is unavailable."""

@@ -6,10 +6,10 @@ evaluations and rounded to a power of two, so the price does not depend on the m
 
 from __future__ import annotations
 
-import sys
 from types import FrameType
 from typing import Any
 
+from ...models.language.tracing import Tracing
 from ..runtime.meter import charge
 
 INCLUDED_LINES = 4096
@@ -24,7 +24,7 @@ class PropertyPrice:
     def __init__(self) -> None:
         self._evaluations = self._lines = 0
         self._seconds = 0.0
-        self._outer_tracer: Any = None
+        self._tracing = Tracing(self._count_line)
 
     @property
     def _is_sampled(self) -> bool:
@@ -33,12 +33,12 @@ class PropertyPrice:
     def __enter__(self) -> None:
         self._evaluations += 1
         if self._is_sampled:
-            self._lines, self._outer_tracer = 0, sys.gettrace()
-            sys.settrace(self._count_line)
+            self._lines = 0
+            self._tracing.__enter__()
 
     def __exit__(self, *_: object) -> None:
         if self._is_sampled:
-            sys.settrace(self._outer_tracer)
+            self._tracing.__exit__()
             rounded = 2 ** (self._lines.bit_length() - 1) if self._lines >= INCLUDED_LINES else 0
             # A property may be cheap in one state, and return early.
             self._seconds = max(SECONDS_PER_LINE * rounded, self._seconds / 2)

@@ -2,28 +2,17 @@
 
 from __future__ import annotations
 
-import os
 import traceback
-from functools import cache
 from pathlib import Path
 from types import ModuleType
 
 from ...models.language import Place
-
-PACKAGE_ROOT = Path(__file__).resolve().parents[2]
-"""The root directory of the quorate package."""
-
-_INTERNAL_PACKAGES = tuple(PACKAGE_ROOT / room for room in ("models/language", "models/semantics", "checker", "traces"))
-_STDLIB = Path(os.__file__).parent
+from ...models.language.origins import PACKAGE_ROOT, Origin, origin_of_file
 
 
-@cache
 def is_model_file(file: str) -> bool:
     """Return whether a file is model code, as opposed to part of the checker or the standard library."""
-    in_python = Path(file).is_relative_to(_STDLIB) and "site-packages" not in file
-    return not (
-        file.startswith("<") or in_python or any(Path(file).is_relative_to(package) for package in _INTERNAL_PACKAGES)
-    )
+    return not file.startswith("<") and origin_of_file(file) in Origin.MODEL_CODE
 
 
 def is_user_module(module: ModuleType) -> bool:

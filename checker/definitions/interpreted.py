@@ -16,12 +16,11 @@ from functools import cached_property, partial
 from types import FunctionType, ModuleType
 
 from ...models.language import Process, Protocol
-from ...models.language.aliases import nested_code, rewritten_definition
 from ...models.language.decorators import MethodRole, methods_with_role
 from ...models.language.fields import ParameterDescriptor
 from ...models.language.protocol import cluster_classes
 from ...models.language.records import is_record_like
-from ...traces.explanation.why.scope import Unexplained, load_source_text
+from ...models.language.sources import find_nodes, function_of, nested_code, read_tree, rewritten_definition
 from .compiled import ValueEncoder
 from .parts import make_name
 
@@ -195,8 +194,9 @@ def _unwrap(member: object) -> object:
     """Return the function behind a property, a static or bound method, or a cache."""
     if isinstance(member, cached_property):
         return member.func
-    for attribute in ("fget", "__func__"):
-        member = getattr(member, attribute, member)
+    if function := function_of(member):
+        return function
+    member = getattr(member, "fget", getattr(member, "__func__", member))  # a cache inside a property or a method
     return member if isinstance(member, FunctionType | type) or not callable(member) else inspect.unwrap(member)
 
 
@@ -217,12 +217,7 @@ def _find_definitions(function: FunctionType) -> list[ast.FunctionDef | ast.Lamb
     if (rewritten := rewritten_definition(function)) is not None:
         return [rewritten]
     code = function.__code__
-    found: list[ast.FunctionDef | ast.Lambda] = []
-    with suppress(Unexplained, SyntaxError):
-        for node in load_source_text(code).nodes():
-            if isinstance(node, ast.FunctionDef) and node.name == code.co_name:
-                if min([node.lineno, *(part.lineno for part in node.decorator_list)]) == code.co_firstlineno:
-                    found.append(node)
-            elif isinstance(node, ast.Lambda) and (code.co_name, code.co_firstlineno) == ("<lambda>", node.lineno):
-                found.append(node)
-    return found
+    try:
+        return find_nodes(code, read_tree(code.co_filename))
+    except (OSError, SyntaxError, ValueError):
+        return []

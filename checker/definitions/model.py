@@ -12,11 +12,11 @@ from functools import cached_property, partial
 from types import FunctionType
 
 from ...models.language import Crash, Protocol
-from ...models.language.aliases import nested_code
 from ...models.language.decorators import CostRole, MethodRole, has_cost_role, methods_with_role
 from ...models.language.external import is_external
 from ...models.language.fields import StorageClass
 from ...models.language.recovery import RecoveryGoal, RecoveryRole, recovery_goals, recovery_roles
+from ...models.language.sources import nested_code
 from ...models.language.temporal import FairnessDeclaration, fairness_settings, temporal_declarations
 from ...models.semantics.domains import IntDomain, SequenceDomain
 from ...models.semantics.properties import Property, properties

@@ -13,14 +13,12 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
 from typing import NamedTuple
 
+from ...models.semantics.client_history import INVOCATIONS
 from .. import ir
 from ..ir.callgraph import walk_reachable
 from .compiled import CodeEncoder, field_names, is_generated, local_name
 from .events import Event, EventKind, Test, as_test, list_events
 from .parts import ANY_EFFECT, Part, Role, make_form, split_name
-
-INVOCATIONS = "_recorded_invocations"
-"""The ghost field that `invoke` counts in. A request is a part of the workload, like an effect of the protocol."""
 
 
 class Slice(NamedTuple):

@@ -15,9 +15,10 @@ from itertools import pairwise
 from types import FunctionType
 
 from ...models.language import ModelError
+from ...models.language.origins import is_bundled_file
+from ...models.language.sources import walk_ast_statements
 from ...models.semantics.lineage import is_bundled_class
 from .. import ir
-from .declarations.source import is_bundled_file, walk_ast_statements
 from .declarations.symbols import find_method
 from .declarations.types import format_annotation
 from .statements.functions import FunctionCompiler

@@ -15,6 +15,7 @@ from ...models.language.faults import stateful_faults
 from ...models.language.fields import StorageClass
 from ...models.language.hints import type_hints
 from ...models.language.inheritance import find_witness
+from ...models.language.origins import is_bundled_file
 from ...models.language.proofs import premises_of
 from ...models.language.records import is_signed
 from ...models.language.temporal import temporal_predicates
@@ -53,7 +54,7 @@ from .declarations.settings import (
     check_results,
     check_settings,
 )
-from .declarations.source import SourceIndex, is_bundled_file, name_place
+from .declarations.source import SourceIndex, name_place
 from .declarations.symbols import SymbolTable, defining_class, find_method
 from .declarations.types import Annotations, origin_of
 from .errors import ModelErrors, make_error

@@ -12,12 +12,13 @@ from types import FunctionType, ModuleType
 from typing import Any
 
 from ...models.language import Byzantine, MessageSet, ModelError, has_lost_writes, heard
-from ...models.language.aliases import is_bundled
 from ...models.language.hints import expand_aliases, is_admitted
+from ...models.language.origins import is_bundled, is_bundled_file
 from ...models.language.recovery import recovery_functions
+from ...models.language.sources import function_of
 from .. import ir
 from .checks.identities import addressing_clusters
-from .declarations.source import SourceIndex, is_bundled_file, nodes_of
+from .declarations.source import SourceIndex, nodes_of
 from .declarations.symbols import SymbolTable, user_classes
 from .declarations.types import ref_arguments
 from .statements.functions import FunctionCompiler
@@ -58,11 +59,7 @@ def overridden_methods(symbols: SymbolTable) -> list[FunctionType]:
         members = [(name, member) for base in user_classes(cls) for name, member in vars(base).items()]
         methods = [(name, member) for name, member in members if isinstance(member, FunctionType | property)]
         if len(dict(methods)) < len(methods):
-            found += [
-                function
-                for _, method in methods
-                if isinstance(function := getattr(method, "fget", method), FunctionType)
-            ]
+            found += filter(None, (function_of(method) for _, method in methods))
     return found
 
 

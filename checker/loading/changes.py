@@ -13,14 +13,14 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from typing import Any
 
-from ..core.source_files import PACKAGE_ROOT, is_model_file
+from ...models.language.origins import is_bundled_file
+from ..core.source_files import is_model_file
 
 POLL_SECONDS = 0.02
 
 Stamps = dict[str, tuple[int, ...] | None]
 """For each absolute path, numbers that a save changes, or None if it does not exist."""
 
-_BUNDLED = (f"{PACKAGE_ROOT / 'models'}{os.sep}", f"{PACKAGE_ROOT / 'invariants'}{os.sep}")
 _SYSTEM_FOLDERS = ("/proc/", "/sys/", "/dev/")
 
 
@@ -85,6 +85,6 @@ def list_searched_folders() -> list[str]:
 
 
 def _is_users(path: str) -> bool:
-    is_installed = "site-packages" in path or path.startswith(_BUNDLED)
+    is_installed = "site-packages" in path or is_bundled_file(path)
     is_generated = path.endswith(".pyc") or os.path.basename(path).startswith("<")
     return is_model_file(path) and not (is_installed or is_generated or path.startswith(_SYSTEM_FOLDERS))

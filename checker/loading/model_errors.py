@@ -9,8 +9,9 @@ from dataclasses import replace
 from pathlib import Path
 
 from ...models.language import ModelError
+from ...models.language.origins import PACKAGE_ROOT
 from ..core.failures import SelfCheckFailed
-from ..core.source_files import PACKAGE_ROOT, is_model_file, locate_exception
+from ..core.source_files import is_model_file, locate_exception
 
 
 def as_model_error(error: Exception) -> ModelError | None:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ...models.language.origins import is_bundled_file
 from ..core import Result
 from ..core.results.diagnosis import DisabledOptimisation
-from ..core.source_files import PACKAGE_ROOT
 
 _CONSEQUENCES = {
     "symmetry": ". Searches are larger without it, and so reach lower bounds; --time buys more work",
@@ -36,4 +36,4 @@ def fallback_rows(result: Result, *, is_short: bool = False) -> Iterator[tuple[s
 
 
 def _is_bundled(fallback: DisabledOptimisation) -> bool:
-    return fallback.place is not None and fallback.place.file.startswith(f"{PACKAGE_ROOT}/models/")
+    return fallback.place is not None and is_bundled_file(fallback.place.file)

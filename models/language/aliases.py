@@ -3,21 +3,19 @@
 from __future__ import annotations
 
 import ast
-import copy
-import tokenize
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable
 from dataclasses import dataclass, is_dataclass
 from functools import wraps
-from types import CodeType, FunctionType
+from types import FunctionType
 from typing import Any
 
 from .decorators import F
-from .parsing import parse_python, synthetic_tree
+from .origins import is_bundled
+from .sources import nested_code
 
 PROPERTY_ADAPTERS: dict[Callable[..., bool], Callable[[type], Callable[..., bool] | None]] = {}
 """For a shared invariant, a function that returns the variant that suits a protocol class, or None to omit it."""
 
-_DETACHED = "__quorate_detached__"
 _GIVES_WAY = "__quorate_gives_way__"
 
 
@@ -128,94 +126,3 @@ def mentions(function: object, name: str) -> bool:
     if not isinstance(function, FunctionType) or is_bundled(function):
         return False
     return function.__name__ == name or any(name in code.co_names for code in nested_code(function.__code__))
-
-
-def is_bundled(definition: object) -> bool:
-    """Return whether a class or function comes with quorate."""
-    return is_bundled_module(definition.__module__)
-
-
-def is_bundled_module(name: str | None) -> bool:
-    """Return whether a module has bundled protocols or properties, or a part of the language."""
-    return (name or "").startswith(("quorate.models.", "quorate.invariants."))
-
-
-def rewrite(function: FunctionType, edit: Callable[[ast.FunctionDef], bool]) -> None:
-    """Edit the syntax tree of a function and recompile it in place. `edit` returns whether it changed anything.
-
-    The front end reads the edited tree through `rewritten_definition`, so all engines run the same code.
-    """
-    code = function.__code__
-    if is_detached(function):
-        definition = copy.deepcopy(vars(function)["__quorate_definition__"])
-        if edit(definition):
-            function.__code__ = compile_detached(definition, code.co_filename, code.co_freevars)
-            detach(function, definition)
-        return
-    try:
-        module = _parse_again(code.co_filename)
-    except (OSError, SyntaxError, ValueError):
-        return  # The front end reports a missing source, if it needs the function.
-    for node in ast.walk(module):
-        if not isinstance(node, ast.FunctionDef) or node.name != code.co_name:
-            continue
-        if (node.decorator_list[0] if node.decorator_list else node).lineno != code.co_firstlineno:
-            continue
-        if earlier := rewritten_definition(function):
-            vars(node).update(vars(earlier))
-        if edit(node):
-            # Compiling the whole module gives the function the same closure, which `super()` needs. An edit may
-            # remove the last use of a variable in that closure, so dead code mentions them all.
-            body = node.body
-            variables: list[ast.expr] = [ast.Name(name, ast.Load()) for name in code.co_freevars]
-            node.body = [*body, ast.If(ast.Constant(False), [ast.Expr(ast.Tuple(variables, ast.Load()))], [])]
-            compiled = compile(ast.fix_missing_locations(module), code.co_filename, "exec", dont_inherit=True)
-            node.body = body
-            by_position = {(inner.co_name, inner.co_firstlineno): inner for inner in nested_code(compiled)}
-            function.__code__ = by_position[code.co_name, code.co_firstlineno]
-            vars(function)["__quorate_definition__"] = node
-
-
-def compile_detached(definition: ast.FunctionDef, file: str, closure: Sequence[str]) -> CodeType:
-    """Compile a definition that is in no module, with these variables in its closure."""
-    module = parse_python(
-        f"def outer({', '.join(closure)}):\n    if False: ({''.join(f'{name}, ' for name in closure)})"
-    )
-    outer, inner = module.body[0], copy.copy(definition)
-    assert isinstance(outer, ast.FunctionDef)
-    for node in ast.walk(outer.body[0]):
-        ast.copy_location(node, definition)
-    inner.body = [*definition.body, *outer.body]  # dead code, since a variable may be needed only by an annotation
-    outer.body = [inner]
-    compiled = compile(ast.fix_missing_locations(module), file, "exec", dont_inherit=True)
-    return next(code for code in nested_code(compiled) if code.co_name == definition.name)
-
-
-def detach(function: FunctionType, definition: ast.FunctionDef) -> None:
-    """Record the definition of a function from `compile_detached`, for the front end and for `rewrite`."""
-    vars(function).update({_DETACHED: True, "__quorate_definition__": definition})
-
-
-def is_detached(function: object) -> bool:
-    """Return whether a function was generated, and given to `detach`."""
-    return hasattr(function, _DETACHED)
-
-
-def _parse_again(file: str) -> ast.Module:
-    if generated := synthetic_tree(file):
-        return copy.deepcopy(generated)
-    with tokenize.open(file) as text:
-        return parse_python(text.read(), file)
-
-
-def rewritten_definition(function: FunctionType) -> ast.FunctionDef | None:
-    """Return the syntax tree of a function that `rewrite` has changed, otherwise None."""
-    return vars(function).get("__quorate_definition__")
-
-
-def nested_code(code: CodeType) -> Iterator[CodeType]:
-    """Yield a code object and those of the functions and comprehensions inside it."""
-    yield code
-    for constant in code.co_consts:
-        if isinstance(constant, CodeType):
-            yield from nested_code(constant)

@@ -6,11 +6,11 @@ import sys
 from dataclasses import dataclass, field
 from typing import Any, cast
 
-from .aliases import is_bundled_module
 from .errors import ModelError
 from .faults import LostDisk, RestoredDisk
 from .fields import StorageClass
 from .memo import once_per_check
+from .origins import is_bundled
 from .process import Process
 from .protocol import Member, Protocol
 
@@ -34,7 +34,7 @@ def has_lost_writes(process: Member, /) -> bool:
     seat = cast("Any", process)._seat
     if seat.lost_writes is not None:
         return bool(getattr(process, seat.lost_writes))
-    if seat.can_lose_writes and not is_bundled_module(sys._getframe(1).f_globals.get("__name__")):
+    if seat.can_lose_writes and not is_bundled(sys._getframe(1)):
         raise ModelError(
             "lost-writes-unknown",
             "has_lost_writes(...) is not available: the states do not record which process lost its disk",

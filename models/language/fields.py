@@ -22,6 +22,10 @@ class StorageClass(Enum):
     SHARED = "shared"
 
 
+FIELD_WATCHER = "_field_watcher"
+"""The attribute of an object whose fields are hidden, as `semantics/hidden_fields.py` describes."""
+
+
 @dataclass(frozen=True)
 class FieldDeclaration:
     """A field declaration: its initial value and storage class."""
@@ -33,8 +37,8 @@ class FieldDeclaration:
 
         def __get__(self, instance: object, owner: type) -> object:
             """Ask for a field that an instance lacks, if it was made to find out what a method reads."""
-            if read := getattr(instance, "_read_absent", None):
-                return read(self)
+            if watcher := getattr(instance, FIELD_WATCHER, None):
+                return watcher.read_declared(self)
             return self
 
     def __set_name__(self, owner: type, name: str) -> None:

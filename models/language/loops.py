@@ -13,9 +13,10 @@ from typing import NoReturn
 from weakref import WeakKeyDictionary
 
 from . import orders
-from .aliases import rewrite
 from .errors import ModelError, Place
 from .parsing import parse_python
+from .rewriting import rewrite
+from .sources import REWRITTEN
 
 MAX_ITERATIONS = 100
 
@@ -44,7 +45,7 @@ def prepare_loops(function: FunctionType, reorderings: Iterable[orders.Reorderin
 
     rewrite(function, edit)
     if written:
-        vars(function)["__quorate_definition__"] = written[0]
+        vars(function)[REWRITTEN] = written[0]
 
 
 def forget_loops(function: FunctionType) -> None:

@@ -20,6 +20,7 @@ from .inheritance import PROPERTY_LISTS
 from .parsing import parse_python, register_source
 from .protocol import Extension, Protocol, model_globals, with_extension
 from .recovery import recovery_goals
+from .sources import function_of
 from .temporal import temporal_declarations
 from .values import Ref
 
@@ -356,8 +357,8 @@ def _require_proof_member(cls: type, name: str, value: object) -> None:
     """Raise `ModelError` unless a member is a ghost field, a history method, a lemma or a helper."""
     if isinstance(value, FieldDeclaration) and value.keeping is StorageClass.GHOST:
         return
-    function = value.fget if isinstance(value, property) else getattr(value, "__func__", value)
-    if not isinstance(function, FunctionType):
+    function = function_of(value)
+    if function is None:
         raise _changes_model(cls, f"sets {name}, which is neither a ghost field nor a method")
     if (role := method_role(function)) not in (None, MethodRole.HISTORY, MethodRole.LEMMA):
         raise _changes_model(cls, f"declares {name} with @{role.name.lower()}", place_of(function))

@@ -11,6 +11,7 @@ from typing import Any
 
 from .decorators import F, method_role
 from .errors import ModelError, place_of
+from .origins import Origin, origin_of
 from .parameters import parameter_type
 from .values import Ref
 
@@ -161,11 +162,7 @@ def with_callees(roots: Iterable[object], classes: Sequence[type]) -> list[Funct
         names.update(new)
         scopes = [function.__globals__, *(vars(base) for cls in classes for base in cls.__mro__)]
         functions += [scope[name] for name in new for scope in scopes if isinstance(scope.get(name), FunctionType)]
-    return [
-        callee
-        for callee in dict.fromkeys(functions)
-        if not str(callee.__module__).startswith(__name__.rpartition(".")[0])
-    ]
+    return [callee for callee in dict.fromkeys(functions) if origin_of(callee) is not Origin.LANGUAGE]
 
 
 def _mentioned_names(code: CodeType) -> Iterator[str]:

@@ -12,6 +12,7 @@ from typing import Any, ClassVar, NamedTuple, TypeVar, overload
 from .decorators import method_role
 from .errors import ModelError, Place, place_of
 from .inheritance import most_derived
+from .sources import function_of
 
 Predicate = Callable[..., bool]
 F = TypeVar("F", bound=Predicate)
@@ -99,7 +100,7 @@ def temporal_declarations(cls: type) -> dict[str, TemporalDeclaration]:
     for base in reversed(cls.__mro__):
         for name, value in vars(base).items():
             # The wrapped function of a property or static method is included, so that the misuse can be reported.
-            parts = (value, getattr(value, "fget", None), getattr(value, "__func__", None))
+            parts = value, function_of(value)
             marks = [mark for part in parts if isinstance(mark := getattr(part, _MARK, None), TemporalDeclaration)]
             if marks:
                 declarations[name] = marks[0]

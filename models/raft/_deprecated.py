@@ -8,9 +8,10 @@ import warnings
 from typing import Any
 
 from ..language import ModelError
-from ..language.aliases import FieldAlias, add_field_alias, methods_using, rewrite
+from ..language.aliases import FieldAlias, add_field_alias, methods_using
 from ..language.errors import place_of
 from ..language.fields import FieldDeclaration
+from ..language.rewriting import rewrite
 from . import steady_transfer
 from ._messages import AppendReply
 from ._successors import RequestVoteNow

@@ -27,7 +27,6 @@ from ..language import (
     RestoredDisk,
     Symbol,
 )
-from ..language.aliases import nested_code
 from ..language.errors import place_of
 from ..language.external import (
     MAX_WAIT,
@@ -43,8 +42,11 @@ from ..language.external import (
     canonical_json,
 )
 from ..language.fields import StorageClass
+from ..language.origins import Origin, origin_of
 from ..language.records import is_record_like, record_fields
 from ..language.recovery import recovery_goals
+from ..language.sources import nested_code
+from .client_history import is_recorded_client
 from .domains import IntDomain, NamedDomain, OutOfDomainError
 from .envelopes import EnvelopeIndex
 from .inbox import Inbox
@@ -73,7 +75,6 @@ from .views import View
 
 HISTORY = "input_history"
 
-_LIBRARY = __name__.partition(".")[0] + ".invariants"
 
 INVOKE = "invoke"
 """The action that begins an operation, with its request as the argument."""
@@ -511,9 +512,9 @@ def implementation_of(protocol: Protocol, classes: Sequence[type[External]]) -> 
 
 def _reject_unanswered_client(cls: type) -> None:
     """Raise `ModelError` for an external client none of whose methods records an answer."""
-    if not (issubclass(cls, External) and hasattr(cls, "_recorded_types")) or hasattr(cls, "_reports_answers"):
+    if not (issubclass(cls, External) and is_recorded_client(cls)) or hasattr(cls, "_reports_answers"):
         return
-    own_classes = [base for base in cls.__mro__ if not base.__module__.startswith(_LIBRARY)]
+    own_classes = [base for base in cls.__mro__ if origin_of(base) is not Origin.INVARIANT]
     functions = [member for base in own_classes for member in vars(base).values() if isinstance(member, FunctionType)]
     functions += [value for function in functions for value in function.__globals__.values() if _is_helper(value)]
     if not any("respond" in code.co_names for function in functions for code in nested_code(function.__code__)):
@@ -527,7 +528,7 @@ def _reject_unanswered_client(cls: type) -> None:
 
 
 def _is_helper(value: object) -> bool:
-    return isinstance(value, FunctionType) and not value.__module__.startswith(_LIBRARY)
+    return isinstance(value, FunctionType) and origin_of(value) is not Origin.INVARIANT
 
 
 def _validate(shape: Shape) -> None:

@@ -13,9 +13,8 @@ from typing import Any, NamedTuple
 from weakref import WeakKeyDictionary
 
 from ..language import ModelError, Place, Protocol
-from ..language.memo import once_per_check
 from ..language.orders import Reordering
-from .lineage import before_network_change, has_only_bundled_code
+from .lineage import before_network_change
 from .timers.timing import Timing
 
 PROVIDER = "...checker.frontend.facts"
@@ -79,9 +78,6 @@ class ModelFacts(NamedTuple):
                 raise ModelError("heard-limit", what, place=place, because=because, instead=f"make {name} {wanted}")
 
 
-_TRANSLATED = ("byzantine", "epaxos", "kafka", "fsync", "refinements", "lease_lock", "timed_lease")
-"""The bundled modules that have facts other than the defaults. A test compares the others with their IR."""
-
 _KNOWN: WeakKeyDictionary[type[Protocol], ModelFacts] = WeakKeyDictionary()
 
 
@@ -94,14 +90,5 @@ def facts_of(model: type[Protocol]) -> ModelFacts:
     """Return the facts of a protocol class, translating it if they are not known yet."""
     model = before_network_change(model)
     if model not in _KNOWN:
-        if has_default_facts(model):  # so that replay need not translate a bundled protocol
-            return ModelFacts()
         _KNOWN[model] = import_module(PROVIDER, __package__).translate_for_facts(model)
     return _KNOWN[model]
-
-
-@once_per_check
-def has_default_facts(model: type[Protocol]) -> bool:
-    """Return whether a protocol is known to use none of the features that the facts describe."""
-    modules = {part for cls in model.__mro__ for part in cls.__module__.split(".")}
-    return modules.isdisjoint(_TRANSLATED) and has_only_bundled_code(model)

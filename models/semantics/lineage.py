@@ -2,19 +2,18 @@
 
 from __future__ import annotations
 
-import sys
 from types import FunctionType
 
 from ..language import Network, Protocol
 from ..language.inheritance import most_derived
+from ..language.origins import Origin, is_bundled, origin_of
 from ..language.protocol import cluster_classes, is_reassigned, source_class, substituted_processes
-
-_BUNDLED = Protocol.__module__.removesuffix("language.protocol")
+from ..language.sources import function_of
 
 
 def is_bundled_class(cls: type) -> bool:
-    """Return whether a class ships with quorate."""
-    return cls.__module__.startswith(_BUNDLED)
+    """Return whether a class is of a bundled protocol or of the language. `ClientHistory` is no protocol to change."""
+    return origin_of(cls) in Origin.MODELS
 
 
 def is_bundled_protocol(model: type[Protocol]) -> bool:
@@ -27,26 +26,8 @@ def patched_methods(model: type[Protocol]) -> list[FunctionType]:
     """Return the user's functions that were assigned to the bundled classes of a protocol or its processes."""
     owners = (cls for owner in (source_class(model), *cluster_classes(model).values()) for cls in owner.__mro__)
     members = (member for cls in dict.fromkeys(owners) if is_bundled_class(cls) for member in vars(cls).values())
-    functions = (
-        member.fget if isinstance(member, property) else getattr(member, "__func__", member) for member in members
-    )
-    return [
-        function for function in functions if isinstance(function, FunctionType) and not _is_bundled_function(function)
-    ]
-
-
-def _is_bundled_function(function: FunctionType) -> bool:
-    # `functools.wraps` copies `__module__`, but not the globals.
-    return str(function.__globals__.get("__name__")).startswith(_BUNDLED.removesuffix("models."))
-
-
-def has_only_bundled_code(model: type[Protocol]) -> bool:
-    """Return whether a protocol is bundled, and nothing was added to it, such as a `--never` expression or a proof."""
-    changes = (vars(base)["_change"] for base in model.__mro__ if "_change" in vars(base))
-    source = source_class(model)
-    # A class made with `type(...)` may borrow the module and name of its base.
-    is_declared = getattr(sys.modules.get(source.__module__), source.__name__, None) is source
-    return is_declared and is_bundled_protocol(model) and all(isinstance(change, type | Network) for change in changes)
+    functions = filter(None, map(function_of, members))
+    return [function for function in functions if not is_bundled(function)]
 
 
 def before_network_change(model: type[Protocol]) -> type[Protocol]:

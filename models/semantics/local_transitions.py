@@ -15,6 +15,7 @@ from ..language.orders import in_every_order
 from ..language.process import Hear, Where
 from ..language.recovery import retransmissions_of
 from .choices import combinations
+from .client_history import ARGUMENT_FIELDS
 from .domains import NamedDomain, OutOfDomainError
 from .envelopes import EnvelopeIndex
 from .faults import FaultEffect
@@ -25,14 +26,6 @@ from .state import Envelope, Locals, freeze_value
 from .steps import Cut, Kind, Step, StepFailed
 from .timers.runtime import settle
 from .views import View
-
-_RECORDED = {
-    "_recorded_request": "request",
-    "_recorded_result": "answer",
-    "_recorded_key": "key",
-    "_recorded_value": "written value",
-}
-"""The words for the hidden fields in which a client notes the arguments of `invoke` and `respond`."""
 
 
 class Effect(NamedTuple):
@@ -368,8 +361,8 @@ def check_changed_fields(
                 if 0 < error.excess <= slack:
                     continue
                 error.where = f"{step.process}.{named.name}" if step.process else named.name
-                if named.name in _RECORDED:
-                    error.where = f"the {_RECORDED[named.name]} of {step.process or 'a client'}"
+                if named.name in ARGUMENT_FIELDS:
+                    error.where = f"the {ARGUMENT_FIELDS[named.name]} of {step.process or 'a client'}"
                 error.field = named.name
                 raise StepFailed(step, error) from error
             if bound is not None:

@@ -10,6 +10,8 @@ from typing import Any
 
 from ..language import Place
 from ..language.decorators import MethodRole, methods_with_role
+from ..language.origins import Origin, origin_of
+from ..language.tracing import Tracing
 from .state import State
 from .steps import Kind, Step
 from .system import System
@@ -64,17 +66,12 @@ def _trace_changes(read: Callable[[], object], noted: list[Place]) -> Iterator[N
     def trace_model(frame: FrameType, event: str, argument: object) -> Any:
         return None if _is_library(frame) else trace(frame, event, argument)
 
-    outer = sys.gettrace()
-    sys.settrace(trace_model)
-    try:
+    with Tracing(trace_model):
         yield
-    finally:
-        sys.settrace(outer)
 
 
 def _is_library(frame: FrameType) -> bool:
-    module: str = frame.f_globals.get("__name__", "")
-    return module.startswith((Place.__module__.rpartition(".")[0], __name__, _CLIENTS))
+    return origin_of(frame) not in Origin.MODEL_CODE or frame.f_globals.get("__name__") == _CLIENTS
 
 
 def trace_assignments(cls: type, field: str, note: Callable[[Place], None]) -> type:

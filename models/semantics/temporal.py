@@ -13,6 +13,7 @@ from ..language import Byzantine, Crash, ModelError, Protocol
 from ..language.decorators import method_role
 from ..language.errors import place_of, suggest_names
 from ..language.protocol import cluster_classes
+from ..language.sources import function_of
 from ..language.temporal import (
     FairnessDeclaration,
     Operator,
@@ -244,5 +245,5 @@ class TemporalSpecification:
 
     def _signature_error(self, name: str, what: str, advice: str) -> ModelError:
         method = getattr(self._model, name)
-        place = place_of(getattr(method, "fget", method)) or place_of(self._model)
+        place = place_of(function_of(method) or method) or place_of(self._model)
         return ModelError("temporal-signature", what, place=place, instead=advice)

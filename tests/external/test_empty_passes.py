@@ -1,6 +1,5 @@
 """Adapters and properties that would pass, or call a bug fixed, without checking anything."""
 
-from copy import copy
 from typing import Annotated
 
 import pytest
@@ -26,6 +25,7 @@ from quorate.models.raft.external import ExternalRaft
 from quorate.traces import Replay
 
 from ..support.external_nodes import BOOTSTRAPS
+from ..support.field_reads import SPELLINGS
 from ..tiers import thin
 from .nodes import ALWAYS_YES, RAFT, RAFT_BUGS, VERSION_1, Election, Voter, election, function
 
@@ -233,26 +233,18 @@ def test_a_counter_that_the_key_omits_is_an_error(ticks, process):
     assert raised.value.code == "incomplete-key"
 
 
-def swallowing(voter):
-    try:
-        return voter.won
-    except BaseException:
-        return False
+READS_OF_WON = {
+    "type": lambda voter, _: type(voter) is Voter and voter.won,
+    "any-value": lambda voter, _: any(value is True for value in vars(voter).values()),
+    **SPELLINGS,
+}
 
 
-@pytest.mark.parametrize(
-    "has_won",
-    [
-        lambda voter: type(voter) is Voter and voter.won,
-        lambda voter: vars(voter).get("won", False),
-        lambda voter: {**voter.__dict__}.get("won", False),
-        lambda voter: any(value is True for value in vars(voter).values()),
-        lambda voter: getattr(voter, "won", False),
-        lambda voter: copy(voter).won,
-        swallowing,
-    ],
-)
-def test_a_property_sees_the_fields_however_it_reads_them(has_won):
+@pytest.mark.parametrize("spelling", READS_OF_WON)
+def test_a_property_sees_the_fields_however_it_reads_them(spelling):
+    def has_won(voter):
+        return READS_OF_WON[spelling](voter, "won")
+
     class Reflective(Election):
         @invariant
         def one_winner(self) -> bool:

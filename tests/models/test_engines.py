@@ -13,7 +13,7 @@ from quorate.checker.pipeline import building, safety_check
 from quorate.checker.reduction.network_reads import find_network_reads
 from quorate.models.mutants import MUTANTS, STUCK_MUTANTS
 from quorate.models.semantics import Outcome, PropertyEvaluator, System
-from quorate.models.semantics.facts import ModelFacts, has_default_facts
+from quorate.models.semantics.facts import facts_of
 from quorate.traces import Trace
 
 from ..codegen.ceilings import check_neighbours
@@ -70,10 +70,10 @@ def one_diagnosis(monkeypatch):
 
 
 def check_translation(cls):
-    """Assert that every method is used, and that the facts which are assumed of bundled models are true."""
+    """Assert that every method is used, and that the semantics has the facts of this translation."""
     program = compile_once(cls)
     assert check_unused(program) == ()
-    assert not has_default_facts(cls) or find_facts(program)._replace(overridden_calls=frozenset()) == ModelFacts()
+    assert facts_of(cls).overridden_calls == find_facts(program).overridden_calls
 
 
 def replays(trace: Trace, system: System) -> bool:

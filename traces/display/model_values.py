@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from ...models.language import Cluster, Map, Process, Protocol, Ref, Sent, Symbol
+from ...models.language.origins import PACKAGE_ROOT
 from ...models.language.parameters import format_parameter_value
 from ...models.language.records import is_named_tuple, record_fields
 from ...models.language.timers import RunningTimer
@@ -85,9 +86,6 @@ def order_values(values: Iterable[Any]) -> list[Any]:
 def _natural(text: str) -> list[tuple[int, str]]:
     # servers[2] comes before servers[10]
     return [(int(part), "") if part.isdigit() else (-1, part) for part in re.split(r"(\d+)", text)]
-
-
-PACKAGE_ROOT = Path(__file__).resolve().parents[2]
 
 
 def format_source_path(file: str) -> str:

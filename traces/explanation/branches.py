@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import ast
-import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
 from types import CodeType, FrameType, FunctionType, ModuleType
 from typing import Any, NamedTuple
 
 from ...models.language import Protocol, sync
+from ...models.language.tracing import Tracing
 from ...models.semantics import System
 from ..display.model_values import format_source_path
 from .why.scope import Unexplained, find_function_node, load_source_text
@@ -60,19 +60,15 @@ class BranchCoverage:
 
     @contextmanager
     def record(self) -> Iterator[set[Arm]]:
-        """Collect the branches taken inside the context. Any debugger is suspended meanwhile."""
+        """Collect the branches taken inside the context."""
         taken: set[Arm] = set()
 
         def enter(frame: FrameType, event: str, _: object) -> Any:
             forks = self._forks.get(frame.f_code)
             return _FrameTracer(forks, taken).note if forks else None
 
-        before = sys.gettrace()
-        sys.settrace(enter)
-        try:
+        with Tracing(enter):
             yield taken
-        finally:
-            sys.settrace(before)
 
 
 class _FrameTracer:

@@ -9,18 +9,18 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
-from pathlib import Path
 from typing import Any, NamedTuple
 
 from ...models.language import heard
 from ...models.language.decorators import Disabled
 from ...models.language.fields import ParameterDescriptor
+from ...models.language.origins import Origin
 from ...models.semantics import Kind, Outcome, Step, System
 from ...models.semantics.recovery import Stuck
 from ...models.semantics.recovery.stall import Stall
 from ...models.semantics.recovery.system import Move, Node, Point, RecoverySystem
 from ...models.semantics.timers.timing import is_generated_file
-from ..display.model_values import format_source_path, show
+from ..display.model_values import show
 from ..moments import Reason
 from .why import StopSite, explain_guard
 from .why.decisions import StepAnalysis
@@ -28,8 +28,6 @@ from .why.statements import BoundStep
 
 MAX_GUARDS = 5
 MAX_REFUSALS = 3
-
-_MODELS = Path(__file__).parents[2] / "models"
 
 
 class _Blocked(NamedTuple):
@@ -246,8 +244,7 @@ def _may_read_field(system: System, step: Step, site: StopSite) -> bool:
 
 
 def _is_bundled(site: StopSite) -> bool:
-    inside = site.file.removeprefix(f"{format_source_path(str(_MODELS))}/")
-    return inside != site.file and not inside.startswith("mutants/")
+    return site.origin in Origin.LANGUAGE | Origin.PROTOCOL  # a mutant stands for a change by the user
 
 
 def _find_failed_guard(system: RecoverySystem, node: Node, step: Step) -> _Blocked | None:

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 
 from ...models.semantics import System
+from ...models.semantics.client_history import HistoryReader, has_client_history
 from ..display.model_values import show
 from ..moments import Moment
 
@@ -21,8 +22,8 @@ class Interval(NamedTuple):
 
 
 def records_operations(system: System) -> bool:
-    """Return whether a protocol derives from `ClientHistory`. Importing that class would slow every check."""
-    return hasattr(type(system.protocol), "_recorded_clients")
+    """Return whether a protocol derives from `ClientHistory`."""
+    return has_client_history(type(system.protocol))
 
 
 def list_intervals(system: System, moments: Sequence[Moment]) -> list[Interval]:
@@ -34,11 +35,11 @@ def list_intervals(system: System, moments: Sequence[Moment]) -> list[Interval]:
     for number, moment in enumerate(moments):
         if moment.state is None:
             break
-        protocol: Any = view.load(moment.state)
-        for position, operation in enumerate(protocol.past):
+        history = HistoryReader(view.load(moment.state))
+        for position, operation in enumerate(history.past):
             if position == len(intervals):
                 intervals.append(Interval(repr(operation.client), format_request(operation), number))
-            if intervals[position].last is None and (outcome := _format_outcome(protocol, position)):
+            if intervals[position].last is None and (outcome := _format_outcome(history, position)):
                 intervals[position] = intervals[position]._replace(last=number, outcome=outcome)
     return intervals
 
@@ -53,25 +54,25 @@ def format_request(operation: Any) -> str:
     return f"read({', '.join(key)})"
 
 
-def _format_outcome(protocol: Any, position: int) -> str:
-    operation = protocol.past[position]
-    if position in protocol._recorded_failures:
+def _format_outcome(history: HistoryReader, position: int) -> str:
+    operation = history.past[position]
+    if position in history.failures:
         return "fails"
-    if position in protocol._recorded_timeouts:
+    if position in history.timeouts:
         return "times out"
     if operation.ended is None:
         return ""
     if getattr(operation, "writes", False):
         return "succeeds"
-    return f"returns {show(protocol._recorded_answer(operation))}"
+    return f"returns {show(history.answer_of(operation))}"
 
 
 def describe_preloads(system: System, first: Moment) -> list[str]:
     """Return a line for each operation that `@initial` has completed."""
     if first.state is None or not records_operations(system):
         return []
-    protocol: Any = system.new_view().load(first.state)
-    return [f"{operation.client} has completed {format_request(operation)}" for operation in protocol._recorded_data()]
+    history = HistoryReader(system.new_view().load(first.state))
+    return [f"{operation.client} has completed {format_request(operation)}" for operation in history.list_preloads()]
 
 
 def describe_calls(intervals: Sequence[Interval], number: int) -> Iterator[str]:

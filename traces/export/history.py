@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from ...models.language import ModelError
+from ...models.semantics.client_history import HistoryReader, has_client_history
 from ..data import TraceData
 
 Event = dict[str, Any]
@@ -75,7 +76,10 @@ def _read_operations(trace: TraceData) -> tuple[tuple[Any, ...], list[Any]]:
             because="this format describes registers and lists",
             instead="export it as text or html, which show each operation",
         )
-    return operations, [protocol.past[position] for position in getattr(protocol, "_recorded_failures", ())]
+    if not has_client_history(type(protocol)):
+        return operations, []
+    history = HistoryReader(protocol)
+    return operations, [history.past[position] for position in history.failures]
 
 
 class _ValueNumbering:

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 
 from ....models.language import Byzantine, Crash, Fifo, RestoredDisk
-from ....models.language.aliases import nested_code
 from ....models.language.arithmetic import evaluate_bound
 from ....models.language.decorators import MethodRole, methods_with_role
 from ....models.language.faults import Fault
 from ....models.language.recovery import with_callees
+from ....models.language.sources import nested_code
 from ....models.semantics import Kind, System
 from ....models.semantics.shape import ProcessShape
 from .coverage import ANY, Parameters

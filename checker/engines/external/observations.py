@@ -93,6 +93,16 @@ class Observations:
     ) -> Memoised[bool]:
         return Memoised(self.projections, name, partial(evaluate_predicate, name, function), argument)
 
+    def ghost_fields(self, observation: int) -> dict[str, Any]:
+        """Return the protocol's fields in an observation, by name, as its methods see them."""
+        stored = self.projections.ghosts.listed[self.listed[observation][-1]]
+        return dict(zip(self.projections.names[-1], self._shape.converters[""].thaw(stored), strict=True))
+
+    def view_fields(self, view: int) -> dict[str, Any]:
+        """Return the fields in the view of a node, by name."""
+        node = self.views.listed[view]
+        return dict(zip(self.projections.names[node.number], node.fields, strict=True))
+
     def raise_alarm(self, alarm: Alarm) -> None:
         """Report a violation, unless an equal one was reported."""
         if alarm not in self._raised:

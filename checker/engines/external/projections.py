@@ -15,6 +15,7 @@ from typing import Any, Generic, NamedTuple, NoReturn, TypeVar
 from ....models.language import Cluster, ModelError, Process, Protocol
 from ....models.language.fields import FieldDeclaration
 from ....models.semantics import System
+from ....models.semantics.hidden_fields import watch_fields
 from ....models.semantics.state import Locals
 from .numbering import Lazy, Numbering
 from .packing import Packing
@@ -39,22 +40,6 @@ class NodeView(NamedTuple):
 
 class _Unread(BaseException):
     """A method reads a field that it was not given."""
-
-
-class _Attributes(dict[str, Any]):
-    """The `vars` of an object that lacks fields. Reading them as a dict counts as reading every field."""
-
-    __slots__ = ()
-
-
-def _read_everything(attributes: _Attributes, *arguments: object) -> None:
-    dict.__getitem__(attributes, "_read_absent")(None)
-
-
-for _name in ("get", "keys", "values", "items", "copy", "pop", "setdefault"):
-    setattr(_Attributes, _name, _read_everything)
-for _name in ("getitem", "contains", "iter", "reversed", "len", "eq", "ne", "or", "ror", "repr"):
-    setattr(_Attributes, f"__{_name}__", _read_everything)
 
 
 class _NoMessages:
@@ -128,7 +113,10 @@ class Projections(dict[tuple[frozenset[str], int], "Projection"]):
 
 
 class Projection:
-    """Objects of the description's own classes with only the fields in `names`. `side` is 1 before a step, else 0."""
+    """Objects of the description's own classes with only the fields in `names`. `side` is 1 before a step, else 0.
+
+    It is the `FieldWatcher` of those objects, and answers each read of another field by raising `_Unread`.
+    """
 
     def __init__(self, owner: Projections, names: frozenset[str], side: int) -> None:
         self.names = names
@@ -136,7 +124,7 @@ class Projection:
         self._owner = owner
         self._side = side
         self._kept = [[(at, name) for at, name in enumerate(own) if name in names] for own in owner.names]
-        self._attributes = dict if names >= owner.every_name else _Attributes
+        self._is_whole = names >= owner.every_name
         self._by_part: dict[tuple[int, int], Process] = {}
         self._by_view = Lazy(self._shared_process)
         self._model = type(owner.shape.protocol)
@@ -145,10 +133,26 @@ class Projection:
             self._settings_with if is_mutable else cache(self._settings_with)
         )
 
-    def _read_absent(self, field: object) -> NoReturn:
-        """Note a read of the field with this declaration, or else of every field."""
-        self._owner.unread.append((self._side, self._owner.declaring.get(id(field), self._owner.every_name)))
+    def read_declared(self, declaration: FieldDeclaration) -> NoReturn:
+        self._miss(self._owner.declaring.get(id(declaration), self._owner.every_name))
+
+    def read_named(self, name: str) -> NoReturn:
+        if name in self.names or name not in self._owner.every_name:
+            raise KeyError(name)
+        self._miss(frozenset([name]))
+
+    def read_all(self) -> NoReturn:
+        self._miss(self._owner.every_name)
+
+    def _miss(self, names: frozenset[str]) -> NoReturn:
+        self._owner.unread.append((self._side, names))
         raise _Unread
+
+    def _fill(self, owner: object, attributes: dict[str, Any]) -> None:
+        if self._is_whole:
+            owner.__dict__ = dict(attributes)
+        else:
+            watch_fields(owner, attributes, self)
 
     def _shared_process(self, view: int) -> Process:
         part = self._owner.views.listed[view].number, self._owner.view_bits[view] & self.mask
@@ -157,10 +161,7 @@ class Projection:
         return self._by_part[part]
 
     def _select(self, part: int, fields: Locals) -> dict[str, Any]:
-        kept = {name: fields[at] for at, name in self._kept[part]}
-        if self._attributes is _Attributes:
-            kept["_read_absent"] = self._read_absent
-        return kept
+        return {name: fields[at] for at, name in self._kept[part]}
 
     def new_process(self, view: int) -> Process:
         """Return a process for a method that may change it."""
@@ -168,7 +169,8 @@ class Projection:
         cluster = shape.refs[number].cluster
         process = object.__new__(shape.classes[cluster])
         kept = self._select(number, shape.converters[cluster].thaw(fields))
-        process.__dict__ = self._attributes(kept, _seat=self._owner.seats[number][is_down])
+        kept["_seat"] = self._owner.seats[number][is_down]
+        self._fill(process, kept)
         return process
 
     def _settings_with(self, ghosts: int) -> dict[str, Any]:
@@ -185,7 +187,8 @@ class Projection:
     def protocol(self) -> Protocol:
         """A new protocol object for the loaded observation."""
         protocol = object.__new__(self._model)
-        members = protocol.__dict__ = self._attributes(self._settings(self._ghosts))
+        self._fill(protocol, self._settings(self._ghosts))
+        members = vars(protocol)
         for name, numbers in self._owner.clusters:
             members[name] = Cluster(self.processes[numbers])
         return protocol

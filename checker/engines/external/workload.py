@@ -6,6 +6,7 @@ from collections import Counter
 from types import SimpleNamespace
 from typing import Any
 
+from ....models.semantics.client_history import HistoryReader, has_client_history
 from ....models.semantics.external import INVOKE
 from .numbering import Lazy
 from .tables import Configuration, Tables
@@ -28,7 +29,7 @@ class Workload:
     def __init__(self, tables: Tables) -> None:
         self._tables = tables
         protocol: Any = tables.system.protocol
-        self.has_history = hasattr(type(protocol), "_recorded_clients")
+        self.has_history = has_client_history(type(protocol))
         self.limit: int = protocol.operations if self.has_history else 0
         self.has_leaders = False
         self.requests: Choices = {}
@@ -47,32 +48,30 @@ class Workload:
                     self.actions.setdefault(step.title, {}).setdefault(number, []).append(event)
 
     def _add_request(self, request: object, number: int, event: int) -> None:
-        protocol: Any = self._tables.system.protocol
+        history = HistoryReader(self._tables.system.protocol)
         kind = type(request).__name__
-        if kind not in self.requests and protocol._recorded_only_reads(SimpleNamespace(request=request)):
+        if kind not in self.requests and history.only_reads(SimpleNamespace(request=request)):
             self.reads.append(kind)
         self.requests.setdefault(kind, {}).setdefault(number, []).append(event)
 
-    def _ghosts(self, state: Configuration) -> dict[str, Any]:
-        observations, shape = self._tables.observations, self._tables.system.shape
-        fields = observations.projections.ghosts.listed[observations.listed[state.observation][-1]]
-        return dict(zip(observations.projections.names[-1], shape.converters[""].thaw(fields), strict=True))
+    def _history(self, state: Configuration) -> HistoryReader:
+        return HistoryReader(SimpleNamespace(**self._tables.observations.ghost_fields(state.observation)))
 
     def read_history(self, state: Configuration) -> tuple[Any, Any]:
         """Return the operations, and the positions of those that have failed."""
-        ghosts = self._ghosts(state)
-        return ghosts["past"], ghosts["_recorded_failures"]
+        history = self._history(state)
+        return history.past, history.failures
 
     def list_pending(self, state: Configuration) -> list[int]:
         """Return the positions of the operations that have not ended in any way."""
-        ghosts = self._ghosts(state)
-        over = {*ghosts["_recorded_failures"], *ghosts["_recorded_timeouts"]}
-        return [at for at, operation in enumerate(ghosts["past"]) if operation.ended is None and at not in over]
+        history = self._history(state)
+        over = {*history.failures, *history.timeouts}
+        return [at for at, operation in enumerate(history.past) if operation.ended is None and at not in over]
 
     def count_operations(self, state: Configuration) -> tuple[Counter[str], Counter[str]]:
         """Return the numbers of operations that have been invoked and answered, by the class of their request."""
         invoked, answered = Counter[str](), Counter[str]()
-        for operation in self._ghosts(state)["past"]:
+        for operation in self._history(state).past:
             kind = type(operation.request).__name__ if hasattr(operation, "request") else "operation"
             invoked[kind] += 1
             answered[kind] += operation.ended is not None
@@ -86,7 +85,5 @@ class Workload:
         return leaders
 
     def _term_as_leader(self, view: int) -> object:
-        observations = self._tables.observations
-        number, fields, _, _ = observations.views.listed[view]
-        named = dict(zip(observations.projections.names[number], fields, strict=True))
+        named = self._tables.observations.view_fields(view)
         return named.get("term", 0) if named.get("leader") is True else None

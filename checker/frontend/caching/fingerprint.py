@@ -26,10 +26,11 @@ from types import CodeType, FunctionType, ModuleType
 from typing import Any, NamedTuple
 
 from ....models.language import Map, ModelError, Process, Protocol, Ref, Symbol
-from ....models.language.aliases import nested_code
 from ....models.language.hints import is_alias
+from ....models.language.origins import Origin, origin_of_module
 from ....models.language.parsing import synthetic_tree
 from ....models.language.records import MESSAGES, RECORDS, is_signed
+from ....models.language.sources import nested_code
 from ..declarations.source import SourceIndex
 from ..declarations.symbols import subclasses
 
@@ -38,9 +39,6 @@ MAX_PARTS = 500_000
 
 MAX_CODE_DIGESTS = 4096
 
-_LIBRARY = __name__.partition(".")[0]
-_LANGUAGE = (f"{_LIBRARY}.models.language.", f"{_LIBRARY}.models.semantics.")
-_BUNDLED = (f"{_LIBRARY}.models.", f"{_LIBRARY}.invariants.")
 _PURE_MODULES = frozenset(
     {"future", "abc", "bisect", "builtins", "collections", "collections_abc", "copy", "dataclasses", "enum"}
     | {"annotationlib", "functools", "heapq", "itertools", "math", "operator", "reprlib", "types", "typing"}
@@ -351,11 +349,14 @@ def _origin(scope: Mapping[str, Any]) -> str:
     name = scope.get("__name__")
     if name == "__main__" or not isinstance(name, str) or getattr(sys.modules.get(name), "__dict__", None) is not scope:
         return "user"
-    if f"{name}.".startswith(_BUNDLED):
-        return "language" if f"{name}.".startswith(_LANGUAGE) else "bundled"
+    origin = origin_of_module(name)
+    if origin is Origin.LANGUAGE:
+        return "language"
+    if origin in Origin.BUNDLED:
+        return "bundled"
     if _is_pure(name):
         return "standard"
-    if _is_standard_module(name) or name.startswith(f"{_LIBRARY}.checker"):
+    if _is_standard_module(name) or origin is Origin.CHECKER:
         raise Opaque(name)
     return "user"
 

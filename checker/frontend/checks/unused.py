@@ -18,18 +18,18 @@ from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.excess import excess_of
 from ....models.language.fields import FieldDeclaration, ParameterDescriptor
 from ....models.language.memo import once_per_check, unchanging_models
+from ....models.language.origins import Origin, origin_of, origin_of_module
 from ....models.language.proofs import is_saved, source_of_members
 from ....models.language.protocol import cluster_classes, source_class
 from ....models.language.recovery import recovery_functions
+from ....models.language.sources import MAX_CACHED_FILES, function_of, walk_ast_statements
 from ....models.semantics.properties import interface
 from ... import ir
-from ..declarations.source import MAX_CACHED_FILES, SourceIndex, nodes_of, walk_ast_statements
+from ..declarations.source import SourceIndex, nodes_of
 from ..declarations.symbols import find_method
 from ..errors import ModelErrors
 
 _ROOTS = (Process, Protocol)
-_BUNDLED = Process.__module__.removesuffix("language.process")
-_INVARIANTS = f"{_BUNDLED.removesuffix('models.')}invariants"
 _DECORATOR_ADVICE = {
     Process: "a step with @action, @receive or @restart",
     Protocol: "a property with @invariant, a step with @action or @history",
@@ -89,7 +89,8 @@ class _UnusedFinder:
         self._written = source_class(program.cls)
         self._own = {base.__module__ for base in program.cls.__mro__ if issubclass(base, self._written)}
         extended = {base.__module__ for cls in self._classes for base in cls.__mro__ if issubclass(base, _ROOTS)}
-        self._modules = {program.cls.__module__, *(name for name in extended if not name.startswith(_BUNDLED))}
+        self._modules = {name for name in extended if origin_of_module(name) not in Origin.MODELS}
+        self._modules.add(program.cls.__module__)
 
     def classes(self) -> Iterator[_UnusedDefinition]:
         """Yield process classes that no protocol of the module uses, directly or as a base class.
@@ -119,7 +120,7 @@ class _UnusedFinder:
             if (
                 isinstance(imported, type)
                 and issubclass(imported, Process)
-                and not imported.__module__.startswith(_BUNDLED)
+                and origin_of(imported) not in Origin.MODELS
                 and not self._is_mentioned(self._written, name)
             ):
                 yield imported
@@ -231,8 +232,11 @@ class _UnusedFinder:
     @cached_property
     def _interface_members(self) -> set[str]:
         """The members of structural interfaces. A class may define them for a property that is not listed now."""
-        prefixes = (_INVARIANTS, *self._own)
-        modules = [sys.modules[name] for name in list(sys.modules) if name.startswith(prefixes)]
+        own = tuple(self._own)
+        names = [
+            name for name in list(sys.modules) if name.startswith(own) or origin_of_module(name) is Origin.INVARIANT
+        ]
+        modules = [sys.modules[name] for name in names]
         return {name for module in modules for value in vars(module).values() for name in _members(value)}
 
     def _is_mentioned(self, cls: type, name: str) -> bool:
@@ -245,8 +249,8 @@ class _UnusedFinder:
 
 def _classes_in_subclass_hook(cls: type) -> list[type]:
     """Return the global classes that the `__init_subclass__` of this very class refers to."""
-    hook = getattr(vars(cls).get("__init_subclass__"), "__func__", None)
-    if not isinstance(hook, FunctionType):
+    hook = function_of(vars(cls).get("__init_subclass__"))
+    if hook is None:
         return []
     values = (hook.__globals__.get(name) for name in hook.__code__.co_names)
     return [value for value in values if isinstance(value, type)]

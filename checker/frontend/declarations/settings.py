@@ -22,6 +22,7 @@ from ....models.language.decorators import MethodRole, method_role, methods_with
 from ....models.language.domains import Bound
 from ....models.language.limits import is_limit
 from ....models.language.protocol import source_class
+from ....models.language.sources import function_of
 from ... import ir
 from ..errors import make_error, suggest_name, unsupported
 from .source import SourceIndex
@@ -97,7 +98,7 @@ def check_decorators(symbols: SymbolTable, sources: SourceIndex) -> Iterator[Mod
         for name in dict.fromkeys(name for base in cls.__mro__ for name in vars(base)):
             mark = method_role(getattr(cls, name, None))
             raw = vars(defining_class(cls, name))[name]
-            wrapped = (getattr(raw, part, None) for part in ("fget", "func", "__wrapped__"))
+            wrapped = function_of(raw), getattr(raw, "func", None), getattr(raw, "__wrapped__", None)
             if not isinstance(raw, FunctionType) and any(map(method_role, (raw, *wrapped))):
                 reason, advice = "only a plain method can be compiled", "remove its other decorators"
                 construct = f"a step or property of type {type(raw).__name__}"

@@ -4,20 +4,18 @@ from __future__ import annotations
 
 import ast
 import sys
-import tokenize
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from functools import lru_cache
 from inspect import CO_ASYNC_GENERATOR, CO_COROUTINE
 from pathlib import Path
-from types import CodeType, FunctionType
+from types import FunctionType
 
 from ....models.language import ModelError, Place
-from ....models.language.aliases import rewritten_definition
-from ....models.language.parsing import nested_too_deeply, parse_python, synthetic_tree
+from ....models.language.parsing import nested_too_deeply, synthetic_tree
 from ....models.language.proofs import source_of_members
+from ....models.language.sources import MAX_CACHED_FILES, find_def, is_compiled_from, read_tree, rewritten_definition
 from ..errors import make_error
 
-MAX_CACHED_FILES = 100
 MAX_CACHED_FUNCTIONS = 2048
 
 Definition = ast.FunctionDef | ast.ClassDef
@@ -33,13 +31,11 @@ class SourceIndex:
 
     def tree(self, file: str) -> ast.Module:
         """Return the syntax tree of a file. Raise `ModelError` if it cannot be read."""
+        if generated := synthetic_tree(file):
+            return generated  # a later model may register another tree under this name
         if file not in self._trees:
-            in_memory = synthetic_tree(file)
-            if in_memory is not None:
-                return in_memory
             try:
-                with tokenize.open(file) as text:
-                    self._trees[file] = _parse(text.read(), file)
+                self._trees[file] = read_tree(file)
             except RecursionError as error:
                 raise nested_too_deeply(file) from error
             except (OSError, SyntaxError, ValueError) as error:
@@ -51,30 +47,29 @@ class SourceIndex:
         if (rewritten := rewritten_definition(function)) is not None:
             return self.definitions.setdefault(function, rewritten)
         code = function.__code__
-        definitions = _index_functions(self.tree(code.co_filename)).get((code.co_name, code.co_firstlineno))
-        if definitions is None and code.co_flags & (CO_COROUTINE | CO_ASYNC_GENERATOR):
+        definition = find_def(code, self.tree(code.co_filename))
+        if definition is None and code.co_flags & (CO_COROUTINE | CO_ASYNC_GENERATOR):
             details = {"reason": "a step is atomic", "advice": "use def, and continue in another action or handler"}
             place = Place(code.co_filename, code.co_firstlineno)
             raise make_error("outside-subset", place, construct="an async method", **details)
-        if definitions is None and code.co_name == "<lambda>":
+        if definition is None and code.co_name == "<lambda>":
             details = {"reason": "witnesses and helpers are compiled from their def", "advice": "write it with def"}
             place = Place(code.co_filename, code.co_firstlineno)
             raise make_error("outside-subset", place, construct="a lambda in this place", **details)
-        if definitions is None:
+        if definition is None:
             raise _no_source(function.__qualname__)
         if not self._is_current(function):  # a patch release may compile differently, yet accept the old bytecode
             stale = Path(code.co_filename).with_name("__pycache__")
             raise _no_source(function.__qualname__, f"; after an upgrade of Python, delete {stale}")
-        return self.definitions.setdefault(function, definitions)
+        return self.definitions.setdefault(function, definition)
 
     def _is_current(self, function: FunctionType) -> bool:
         """Return whether the loaded function matches the current contents of its file."""
-        if "@pytest_ar" in function.__globals__:
-            return True  # pytest rewrites the assertions of its own modules
-        code = function.__code__
-        return (
-            _index_code(self.tree(code.co_filename), code.co_filename).get((code.co_name, code.co_firstlineno)) == code
-        )
+        file = function.__code__.co_filename
+        try:
+            return is_compiled_from(function, self.tree(file))
+        except RecursionError as error:
+            raise nested_too_deeply(file) from error
 
     def file(self, cls: type) -> str:
         """Return the file that defines a class."""
@@ -85,10 +80,10 @@ class SourceIndex:
 
     def cls(self, cls: type) -> ast.ClassDef:
         """Return the definition of a class."""
-        definitions = _index_classes(self.tree(self.file(cls))).get(cls.__qualname__)
-        if definitions is None:
+        definition = _index_classes(self.tree(self.file(cls))).get(cls.__qualname__)
+        if definition is None:
             raise _no_source(cls.__qualname__)
-        return definitions
+        return definition
 
     def class_place(self, cls: type) -> Place:
         """Return the location of the name in a class definition."""
@@ -107,32 +102,6 @@ class SourceIndex:
         return self.class_place(cls)
 
 
-# These caches outlive a compilation, because related models share most of their files.
-
-
-@lru_cache(MAX_CACHED_FILES)
-def _parse(text: str, file: str) -> ast.Module:
-    return parse_python(text, file)
-
-
-@lru_cache(MAX_CACHED_FILES)
-def _index_functions(tree: ast.Module) -> Mapping[tuple[str, int], ast.FunctionDef]:
-    """Index a file's functions by name and first line."""
-    return {
-        (node.name, _first_line(node)): node for node in walk_ast_statements(tree) if isinstance(node, ast.FunctionDef)
-    }
-
-
-@lru_cache(MAX_CACHED_FILES)
-def _index_code(tree: ast.Module, file: str) -> Mapping[tuple[str, int], CodeType]:
-    """Index a file's code objects by name and first line."""
-    try:
-        module = compile(tree, file, "exec", dont_inherit=True)
-    except RecursionError as error:
-        raise nested_too_deeply(file) from error
-    return {(code.co_name, code.co_firstlineno): code for code in _codes(module)}
-
-
 @lru_cache(MAX_CACHED_FILES)
 def _index_classes(tree: ast.Module) -> Mapping[str, ast.ClassDef]:
     """Index a file's classes by qualified name."""
@@ -143,25 +112,6 @@ def _index_classes(tree: ast.Module) -> Mapping[str, ast.ClassDef]:
 def nodes_of(definition: ast.FunctionDef) -> tuple[ast.AST, ...]:
     """Return all nodes of a function's definition."""
     return tuple(ast.walk(definition))
-
-
-def walk_ast_statements(node: ast.AST) -> Iterator[ast.AST]:
-    """Yield nested statements, handlers and cases. Skipping expressions avoids most of the tree."""
-    for child in ast.iter_child_nodes(node):
-        if isinstance(child, ast.stmt | ast.excepthandler | ast.match_case):
-            yield child
-            yield from walk_ast_statements(child)
-
-
-def _codes(code: CodeType) -> Iterator[CodeType]:
-    yield code
-    for inner in code.co_consts:
-        if isinstance(inner, CodeType):
-            yield from _codes(inner)
-
-
-def _first_line(node: ast.FunctionDef) -> int:
-    return min([node.lineno, *(d.lineno for d in node.decorator_list)])
 
 
 def _classes_in(node: ast.AST, prefix: str) -> list[tuple[str, ast.ClassDef]]:
@@ -195,9 +145,3 @@ def name_place(file: str, node: Definition) -> Place:
     """Return the location of the name in a definition."""
     column = node.col_offset + len("def " if isinstance(node, ast.FunctionDef) else "class ") + 1
     return Place(file, node.lineno, column, column + len(node.name))
-
-
-def is_bundled_file(file: str) -> bool:
-    """Return whether a file belongs to the bundled protocols or invariants."""
-    root = Path(__file__).parents[3]
-    return any(Path(file).is_relative_to(root / package) for package in ("models", "invariants"))

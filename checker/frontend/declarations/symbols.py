@@ -9,6 +9,7 @@ from types import FunctionType
 from ....models.language import Process, Protocol
 from ....models.language.disks import disk_fields
 from ....models.language.fields import StorageClass
+from ....models.language.sources import function_of
 from ... import ir
 
 
@@ -85,7 +86,7 @@ def find_method(cls: type, name: str, after: type | None = None) -> tuple[Functi
     base = next((base for base in order if name in vars(base)), object)
     attribute = vars(base).get(name)
     if type(attribute) is property:
-        attribute = attribute.fget
+        attribute = function_of(attribute)
     return (attribute, base) if isinstance(attribute, FunctionType) else None
 
 

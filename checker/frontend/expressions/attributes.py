@@ -15,6 +15,7 @@ from ....models.language.fields import FieldDeclaration
 from ....models.language.hints import type_hints
 from ....models.language.parameters import parameter_type
 from ....models.language.protocol import ProcessesOf
+from ....models.language.sources import function_of
 from ....models.language.timers import RunningTimer
 from ... import ir
 from ..aliasing.origins import Operation
@@ -61,7 +62,7 @@ def _compile_method(
     """Compile a method for one class. Those of `Process` are wrapped, so that they can be called like overrides."""
     place = scope.place(node)
     self, refs = ir.Self(place, owner), ir.SetT(ir.RefT(ir.owner_classes(owner)[0]))
-    if function is vars(Process)["peers"].fget:
+    if function is function_of(vars(Process)["peers"]):
         return wrap_method(scope, "peers", owner, ir.Peers(place, refs, self))
     if function is vars(Process)["is_quorum"]:
         majority = ir.Majority(place, ir.Bool(), self, ir.Local(place, arguments[0], "members"))

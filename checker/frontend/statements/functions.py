@@ -14,6 +14,7 @@ from types import FunctionType, MappingProxyType
 from ....models.language import Has, ModelError, Place
 from ....models.language.decorators import is_quorum_predicate
 from ....models.language.hints import type_hints
+from ....models.language.sources import function_of
 from ....models.semantics.properties import interface
 from ... import ir
 from ...ir.callgraph import direct_callees
@@ -239,7 +240,7 @@ class FunctionCompiler:
             return None
         for base in self.symbols.class_of(owner)[0].__mro__:
             own = vars(base).get(function.__name__)
-            if own is function or (isinstance(own, property) and own.fget is function):
+            if isinstance(own, FunctionType | property) and function_of(own) is function:
                 return base
         return None
 

@@ -10,8 +10,8 @@ from functools import cached_property, reduce
 from ....invariants.recorder_lemmas import RecorderLemmas
 from ....invariants.recording import ClientHistory
 from ....models.language import ModelError, Protocol
-from ....models.language.aliases import is_bundled
 from ....models.language.diagnostics import Code, Diagnostic
+from ....models.language.origins import is_bundled
 from ....models.language.proofs import (
     declared_proof,
     has_property,
@@ -25,6 +25,7 @@ from ....models.language.proofs import (
 from ....models.language.protocol import as_instance_of
 from ....models.language.recovery import recovery_goals
 from ....models.language.temporal import temporal_declarations
+from ....models.semantics.client_history import RECORDER, RECORDER_LEMMA
 from ....models.semantics.retransmissions import with_retransmissions
 from ...core import ModelFailed
 from ...core.results.proof import LeftOut
@@ -32,9 +33,6 @@ from ...engines.symbolic.code.properties import needed_histories
 from ...frontend import check_unused, compile_model
 from ...ir import Broadcast, Program, Send, Sent, walk
 from .request import ProofRequest
-
-RECORDER_LEMMA = "_recorded_calls_match_past"
-"""The lemma of `RecorderLemmas`."""
 
 RECORDER_SUMMARIES = {RECORDER_LEMMA: getattr(RecorderLemmas, RECORDER_LEMMA).__doc__}
 
@@ -209,8 +207,7 @@ def _needs_recorder(model: ProofModel, names: Collection[str] | None) -> bool:
     if not isinstance(model.protocol, ClientHistory) or RECORDER_LEMMA in model.lemmas:
         return False
     properties = [declared for declared in model.program.properties if names is None or declared.name in names]
-    recorder = ClientHistory._record_operations.__name__
-    return any(name.rpartition(".")[2] == recorder for name in needed_histories(model.program, properties))
+    return any(name.rpartition(".")[2] == RECORDER for name in needed_histories(model.program, properties))
 
 
 def _extend(model: ProofModel, proofs: Sequence[type[Protocol]]) -> ProofModel:

@@ -9,6 +9,7 @@ from functools import cached_property
 
 from ....models.language import ModelError, Protocol
 from ....models.language.proofs import proof_ghosts
+from ....models.semantics.client_history import RECORDER_LEMMA
 from ....traces import Trace
 from ...core import Limits, ModelFailed, Result, SelfCheckFailed, Violation, reconstruct_trace
 from ...core.results.proof import Answer, Obligation, ObligationResult, Proof
@@ -21,7 +22,7 @@ from ...strategies.problem import build_problem
 from ..execute import run_check
 from ..request import BoundsMode, CheckRequest, NetworkMode
 from .checks import check_above_bounds
-from .goal import RECORDER_LEMMA, ProofGoal, ProofModel, add_proof_classes
+from .goal import ProofGoal, ProofModel, add_proof_classes
 from .limits import check_limits
 from .search import ViolationSearch
 

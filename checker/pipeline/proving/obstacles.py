@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
-from pathlib import Path
 
-from .... import invariants as property_library
 from ....models.language import ModelError
+from ....models.language.origins import Origin, origin_of_file
 from ....models.language.parameters import dependent_parameters
 from ... import ir
 from ...core.results.proof import KeptBound
@@ -60,7 +59,7 @@ def explain_kept_bound(
 
 def _advise(error: ModelError) -> str:
     """Return another spelling, unless the code is not the user's or the advice is about options."""
-    is_ours = error.place is not None and Path(error.place.file).parent == Path(property_library.__file__).parent
+    is_ours = error.place is not None and origin_of_file(error.place.file) is Origin.INVARIANT
     return "" if is_ours or error.code != "no-symbolic-meaning" else error.instead
 
 

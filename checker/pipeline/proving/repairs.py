@@ -11,6 +11,7 @@ from typing import NamedTuple
 from ....models.language import ModelError
 from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.proofs import declared_proof, is_saved, proof_classes
+from ....models.semantics.client_history import RECORDER_LEMMA
 from ....traces import Trace
 from ...core import ModelFailed
 from ...core.results.proof import IS_FALSE, Obligation, Proof
@@ -19,7 +20,7 @@ from ...engines.symbolic.prove import Prover
 from ...engines.symbolic.solving.houdini import drop_reasons
 from .attempts import Attempts, ScopedProof, is_decided, is_inductive
 from .commit_safety import CommitArgument
-from .goal import RECORDER_LEMMA, ProofModel, describe_error, has_own_lemmas
+from .goal import ProofModel, describe_error, has_own_lemmas
 from .induction import ProofAttempt, find_false_lemma
 from .inference import Inferred, find_gap, infer_lemmas
 from .obstacles import ENCODING_ERRORS, bounds_a_list

@@ -12,6 +12,7 @@ from dataclasses import replace
 
 from ....models.language import AtMost, ModelError, Protocol, Range
 from ....models.semantics import Outcome, PropertyEvaluator, StepFailed, System
+from ....models.semantics.client_history import PAST, PREFIX, RECORDER
 from ....traces import Moment, Trace, explained
 from ....traces.explanation.operations import records_operations
 from ...core import INTERRUPTED, Limits, ModelFailed, Verdict, failed_step
@@ -32,7 +33,7 @@ PROPERTY, BOUND = "linearizable", "operations"
 MAX_STATES = 500_000
 """The states after which the search gives up. That takes a few seconds."""
 
-_HISTORY_PARTS = ("past", "_recorded_", "_record_operations")
+_HISTORY_PARTS = (PAST, PREFIX, RECORDER)
 
 
 def check_any_operations(evidence: Evidence) -> Iterator[Remark]:

@@ -12,15 +12,12 @@ from types import FunctionType
 from ....models.language import Place, Process, Protocol
 from ....models.language.decorators import method_role
 from ....models.language.errors import place_of
+from ....models.language.origins import PACKAGE_ROOT, Origin, origin_of_file
 from ....models.semantics import Kind, Outcome, State, Step, StepFailed, System
 from ....models.semantics.facts import set_facts
 from ....traces import Trace
 from ....traces.replaying.verify import retake
-from ...core.source_files import PACKAGE_ROOT, is_model_file
-
-_LIBRARY = (PACKAGE_ROOT / "models", PACKAGE_ROOT / "invariants")
-_MUTANTS = PACKAGE_ROOT / "models" / "mutants"
-"""Bundled mutants are treated as user code, since they are candidate changes too."""
+from ...core.source_files import is_model_file
 
 _RUN_A_METHOD = frozenset((Kind.INITIAL, Kind.ACTION, Kind.RECEIVE, Kind.DUPLICATE, Kind.CRASH))
 
@@ -151,9 +148,8 @@ def _is_user_method(method: FunctionType) -> bool:
 
 
 def _is_user_file(file: str) -> bool:
-    path = Path(file)
-    is_library = any(path.is_relative_to(package) for package in _LIBRARY) and not path.is_relative_to(_MUTANTS)
-    return is_model_file(file) and not is_library
+    """Return whether a file is the user's, or has a bundled mutant, which is a candidate change too."""
+    return is_model_file(file) and origin_of_file(file) in Origin.USER | Origin.MUTANT
 
 
 def _definition_line(definition: FunctionType | type) -> Place | None:

@@ -12,6 +12,7 @@ from ....models.language.arithmetic import names_in
 from ....models.language.memo import once_per_check
 from ....models.language.parameters import dependent_parameters, source_parameters, without_derived
 from ....models.language.protocol import explicit_parameters, try_parameters
+from ....models.semantics.client_history import is_recorded_client
 from ... import ir
 from ...core import ANY, Parameters, SearchResult
 from ...core.runs import Frontier, Scope
@@ -131,7 +132,7 @@ class Bounds:
         """The cluster of the only process whose operations are recorded. It takes a second one for two to overlap."""
         clusters = self.program.clusters
         # Only a `RecordedClient` has this attribute. Importing that class would slow the start of every check.
-        clients = [cluster.name for cluster in clusters if hasattr(cluster.process.classes[0], "_recorded_types")]
+        clients = [cluster.name for cluster in clusters if is_recorded_client(cluster.process.classes[0])]
         if sum(self.given[name] for name in clients) != 1:
             return None
         return next(name for name in clients if self.given[name])

@@ -12,6 +12,7 @@ from typing import Any
 
 from ....models.language import Place
 from ....models.language.recovery import RecoveryGoal
+from ....models.language.tracing import Tracing
 from ....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, State, Step, StepFailed, System
 from ....models.semantics.evaluator import violated_properties
 from ....models.semantics.properties import properties
@@ -161,7 +162,7 @@ class OperationSearch:
 
     @contextmanager
     def _tracing(self) -> Iterator[None]:
-        """Note whether the operation runs inside the context. Any debugger is suspended meanwhile."""
+        """Note whether the operation runs inside the context."""
 
         def note(frame: FrameType, event: str, _: object) -> Any:
             offsets = self._find_offsets(frame.f_code)
@@ -171,13 +172,9 @@ class OperationSearch:
             self._has_run |= event == "opcode" and frame.f_lasti in offsets
             return note
 
-        before = sys.gettrace()
         sys._getframe().f_trace_opcodes = True  # Python 3.12 reports no opcodes unless some frame asks in advance.
-        sys.settrace(note)
-        try:
+        with Tracing(note):
             yield
-        finally:
-            sys.settrace(before)
 
     def _find_offsets(self, code: CodeType) -> frozenset[int]:
         """Return the offsets of the instructions that belong to the operation."""

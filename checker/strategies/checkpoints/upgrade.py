@@ -5,12 +5,11 @@ from __future__ import annotations
 import hashlib
 import os
 from collections.abc import Mapping
-from pathlib import Path
 
 from ....models.language import LostDisk, RestoredDisk
+from ....models.language.origins import is_bundled_file
 from ....models.language.protocol import is_reassigned
 from ....models.semantics.retransmissions import declared_retransmissions
-from ...core.source_files import PACKAGE_ROOT
 from ...engines.distributed.checkpoints import StoredSearch
 from ...engines.distributed.manifest import SCHEMA_1, Manifest
 from ...ir import Program
@@ -69,9 +68,8 @@ def _upgrade_may_matter(program: Program, stored: Manifest) -> bool:
     if stored.release:
         return stored.release != installed_release()
     # The releases that did not record themselves translate a user's own code as this one does, with these exceptions.
-    files = {Path(function.place.file).resolve() for function in program.functions.values()}
     return (
-        any(file.is_relative_to(PACKAGE_ROOT / package) for file in files for package in ("models", "invariants"))
+        any(is_bundled_file(function.place.file) for function in program.functions.values())
         or bool(declared_retransmissions(program.cls))
         or any(isinstance(fault, LostDisk | RestoredDisk) for fault in program.faults)
         or program.hears

@@ -15,6 +15,7 @@ from typing import NamedTuple
 from ....models.language import ModelError
 from ....models.language.diagnostics import Code, Diagnostic
 from ....models.semantics import PropertyFailed, System
+from ....models.semantics.client_history import FAILURES, PAST, TIMEOUTS
 from ....traces.explanation.operations import records_operations
 from ...ir import Program
 from ...ir.callgraph import fields_read
@@ -26,7 +27,7 @@ from .walks import list_initial_moments, take_walk, widen
 
 OVERLAP = (
     "any(first.begun < second.begun and (first.ended is None or first.ended > second.begun)"
-    " and first.begun // 2 not in self._recorded_failures for first in self.past for second in self.past)"
+    f" and first.begun // 2 not in self.{FAILURES} for first in self.past for second in self.past)"
 )
 """The witness that an operation began while another had no response."""
 
@@ -47,7 +48,7 @@ def warn_about_history(
     `is_raised` says that the check has also tried higher bounds.
     """
     checked = (program.functions[declared.function] for declared in program.properties if declared.name in names)
-    if not records_operations(system) or "past" not in fields_read(program, *checked):
+    if not records_operations(system) or PAST not in fields_read(program, *checked):
         return []
     unseen = list(_list_events(program, system, names))
     wider = widen(program, system) if is_raised else None
@@ -71,7 +72,7 @@ def _list_events(program: Program, system: System, names: Collection[str]) -> It
     if "strictly_linearizable" in names:
         finding = "no operation times out in {runs}, so strictly_linearizable says no more than linearizable"
         advice = "call self.time_out() where a client gives up"
-        yield _Event(NeverWitnessed("len(self._recorded_timeouts) > 0"), f"{finding}; {advice}", "time_out")
+        yield _Event(NeverWitnessed(f"len(self.{TIMEOUTS}) > 0"), f"{finding}; {advice}", "time_out")
     from ....invariants.recording import sequential_object  # importing the properties would slow every check
 
     if target := sequential_object(program.cls):

@@ -9,12 +9,13 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from itertools import cycle, islice
 from random import Random
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from ....models.language import ModelError
 from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.protocol import with_never
 from ....models.semantics import PropertyFailed, System
+from ....models.semantics.client_history import FAILURES, INVOCATIONS, HistoryReader
 from ....traces import Moment, Trace
 from ... import ir
 from ...core import Limits, Options, TracePrefix
@@ -45,9 +46,7 @@ def warn_about_calls(program: ir.Program, systems: Sequence[System]) -> Iterator
 
     Raises: `KeyboardInterrupt`.
     """
-    invoking = [
-        name for name in program.steps if "_recorded_invocations" in fields_written(program, program.functions[name])
-    ]
+    invoking = [name for name in program.steps if INVOCATIONS in fields_written(program, program.functions[name])]
     pending: dict[tuple[str, object], list[_Call]] = {}
     ended: set[tuple[str, object]] = set()
     random = Random(0)
@@ -73,16 +72,17 @@ def _walk(
     if not initial:
         return
     moments = take_walk(system, random.choice(initial), random)
-    views: list[Any] = [system.new_view().load(moment.state) for moment in moments if moment.state is not None]
-    last = views[-1]
-    for number in range(1, len(views)):
-        position = len(views[number - 1].past)
-        if len(views[number].past) == position:
+    states = [moment.state for moment in moments if moment.state is not None]
+    histories = [HistoryReader(system.new_view().load(state)) for state in states]
+    last = histories[-1]
+    for number in range(1, len(histories)):
+        position = len(histories[number - 1].past)
+        if len(histories[number].past) == position:
             continue
-        invoked, final = views[number].past[position], last.past[position]
+        invoked, final = histories[number].past[position], last.past[position]
         kind = type(invoked.request) if hasattr(invoked, "request") else invoked.writes
         key = moments[number].step._replace(crash=None).title, kind
-        if final.ended is not None or position in last._recorded_failures:
+        if final.ended is not None or position in last.failures:
             ended.add(key)
         elif not moments[number].step.is_crash:
             pending.setdefault(key, []).append(_Call(system, moments[: number + 1], position))
@@ -98,7 +98,7 @@ def _select_first(calls: Sequence[_Call]) -> Iterator[_Call]:
 def _stays_pending(call: _Call) -> bool:
     """Return whether a search from a call has finished without an end to its operation."""
     protocol, position = call.system.protocol, call.position
-    is_over = f"self.past[{position}].ended is not None or {position} in self._recorded_failures"
+    is_over = f"self.past[{position}].ended is not None or {position} in self.{FAILURES}"
     never = NeverWitnessed(f"len(self.past) > {position} and ({is_over})")
     variant = with_never(type(protocol), never)(**protocol.parameters)
     begin = TracePrefix.of(Trace(call.system, tuple(call.moments)))

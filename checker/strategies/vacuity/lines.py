@@ -10,8 +10,9 @@ from functools import cached_property
 from typing import NamedTuple
 
 from ....models.language import ModelError
+from ....models.language.origins import is_bundled_file
 from ... import ir
-from ...frontend.declarations.source import SourceIndex, is_bundled_file
+from ...frontend.declarations.source import SourceIndex
 from ...ir.callgraph import direct_callees, fields_read, messages_read
 from ..changes import always_stops, step_functions
 

@@ -9,13 +9,13 @@ from collections.abc import Collection, Iterator
 
 from ....models.language import ModelError, Protocol
 from ....models.language.diagnostics import Diagnostic
+from ....models.language.origins import is_bundled_file
 from ....models.language.protocol import try_parameters
 from ....models.semantics import System
 from ....traces.display.model_values import format_source_path
 from ... import ir
 from ...core.results.vacuity import describe_vacuous
 from ...frontend import compile_model
-from ...frontend.declarations.source import is_bundled_file
 from ...ir.callgraph import walk_reachable
 from ...ir.parameter_kinds import find_parameter_kinds
 from ...ir.roles import ParameterRole, classify_parameters

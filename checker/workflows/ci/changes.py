@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from ....models.language import ModelError
-from ...core.source_files import PACKAGE_ROOT
+from ....models.language.origins import PACKAGE_ROOT
 from ...loading.git import GitError, git
 from .configuration import Configuration, find_repository
 from .dependencies import known_inputs

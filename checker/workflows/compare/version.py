@@ -9,11 +9,11 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from ....models.language import ModelError, Protocol
-from ....models.language.aliases import nested_code
 from ....models.language.external import is_external, reject_external
 from ....models.language.parameters import format_parameter_value, parameter_type, without_derived
 from ....models.language.protocol import cluster_classes, try_parameters
 from ....models.language.recovery import recovery_functions
+from ....models.language.sources import nested_code
 from ....models.semantics.retransmissions import takes_retransmissions, with_retransmissions
 from ...frontend import ModelErrors, compile_model
 from ...ir.roles import ParameterRole, classify_parameters, protocol_constants

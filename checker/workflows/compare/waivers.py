@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from pathlib import Path
 
+from ....models.language.origins import is_bundled_file
 from ....models.language.refinement import refinements_of
 from ....traces.display.model_values import format_source_path
-from ...frontend.declarations.source import is_bundled_file
 from ...strategies.vacuity.lines import NO_COVER
 from .pair import Pair
 from .side import Side

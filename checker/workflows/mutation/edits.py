@@ -12,11 +12,13 @@ from functools import partial
 from types import FunctionType
 
 from ....models.language import Crash, ModelError, Place, Process, Protocol
-from ....models.language.aliases import is_bundled, rewrite
 from ....models.language.class_source import find_assignment
 from ....models.language.fields import FieldDeclaration, StorageClass
 from ....models.language.loops import forget_loops
+from ....models.language.origins import is_bundled
 from ....models.language.protocol import cluster_classes, source_class, substituted_processes
+from ....models.language.rewriting import rewrite
+from ....models.language.sources import function_of
 from ... import ir
 from ...core.results.coverage import Parameters
 from ...core.results.fault_model import is_allowed
@@ -132,10 +134,7 @@ def _select_functions(
 
 
 def _methods_of(cls: type) -> Iterator[FunctionType]:
-    for member in vars(cls).values():
-        function = member.fget if isinstance(member, property) else getattr(member, "__func__", member)
-        if isinstance(function, FunctionType):
-            yield function
+    return filter(None, map(function_of, vars(cls).values()))
 
 
 def _ghosts(program: ir.Program) -> set[str]:

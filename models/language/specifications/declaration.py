@@ -8,7 +8,6 @@ from enum import Enum
 from types import FunctionType, GenericAlias
 from typing import Any
 
-from ..aliases import nested_code
 from ..arithmetic import names_in
 from ..decorators import REFINEMENT_PREFIX, MethodRole, methods_with_role
 from ..domains import AtMost, Range
@@ -19,6 +18,7 @@ from ..parameters import Derived
 from ..process import Process
 from ..protocol import Protocol
 from ..records import is_record_like, record_fields
+from ..sources import function_of, nested_code
 from ..values import Ref, Symbol
 from .scope import GeneratedScope, evaluate_hints
 from .state import Field, Specification, mutable_depth, walk_types
@@ -155,8 +155,8 @@ def _list_own_methods(cls: type) -> Iterator[tuple[str, FunctionType]]:
     """Yield the methods and properties that the user has written in a class or its bases."""
     for base in cls.__mro__:
         for name, member in vars(base).items() if _is_type(base) else ():
-            method = getattr(member, "fget", None) or getattr(member, "__func__", member)
-            if isinstance(method, FunctionType) and not name.startswith("__") and method.__module__ == base.__module__:
+            method = function_of(member)
+            if method is not None and not name.startswith("__") and method.__module__ == base.__module__:
                 yield name, method
 
 

@@ -14,7 +14,6 @@ from dataclasses import replace
 from types import FunctionType
 from typing import Any
 
-from ..aliases import is_detached
 from ..decorators import (
     MethodRole,
     between_crashes,
@@ -27,6 +26,7 @@ from ..decorators import (
 from ..errors import JOINER, PLUMBING, suggest_names
 from ..fields import ghost
 from ..protocol import Protocol
+from ..rewriting import is_detached
 from .declaration import RefinementReader
 from .functions import Draft, PureFunctions
 from .links import Links, require_pure

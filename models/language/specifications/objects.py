@@ -13,7 +13,6 @@ from operator import or_
 from types import FunctionType, NoneType, UnionType
 from typing import Any, ClassVar
 
-from ..aliases import nested_code
 from ..decorators import MethodRole, methods_with_role
 from ..errors import ModelError, Place, place_of
 from ..fields import FieldDeclaration, ParameterDescriptor
@@ -21,6 +20,7 @@ from ..hints import expand_aliases
 from ..process import Process
 from ..protocol import Protocol
 from ..records import is_frozen_dataclass
+from ..sources import function_of, nested_code
 from ..values import Map, MapDefault
 from .scope import evaluate_hints, locate, read_definition, visible_names
 from .state import Field, list_parts, without_bounds
@@ -122,8 +122,8 @@ def _error(what: str, place: Place | None, advice: str) -> ModelError:
 
 
 def _mentions(member: object, name: str) -> bool:
-    function = getattr(member, "fget", member)
-    return isinstance(function, FunctionType) and any(name in code.co_names for code in nested_code(function.__code__))
+    function = function_of(member)
+    return function is not None and any(name in code.co_names for code in nested_code(function.__code__))
 
 
 def _is_called_by_others(name: str, members: Mapping[str, object]) -> bool:

@@ -19,6 +19,7 @@ from typing import Any
 from ..decorators import present, require
 from ..errors import JOINER, ModelError, suggest_names
 from ..protocol import Protocol
+from ..sources import function_of
 from ..values import every
 from .effects import Effects
 from .scope import at, expression_at, locate, visible_names
@@ -121,8 +122,8 @@ class References(ast.NodeTransformer):
     def _read_member(self, node: ast.Attribute, receiver: ast.expr) -> ast.expr:
         """Resolve a property, a static or class method, or a constant of the class."""
         member, spec = self._find_member(node), self._spec
-        if isinstance(member, property) and isinstance(member.fget, FunctionType):
-            return self._call(at(ast.Call(node, [receiver], []), node), member.fget)
+        if isinstance(member, property) and (getter := function_of(member)):
+            return self._call(at(ast.Call(node, [receiver], []), node), getter)
         if isinstance(member, FunctionType):
             raise self.error(node, f"the method {node.attr} is not called", f"write {ast.unparse(node)}(...)")
         if isinstance(member, staticmethod | classmethod):

@@ -9,20 +9,17 @@ from __future__ import annotations
 import ast
 import copy
 import hashlib
-import linecache
 from collections.abc import Mapping
-from functools import lru_cache
 from types import CellType, FunctionType
 from typing import Any, TypeVar
 
-from ..aliases import compile_detached, detach, rewritten_definition
 from ..errors import GENERATED_FROM, JOINER, SPECIFICATION_FILE, ModelError, Place, place_of
 from ..hints import type_hints
 from ..parsing import parse_python, register_source
+from ..rewriting import compile_detached, detach
+from ..sources import find_def, read_tree, rewritten_definition
 
 N = TypeVar("N", bound=ast.AST)
-
-MAX_CACHED_FILES = 32
 
 
 class GeneratedScope:
@@ -105,24 +102,14 @@ def read_definition(function: FunctionType) -> ast.FunctionDef:
 
 def _find_definition(function: FunctionType) -> ast.FunctionDef:
     code = function.__code__
-    linecache.checkcache(code.co_filename)  # the model may have been edited and reloaded
-    text = "".join(linecache.getlines(code.co_filename))
-    definition = _index_definitions(text).get((code.co_name, code.co_firstlineno))
+    try:
+        definition = find_def(code, read_tree(code.co_filename))
+    except OSError:
+        definition = None
     if definition is None:
         what = f"the source of {function.__qualname__} cannot be found"
         raise ModelError("no-source", what, instead="write it with def, in a file, and reload that after each change")
     return definition
-
-
-@lru_cache(MAX_CACHED_FILES)
-def _index_definitions(text: str) -> dict[tuple[str, int], ast.FunctionDef]:
-    """Index the functions of a file by name and first line."""
-    definitions = {}
-    for node in ast.walk(parse_python(text)):
-        if isinstance(node, ast.FunctionDef):
-            first = node.decorator_list[0] if node.decorator_list else node
-            definitions[node.name, first.lineno] = node
-    return definitions
 
 
 def evaluate_hints(owner: Any) -> dict[str, Any]:

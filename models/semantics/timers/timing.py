@@ -14,13 +14,14 @@ from ...language.decorators import REFINEMENT_PREFIX
 from ...language.domains import Bound
 from ...language.protocol import Extension
 from ...language.timers import MAX_TIMERS
+from ..client_history import PREFIX as HISTORY_PREFIX
 
 T = TypeVar("T")
 
 PREFIX = "_timing_"
 """The start of the names of generated fields and methods, which reports leave out."""
 
-HIDDEN = (PREFIX, "_recorded_", REFINEMENT_PREFIX)
+HIDDEN = (PREFIX, HISTORY_PREFIX, REFINEMENT_PREFIX)
 """The same for timers, client histories and refinements."""
 
 FILE_PREFIX = "<timers-"

@@ -8,19 +8,12 @@ import types
 from dataclasses import replace
 from typing import Any
 
-from ....models import language
+from ....models.language.origins import Origin, origin_of
+from ....models.language.sources import FunctionNode
 from ...display.model_values import order_values
 from ...moments import Reason
 from .operands import format_quantified, make_reason
-from .scope import (
-    EvaluationScope,
-    Function,
-    Unexplained,
-    find_function_node,
-    iterate_bindings,
-    locate_node,
-    make_function_scope,
-)
+from .scope import EvaluationScope, Unexplained, find_function_node, iterate_bindings, locate_node, make_function_scope
 
 
 def blame(node: ast.expr, scope: EvaluationScope, truth: bool) -> list[Reason]:
@@ -110,7 +103,7 @@ def _blame_helper(node: ast.Call, scope: EvaluationScope, truth: bool) -> list[R
     function = scope.value(node.func)
     method = function if isinstance(function, types.MethodType) else None
     plain = method.__func__ if method else function
-    if not isinstance(plain, types.FunctionType) or plain.__module__.startswith(language.__name__):
+    if not isinstance(plain, types.FunctionType) or origin_of(plain) is Origin.LANGUAGE:
         return [make_reason(node, scope, truth)]
     try:
         inner, body = _enter_function(plain, method.__self__ if method else None, node, scope)
@@ -129,7 +122,7 @@ def _is_connective(scope: EvaluationScope) -> bool:
 
 def _enter_function(
     function: types.FunctionType, this: Any, node: ast.Call, scope: EvaluationScope
-) -> tuple[EvaluationScope, Function]:
+) -> tuple[EvaluationScope, FunctionNode]:
     receiver = [] if this is None else [this]
     signature = inspect.signature(function)
     values = [*receiver, *map(scope.value, node.args)]
@@ -151,7 +144,7 @@ class _LoopBreak(Exception):
     """Signal for a `break` statement."""
 
 
-def blame_body(function: Function, scope: EvaluationScope, truth: bool) -> list[Reason]:
+def blame_body(function: FunctionNode, scope: EvaluationScope, truth: bool) -> list[Reason]:
     """Interpret a function up to its `return` and explain why the result is `truth`."""
     if isinstance(function, ast.Lambda):
         return blame(function.body, scope, truth)

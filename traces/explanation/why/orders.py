@@ -10,6 +10,7 @@ from ....invariants.orders import Order
 from ....invariants.recording import has_choices, sequential_object
 from ....models.language import Place
 from ....models.language.errors import place_of
+from ....models.semantics.client_history import HistoryReader
 from ...display.model_values import show
 from ..operations import format_request
 
@@ -46,9 +47,11 @@ class _Search:
     """All the orders that explain some of the answers. The `revived` failure counts as a pending operation."""
 
     def __init__(self, protocol: Any, order: Order, revived: int | None = None) -> None:
-        self._protocol, self._order = protocol, order
-        self._past = list(protocol.past)
-        self._failures = protocol._recorded_failures - {revived}
+        self._protocol = protocol
+        self._order = order
+        self._history = HistoryReader(protocol)
+        self._past = list(self._history.past)
+        self._failures = self._history.failures - {revived}
         if revived is not None:
             self._past[revived] = consistency.before_failure(self._past[revived])
         self._answered = [position for position, old in enumerate(self._past) if old.ended is not None]
@@ -72,10 +75,10 @@ class _Search:
         for prefix in prefixes:  # grows while it is read
             for position in self._list_next(prefix):
                 operation = self._past[position]
-                outcome = self._protocol._recorded_perform(prefix.state, operation)
+                outcome = self._history.perform(prefix.state, operation)
                 if outcome is None:
                     continue
-                if operation.ended is not None and outcome[1] != self._protocol._recorded_answer(operation):
+                if operation.ended is not None and outcome[1] != self._history.answer_of(operation):
                     continue
                 key = frozenset((*prefix.placed, position)), show(outcome[0])
                 if key not in seen:
@@ -101,7 +104,7 @@ class _Search:
         prefix, position = max(stuck, key=self._rank)
         wrong, target = self._past[position], sequential_object(type(self._protocol))
         start = "after " + ", then ".join(map(self._name, prefix.placed)) if prefix.placed else "at the start"
-        answer, request = self._protocol._recorded_answer(wrong), format_request(wrong)
+        answer, request = self._history.answer_of(wrong), format_request(wrong)
         seen, right = f"got {show(answer)} for {request}", "does not allow it"
         if allowed := self._list_answers(prefix.state, wrong):
             right = f"answers {_join_alternatives(allowed)}"
@@ -109,7 +112,7 @@ class _Search:
             seen = f"completed {request}"
         sentence = f"{wrong.client} {seen}; {start}, {target.__name__ if target else 'a register'} {right}"
         remark, excused = self._find_excuse(prefix, position)
-        writes = [at for at in prefix.placed if not self._protocol._recorded_only_reads(self._past[at])]
+        writes = [at for at in prefix.placed if not self._history.only_reads(self._past[at])]
         return Conflict(
             f"{sentence}{remark}", _locate_method(target, wrong), frozenset((position, *writes[-1:], *excused))
         )
@@ -117,10 +120,12 @@ class _Search:
     def _list_answers(self, state: Any, operation: Any) -> list[str]:
         """Return the answers that the object can give in a state."""
         if has_choices(type(self._protocol)):
-            outcomes = [outcome for one in state for outcome in self._protocol._recorded_outcomes(one, operation)]
+            outcomes = [outcome for one in state for outcome in self._history.list_outcomes(one, operation)]
+        elif outcome := self._history.perform(state, operation):
+            outcomes = [outcome]
         else:
-            outcomes = [self._protocol._recorded_perform(state, operation)]
-        return sorted({show(outcome[1]) for outcome in outcomes if outcome is not None})
+            outcomes = []
+        return sorted({show(answer) for _, answer in outcomes})
 
     def _rank(self, stuck: tuple[_Prefix, int]) -> tuple[int, int, bool, int]:
         prefix, position = stuck
@@ -133,8 +138,8 @@ class _Search:
             if _Search(self._protocol, self._order, position).has_order():
                 return f". It is as if {self._name(position)} had taken effect, but that failed", [position]
         if self._order is Order.STRICT and _Search(self._protocol, Order.REAL_TIME).has_order():
-            timeouts = self._protocol._recorded_timeouts
-            late = [at for at in sorted(timeouts) if not self._protocol._recorded_only_reads(self._past[at])]
+            timeouts = self._history.timeouts
+            late = [at for at in sorted(timeouts) if not self._history.only_reads(self._past[at])]
             return f". It is as if {' or '.join(map(self._name, late))} had taken effect after its time-out", late
         return self._describe_precedence(prefix, wrong), []
 
@@ -142,7 +147,7 @@ class _Search:
         """Name the latest write that must come before the wrong answer, which rules out the other order."""
         wrong = self._past[position]
         for earlier in reversed(prefix.placed):
-            is_read = self._protocol._recorded_only_reads(self._past[earlier])
+            is_read = self._history.only_reads(self._past[earlier])
             if not is_read and orders.must_precede(self._order, self._past[earlier], wrong):
                 name = "That" if prefix.placed == (earlier,) else self._name(earlier)
                 return f". {name} ended before this one began, and no other order explains more"

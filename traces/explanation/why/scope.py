@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import ast
 import inspect
-import linecache
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -14,10 +13,9 @@ from typing import Any
 
 from ....models.language import Process
 from ....models.language.explanations import PLACEHOLDER, explanations_of
-from ....models.language.parsing import parse_python, synthetic_tree
+from ....models.language.parsing import synthetic_tree
+from ....models.language.sources import FunctionNode, find_nodes, parse_source, read_source
 from ...display.model_values import format_source_path, order_values, printable, show
-
-Function = ast.FunctionDef | ast.Lambda
 
 ZIP_INDEX = "zip_index"
 """The name by which an `@explanation` knows the position in a `zip`."""
@@ -34,6 +32,11 @@ class SourceText:
     file: str
     text: str
 
+    @property
+    def tree(self) -> ast.Module:
+        """The syntax tree of the file."""
+        return synthetic_tree(self.file) or parse_source(self.text, self.file)
+
     def segment(self, node: ast.AST) -> str:
         """Return a node's source on one line."""
         first, last = (getattr(node, name, 0) for name in ("lineno", "end_lineno"))
@@ -45,22 +48,20 @@ class SourceText:
 
     def nodes(self) -> Iterator[ast.AST]:
         """Iterate over all nodes of the file."""
-        asked = synthetic_tree(self.file)
-        return ast.walk(asked) if asked else iter(_nodes(self.text))
+        return iter(_list_nodes(self.tree))
 
 
 def load_source_text(code: CodeType) -> SourceText:
     """Return the source file of a code object. Raises: `Unexplained` if it is unreadable."""
-    linecache.checkcache(code.co_filename)  # Interactive users edit and reload models.
-    text = "".join(linecache.getlines(code.co_filename))
-    if not text:
-        raise Unexplained(code.co_filename)
-    return SourceText(code.co_filename, text)
+    try:
+        return SourceText(code.co_filename, read_source(code.co_filename))
+    except (OSError, SyntaxError, ValueError) as error:
+        raise Unexplained(code.co_filename) from error
 
 
 @lru_cache(maxsize=16)
-def _nodes(text: str) -> tuple[ast.AST, ...]:
-    return tuple(ast.walk(parse_python(text)))
+def _list_nodes(tree: ast.Module) -> tuple[ast.AST, ...]:
+    return tuple(ast.walk(tree))
 
 
 @lru_cache(maxsize=16)
@@ -68,16 +69,12 @@ def _lines(text: str) -> list[str]:
     return text.split("\n")
 
 
-def find_function_node(code: CodeType, source: SourceText) -> Function:
+def find_function_node(code: CodeType, source: SourceText) -> FunctionNode:
     """Return the AST node that a code object was compiled from."""
-    for node in source.nodes():
-        if isinstance(node, ast.FunctionDef) and node.name == code.co_name:
-            first = min([node.lineno, *(d.lineno for d in node.decorator_list)])
-            if first == code.co_firstlineno:
-                return node
-        if isinstance(node, ast.Lambda) and code.co_name == "<lambda>" and node.lineno == code.co_firstlineno:
-            return node
-    raise Unexplained(code.co_name)
+    nodes = find_nodes(code, source.tree)
+    if not nodes:
+        raise Unexplained(code.co_name)
+    return nodes[0]
 
 
 @dataclass(frozen=True)

@@ -7,7 +7,7 @@ from dataclasses import fields
 from types import FrameType
 from typing import Any
 
-from ....models import language
+from ....models.language.origins import Origin, origin_of
 from ...moments import Reason
 from .blame import blame
 from .scope import EvaluationScope, make_frame_scope
@@ -18,7 +18,7 @@ def explain_field(frame: FrameType | None, message: Any, field: str) -> Reason |
 
     Return None if it cannot be found, for example because the message was constructed elsewhere.
     """
-    while frame is not None and str(frame.f_globals.get("__name__", "")).startswith(language.__name__):
+    while frame is not None and origin_of(frame) is Origin.LANGUAGE:
         frame = frame.f_back
     if frame is None:
         return None

@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import ast
-import os
-import sys
 import warnings
 from collections.abc import Callable, Iterator
 from contextlib import suppress
@@ -14,19 +12,19 @@ from types import CodeType, FrameType
 from typing import Any
 
 from ....models.language.garbage import gc_disabled
+from ....models.language.origins import Origin, origin_of
 from ....models.language.process import Hear
+from ....models.language.tracing import Tracing
 from ....models.semantics import State, Step, System
 from ....models.semantics.state import snapshot_value
 from ....models.semantics.timers.timing import is_generated_file
 from .scope import Unexplained, find_function_node, load_source_text
-from .stop import LIBRARY_PACKAGES
 
 Inputs = frozenset[str]
 """The inputs of a step: the names of fields, with their values before it, and the two constants below."""
 
 RECEIVED, HEARD = "<received>", "<heard>"
 
-_STANDARD_LIBRARY = os.path.dirname(ast.__file__)
 
 MAX_STATEMENTS = 2_000
 """The statements after which a step is ended, since each of them costs a copy of the fields."""
@@ -119,15 +117,11 @@ class _Finished(BaseException):
 
 def record_step(bound: BoundStep, visit: Visit | None = None) -> StepRecord:
     """Run a step as far as it gets. `visit` is called before each statement."""
-    tracer, outer = _Tracer(bound, visit), sys.gettrace()
+    tracer = _Tracer(bound, visit)
     # A collection would run finalizers, whose statements would count as the step's.
     # An explanation is optional, and the search reports a failing step.
-    with gc_disabled(), suppress(Exception, _Finished):
-        sys.settrace(tracer.enter)
-        try:
-            bound()
-        finally:
-            sys.settrace(outer)
+    with gc_disabled(), suppress(Exception, _Finished), Tracing(tracer.enter):
+        bound()
     return tracer.record
 
 
@@ -273,9 +267,7 @@ class _Tracer:
 
 
 def _is_model_code(frame: FrameType) -> bool:
-    module, file = str(frame.f_globals.get("__name__", "")), frame.f_code.co_filename
-    is_standard = file.startswith(_STANDARD_LIBRARY) and module.partition(".")[0] in sys.stdlib_module_names
-    return not (is_standard or module.startswith((*LIBRARY_PACKAGES, __name__)) or is_generated_file(file))
+    return origin_of(frame) in Origin.MODEL_CODE and not is_generated_file(frame.f_code.co_filename)
 
 
 @lru_cache(maxsize=256)

@@ -10,13 +10,11 @@ from types import TracebackType
 from typing import NamedTuple
 
 from ....models import language, semantics
+from ....models.language.origins import Origin, origin_of, origin_of_file
 from ...display.model_values import format_source_path, show
 from ...moments import Reason
 from .blame import blame
 from .scope import EvaluationScope, load_source_text
-
-LIBRARY_PACKAGES = (language.__name__, semantics.__name__)
-"""Packages whose stack frames are not model code."""
 
 
 class StopSite(NamedTuple):
@@ -28,6 +26,7 @@ class StopSite(NamedTuple):
     because: tuple[Reason, ...]
     progress: tuple[int, ...] = ()
     """The line and column in each frame, and then the offset of the deciding part. A later stop compares greater."""
+    origin: Origin = Origin.USER
 
     def __str__(self) -> str:
         values = [f"{name} is {value}" for reason in self.because for name, value in reason.bindings]
@@ -83,14 +82,15 @@ def _find_stop_site(cause: BaseException, wanted: Callable[[ast.AST], bool]) -> 
     progress = [number for _, *position in frames for number in position]
     if because:
         progress.append(statement.find(because[0].expression))
-    return StopSite(statement, format_source_path(scope.source.file), node.lineno, because, tuple(progress))
+    file = scope.source.file
+    return StopSite(statement, format_source_path(file), node.lineno, because, tuple(progress), origin_of_file(file))
 
 
 def _list_model_frames(traceback: TracebackType | None) -> Iterator[tuple[EvaluationScope, int, int]]:
     """Yield the scope, line and column of each model frame, outermost first."""
     while traceback is not None:
         frame = traceback.tb_frame
-        if not str(frame.f_globals.get("__name__", "")).startswith(LIBRARY_PACKAGES):
+        if origin_of(frame) in Origin.MODEL_CODE:
             scope = EvaluationScope(load_source_text(frame.f_code), {**frame.f_globals, **frame.f_locals})
             where = next(itertools.islice(frame.f_code.co_positions(), traceback.tb_lasti // 2, None))
             yield scope, where[0] or traceback.tb_lineno, where[2] or 0

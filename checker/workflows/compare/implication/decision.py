@@ -17,6 +17,7 @@ from .....models.language.fields import StorageClass
 from .....models.language.protocol import with_never
 from .....models.language.recovery import recovery_goals
 from .....models.language.temporal import temporal_declarations
+from .....models.semantics.client_history import PREFIX as HISTORY_PREFIX
 from .....models.semantics.timers.timing import HIDDEN
 from .... import ir
 from ....definitions.compiled import function_form, source_name
@@ -214,7 +215,7 @@ class Decider:
         flags = [field.name for field in declared if field.keeping is StorageClass.GHOST and field.type == ir.Bool()]
         for name in dict.fromkeys(flags):
             keys = frozenset(key for key in map(_as_key, ghosts) if key[1] == name)
-            if keys and not name.startswith("_recorded_"):
+            if keys and not name.startswith(HISTORY_PREFIX):
                 yield Flags(keys)
 
 

@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 
 from .....models.language import Ref
 from .....models.language.errors import as_written
+from .....models.semantics.client_history import PREFIX as HISTORY_PREFIX
 from .....models.semantics.timers.timing import PREFIX
 from .....traces.display.model_values import show
 from .... import ir
@@ -367,7 +368,7 @@ def _describe_state(title: str, state: SymbolicState, decode: Decode) -> Iterato
 
 def _spell_field(name: str) -> str:
     """Return the name of a field, or words for one that the library has declared."""
-    for prefix, owner in (("_recorded_", "recorded"), ("_refinement_", "refinement")):
+    for prefix, owner in ((HISTORY_PREFIX, "recorded"), ("_refinement_", "refinement")):
         if name.startswith(prefix):
             return f"the {owner} {name.removeprefix(prefix).replace('_', ' ')}"
     return name
