@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import suppress
 from functools import cache
 from itertools import islice
 from typing import Any
 
 from ..models.language import MessageSet, ModelError, Ref
+from ..models.language.excuses import ExcusingModel
 from ..models.language.process import Where
 from ..models.language.records import is_signed
 from ..models.semantics import Domain
@@ -73,7 +73,7 @@ class Hearing:
         tried = 0
         for message in islice(sample_values(domain, known), MAX_SAMPLES):
             tried += 1
-            with suppress(Exception):  # A pattern need not be defined beyond the bounds.
+            with ExcusingModel("trying a forged message"):  # A pattern need not be defined beyond the bounds.
                 if matches(message):
                     return True
         if tried == MAX_SAMPLES or self._unbounded(domain.cls) != domain:

@@ -7,8 +7,10 @@ from contextlib import suppress
 from itertools import islice
 
 from ..models.language import Byzantine, ModelError
+from ..models.language.excuses import ExcusingModel
 from .events import Begins, Crashes, Looks, Observation, Receives, Sent, Takes
 from .formatting import format_call
+from .limits import SearchLimitError
 from .process import ProcessValidator, empty_prefixes
 from .unlogged import unlogged_moves
 from .validator import LogValidator
@@ -23,7 +25,9 @@ def suggest_fixes(validator: LogValidator, remaining: Iterable[Observation | Non
     """Return possible fixes to the log or its reader. Consumes some of the `remaining` events."""
     hints: list[str] = []
     if validator.mismatch is None:
-        with suppress(Exception):  # Speculative steps can fail in any way, which must not hide the rejection.
+        with ExcusingModel(
+            "looking for hints", SearchLimitError
+        ):  # Speculative steps can fail in any way, which must not hide the rejection.
             hints.extend(islice(_hints(validator, list(_read_ahead(remaining))), MAX_HINTS))
     elif isinstance(validator.event, Begins):
         hints.append("Begins events must describe one instant; a process without one starts in its initial state")

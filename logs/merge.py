@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import typing
 from collections.abc import Iterator, Sequence
-from contextlib import suppress
 from dataclasses import fields
 from typing import Any, Generic, TypeVar
 
 from ..models.language import ModelError, Ref
+from ..models.language.excuses import ExcusingModel
 from .events import Observation, Receives, Size, Takes
+from .limits import SearchLimitError
 from .messages import Packet
 from .process import empty_prefixes
 from .validator import LogValidator
@@ -93,7 +94,7 @@ class LogMerger(Generic[L]):
             return False
         validator, questions = self._validator, self._validator.hearing.questions
         process, state = validator.processes[event.who], validator.search.state
-        with suppress(Exception):  # Validation reports the error with its line.
+        with ExcusingModel("ordering the logs", SearchLimitError):  # Validation reports the error with its line.
             moves = [transition.moves[-1] for transition in process.explain(empty_prefixes(process.candidates), event)]
             has_asked = validator.hearing.questions > questions or any(move.hears for move in moves)
             return has_asked and not any(validator.system.is_heard(state, move) for move in moves)
@@ -128,7 +129,7 @@ class LogMerger(Generic[L]):
         """Return whether the event may discard messages. If so, their receivers get to run first."""
         if self._network.consumes:
             process, state = self._validator.processes[event.who], self._validator.search.state.network
-            with suppress(Exception):  # Validation reports the error with its line.
+            with ExcusingModel("ordering the logs", SearchLimitError):  # Validation reports the error with its line.
                 moves = (move for t in process.explain(empty_prefixes(process.candidates), event) for move in t.moves)
                 return any(self._network.send(state, move).discarded > state.discarded for move in moves)
         return False

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Iterator
-from contextlib import suppress
 from dataclasses import dataclass, replace
 from itertools import islice
 from typing import Any
 
 from ..models.language import Place, Process, Ref, RestoredDisk
 from ..models.language.decorators import Disabled
+from ..models.language.excuses import ExcusingModel
 from ..models.semantics import OutOfDomainError
 from ..models.semantics.locate import trace_assignments
 from ..traces.display.model_values import format_source_path
@@ -19,6 +19,7 @@ from ..traces.moments import Reason
 from .events import BacksUp, Crashes, Looks, Observation, Receives, Sent, Size
 from .execution import ProcessExecutor
 from .formatting import format_call, format_changes, format_event, format_message, format_sends, format_value
+from .limits import SearchLimitError
 from .messages import matches
 from .process import ProcessValidator
 from .steps import LocalState, LocalTransition, LogStep, StepCall
@@ -223,7 +224,7 @@ def _execute_as(executor: ProcessExecutor, call: StepCall, instrumented: type) -
     original = type(executor.process)
     executor.process.__class__ = instrumented
     try:
-        with suppress(Exception):
+        with ExcusingModel("locating an assignment", SearchLimitError):
             executor.execute(call)
     finally:
         executor.process.__class__ = original

@@ -7,7 +7,9 @@ from contextlib import suppress
 from itertools import islice
 
 from ..models.language import ModelError
+from ..models.language.excuses import ExcusingModel
 from ..models.semantics.traversal import BreadthFirst
+from .limits import SearchLimitError
 from .process import ProcessValidator, delivery_call, empty_prefixes
 from .steps import LocalState, LocalTransition, LogStep, StepCall
 
@@ -104,11 +106,12 @@ def unlogged_moves(
     if prefix.after.down:
         return
     for call in _calls(process, prefix.after, number, names):
-        try:
+        longer = None
+        # The log does not claim this call, so its failure is not an error.
+        with ExcusingModel("trying an unlogged step", SearchLimitError):
             longer = process.extend(prefix, call, number)
-        except Exception:  # The log does not claim this call, so its failure is not an error.
-            continue
-        yield longer
+        if longer is not None:
+            yield longer
 
 
 def _calls(
@@ -116,7 +119,7 @@ def _calls(
 ) -> Iterator[StepCall]:
     for method in process.signature.shape.actions:
         if names is None:
-            with suppress(ModelError):  # Skip actions whose arguments cannot be enumerated.
+            with suppress(ModelError):  # Skipping an action whose arguments cannot be enumerated only rejects more.
                 yield from process.action_calls(state, method.name, {})
         elif method.name in names:
             yield from process.action_calls(state, method.name, {})

@@ -11,8 +11,8 @@ from hypothesis import HealthCheck, settings
 from quorate.checker.codegen import tiering
 from quorate.checker.codegen.dialect import reusing_compiler
 from quorate.checker.core.counterexamples import reconstruction
-from quorate.checker.core.failures import describe_internal_error
 from quorate.checker.pipeline import early_end
+from quorate.models.language.excuses import describe_internal_error
 
 from .budgets import (  # noqa: F401
     AMPLE,

@@ -166,13 +166,15 @@ class _Watcher:
         if not self.counterexample:
             return
         spec, recording = self.spec, open_recording(self.counterexample)
-        with suppress(ModelError):
+        try:
             models = ModelResolver(spec.model, spec.candidates, spec.parameters, spec.node)
             replayed = models.replay(recording, models.model(recording), spec.protocol())
-            news = fit_terminal(f"the last violation is {replayed}", stderr=True)
-            if replayed.outcome is not Replay.REPRODUCED:
-                print_stderr(f"{news}\nno verdict yet: looking for others")
-                return
-            print_stderr(click.style(news, fg="red"))
-            if replayed.trace is not None and (path := self.report["trace"]):
-                trace_files.save_counterexamples([(replayed.violated, replace(replayed.trace, model=str(spec)))], path)
+        except ModelError:  # the check that follows reports what is wrong with the model
+            return
+        news = fit_terminal(f"the last violation is {replayed}", stderr=True)
+        if replayed.outcome is not Replay.REPRODUCED:
+            print_stderr(f"{news}\nno verdict yet: looking for others")
+            return
+        print_stderr(click.style(news, fg="red"))
+        if replayed.trace is not None and (path := self.report["trace"]):
+            trace_files.save_counterexamples([(replayed.violated, replace(replayed.trace, model=str(spec)))], path)

@@ -166,6 +166,7 @@ class BackgroundOptimiser(threading.Thread):
             due += EARLY_SHARE * delay if self.growth() >= EARLY_GROWTH else delay
             if self._ends_by(due):
                 return
+            # If no compiler can be started, the search goes on with the code that it has.
             with suppress(ModelError), CompilerProcess(0) as self._compiler:
                 if not self._over.is_set():  # otherwise `__exit__` may have missed this compiler
                     on_ready(build.compile("full", self._compiler))

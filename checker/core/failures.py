@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-import traceback
-from pathlib import Path
-
 from ...models.language import ModelError, Place, Ref
 from ...models.semantics import OutOfDomainError
 from ...models.semantics.domains import IntDomain
@@ -52,14 +49,6 @@ class SelfCheckFailed(Exception):
 
 class NotSymmetric(SelfCheckFailed):
     """Symmetry reduction is unsound for this model. A search without it is still valid."""
-
-
-def describe_internal_error(error: BaseException, where: str) -> str:
-    """Return the warning for an error of ours that comes after a violation was confirmed."""
-    frames = traceback.extract_tb(error.__traceback__)
-    line = f" at {Path(frames[-1].filename).name}:{frames[-1].lineno}" if frames else ""
-    what = f"{type(error).__name__}: {error}{line}"
-    return f"quorate had an internal error{where} ({what}); report it with the model and the command line"
 
 
 def _is_none(cause: Exception | None) -> bool:

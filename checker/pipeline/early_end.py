@@ -6,9 +6,9 @@ from dataclasses import replace
 
 from ...models.language import ModelError, Protocol
 from ...models.language.diagnostics import Code, Diagnostic
+from ...models.language.excuses import describe_internal_error
 from ...models.language.external import is_external
 from ..core import INTERRUPTED, Doubt, LimitExceeded, SearchResult, Stop, StopReason, decide
-from ..core.failures import describe_internal_error
 from ..core.stages import EXPLAINING, SHRINKING, StageReporter
 from .commands import suggest_commands
 from .phases import CheckLog

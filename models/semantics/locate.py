@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from types import FrameType
 from typing import Any
 
 from ..language import Place
 from ..language.decorators import MethodRole, methods_with_role
+from ..language.excuses import ExcusingModel
 from ..language.origins import Origin, origin_of
 from ..language.tracing import Tracing
 from .state import State
@@ -29,7 +30,7 @@ def locate_assignment(system: System, before: State, step: Step, field: str) -> 
     owner: Any = view.protocol if step.process is None else view.processes[system.number(step.process)]
     noted: list[Place] = []
     owner.__class__ = trace_assignments(type(owner), field, noted.append)
-    with suppress(Exception), _trace_changes(lambda: getattr(owner, field), noted):
+    with ExcusingModel("locating an assignment"), _trace_changes(lambda: getattr(owner, field), noted):
         getattr(owner, step.name)(*system.shape.thaw_arguments(step.process, step.name, step.arguments))
     return noted[-1] if noted and step.kind in (Kind.ACTION, Kind.RECEIVE, Kind.DUPLICATE) else None
 

@@ -16,6 +16,7 @@ from quorate.models.language import (
     Partition,
     Ref,
     action,
+    durable,
     heard,
     message,
     receive,
@@ -351,6 +352,28 @@ def test_a_crash_moves_to_wherever_the_bug_remains(process, sync_point):
 def test_a_trace_is_fixed_if_no_place_for_its_crash_shows_the_bug(process, step):
     replayed = replay_on(two_votes(), Votes.with_process(process)())
     assert (replayed.outcome, replayed.step) == (Replay.FIXED, step)
+
+
+class FailsIfTorn(Voter):
+    is_torn: bool = durable(False)
+
+    def vote(self, sender: Ref[Voter]) -> None:
+        self.voted_for = sender
+        sync(self)
+        self.is_torn = True
+        sync(self)
+        self.is_torn = False
+        self.send(sender, Grant())
+
+    @restart
+    def recover(self) -> None:
+        self.is_busy = (True,)[int(self.is_torn)]
+
+
+def test_a_trace_is_not_fixed_if_the_model_fails_after_a_crash_in_another_place():
+    replayed = replay_on(two_votes(), Votes.with_process(FailsIfTorn)())
+    assert replayed.outcome is Replay.STALE
+    assert "raised an error" in replayed.reason
 
 
 def test_a_plain_run_keeps_its_sync_point():

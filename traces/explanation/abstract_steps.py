@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
 from ...models.language import Map, Protocol
+from ...models.language.excuses import ExcusingModel
 from ...models.language.refinement import refinements_of
 from ...models.semantics import State, System
 from ..display.model_values import format_keyword_call, order_values, show
@@ -85,6 +85,8 @@ def describe_abstract_steps(system: System, moments: Sequence[Moment]) -> Mappin
         for number in range(1, len(moments)):
             before, after = moments[number - 1].state, moments[number].state
             if before is not None and after is not None:
-                with suppress(Exception):  # the mapping may fail in a state that a proof assumes
+                with ExcusingModel(
+                    "describing an abstract step"
+                ):  # the mapping may fail in a state that a proof assumes
                     lines.setdefault(number, []).extend(view.describe_step(before, after))
     return lines

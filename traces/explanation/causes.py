@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
-from contextlib import suppress
 from dataclasses import dataclass, fields, replace
 from functools import partial
 from typing import Any
 
+from ...models.language.excuses import ExcusingModel
 from ...models.semantics import Kind
 from ...models.semantics.timers.timing import declared_only
 from ..data import TraceData
@@ -17,6 +17,7 @@ from ..replaying.partial_replay import PartialReplayer, plan_steps
 from ..timing.reactions import list_missed_reactions
 from .dependence import Field, Slice, list_domains, read_fields, with_value
 from .why.decisions import Decision, StepAnalysis
+from .why.scope import Unexplained
 from .why.statements import BoundStep, Executed
 
 MAX_ANALYSED_STEPS = 150
@@ -49,7 +50,7 @@ def find_causes(trace: TraceData) -> Causes:
     """Analyse the steps of a trace. Those of real code have no source to look at."""
     if not trace.system.nodes and trace.length <= MAX_ANALYSED_STEPS:
         # The experiments run the model on unreachable states, and nothing that it does there may hide the trace.
-        with suppress(Exception):
+        with ExcusingModel("looking for the causes of a violation", Unexplained):
             return analyse_steps(trace)
     return Causes({}, {})
 

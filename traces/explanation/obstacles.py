@@ -6,13 +6,14 @@ import ast
 import builtins
 import inspect
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import Any, NamedTuple
 
 from ...models.language import heard
 from ...models.language.decorators import Disabled
+from ...models.language.excuses import ExcusingModel
 from ...models.language.fields import ParameterDescriptor
 from ...models.language.origins import Origin
 from ...models.semantics import Kind, Outcome, Step, System
@@ -121,14 +122,19 @@ def _restates_symptom(system: System, alike: Sequence[_Blocked]) -> bool:
     if len(alike) < 2:
         return False
     start = next(tried.state for _, tried in system.initial() if isinstance(tried, Outcome))
-    try:
-        BoundStep(system, start, alike[0].step)()
-    except Disabled as disabled:
-        site = explain_guard(disabled)
-        return site is not None and (site.file, site.line) == (alike[0].site.file, alike[0].site.line)
-    except Exception:  # the safety search reports it
-        return False
-    return False
+    disabled = _catch_guard(BoundStep(system, start, alike[0].step))
+    site = explain_guard(disabled) if disabled else None
+    return site is not None and (site.file, site.line) == (alike[0].site.file, alike[0].site.line)
+
+
+def _catch_guard(run_step: Callable[[], object]) -> Disabled | None:
+    """Run a step, and return the exception of the guard that stops it. The safety search reports any other failure."""
+    with ExcusingModel("looking for a failed guard"):
+        try:
+            run_step()
+        except Disabled as disabled:
+            return disabled
+    return None
 
 
 def list_refusals(stuck: Stuck, stall: Stall) -> Iterator[Reason]:
@@ -249,15 +255,12 @@ def _is_bundled(site: StopSite) -> bool:
 
 def _find_failed_guard(system: RecoverySystem, node: Node, step: Step) -> _Blocked | None:
     counts: list[int] = []
-    try:
-        _bind_step(system, node, step, counts)()
-    except Disabled as disabled:
-        senders = sum(counts)  # the explanation calls `heard` again
-        site = explain_guard(disabled)
-        return _Blocked(step, site, senders) if site else None
-    except Exception:  # a failing step is no guard; the safety search reports it
+    disabled = _catch_guard(_bind_step(system, node, step, counts))
+    if disabled is None:
         return None
-    return None
+    senders = sum(counts)  # the explanation calls `heard` again
+    site = explain_guard(disabled)
+    return _Blocked(step, site, senders) if site else None
 
 
 def _bind_step(recovery: RecoverySystem, node: Node, step: Step, counts: list[int]) -> BoundStep:

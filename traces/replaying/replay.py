@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
-from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from itertools import islice
@@ -91,10 +90,13 @@ def _replay_placements(recording: Recording, system: System, bounds: RecoveryBou
         if count == MAX_PLACEMENTS:
             return stale(recording, "its sync points have changed, and there are too many places for its crashes")
         replayer = _Replayer(placement, system, bounds)
-        with suppress(ModelError):  # The model fails in a run that the trace does not have.
+        try:
             other = replayer.run()
-            if other.outcome is Replay.REPRODUCED or result.outcome is Replay.FIXED is not other.outcome:
-                result = replace(other, recorded_length=result.recorded_length)
+        except ModelError as error:  # That may be the place of the recorded crash, so the trace is not known as fixed.
+            other = stale(recording, f"its sync points have changed, and with its crash at another, {error.what}")
+        is_less_fixed = result.outcome is Replay.FIXED and other.outcome is not Replay.FIXED
+        if other.outcome is Replay.REPRODUCED or is_less_fixed:
+            result = replace(other, recorded_length=result.recorded_length)
         placements += replayer.placements
     return result
 

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Collection
-from contextlib import suppress
 
 from ....models.language import Protocol
 from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.errors import place_of_attribute
 from ....models.language.excess import NETWORK, name_excess
+from ....models.language.excuses import ExcusingModel
 from ....models.language.refinement import refinements_of
 from ....traces import Trace
 from ....traces.display.model_values import format_changes
@@ -51,7 +51,7 @@ def find_outgrown_specification(trace: Trace, exceeded: Collection[str] = ()) ->
     if refinement is None or not trace.length:
         return ""
     before, after = (trace.system.new_view().load(moment.state) for moment in trace.moments[-2:] if moment.state)
-    with suppress(Exception):  # its code need not work with such a value
+    with ExcusingModel("comparing a step with the specification"):  # its code need not work with such a value
         if refinement.is_step_with_wider_types(before, after, exceeded):
             return refinement.spec.cls.__name__
     return ""

@@ -250,14 +250,19 @@ class Observations:
 
 
 def _compare_with_plain(memo: Memoised[Any], bits: int, after: Observation, before: Observation | None = None) -> None:
-    with suppress(PropertyFailed, StepFailed):  # the search has reported it
-        if memo.of(bits, after, before) != memo.on_whole_objects(after, before):
-            raise ModelError(
-                "impure-property",
-                f"{memo.name or 'a history method'} gave two results for the same fields",
-                because="each result is kept for all states that agree on the fields that were read",
-                instead="let it depend only on the fields of the nodes and of the protocol",
-            )
+    try:
+        memoised = memo.of(bits, after, before)
+    except (PropertyFailed, StepFailed):  # the search has reported it
+        return
+    with suppress(PropertyFailed, StepFailed):  # to raise only on whole objects is a difference too
+        if memoised == memo.on_whole_objects(after, before):
+            return
+    raise ModelError(
+        "impure-property",
+        f"{memo.name or 'a history method'} gave two results for the same fields",
+        because="each result is kept for all states that agree on the fields that were read",
+        instead="let it depend only on the fields of the nodes and of the protocol",
+    )
 
 
 def _name_failure(failed: PropertyFailed | StepFailed) -> str:

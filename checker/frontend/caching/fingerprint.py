@@ -26,6 +26,7 @@ from types import CodeType, FunctionType, ModuleType
 from typing import Any, NamedTuple
 
 from ....models.language import Map, ModelError, Process, Protocol, Ref, Symbol
+from ....models.language.excuses import ExcusingModel
 from ....models.language.hints import is_alias
 from ....models.language.origins import Origin, origin_of_module
 from ....models.language.parsing import synthetic_tree
@@ -100,10 +101,10 @@ class Opaque(Exception):
 
 def fingerprint_of(cls: type[Protocol]) -> Fingerprint | None:
     """Return the fingerprint of a protocol class, or None if it has none."""
-    try:
+    # A lazy annotation or a `__repr__` may raise. The front end reports that if it matters.
+    with ExcusingModel("computing the key of a model in the cache", Opaque):
         return _Description(cls).complete()
-    except Exception:  # also whatever a lazy annotation or a `__repr__` raises: the front end reports it if it matters
-        return None
+    return None
 
 
 class _Description:

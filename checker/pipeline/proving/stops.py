@@ -51,7 +51,7 @@ def take_step(stop: Stop) -> Trace | None:
     system, before = System(stop.protocol), stop.state
     evaluator = PropertyEvaluator(system, [stop.invariant])
     # The search leaves out ghost fields and limits that do not matter to it, so its state may not be one of the model.
-    with suppress(PropertyFailed, SelfCheckFailed):
+    with suppress(PropertyFailed):
         for step, tried in system.attempts(before):
             if not isinstance(tried, Outcome) or not system.within(tried.state):
                 continue
@@ -59,5 +59,8 @@ def take_step(stop: Stop) -> Trace | None:
                 system=system, evaluator=evaluator, before=before, step=step, after=tried.state
             ):
                 assumed = [] if broken.on_step else [stop.invariant]
-                return build_cti(system, [before, tried.state], stop.invariant, assumed)
+                try:
+                    return build_cti(system, [before, tried.state], stop.invariant, assumed)
+                except SelfCheckFailed:  # no disagreement, but the verdict on that state; the proof has failed anyway
+                    return None
     return None

@@ -7,7 +7,6 @@ the behaviours in which the change is wrong.
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
-from contextlib import suppress
 from random import Random
 from typing import NamedTuple
 
@@ -68,9 +67,11 @@ def find_masking(protocol: Protocol, without: Collection[str] = ()) -> list[Mask
         if not (names := _inherited(changed, base)):
             continue
         known = {*base._clusters, *base._defaults}
-        with suppress(ModelError):  # the unchanged protocol need not accept the parameters
+        try:
             unchanged = System(base(**{name: value for name, value in protocol.parameters.items() if name in known}))
-            found += (Masking(*masked, base) for masked in _only_in(changed, unchanged, names))
+        except ModelError:  # the unchanged protocol need not accept the parameters
+            continue
+        found += (Masking(*masked, base) for masked in _only_in(changed, unchanged, names))
     return found
 
 

@@ -60,11 +60,15 @@ class BehaviourSample:
         """Return how the model differs now that it has been edited."""
         removes = False
         for graph in self._graphs:
-            with suppress(ModelError, PropertyFailed):
+            try:
                 difference = graph.compare()
-                if difference.run:
-                    return difference._replace(ends_early=graph.describe_lost_message())
-                removes |= difference.removes
+            except (ModelError, PropertyFailed):  # the edited model need not work at wider bounds
+                continue
+            if difference.run:
+                with suppress(ModelError, PropertyFailed):  # that search goes beyond the sample
+                    difference = difference._replace(ends_early=graph.describe_lost_message())
+                return difference
+            removes |= difference.removes
         return Difference(removes=removes)
 
 

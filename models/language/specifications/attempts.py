@@ -7,11 +7,11 @@ from __future__ import annotations
 
 import copy
 from collections.abc import Callable, Iterator
-from contextlib import suppress
 from itertools import islice, product
 from typing import Any, NamedTuple
 
 from ..errors import Place
+from ..excuses import ExcusingModel
 from ..protocol import Protocol
 from .functions import PureFunctions
 from .links import Links, immutable_type, mutable_version
@@ -54,7 +54,7 @@ class Attempts:
         """Return the calls of the `steps` method, and those of its own guards that were false at the end."""
         assert self._named_steps is not None
         self._calls, self._refusals[:] = [], []
-        with suppress(Exception):  # a guard protected this code
+        with ExcusingModel("running a specification without its guards"):  # a guard protected this code
             self._named_steps(before, after, old)
         return self._calls, list(self._refusals)
 
@@ -102,7 +102,7 @@ class Attempts:
         spec: Protocol = object.__new__(self._spec.cls)
         vars(spec).update(zip(self._spec.fields, copy.deepcopy(state), strict=True))
         for name in self._spec.parameters:
-            with suppress(Exception):  # the specification does not read it
+            with ExcusingModel("running a specification without its guards"):  # the specification does not read it
                 vars(spec)[name] = eval(self._spec.read_parameter(name, "model"), self._spec.scope.names(model=model))
         spec._domain = model._domain
         return spec

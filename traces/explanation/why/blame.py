@@ -13,7 +13,15 @@ from ....models.language.sources import FunctionNode
 from ...display.model_values import order_values
 from ...moments import Reason
 from .operands import format_quantified, make_reason
-from .scope import EvaluationScope, Unexplained, find_function_node, iterate_bindings, locate_node, make_function_scope
+from .scope import (
+    EvaluationScope,
+    Unexplained,
+    find_function_node,
+    if_explicable,
+    iterate_bindings,
+    locate_node,
+    make_function_scope,
+)
 
 
 def blame(node: ast.expr, scope: EvaluationScope, truth: bool) -> list[Reason]:
@@ -105,12 +113,13 @@ def _blame_helper(node: ast.Call, scope: EvaluationScope, truth: bool) -> list[R
     plain = method.__func__ if method else function
     if not isinstance(plain, types.FunctionType) or origin_of(plain) is Origin.LANGUAGE:
         return [make_reason(node, scope, truth)]
-    try:
+    with if_explicable():
         inner, body = _enter_function(plain, method.__self__ if method else None, node, scope)
         reasons = blame_body(body, inner, truth)
-    except Exception:
-        return [make_reason(node, scope, truth)]
-    return [make_reason(node, scope, truth), *reasons] if not _is_connective(inner) else reasons
+        if _is_connective(inner):
+            return reasons
+        return [make_reason(node, scope, truth), *reasons]
+    return [make_reason(node, scope, truth)]
 
 
 def _is_connective(scope: EvaluationScope) -> bool:
@@ -127,6 +136,8 @@ def _enter_function(
     signature = inspect.signature(function)
     values = [*receiver, *map(scope.value, node.args)]
     named = {k.arg: scope.value(k.value) for k in node.keywords if k.arg}
+    if len(named) < len(node.keywords):
+        raise Unexplained("the call has ** arguments")
     bound = signature.bind(*values, **named)
     bound.apply_defaults()
     inner = make_function_scope(function, bound.arguments)

@@ -11,7 +11,7 @@ from typing import Any
 from ....models.semantics import Property, View
 from ...moments import Reason
 from .blame import blame_body
-from .scope import Unexplained, find_function_node, locate_node, make_function_scope
+from .scope import Unexplained, find_function_node, if_explicable, locate_node, make_function_scope
 
 
 def explain(asked: Property, *views: View) -> tuple[Reason, ...]:
@@ -19,18 +19,16 @@ def explain(asked: Property, *views: View) -> tuple[Reason, ...]:
 
     Never raises: a property that cannot be analysed is reported as a whole.
     """
-    try:
+    with if_explicable():
         return _explain_function(asked.function, [asked.argument(view) for view in views])
-    except Exception:
-        return _report_whole_property(asked)
+    return _report_whole_property(asked)
 
 
 def explain_call(function: Callable[..., Any], *arguments: Any) -> tuple[Reason, ...]:
     """Explain why a predicate is false for these arguments. Return nothing if it cannot be analysed."""
-    try:
+    with if_explicable():
         return _explain_function(function, list(arguments))
-    except Exception:
-        return ()
+    return ()
 
 
 def _explain_function(function: Callable[..., Any], arguments: list[Any]) -> tuple[Reason, ...]:
@@ -44,12 +42,11 @@ def _explain_function(function: Callable[..., Any], arguments: list[Any]) -> tup
 
 
 def _report_whole_property(asked: Property) -> tuple[Reason, ...]:
-    try:
+    with if_explicable():
         scope = make_function_scope(_unwrap(asked.function), {})
         node = find_function_node(_unwrap(asked.function).__code__, scope.source)
         return (Reason(f"{asked.name} is false", *locate_node(scope, node)),)
-    except Exception:
-        return (Reason(f"{asked.name} is false", "", 0),)
+    return (Reason(f"{asked.name} is false", "", 0),)
 
 
 def _unwrap(function: Callable[..., Any]) -> FunctionType:

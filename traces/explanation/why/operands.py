@@ -4,13 +4,12 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Iterator
-from contextlib import suppress
 from types import UnionType
 
 from ....models import language
 from ...display.model_values import show
 from ...moments import Reason
-from .scope import EvaluationScope, iterate_bindings, locate_node
+from .scope import EvaluationScope, if_explicable, iterate_bindings, locate_node
 
 _Comprehension = ast.GeneratorExp | ast.ListComp | ast.SetComp
 
@@ -37,7 +36,7 @@ def _format_contributors(count: ast.expr, scope: EvaluationScope) -> str:
     if not isinstance(counted, _Comprehension):
         return ""
     parts = []
-    with suppress(Exception):  # a variable may have changed since it was counted
+    with if_explicable():  # a variable may have changed since it was counted
         for inner in iterate_bindings(counted.generators, scope):
             amount = 1 if function == "len" else inner.value(counted.elt)
             items = [show(value) for name, value in inner.quantified.items() if name in _list_targets(counted)]
@@ -51,7 +50,7 @@ def _follow_names(node: ast.expr, scope: EvaluationScope) -> tuple[ast.expr, Eva
     """Return the expression that a variable was given, if it still has that value."""
     if isinstance(node, ast.Name) and node.id in scope.definitions:
         definition, where = scope.definitions[node.id]
-        with suppress(Exception):
+        with if_explicable():
             if where.value(definition) == scope.value(node):
                 return definition, where
     return node, scope
@@ -151,10 +150,10 @@ def _format_accessed_fields(name: str, nodes: list[ast.AST], scope: EvaluationSc
     for node in nodes:
         match node:
             case ast.Call(func=ast.Attribute(value=ast.Name(id=owner), attr=method), args=[]) if owner == name:
-                with suppress(Exception):  # the property may not have got as far as this call
+                with if_explicable():  # the property may not have got as far as this call
                     accessed[f"{method}()"] = show(scope.value(node))
             case ast.Attribute(value=ast.Name(id=owner), attr=field) if owner == name and field != "id":
-                with suppress(Exception):
+                with if_explicable():
                     accessed[field] = show(scope.value(node))
     plain = {f: v for f, v in accessed.items() if not callable(getattr(scope.quantified[name], f, None))}
     return f" ({', '.join(f'{k}={v}' for k, v in plain.items())})" if plain else ""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ast
 from collections.abc import Sequence
 from dataclasses import replace
 from itertools import pairwise
@@ -10,18 +11,18 @@ from typing import TYPE_CHECKING
 from ....models.language import Place, Protocol
 from ....models.language.errors import place_of, place_of_attribute
 from ....models.language.refinement import refinements_of
+from ....models.language.sources import read_source, read_tree
 from ....models.semantics import State, System
 from ...display.model_values import format_source_path, show
 from ...moments import Reason
 from ..abstract_steps import AbstractView, format_call
 from .explain import explain_call
+from .scope import SourceText
 
 if TYPE_CHECKING:
     from ....models.language.specifications.attempts import AbstractState, Call
 
 Objection = tuple[str, Place | None]
-
-MAX_GUARD_LINES = 8
 
 
 def explain_refinement(system: System, violated: str, states: Sequence[State]) -> tuple[Reason, ...] | None:
@@ -47,14 +48,14 @@ def make_reason(sentence: str, place: Place | None) -> Reason:
 
 
 def _quote(place: Place) -> str:
-    """Return the source at a place, with the lines that its brackets continue on."""
-    text = place.source()[place.column - 1 :]
-    for line in range(place.line + 1, place.line + MAX_GUARD_LINES):
-        if text.count("(") <= text.count(")"):
-            break
-        text += " " + Place(place.file, line).source().strip()
-    text = text[: place.end - place.column] if place.end else text
-    return text.strip().replace("( ", "(").replace(" )", ")")
+    """Return the source of the expression at a place, on one line."""
+    if place.end:
+        return place.source()[place.column - 1 : place.end - 1]
+    start = place.line, place.column - 1
+    for node in ast.walk(read_tree(place.file)):  # the outermost comes first
+        if isinstance(node, ast.expr) and (node.lineno, node.col_offset) == start:
+            return SourceText(place.file, read_source(place.file)).segment(node)
+    return place.source().strip()
 
 
 def _explain_invariant(view: AbstractView, name: str, state: State) -> tuple[Reason, ...]:

@@ -5,13 +5,13 @@ from __future__ import annotations
 import ast
 import inspect
 from collections.abc import Iterable, Iterator, Mapping
-from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from types import CodeType, FrameType, FunctionType, GeneratorType
 from typing import Any
 
 from ....models.language import Process
+from ....models.language.excuses import ExcusingModel
 from ....models.language.explanations import PLACEHOLDER, explanations_of
 from ....models.language.parsing import synthetic_tree
 from ....models.language.sources import FunctionNode, find_nodes, parse_source, read_source
@@ -23,6 +23,11 @@ ZIP_INDEX = "zip_index"
 
 class Unexplained(Exception):
     """The source is unavailable or uses an unsupported construct."""
+
+
+def if_explicable() -> ExcusingModel:
+    """Return a context for a part of an explanation that can be left out."""
+    return ExcusingModel("explaining the model's code", Unexplained)
 
 
 @dataclass(frozen=True)
@@ -100,17 +105,24 @@ class EvaluationScope:
     def describe(self) -> str:
         """Fill in the first sentence that can be evaluated here. Return an empty string if there is none."""
         for sentence in self.sentences:
-            with suppress(Exception):  # a sentence for another way to fail uses other variables
+            with if_explicable():  # a sentence for another way to fail uses other variables
                 return printable(PLACEHOLDER.sub(lambda part: show(eval(part[1].strip(), self.names)), sentence))
         return ""
 
     def value(self, node: ast.expr) -> Any:
         """Evaluate an expression."""
-        return eval(compile(ast.Expression(node), self.source.file, "eval"), self.names)
+        return eval(self._compile(ast.Expression(node), "eval"), self.names)
+
+    def _compile(self, tree: ast.Expression | ast.Module, mode: str) -> CodeType:
+        try:
+            code: CodeType = compile(tree, self.source.file, mode)
+        except SyntaxError as error:  # a `return` in a `while` loop, or `*items`, cannot stand alone
+            raise Unexplained(error.msg) from error
+        return code
 
     def run(self, statement: ast.stmt) -> None:
         """Execute a simple statement in this scope."""
-        exec(compile(ast.Module([statement], []), self.source.file, "exec"), self.names)
+        exec(self._compile(ast.Module([statement], []), "exec"), self.names)
         # Materialise iterators, because an explanation evaluates expressions repeatedly.
         once = {name: value for name, value in self.names.items() if isinstance(value, zip | enumerate | GeneratorType)}
         self.names.update((name, tuple(value)) for name, value in once.items())

@@ -10,7 +10,7 @@ from typing import Any
 from ....models.language.origins import Origin, origin_of
 from ...moments import Reason
 from .blame import blame
-from .scope import EvaluationScope, make_frame_scope
+from .scope import EvaluationScope, Unexplained, if_explicable, make_frame_scope
 
 
 def explain_field(frame: FrameType | None, message: Any, field: str) -> Reason | None:
@@ -22,12 +22,11 @@ def explain_field(frame: FrameType | None, message: Any, field: str) -> Reason |
         frame = frame.f_back
     if frame is None:
         return None
-    try:
+    with if_explicable():
         scope = make_frame_scope(frame)
         value = getattr(message, field)
         return blame(_find_field_argument(frame, scope, message, field), scope, bool(value))[-1]
-    except Exception:
-        return None
+    return None
 
 
 def _find_field_argument(frame: FrameType, scope: EvaluationScope, message: Any, field: str) -> ast.expr:
@@ -36,8 +35,10 @@ def _find_field_argument(frame: FrameType, scope: EvaluationScope, message: Any,
         match node:
             case ast.Call(func=ast.Name(id=name)) if name == type(message).__name__ and _is_at(node, frame.f_lineno):
                 given = dict(zip(names, node.args, strict=False)) | {k.arg: k.value for k in node.keywords if k.arg}
-                return given[field]
-    raise KeyError(field)
+                if field in given:
+                    return given[field]
+                break
+    raise Unexplained(f"{field} is not an argument on this line")
 
 
 def _is_at(node: ast.expr, line: int) -> bool:

@@ -18,7 +18,7 @@ from ....models.language.tracing import Tracing
 from ....models.semantics import State, Step, System
 from ....models.semantics.state import snapshot_value
 from ....models.semantics.timers.timing import is_generated_file
-from .scope import Unexplained, find_function_node, load_source_text
+from .scope import Unexplained, find_function_node, if_explicable, load_source_text
 
 Inputs = frozenset[str]
 """The inputs of a step: the names of fields, with their values before it, and the two constants below."""
@@ -120,7 +120,7 @@ def record_step(bound: BoundStep, visit: Visit | None = None) -> StepRecord:
     tracer = _Tracer(bound, visit)
     # A collection would run finalizers, whose statements would count as the step's.
     # An explanation is optional, and the search reports a failing step.
-    with gc_disabled(), suppress(Exception, _Finished), Tracing(tracer.enter):
+    with gc_disabled(), suppress(_Finished), if_explicable(), Tracing(tracer.enter):
         bound()
     return tracer.record
 
@@ -153,7 +153,10 @@ def take_other_branch(bound: BoundStep, record: StepRecord, test: Executed) -> S
         if not (branch or (lines and _may_leave(node))):
             raise _Finished
         with warnings.catch_warnings(action="ignore"):  # newer Pythons warn about unbound variables
-            frame.f_lineno = branch[0].lineno if branch else min(lines)  # type: ignore[misc]  # a tracer may jump
+            try:
+                frame.f_lineno = branch[0].lineno if branch else min(lines)  # type: ignore[misc]  # a tracer may jump
+            except ValueError as error:  # Python forbids some jumps, such as those into a loop
+                raise Unexplained(str(error)) from error
 
     return record_step(bound, visit)
 

@@ -14,7 +14,7 @@ from ....models.language.origins import Origin, origin_of, origin_of_file
 from ...display.model_values import format_source_path, show
 from ...moments import Reason
 from .blame import blame
-from .scope import EvaluationScope, load_source_text
+from .scope import EvaluationScope, Unexplained, if_explicable, load_source_text
 
 
 class StopSite(NamedTuple):
@@ -72,12 +72,17 @@ def _describe_exception(cause: BaseException) -> str:
 
 
 def _find_stop_site(cause: BaseException, wanted: Callable[[ast.AST], bool]) -> StopSite | None:
-    try:
-        frames = list(_list_model_frames(cause.__traceback__))
-        scope, line, column = frames[-1]
-        node = _find_innermost(scope, line, column, wanted)
-    except Exception:
-        return None
+    with if_explicable():
+        return _read_stop_site(cause, wanted)
+    return None
+
+
+def _read_stop_site(cause: BaseException, wanted: Callable[[ast.AST], bool]) -> StopSite:
+    frames = list(_list_model_frames(cause.__traceback__))
+    if not frames:
+        raise Unexplained("no model code was running")
+    scope, line, column = frames[-1]
+    node = _find_innermost(scope, line, column, wanted)
     statement, because = scope.source.segment(node), _explain_condition(node, scope)
     progress = [number for _, *position in frames for number in position]
     if because:
@@ -108,6 +113,8 @@ def _find_innermost(
         and (node.lineno, node.col_offset) <= (line, column)
         and line <= (node.end_lineno or 0)
     ]
+    if not around:
+        raise Unexplained("the line has no such statement")
     return max(around, key=lambda node: (node.lineno, node.col_offset))
 
 
@@ -120,10 +127,10 @@ def _explain_condition(node: ast.expr | ast.stmt, scope: EvaluationScope) -> tup
             ),
         )
     condition = node.test if isinstance(node, ast.Assert) else _get_call_argument(node, "require")
-    try:
-        return () if condition is None else tuple(blame(condition, scope, False))
-    except Exception:
-        return ()
+    if condition is not None:
+        with if_explicable():
+            return tuple(blame(condition, scope, False))
+    return ()
 
 
 def _get_call_argument(node: ast.AST, function: str) -> ast.expr | None:
