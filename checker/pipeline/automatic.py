@@ -28,7 +28,8 @@ def search_automatically(
     broken_rule: Trace | None,
 ) -> SearchResult:
     """Search with automatic bounds. If the model raises an error after a broken rule, look for a violation too."""
-    request, seed = plan.request, plan.request.seed
+    request = plan.request
+    seed = plan.request.seed
     budget = None if search.seconds is None else Deadline.after(search.seconds, query.options.limits.since)
     is_repeated = plan.safety is not None and search is not plan.safety
     walks_far = not (request.begin or is_repeated)  # long walks need bounds that a start state may not suit

@@ -32,7 +32,8 @@ FAR_EXCESS = 4
 FAR_STATES = 20_000
 """The limit of that search. A counter that nothing stops has many more, and the first search has covered its start."""
 
-GROWTH, LEAST_STATES = 20, 500_000
+GROWTH = 20
+LEAST_STATES = 500_000
 """The limit of the first search with fixed bounds: a multiple of the states within them, or a least number."""
 
 _LOST_WORK = Code.SKIPPED_BOUNDS, Code.UNFINISHED_SEARCH, Code.ENGINE_FALLBACK
@@ -50,7 +51,10 @@ def check_beyond_limits(protocol: Protocol, request: CheckRequest, log: CheckLog
 
 class _Repetition:
     def __init__(self, protocol: Protocol, request: CheckRequest, log: CheckLog, check: Check) -> None:
-        self._protocol, self._request, self._log, self._check = protocol, request, log, check
+        self._protocol = protocol
+        self._request = request
+        self._log = log
+        self._check = check
         self._program = log.find_program(type(protocol))
         self._kinds = find_parameter_kinds(self._program)
         self._is_automatic = choose_bounds(request) is BoundsMode.AUTOMATIC
@@ -111,7 +115,8 @@ class _Repetition:
 
     def _look_further(self, names: Collection[str], near: CheckLog) -> CheckLog:
         """Return the log of a short search with more room if it finds a violation, and otherwise the `near` one."""
-        model, values = type(self._protocol), self._protocol.parameters
+        model = type(self._protocol)
+        values = self._protocol.parameters
         tight = [name for name in names if name_excess(model, name) in near.result.pruned and name != NETWORK]
         if not tight:
             return near
@@ -125,7 +130,8 @@ class _Repetition:
         return far if self._list_news(far.result) or far.result.interrupted else near
 
     def _conclude(self, names: set[str], log: CheckLog, *, is_decisive: bool) -> None:
-        first, result = self._log.result, log.result
+        first = self._log.result
+        result = log.result
         if not self._is_finished(first):  # it stands, unless the missing room was its only cause
             if self._is_finished(result) or (self._list_news(result) and not self._list_news(first)):
                 self._log = log

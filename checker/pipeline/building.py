@@ -22,10 +22,13 @@ from .warning_lines import add_line
 
 def build_result(model: type[Protocol], log: CheckLog) -> Result:
     """Return the result of a check of a model."""
-    found, deciding, guarantees = log.result, log.deciding, log.guarantees
+    found = log.result
+    deciding = log.deciding
+    guarantees = log.guarantees
     parts: dict[str, Any] = {field.name: getattr(found, field.name) for field in fields(SearchResult)}
     if log.ran:
-        first, checked = log.ran[0].phase, {report.goal for report in found.recovery}
+        first = log.ran[0].phase
+        checked = {report.goal for report in found.recovery}
         parts["waived"] = first.request.waive if first.kind is PhaseKind.SAFETY else ()
         parts["unchecked_goals"] = tuple(goal.name for goal in recovery_goals(model) if goal.name not in checked)
         parts["fallbacks"] = list_fallbacks(found, log.ran)
@@ -33,7 +36,8 @@ def build_result(model: type[Protocol], log: CheckLog) -> Result:
         parts["bounded"] = explain_bounded_network(found, log.ran)
     parts["warnings"] = (*parts["warnings"], *list_failed_explanations(found.violations))
     parts["warnings"] = with_distinct_names(add_line(warning, model) for warning in parts["warnings"])
-    parts["design_limits"], parts["exceeded"] = tuple(sorted(_list_limits(model, log))), log.exceeded
+    parts["design_limits"] = tuple(sorted(_list_limits(model, log)))
+    parts["exceeded"] = log.exceeded
     if guarantees is not None:
         own_log = CheckLog(guarantees.result, commands=guarantees.commands, literals=guarantees.literals)
         parts["guarantees"] = build_result(model, own_log)

@@ -102,7 +102,8 @@ class Ranking:
     @cached_property
     def reported(self) -> list[PhaseResult]:
         """The phases whose warnings and verdicts on properties are listed. Of the others, only violations are."""
-        phases, is_after_failure = [], False
+        phases = []
+        is_after_failure = False
         for finished in self._contenders:
             is_hidden = is_after_failure or self.has_failed(finished)
             is_deciding = finished is self.deciding or (
@@ -116,7 +117,10 @@ class Ranking:
 
 def combine(ranking: Ranking) -> CheckLog:
     """Return the log of a check, with one result for all its phases."""
-    ran, deciding, main, guarantees = ranking.ran, ranking.deciding, ranking.main.result, ranking.guarantees
+    ran = ranking.ran
+    deciding = ranking.deciding
+    main = ranking.main.result
+    guarantees = ranking.guarantees
     violations = _violations(ranking)
     warnings = [text for finished in ranking.reported for text in finished.result.warnings]
     if guarantees is not None:
@@ -143,7 +147,8 @@ def combine(ranking: Ranking) -> CheckLog:
 
 def _as_failure(result: SearchResult, ranking: Ranking) -> SearchResult:
     """Add what the other phases say about the reason and the extent of an unexpected violation."""
-    deciding, guarantees = ranking.deciding, ranking.guarantees
+    deciding = ranking.deciding
+    guarantees = ranking.guarantees
     if guarantees is not None and (violation := guarantees.result.violation):
         reason = f"the guarantee {violation.name} is violated, and {ranking.main.result.reason}"
         result = replace(result, reason=reason)
@@ -192,7 +197,8 @@ def _require_decided(result: SearchResult, ranking: Ranking) -> SearchResult:
 
 def _is_decided(finished: PhaseResult) -> bool:
     """Return whether a phase gave a verdict on all that it had to check, or found a violation that ends it."""
-    phase, result = finished.phase, finished.result
+    phase = finished.phase
+    result = finished.result
     has_verdict = result.verdict is not Verdict.INCONCLUSIVE
     if phase.goal is not None:  # a failed assertion ends the search without a verdict on the goal
         return has_verdict and phase.goal.name in result.properties
@@ -214,7 +220,8 @@ def _was_aborted(result: SearchResult) -> bool:
 
 def _explain(finished: PhaseResult) -> Stop:
     """Return the reason that a phase is undecided."""
-    phase, result = finished.phase, finished.result
+    phase = finished.phase
+    result = finished.result
     if doubts := [doubt for doubt in result.doubts if not doubt.is_vacuity]:
         return Stop(doubts[0].reason, result.stop_reason)
     if result.verdict is Verdict.INCONCLUSIVE:

@@ -97,7 +97,9 @@ def suggest_commands(plan: Plan, request: CheckRequest, result: SearchResult) ->
 
 def follow_up_arguments(plan: Plan, result: SearchResult) -> tuple[str, ...]:
     """Return the arguments that reproduce a result's violations at fixed bounds, or else search for longer."""
-    given, parameters, request = plan.request, _parameters(plan, result), _same_question(plan.request, result.without)
+    given = plan.request
+    parameters = _parameters(plan, result)
+    request = _same_question(plan.request, result.without)
     messages = set(message_parameters(plan.protocol))
     if not result.violations:
         # naming a message bound would switch the unbounded network off
@@ -172,9 +174,11 @@ def exceeds_capacity(plan: Plan, result: SearchResult) -> bool:
 
 def _parameters(plan: Plan, result: SearchResult) -> dict[str, object]:
     """Return the result's parameters that the name of the model alone would not give."""
-    model, given = type(plan.protocol), plan.protocol.parameters
+    model = type(plan.protocol)
+    given = plan.protocol.parameters
     values = {name: value for name, value in result.parameters.items() if value is not ANY}
-    free, usual = without_derived(model, {**given, **values}), defaults(model)
+    free = without_derived(model, {**given, **values})
+    usual = defaults(model)
     return {
         name: value
         for name, value in values.items()

@@ -23,7 +23,9 @@ UNSUPPORTED = ("deadlock", "symmetry", "engine", "checkpoint", "resume", "disk",
 
 def check_external(phase: Phase, plan: Plan, options: Options) -> PhaseResult:
     """Run a search on external nodes. Raises: `ModelError` for an unsupported option or a bad node."""
-    request, protocol, search = plan.request, plan.protocol, phase.search
+    request = plan.request
+    protocol = plan.protocol
+    search = phase.search
     _validate(plan)
     if search.seconds is None and options.limits.seconds is None:  # the time of a phase counts from its own start
         options = replace(options, limits=replace(options.limits, since=None))

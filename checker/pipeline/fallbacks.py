@@ -59,7 +59,9 @@ def _is_unlimited(network: Network) -> bool:
 
 
 def _lost_reductions(ran: PhaseResult) -> Iterator[DisabledOptimisation]:
-    plan, compiled, result = ran.phase.searches, ran.compiled, ran.result
+    plan = ran.phase.searches
+    compiled = ran.compiled
+    result = ran.result
     if plan is None or compiled is None or plan.request.walks:
         return
     for reason in filter(None, [result.bounded, *select_warnings(result.warnings, Code.NETWORK_FALLBACK)]):

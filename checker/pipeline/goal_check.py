@@ -74,7 +74,10 @@ class GoalCheck:
         ceiling: Callable[[], Ceiling],
     ) -> None:
         self._ceiling = ceiling
-        self._protocol, self._phase, self._goal, self._progress = protocol, phase, goal, progress
+        self._protocol = protocol
+        self._phase = phase
+        self._goal = goal
+        self._progress = progress
         request = phase.request
         # With fixed bounds there is one search, which has the user's limits and reports its own progress.
         self._is_sampled = choose_bounds(request) is BoundsMode.AUTOMATIC and not request.begin
@@ -116,8 +119,10 @@ class GoalCheck:
 
     @cached_property
     def _compiled(self) -> CompiledProblem:
-        request, protocol = self._planned.request, self._protocol
-        program, begin = compile_model(protocol), TracePrefix.of(request.begin)
+        request = self._planned.request
+        protocol = self._protocol
+        program = compile_model(protocol)
+        begin = TracePrefix.of(request.begin)
         # like a temporal property, a goal is checked by the caller, so the problem needs no property of its own
         return build_problem(
             program, protocol, (), symmetry=request.symmetry, without=request.without, begin=begin, temporal=True
@@ -125,9 +130,11 @@ class GoalCheck:
 
     @cached_property
     def _search(self) -> StuckSearch:
-        planned, (program, problem, _) = self._planned, self._compiled
+        planned = self._planned
+        (program, problem, _) = self._compiled
         scope = RecoveryScope(problem.system.without, recovery_bounds(program, self._protocol))
-        request, options = planned.request, search_options(planned, planned.main, self._progress)
+        request = planned.request
+        options = search_options(planned, planned.main, self._progress)
         if self._is_sampled:  # its time counts from the start of each run
             options = replace(options, limits=planned.main.limits, progress=lambda _: None)
         query = SearchQuery(program, self._protocol, (), request.without, request.symmetry, options)
@@ -142,7 +149,8 @@ class GoalCheck:
 
         `follows_violation` is as in `StuckSearch.result`.
         """
-        planned, started = self._planned, time.monotonic()
+        planned = self._planned
+        started = time.monotonic()
         if waits:
             log = self._scheduler.finish(self.work, self._report_progress)
         else:
@@ -157,10 +165,8 @@ class GoalCheck:
                 raise KeyboardInterrupt
             result = self._improve(result, options)
         result = review(Occasion.GOAL, Evidence(result, planned, self._compiled, result))
-        commands, literals = (
-            Commands(follow_up_arguments(planned, result)),
-            list_literals(self._compiled.program, result),
-        )
+        commands = Commands(follow_up_arguments(planned, result))
+        literals = list_literals(self._compiled.program, result)
         return PhaseResult(self._phase, result, planned, commands=commands, literals=literals)
 
     def _report_progress(self, running: Sequence[Run]) -> None:

@@ -111,7 +111,9 @@ def list_phases(protocol: Protocol, request: CheckRequest) -> list[Phase]:
     safety = _without(states, [goal.name for goal in goals])
     names_only_goals = bool(goals) and safety.properties == () and not (safety.never or safety.deadlock)
     if names_only_goals:
-        recovery_share, share, searches = 1.0, 0.0, None
+        recovery_share = 1.0
+        share = 0.0
+        searches = None
     else:
         recovery_share = RECOVERY_SHARE if goals else 0.0
         share = 1 - recovery_share
@@ -156,7 +158,8 @@ def _without(request: CheckRequest, names: Sequence[str]) -> CheckRequest:
 
 def narrow(protocol: Protocol, phase: Phase, earlier: Sequence[PhaseResult], so_far: SearchResult) -> Phase | None:
     """Return the phase with the searches that the earlier ones left to it, or None if they left none."""
-    previous, request = earlier[-1], phase.request
+    previous = earlier[-1]
+    request = phase.request
     match phase.kind:
         case PhaseKind.DEADLOCK:
             searches = previous.phase.searches
@@ -184,7 +187,9 @@ def narrow(protocol: Protocol, phase: Phase, earlier: Sequence[PhaseResult], so_
 
 def is_due(phase: Phase, so_far: CheckLog) -> bool:
     """Return whether a phase is worth its time after the earlier ones. Skipping one never leads to a pass."""
-    request, result, guarantees = phase.request, so_far.result, so_far.guarantees
+    request = phase.request
+    result = so_far.result
+    guarantees = so_far.guarantees
     if result.interrupted or (guarantees is not None and guarantees.result.interrupted):
         return False
     violated = {violation.name for violation in result.violations}

@@ -72,7 +72,8 @@ def plan_searches(protocol: Protocol, request: CheckRequest, share: float = 1.0)
     protocol, properties = add_never_property(protocol, select_unwaived(protocol, request), request.never)
     if _adds_retransmissions(protocol, request):
         protocol = with_retransmissions(protocol)
-    bounds, network = choose_bounds(request), choose_network(protocol, request)
+    bounds = choose_bounds(request)
+    network = choose_network(protocol, request)
     if network is not NetworkMode.BOUNDED and _has_uncompiled_steps(protocol):
         network = NetworkMode.BOUNDED  # the reduction has to know who sends what
     main = SearchSettings(

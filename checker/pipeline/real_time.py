@@ -110,7 +110,8 @@ def check_exact_time(protocol: Protocol, phase: Phase, earlier: CheckLog, check:
     except ModelFailed as error:
         error.found = error.found and _without_zones(error.found, model)
         raise
-    exact, seconds = log.result, earlier.result.elapsed_seconds + log.result.elapsed_seconds
+    exact = log.result
+    seconds = earlier.result.elapsed_seconds + log.result.elapsed_seconds
     if exact.verdict is Verdict.INCONCLUSIVE:
         reason = f"{earlier.result.reason}; with exact time, {exact.reason}"
         undecided = replace(earlier.result, reason=reason, interrupted=exact.interrupted, elapsed_seconds=seconds)
@@ -134,12 +135,15 @@ def _limited(request: CheckRequest) -> CheckRequest:
 
 def _without_zones(trace: Trace, model: type[Protocol]) -> Trace:
     """Take the steps of a run with exact time on the model itself."""
-    system, moments, state = System(as_instance_of(model, trace.system.protocol)), [], None
+    system = System(as_instance_of(model, trace.system.protocol))
+    moments = []
+    state = None
     for moment in trace.moments:
         if moment.state is not None:  # Otherwise it is the last step, and fails.
             tried = retake(system, state, moment.step, partial(_is_like, moment.state))
             assert isinstance(tried, Outcome)
-            moment, state = Moment.of(moment.step, tried), tried.state
+            moment = Moment.of(moment.step, tried)
+            state = tried.state
         moments.append(moment)
     return verify_and_explain(replace(trace, system=system, moments=tuple(moments)))
 

@@ -16,7 +16,8 @@ def select_goals(protocol: Protocol, request: CheckRequest) -> tuple[RecoveryGoa
 
     Raises: `ModelError` if recovery is requested and cannot be checked.
     """
-    declared, selected = recovery_goals(type(protocol)), request.properties or ()
+    declared = recovery_goals(type(protocol))
+    selected = request.properties or ()
     named = tuple(goal for goal in declared if goal.name in (*selected, request.expected))
     _validate(protocol, request, declared, named)
     is_all = is_checked_by_default(request) or (request.recovery and all(goal.name not in selected for goal in named))

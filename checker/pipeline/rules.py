@@ -69,7 +69,8 @@ def find_earlier_violation(error: ModelFailed) -> Trace | None:
     trace = error.found
     if trace is None or trace.from_anywhere:
         return None
-    evaluator, before = PropertyEvaluator(trace.system), None
+    evaluator = PropertyEvaluator(trace.system)
+    before = None
     for number, moment in enumerate(trace.moments):
         if moment.state is None:
             break

@@ -33,7 +33,9 @@ def check_safety(
         from .external import check_external  # other models start sooner without it
 
         return check_external(phase, plan, search_options(plan, phase.search, progress))
-    search, compiled, is_second = phase.search, compile_plan(plan), phase.kind is PhaseKind.DEADLOCK
+    search = phase.search
+    compiled = compile_plan(plan)
+    is_second = phase.kind is PhaseKind.DEADLOCK
     if is_second and search.bounds is BoundsMode.AUTOMATIC:  # each search has its own budget
         search = replace(search, limits=replace(search.limits, since=None))
     started = time.monotonic()
@@ -77,7 +79,9 @@ def _search(
     broken: SearchResult | None,
 ) -> SearchResult:
     """Run one search. `broken` is the result with a violated design rule that led to it, if any."""
-    request, begin, options = plan.request, TracePrefix.of(plan.request.begin), search_options(plan, search, progress)
+    request = plan.request
+    begin = TracePrefix.of(plan.request.begin)
+    options = search_options(plan, search, progress)
     query = SearchQuery(compiled.program, plan.protocol, plan.properties, request.without, False, options, begin=begin)
     if request.walks:
         from .automatic import simulate

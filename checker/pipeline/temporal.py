@@ -24,7 +24,8 @@ def select_temporal(protocol: Protocol, request: CheckRequest) -> tuple[tuple[st
     """
     if not mentions_temporal(type(protocol)):
         return (), None
-    program, specification = compile_model(protocol), TemporalSpecification(System(protocol))
+    program = compile_model(protocol)
+    specification = TemporalSpecification(System(protocol))
     for formula in program.temporal:
         if not isinstance(returns := program.functions[formula.function].returns, ir.Bool):
             what = f"{formula.name} returns {ir.describe(returns)}, but a temporal property needs bool"
@@ -49,8 +50,11 @@ def check_temporal_properties(planned: Plan, names: Sequence[str], share: float,
     from ..strategies.temporal.search import check_temporal
 
     program = compile_model(planned.protocol)
-    request, limits, begin = planned.request, planned.main.limits, TracePrefix.of(planned.request.begin)
-    model, keep_going = type(planned.protocol), request.keep_going or bool(request.expected)
+    request = planned.request
+    limits = planned.main.limits
+    begin = TracePrefix.of(planned.request.begin)
+    model = type(planned.protocol)
+    keep_going = request.keep_going or bool(request.expected)
 
     def check(parameters: Parameters, selected: Sequence[str], within: Limits) -> SearchResult:
         protocol = planned.protocol if parameters == planned.protocol.parameters else model(**parameters)

@@ -34,7 +34,8 @@ class Change:
     @cached_property
     def added_steps(self) -> list[str]:
         """The titles of the actions and handlers that the change defines, and no unchanged protocol has."""
-        bases, own = unchanged_protocols(type(self.protocol)), {function.name for function in self._functions}
+        bases = unchanged_protocols(type(self.protocol))
+        own = {function.name for function in self._functions}
 
         def is_inherited(title: str) -> bool:
             cluster, _, name = title.rpartition(".")
@@ -65,7 +66,8 @@ class Change:
 
     def focus(self, missing: Collection[object] = ()) -> Focus:
         """Return a focus on the steps that run changed code, and on those that may enable what is `missing`."""
-        program, own = self.program, {function.name for function in self._functions}
+        program = self.program
+        own = {function.name for function in self._functions}
         if not own:
             return Focus()
         lines = {branch.line for branch in missing if isinstance(branch, Arm)}
@@ -103,7 +105,8 @@ def always_stops(statement: ir.Stmt) -> bool:
 def taken_branches(system: System, samples: Iterable[tuple[State, str]], wanted: Collection[object]) -> Iterator[Arm]:
     """Yield the `wanted` branches that the steps with a sample's title take from its state."""
     traced = System(system.protocol, system.without)
-    coverage, left = BranchCoverage(traced), set(wanted)
+    coverage = BranchCoverage(traced)
+    left = set(wanted)
     for state, title in samples:
         if not left:
             return

@@ -95,7 +95,9 @@ def _run_with_fallback(
     native: Callable[[NativeModel, Options], Runner],
     kernels: SearchKernels,
 ) -> FinishedRun:
-    program, problem, warnings = compiled.program, compiled.problem, compiled.warnings
+    program = compiled.program
+    problem = compiled.problem
+    warnings = compiled.warnings
     if engine != "reference":
         try:
             return _collect_run("native", compiled, options, *_run_focused(program, problem, options, native, kernels))
@@ -117,7 +119,8 @@ def _run_focused(
     kernels: SearchKernels,
 ) -> tuple[Runner, Stop, tuple[Diagnostic, ...]]:
     """Run on the native engine, with the guides of walks compiled in, and note the watched branches that were taken."""
-    focus, checked = options.focus, [declared.name for declared in problem.evaluator.properties]
+    focus = options.focus
+    checked = [declared.name for declared in problem.evaluator.properties]
     guides = tuple(name for name in focus.guides if kernels is WALK_KERNELS and name not in checked)
     models: list[NativeModel] = []
 

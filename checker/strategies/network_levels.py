@@ -19,7 +19,8 @@ CAPACITY_FACTOR = 3
 CHEAP_SEARCH = 100_000
 """The generated states up to which that search is repeated with a higher capacity, at fixed bounds."""
 
-FIRST_TRIAL_SECONDS, SECOND_TRIAL_SECONDS = 15.0, 120.0
+FIRST_TRIAL_SECONDS = 15.0
+SECOND_TRIAL_SECONDS = 120.0
 """The nominal seconds for a level that may cost more than the protocol's own network, before and after trying that."""
 
 TRACING_FACTOR = 4
@@ -65,7 +66,10 @@ class _Descent:
     """The level that a search has got to. It `is_unfinished` if the last trial ran out of work."""
 
     def __init__(self, compiled: CompiledProblem, run: Run, options: Options, native: bool) -> None:
-        self._compiled, self._run, self._options, self._native = compiled, run, options, native
+        self._compiled = compiled
+        self._run = run
+        self._options = options
+        self._native = native
         self._consumption: Consumption | None = None
         self._spurious: SpuriousTrace | None = None
         self._reason = ""
@@ -73,7 +77,8 @@ class _Descent:
 
     def search_unbounded(self, seconds: float) -> SearchResult | None:
         """Return the result of the first level that decides, or None. A trial takes up to so many nominal seconds."""
-        options, self.is_unfinished = self._options, False
+        options = self._options
+        self.is_unfinished = False
         is_trial = self._consumption is not None or has_queues(self._compiled.problem.system.protocol)
         try:
             result = check_unbounded(
@@ -99,7 +104,8 @@ class _Descent:
             self._reason = str(cause)
             return None
         if is_trial and self._has_given_up(result):
-            self._reason, self.is_unfinished = self._reason or TOO_MANY_STATES, True
+            self._reason = self._reason or TOO_MANY_STATES
+            self.is_unfinished = True
             return None
         return result
 
@@ -123,7 +129,8 @@ class _Descent:
 
     def _search_with_room(self, options: Options, spurious: SpuriousTrace) -> SearchResult:
         """Search the same bounds with room for as many messages as a spurious trace has."""
-        compiled, roomy = self._compiled, with_room(self._compiled, spurious.needs)
+        compiled = self._compiled
+        roomy = with_room(self._compiled, spurious.needs)
         if options.sharded and roomy is not compiled:  # a checkpoint could not be resumed with another capacity
             stop = Stop(f"a sharded search keeps its capacity, but needs {spurious.needs}", StopReason.STATES)
             result = FinishedRun("native", compiled.problem, Statistics(), (), stop).result()

@@ -70,7 +70,8 @@ def perform(query: SearchQuery, run: Run, end: float) -> Outcome:
 
 def _forgive(query: SearchQuery, trial: Outcome) -> Outcome:
     """Turn the end of a trial at a limit into a fallback, since the protocol's own network may stay within it."""
-    run, result = trial.run, trial.result
+    run = trial.run
+    result = trial.result
     if result is None or result.violations or result.stop_reason not in (StopReason.STATES, StopReason.MEMORY):
         return trial
     if trial.is_untraced and not (isinstance(run, Search) and run.is_initial):
@@ -83,7 +84,8 @@ def _forgive(query: SearchQuery, trial: Outcome) -> Outcome:
 
 
 def _search_within_state_limit(query: SearchQuery, run: Search, end: float, limit: int) -> Outcome:
-    stop, is_stopped = Stop.at_states(limit), False
+    stop = Stop.at_states(limit)
+    is_stopped = False
 
     # `Limits.states` would change the order of the search, and so the bounds that it covers within its own limit.
     def poll(statistics: Statistics) -> None:
@@ -108,12 +110,14 @@ def _check_what_is_supported(query: SearchQuery, run: Run, end: float) -> Outcom
     outcome = _attempt(query, run, end)
     if isinstance(outcome, Outcome):
         return outcome
-    has_checked_rest, unrefuted = False, Outcome(run)
+    has_checked_rest = False
+    unrefuted = Outcome(run)
     for rest in list_remainders(query, run, outcome):
         other = _check_what_is_supported(rest.query, rest.run, end)
         if other.bounded and isinstance(rest.run, Search):
             bounded = replace(rest.run.on_own_network(), capacity=other.needs)
-            suspect, other = other, _check_what_is_supported(rest.query, bounded, end)
+            suspect = other
+            other = _check_what_is_supported(rest.query, bounded, end)
             if suspect.unconfirmed and not other.is_exhaustive:
                 unrefuted = suspect
         if is_violation(other, query.ignored) or other.unfinished or other.is_untraced:
@@ -129,7 +133,8 @@ def _attempt(query: SearchQuery, run: Run, end: float) -> Outcome | Dismissal:
         limits = replace(query.options.limits, seconds=left.seconds, since=left.since)
         options = replace(query.options, limits=limits, brief=_is_brief(run))
         if isinstance(run, Search):
-            result, share = _search(run, problem, options), 1.0
+            result = _search(run, problem, options)
+            share = 1.0
         else:
             result, share = _walk(run, problem, options)
     except SpuriousTrace as spurious:
@@ -187,7 +192,8 @@ def _search(run: Search, problem: CompiledProblem, options: Options) -> SearchRe
     if not run.any_messages:
         return explore("auto", with_room(problem, run.capacity), options)
     moves = MOVES_PER_STATE * run.limit if run.limit and not run.is_thorough else None
-    search, options = partial(explore, "auto"), replace(options, confirmed=run.confirmed)
+    search = partial(explore, "auto")
+    options = replace(options, confirmed=run.confirmed)
     return check_unbounded(
         problem, search, options, moves=moves, any_crashes=run.any_crashes, consumption=run.consumption
     )

@@ -89,7 +89,8 @@ def build_problem(
     combined with `without`; or if the protocol cannot replay `begin`.
     """
     warnings = tuple(model_caveats(program))
-    beginning, first = None, None
+    beginning = None
+    first = None
     if begin:
         beginning = begin.on(protocol)
         first = beginning.state

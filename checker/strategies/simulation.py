@@ -66,7 +66,8 @@ def _divide_walks(bounds: Bounds, walks: WalkOptions) -> Schedule:
 
 
 def _walk(query: SearchQuery, engine: Engine, walks: WalkOptions, problem: CompiledProblem) -> SearchResult:
-    reference, native = partial(Walker, walks=walks), partial(NativeWalker, walks=walks)
+    reference = partial(Walker, walks=walks)
+    native = partial(NativeWalker, walks=walks)
     run = run_on_engine(engine, problem, query.options, reference, native, kernels=WALK_KERNELS)
     if run.ended and run.ended.reason is not StopReason.INTERRUPTED:
         message = explain_no_transitions(run.problem.system, run.statistics.depth) or run.ended

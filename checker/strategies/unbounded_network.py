@@ -81,7 +81,9 @@ class SpuriousTrace(NotReducible):
 
     def __init__(self, trace: Trace, protocol: Protocol) -> None:
         super().__init__(explain_spurious(trace, protocol))
-        self.trace, self.protocol, self.needs = trace, protocol, count_in_flight(trace, protocol)
+        self.trace = trace
+        self.protocol = protocol
+        self.needs = count_in_flight(trace, protocol)
         self.real: SearchResult | None = None
         self.consumption: Consumption | None = None
 
@@ -247,7 +249,9 @@ def _search_and_concretise(
         raise ModelFailed(trace, _cause(error), trace.violated if trace else "") from error.__cause__
     if not all(violation.found for violation in result.violations) and not _has_raisable_bounds(protocol):
         raise UnconfirmedTrace(result)
-    real, spurious, traces = list(result.violations), [], None
+    real = list(result.violations)
+    spurious = []
+    traces = None
     while traces is None:
         try:
             traces = _concretise_all(protocol, [violation.found for violation in real])
@@ -336,7 +340,8 @@ def _abstract_problem(
     for bound in set(_message_bounds(given.system.protocol)) & protocol._defaults.keys():
         if bound not in message_only_bounds(compiled.program):
             raise NotReducible(f"{bound} is not only a message bound")
-    program, system = on_network(compiled.program, type(protocol)), System(protocol, given.system.without)
+    program = on_network(compiled.program, type(protocol))
+    system = System(protocol, given.system.without)
     for step in set(system.without) - set(system.titles()):
         raise NotReducible(f"{step} is disabled, and it acts on individual messages")
     evaluator = PropertyEvaluator(system, [p.name for p in given.evaluator.properties])

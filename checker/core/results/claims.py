@@ -30,9 +30,12 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
     main = main_search(log.outcomes)
     level: NetworkLevel = "declared" if main is None else main.network_level
     if main is not None and main.exhaustive:
-        base, frontier = main.parameters, _frontier(main, log, scope)
+        base = main.parameters
+        frontier = _frontier(main, log, scope)
     else:  # an unfinished search covers nothing
-        main, base, frontier = None, scope.given, Frontier({}, ())
+        main = None
+        base = scope.given
+        frontier = Frontier({}, ())
     ran = [(outcome.run, outcome.result) for outcome in log.outcomes if outcome.result is not None]
     searches = [result for run, result in ran if isinstance(run, Search)]
     walks = [(run, result) for run, result in ran if isinstance(run, Walks) and result.distinct_states]
@@ -126,7 +129,8 @@ def _merge_steps(
 def _merge_witnesses(
     result: SearchResult, declared: Sequence[SearchResult], smaller: Sequence[SearchResult], scope: Scope
 ) -> SearchResult:
-    properties, warnings = dict(result.properties), result.warnings
+    properties = dict(result.properties)
+    warnings = result.warnings
     for name, verdict in result.properties.items():
         exercising = [run for run in (*declared, *smaller) if run.properties.get(name) is Verdict.HOLDS]
         if verdict is not Verdict.INCONCLUSIVE or not exercising:
@@ -168,7 +172,8 @@ def _find_sparse(
 
 
 def _frontier(main: SearchResult, log: Log, scope: Scope) -> Frontier:
-    wanted, rejected = scope.frontier(main, ()).next, []
+    wanted = scope.frontier(main, ()).next
+    rejected = []
     for outcome in log.outcomes:
         run = outcome.run
         if not (outcome.invalid and isinstance(run, Search) and run.raises in wanted):
@@ -210,7 +215,8 @@ def _cause(outcome: Outcome) -> str:
 
 
 def _summarise(outcome: Outcome) -> RunSummary:
-    run, result = outcome.run, outcome.result
+    run = outcome.run
+    result = outcome.result
     if outcome.lacks_native:
         ending = "the native engine has no code for these bounds"
     elif outcome.is_skipped:

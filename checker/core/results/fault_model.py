@@ -26,7 +26,8 @@ def is_allowed(fault: Fault, parameters: Parameters, without: Collection[str] = 
 
 def allowed_faults(system: System, searched: Sequence[Parameters] = ()) -> list[Fault]:
     """Return the faults that are allowed at any of the `searched` bounds, by default at those of the system."""
-    faults, bounds = system.faults, searched or [system.protocol.parameters]
+    faults = system.faults
+    bounds = searched or [system.protocol.parameters]
     return [fault for fault in faults if any(is_allowed(fault, parameters, system.without) for parameters in bounds)]
 
 

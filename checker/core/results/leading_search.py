@@ -21,7 +21,8 @@ class _Searched(NamedTuple):
 
 def main_search(outcomes: Sequence[Outcome]) -> SearchResult | None:
     """Return the `highest_search`, unless the protocol's own network has got further than the trials before it."""
-    highest, searches = highest_search(outcomes), _list_searches(outcomes)
+    highest = highest_search(outcomes)
+    searches = _list_searches(outcomes)
     trials = [searched for searched in searches if searched.run.is_trial]
     if highest is None or not highest.exhaustive or not any(trial.result is highest for trial in trials):
         return highest
@@ -45,7 +46,8 @@ def highest_search(outcomes: Iterable[Outcome]) -> SearchResult | None:
 
     Trials and other searches are not compared: it is of the same kind as the first initial search that finished.
     """
-    searches, last = _list_searches(outcomes), None
+    searches = _list_searches(outcomes)
+    last = None
     for number, (run, result) in enumerate(searches):
         if run.is_initial and result.exhaustive:
             return _choose(result, [later for later in searches[number + 1 :] if later.run.is_trial == run.is_trial])
@@ -63,7 +65,8 @@ def _list_searches(outcomes: Iterable[Outcome]) -> list[_Searched]:
 
 
 def _choose(initial: SearchResult, later: Sequence[_Searched]) -> SearchResult:
-    highest, passed = initial, [initial]
+    highest = initial
+    passed = [initial]
     for run, result in later:
         if not result.exhaustive or result.verdict is Verdict.INCONCLUSIVE:
             continue
@@ -82,7 +85,8 @@ def _with_most_states(highest: SearchResult, passed: Sequence[SearchResult]) -> 
     alike = [result for result in passed if result.network_level == highest.network_level]
     equal = (result for result in alike if result.distinct_states == highest.distinct_states)
     lowest = next(result.parameters for result in equal if is_within(result.parameters, highest.parameters))
-    candidates, pruning = [highest], _pruning(highest)
+    candidates = [highest]
+    pruning = _pruning(highest)
     for result in alike:
         if is_within(lowest, result.parameters) and is_within({**result.parameters, **pruning}, highest.parameters):
             candidates.append(result)

@@ -241,7 +241,8 @@ def _list_reduced_runs(log: Log) -> Iterator[str]:
     planned = taken = 0.0
     is_slow = has_lower_limits = False
     for outcome in log.outcomes:
-        run, result = outcome.run, outcome.result
+        run = outcome.run
+        result = outcome.result
         if result is None or not run.is_required:
             continue
         if isinstance(run, Walks) and not result.violations and run.engine is not WalkEngine.REFERENCE:

@@ -11,7 +11,9 @@ from ....traces.export.canvas import CHAR_WIDTH, LINE_HEIGHT, Element, add, crea
 from ..statistics import Level
 from ..trend import describe_trend
 
-WIDTH, LEFT, RIGHT = 620.0, 62.0, 110.0
+WIDTH = 620.0
+LEFT = 62.0
+RIGHT = 110.0
 """Plot width and side margins, in pixels."""
 
 MAX_POINTS = 300
@@ -127,12 +129,15 @@ class _ProgressPlot:
 
 def _rates(levels: Sequence[Level]) -> Iterator[Point]:
     least = MIN_RATE_WINDOW * sum(level.seconds for level in levels)
-    states, seconds = 0, 0.0
+    states = 0
+    seconds = 0.0
     for depth, level in enumerate(levels, 1):
-        states, seconds = states + level.found, seconds + level.seconds
+        states = states + level.found
+        seconds = seconds + level.seconds
         if seconds > least or (depth == len(levels) and seconds):
             yield depth, states / seconds
-            states, seconds = 0, 0.0
+            states = 0
+            seconds = 0.0
 
 
 def _choose_ticks(depth: int) -> range:

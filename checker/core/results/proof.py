@@ -19,7 +19,8 @@ Execution: a step does not fail; this kind has no property.
 """
 
 
-IS_FALSE, DOES_NOT_COMPILE = "is false in a reachable state", "no longer compiles"
+IS_FALSE = "is false in a reachable state"
+DOES_NOT_COMPILE = "no longer compiles"
 """The reasons for a dropped lemma that do not depend on which invariants are being proved."""
 
 

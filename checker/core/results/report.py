@@ -81,7 +81,8 @@ class FinishedRun:
 
     def _result(self) -> SearchResult:
         violations = tuple(self._violation(finding) for finding in self.findings)
-        doubts, protocol = list(self._doubts()), self.problem.system.protocol
+        doubts = list(self._doubts())
+        protocol = self.problem.system.protocol
         levels = self.statistics.course  # read first, so that their times fit within the elapsed time
         warnings = list(self.warnings)
         if not (violations or doubts):  # only a pass has to say what it did not exercise
@@ -131,7 +132,8 @@ class FinishedRun:
 
     def _parameters(self) -> dict[str, Any]:
         """Return the parameters, with `ANY` for the crashes that the search did not count."""
-        protocol, reduction = self.problem.system.protocol, self.problem.reduction
+        protocol = self.problem.system.protocol
+        reduction = self.problem.reduction
         if reduction is None:
             return dict(protocol.parameters)
         faults = [self.problem.system.faults[number] for number in reduction.uncounted]
@@ -190,7 +192,8 @@ class FinishedRun:
 
     def _start_state_advice(self, violations: Sequence[Violation]) -> str:
         """Return advice if the start state itself violates the property."""
-        start, trace = self.problem.beginning, violations[0].found
+        start = self.problem.beginning
+        trace = violations[0].found
         if start and trace and trace.length == start.run.length:
             return f" at {start} already; start from an earlier step"
         return ""
@@ -226,7 +229,8 @@ class FinishedRun:
         return not self.ended and self.statistics.complete
 
     def _actions(self) -> dict[str, int]:
-        taken, system = self.statistics.actions, self.problem.system
+        taken = self.statistics.actions
+        system = self.problem.system
         names = filter(system.takes, system.step_names())
         return {name: taken[name] for name in dict.fromkeys((*names, *sorted({*taken, *fault_titles(system)})))}
 
@@ -245,6 +249,7 @@ def _disk_loss_warnings(system: System, violations: Sequence[Violation]) -> Iter
             continue
         steps = [moment.step for moment in violation.found.moments]
         if step := next((step for step in steps if step.is_disk_fault and (step.name, step.process) in hit), None):
-            name, cause = type(system.protocol).__name__, step.name.replace("_", " ")
+            name = type(system.protocol).__name__
+            cause = step.name.replace("_", " ")
             text = f"a {cause} leads to the violation of {violation.name}: {name} does not claim to survive that"
             yield Diagnostic(text, Code.UNPROMISED_FAULT, step.name)

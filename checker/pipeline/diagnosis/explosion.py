@@ -37,7 +37,8 @@ def diagnose(plan: Plan, compiled: CompiledProblem, result: SearchResult) -> Dia
     is_unfinished = result.stop_reason in LIMITS and not (result.exhaustive or result.interrupted)
     if not is_unfinished or result.violations or plan.request.walks:
         return None
-    latest, deadline = None, time.monotonic() + MAX_SECONDS
+    latest = None
+    deadline = time.monotonic() + MAX_SECONDS
     with suppress(LimitExceeded, WorkerLost, OSError), ForkedWorker(lambda: _refine(plan, compiled, result)) as worker:
         while worker.connection.poll(max(0.0, deadline - time.monotonic())) and (item := worker.receive()):
             [latest] = item
@@ -68,7 +69,8 @@ def _searched_system(system: System, result: SearchResult) -> System:
     """Return the system at the bounds of the unfinished search."""
     if system.first is not None:  # the start state belongs to the given bounds
         return system
-    model, given = type(system.protocol), system.protocol.parameters
+    model = type(system.protocol)
+    given = system.protocol.parameters
     if result.any_messages and isinstance(model.network, Bag):
         model = model.with_network(replace(model.network, capacity=None, copies=1))
     parameters = {name: value for name, value in result.parameters.items() if value is not ANY}

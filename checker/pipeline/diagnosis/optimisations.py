@@ -36,7 +36,8 @@ def wants_symmetry(plan: Plan, result: SearchResult) -> bool:
 
 def lost_symmetry(compiled: CompiledProblem) -> Iterator[DisabledOptimisation]:
     """Yield the causes for which symmetry reduction has to skip a cluster or a symbol class."""
-    program, system = compiled.program, compiled.problem.system
+    program = compiled.program
+    system = compiled.problem.system
     everything = symmetry_of(system)
     for notice in program.notices:
         if notice.name in (*everything.names, *everything.dropped):  # a single process has no symmetry to lose
@@ -78,7 +79,9 @@ def _network_reduction(compiled: CompiledProblem, result: SearchResult) -> Itera
 
 
 def _network_obstacles(compiled: CompiledProblem) -> Iterator[tuple[str, Place | None]]:
-    program, system, evaluator = compiled.program, compiled.problem.system, compiled.problem.evaluator
+    program = compiled.program
+    system = compiled.problem.system
+    evaluator = compiled.problem.evaluator
     if abstract_network(system.protocol) is None:
         yield "a history or step invariant may observe message loss", _locate_network(type(system.protocol))
     if isinstance(program.network, Fifo) and (closing := find_closing_step(program)):

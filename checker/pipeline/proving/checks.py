@@ -84,7 +84,9 @@ def _beyond_search(supplied: Sequence[Sample], searched: Collection[CoverageTarg
     """Return the solver's transitions for the steps and branches that the search missed, and some of its others."""
     if not supplied:
         return []
-    targets, needed, others = CoverageTargets(supplied[0].system), list[Sample](), list[Sample]()
+    targets = CoverageTargets(supplied[0].system)
+    needed = list[Sample]()
+    others = list[Sample]()
     covered = set(searched)
     for sample in supplied:
         met = targets.covered_by(sample.before, sample.step)
@@ -128,7 +130,8 @@ def _with_ghosts(
     """Repeat the runs to some transitions on a system that also has the ghost fields of a proof."""
     extended: dict[State | None, State | None] = {None: None}
     for before, step, _ in transitions:
-        path, state = [], before
+        path = []
+        state = before
         while state is not None and state not in extended:
             path.append(state)
             state = found.parents[state]

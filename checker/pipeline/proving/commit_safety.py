@@ -63,7 +63,8 @@ class CommitArgument:
 
     def inferred(self, without: Collection[str] = ()) -> Inferred:
         """Return the model with the ghosts and all but some lemmas."""
-        protocol, names = self.model.protocol, self.argument.grammar.names
+        protocol = self.model.protocol
+        names = self.argument.grammar.names
         members = self.argument.source(without)
         lemmas = tuple(lemma.name for lemma in self.argument.lemmas if lemma.name not in without)
         extended = extended_by(protocol, members, source.globals_used(members, names))

@@ -53,7 +53,8 @@ class ProofDriver:
     ) -> None:
         self._search_progress = search_progress
         self._started = time.monotonic()
-        self._request, self._status = request, ProofStatus(progress, stage, news)
+        self._request = request
+        self._status = ProofStatus(progress, stage, news)
         self._goal = choose_goal(protocol, request)
         self._warnings = list(self._goal.notes)
         self._scopes = Scopes(self._goal.plain, request)
@@ -92,7 +93,8 @@ class ProofDriver:
             if partial is None:
                 raise
             result = partial
-        repairs, is_interrupted = Repairs(self._attempts), result.proof.interrupted
+        repairs = Repairs(self._attempts)
+        is_interrupted = result.proof.interrupted
         try:
             if not is_interrupted:
                 result = self._with_violation(repairs.run(result))
@@ -120,7 +122,9 @@ class ProofDriver:
         )
 
     def _first_result(self) -> ScopedProof:
-        goal, request, scopes = self._goal, self._request, self._scopes.descending()
+        goal = self._goal
+        request = self._request
+        scopes = self._scopes.descending()
         try:
             return self._attempts.run(goal.extended, request.lemmas, request.houdini, scopes)
         except ModelError as error:
@@ -135,7 +139,8 @@ class ProofDriver:
 
     def _with_violation(self, result: ScopedProof) -> ScopedProof:
         """Add a reachable violation, unless the proof is complete and the unchanged model was already searched."""
-        proof, has_ghosts = result.proof, bool(proof_ghosts(type(result.model.protocol)))
+        proof = result.proof
+        has_ghosts = bool(proof_ghosts(type(result.model.protocol)))
         covers_all = result.scope == self._scopes.widest and not proof.omitted and not self._unproved(proof)
         is_complete = bool(proof) and covers_all
         if proof.violation or (is_complete and (proof.unbounded_check or not has_ghosts)):
@@ -165,7 +170,8 @@ class ProofDriver:
 
     def _describe(self, result: ScopedProof) -> Proof:
         """Complete the proof's description of its scope."""
-        model, proof = self._goal.plain, result.proof
+        model = self._goal.plain
+        proof = result.proof
         proof = replace(proof, violation=proof.violation and repair(proof.violation))
         if proof.violation:
             self._warnings += list_failed_explanations([proof.violation])
@@ -222,5 +228,6 @@ def _real_failure(proof: Proof) -> Violation | None:
 
 def _is_within(violation: Violation, proof: Proof) -> bool:
     """Return whether a counterexample stays within the bounds of a proof."""
-    used, free = violation.trace.system.protocol.parameters, (*proof.unbounded, *proof.any)
+    used = violation.trace.system.protocol.parameters
+    free = (*proof.unbounded, *proof.any)
     return all(name in free or used[name] == value for name, value in proof.parameters.items())

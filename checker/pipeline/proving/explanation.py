@@ -33,7 +33,8 @@ Fact = tuple[str, str, object]
 
 def explain_gap(trace: Trace) -> InductionGap:
     """Describe the state before the last step of a trace that starts in an assumed state."""
-    system, step = trace.system, trace.moments[-1].step
+    system = trace.system
+    step = trace.moments[-1].step
     state = trace.moments[max(trace.length - 1, 0)].state
     assert state is not None
     relevant = list(_relevant_facts(system, state, step, trace.violated))
@@ -65,7 +66,8 @@ def _relevant_facts(system: System, state: State, step: Step, violated: str) -> 
     program = compile_model(system.protocol)
     claims = [program.functions[declared.function] for declared in program.properties if declared.name == violated]
     methods = [program.functions[name] for name in program.steps if name.rpartition(".")[2] == step.name]
-    everywhere, own = fields_read(program, *claims), fields_read(program, *methods)
+    everywhere = fields_read(program, *claims)
+    own = fields_read(program, *methods)
     nodes = walk_reachable(program, *claims, *methods)
     reads_messages = any(isinstance(node, ir.Sent | ir.UnderWay | ir.Heard | ir.HeardWhere) for node in nodes)
     for owner, name, value in _facts(system, state):

@@ -118,7 +118,8 @@ def choose_goal(protocol: Protocol, request: ProofRequest) -> ProofGoal:
     if request.invariants is None:
         invariants, notes = _default_invariants(plain)
     else:
-        invariants, notes = request.invariants, ()
+        invariants = request.invariants
+        notes = ()
     extended, skipped = add_proof_classes(plain, invariants if request.lemmas is None else ())
     added = tuple(name for name in _own_invariants(plain) if request.invariants is None and name not in invariants)
     return ProofGoal(tuple(dict.fromkeys(invariants)), plain, extended, (*notes, *skipped), added)
@@ -126,7 +127,8 @@ def choose_goal(protocol: Protocol, request: ProofRequest) -> ProofGoal:
 
 def _own_invariants(model: ProofModel) -> Iterator[str]:
     """Yield the invariants that are new or overridden since the class that declares the default proof."""
-    cls, program = type(model.protocol), model.program
+    cls = type(model.protocol)
+    program = model.program
     author = next(base for base in reversed(cls.__mro__) if declared_proof(base) is declared_proof(cls))
     for name in (invariant.name for invariant in (*program.invariants, *program.step_invariants)):
         if _definitions(cls, name) != _definitions(author, name):
@@ -141,7 +143,8 @@ def _definitions(cls: type, name: str) -> tuple[object, ...]:
 
 def left_out(goal: ProofGoal, proved: Collection[str]) -> Iterator[LeftOut]:
     """Yield the model's properties other than the `proved` ones. Lemmas are no claims of the model."""
-    program, cls = goal.plain.program, type(goal.plain.protocol)
+    program = goal.plain.program
+    cls = type(goal.plain.protocol)
     for invariant in (*program.invariants, *program.step_invariants):
         if invariant.name not in proved:
             on_step = invariant in program.step_invariants
@@ -152,10 +155,12 @@ def left_out(goal: ProofGoal, proved: Collection[str]) -> Iterator[LeftOut]:
 
 def _default_invariants(model: ProofModel) -> tuple[Sequence[str], tuple[Diagnostic, ...]]:
     """Return those of the default proof that the model still has, or else all; and a note about missing ones."""
-    program, declared = model.program, declared_proof(type(model.protocol))
+    program = model.program
+    declared = declared_proof(type(model.protocol))
     wanted = declared.invariants if declared else [p.name for p in (*program.invariants, *program.step_invariants)]
     known = {compiled.name for compiled in program.properties}
-    kept, gone = [name for name in wanted if name in known], [name for name in wanted if name not in known]
+    kept = [name for name in wanted if name in known]
+    gone = [name for name in wanted if name not in known]
     if not kept:
         what = f"{program.name} has no invariant to prove"
         if gone:

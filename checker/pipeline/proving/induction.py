@@ -53,7 +53,8 @@ class ProofAttempt:
 
     def run(self, lemmas: Sequence[str] | None, houdini: Sequence[str]) -> Proof:
         """Prove the goal with these lemmas, by default all, and conjectures. Raises: as `quorate.checker.prove`."""
-        fixed, dispensable = lemmas, set(houdini)
+        fixed = lemmas
+        dispensable = set(houdini)
         if fixed is None:
             fixed = [name for name in self.model.lemmas if name not in houdini]
             dispensable.update(OPTIONAL_LEMMAS)
@@ -89,7 +90,8 @@ class ProofAttempt:
 
     def _validate(self, proof: Proof) -> Proof:
         """Check a successful induction against the reference engine, and add the obligations that no step fails."""
-        prover, names = self._prover, dict.fromkeys((*proof.invariants, *proof.lemmas))
+        prover = self._prover
+        names = dict.fromkeys((*proof.invariants, *proof.lemmas))
         problem = build_problem(prover.program, prover.protocol, names).problem
         sample = survey(problem)
         if finding := sample.finding:

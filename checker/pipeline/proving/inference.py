@@ -147,8 +147,12 @@ class _Problem:
         history: bool,
         hidden: Collection[str] = (),
     ) -> None:
-        self._model, self._invariants, self._seeds, self._seed = model, invariants, seeds, seed
-        protocol, cls = model, type(model)
+        self._model = model
+        self._invariants = invariants
+        self._seeds = seeds
+        self._seed = seed
+        protocol = model
+        cls = type(model)
         self._names = names = Namespace(model_globals(cls))
         compiler = _IncrementalCompiler(cls, names.values)
         self._ghosts = list((source.history if history else source.ghosts)(compiler.program, names))
@@ -165,7 +169,8 @@ class _Problem:
 
     def search(self, deadline: Deadline) -> Iterator[_Draft]:
         """Yield the results of `search_lemmas`."""
-        protocol, candidates = self._protocol, self._candidates
+        protocol = self._protocol
+        candidates = self._candidates
         results = search_lemmas(
             protocol, self._context, candidates, self._invariants, self._seeds, self._seed, deadline
         )
@@ -189,7 +194,8 @@ def _on_model(stop: Stop, model: Protocol) -> Stop:
 
 def without_additions(state: State, extended: Protocol, model: Protocol) -> State:
     """Return a state of an extended protocol without the ghost fields and the history that a model lacks."""
-    system, names = System(model), (field.name for field in System(extended).shape.fields)
+    system = System(model)
+    names = (field.name for field in System(extended).shape.fields)
     values = dict(zip(names, state.shared, strict=True))
     state = state.with_shared(tuple(values[field.name] for field in system.shape.fields))
     return state if system.keeps_sent else state._replace(sent=frozenset())
@@ -207,11 +213,14 @@ class _IncrementalCompiler:
     def compile(self, expression: str) -> ir.Property:
         """Compile a Boolean expression over `self`. Raises: `ModelError`."""
         name = f"candidate_{next(self._numbers)}"
-        file, text = f"<{name}>", f"def {name}(self) -> bool:\n    return {expression}\n"
-        tree, made = parse_python(text, file), dict[str, Any]()
+        file = f"<{name}>"
+        text = f"def {name}(self) -> bool:\n    return {expression}\n"
+        tree = parse_python(text, file)
+        made = dict[str, Any]()
         register_source(file, text, tree)
         exec(compile(tree, file, "exec", dont_inherit=True), self._names, made)
-        place, errors = ir.Place(file, 1), self._functions.errors
+        place = ir.Place(file, 1)
+        errors = self._functions.errors
         errors.clear()
         with suppress(CompilationAborted):  # it has recorded an error
             function = self._functions.entry_point(made[name], ir.ProtocolT(self.program.cls), (), place)

@@ -22,8 +22,10 @@ from .search import Evidence, ViolationSearch
 
 def check_limits(proof: Proof, prover: Prover, search: ViolationSearch) -> Proof:
     """Return a complete proof as it is if no step exceeds a doubtful parameter, or with a violation or a warning."""
-    protocol, program = search.goal.plain.protocol, search.goal.plain.program
-    kinds, context = find_parameter_kinds(program), prover.context()
+    protocol = search.goal.plain.protocol
+    program = search.goal.plain.program
+    kinds = find_parameter_kinds(program)
+    context = prover.context()
     dropped = context.free - context.symbolic  # the proof has no such bound
     doubtful = kinds.doubtful - dropped - dict(excess_of(program.cls).parameters).keys()
     if not doubtful or _stays_within(doubtful, proof, prover):

@@ -30,7 +30,8 @@ def list_omissions(model: ProofModel, invariants: Sequence[str], options: ProofO
 
     Raises: `ModelError` for code that cannot be left out, or that assigns what an invariant reads; `LimitReached`.
     """
-    prover, program = Prover(model.protocol, model.program, replace(options, omits=True)), model.program
+    prover = Prover(model.protocol, model.program, replace(options, omits=True))
+    program = model.program
     properties = prover.find_properties(invariants)
     needed = fields_read(program, *(program.functions[declared.function] for declared in properties))
     omissions = prover.list_omissions(properties)
@@ -50,7 +51,8 @@ def explain_kept_bound(
     except LimitReached:
         omissions = []
     except ModelError as lasting:
-        error, omissions = lasting, []
+        error = lasting
+        omissions = []
     if omissions:
         error = omissions[0].error
     value = model.protocol.parameters[name]
@@ -65,8 +67,10 @@ def _advise(error: ModelError) -> str:
 
 def refuse(model: ProofModel, invariants: Sequence[str], options: ProofOptions, obstacles: Obstacles) -> ModelError:
     """Return the error for a model that no scope can encode. The first obstacle has made all others matter."""
-    widest, narrowest = next(iter(obstacles)), list(obstacles)[-1]
-    first, last = obstacles[widest], obstacles[narrowest]
+    widest = next(iter(obstacles))
+    narrowest = list(obstacles)[-1]
+    first = obstacles[widest]
+    last = obstacles[narrowest]
     kept = ", ".join(name for name in widest if name not in narrowest)
     if not kept:
         return last

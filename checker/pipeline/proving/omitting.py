@@ -55,7 +55,9 @@ def widen_by_omitting(attempts: Attempts, bounded: ScopedProof, *, infers: bool)
 
 def prove_only_by_omitting(attempts: Attempts) -> ScopedProof | None:
     """Return a proof or a violation for a model that cannot be encoded whole with any bounds, if its lemmas suffice."""
-    model, scope, request = attempts.goal.extended, attempts.scopes.widest, attempts.request
+    model = attempts.goal.extended
+    scope = attempts.scopes.widest
+    request = attempts.request
     lemmas = model.lemmas if request.lemmas is None else request.lemmas
     proof = _attempt(attempts, model, scope, [*lemmas, *request.houdini])
     if proof is None:
@@ -87,7 +89,8 @@ def _attempt(attempts: Attempts, model: ProofModel, scope: Scope, lemmas: Sequen
 
 def _infer_again(attempts: Attempts, bounded: ScopedProof, scope: Scope) -> Proof | None:
     """Search briefly for lemmas that rely neither on the bounds nor on the omitted fields."""
-    model, invariants = attempts.goal.extended, attempts.goal.invariants
+    model = attempts.goal.extended
+    invariants = attempts.goal.invariants
     attempts.status.show_stage("inferring lemmas without the omitted code")
     try:
         omissions = list_omissions(model, invariants, replace(attempts.options, unbounded=scope))

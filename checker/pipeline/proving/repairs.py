@@ -60,7 +60,9 @@ class Repairs:
 
     def __init__(self, attempts: Attempts) -> None:
         self._attempts = attempts
-        self._goal, self._request, self._status = attempts.goal, attempts.request, attempts.status
+        self._goal = attempts.goal
+        self._request = attempts.request
+        self._status = attempts.status
 
     def run(self, failed: ScopedProof) -> ScopedProof:
         """Return a better result if the induction failed and the invariants seem true, and otherwise the same."""
@@ -79,7 +81,8 @@ class Repairs:
     @property
     def infers(self) -> bool:
         """Whether to infer lemmas. Unasked, a named invariant of a model without lemmas gets plain induction."""
-        request, model = self._request, self._goal.extended
+        request = self._request
+        model = self._goal.extended
         if request.infer is not None:
             return request.infer
         if request.lemmas is not None or request.houdini:
@@ -99,7 +102,8 @@ class Repairs:
 
     def _find_gap(self, failed: ScopedProof) -> Trace | None:
         """Return the first counterexample to induction that the derived lemmas leave, or else the first of all."""
-        proof, model = failed.proof, failed.model
+        proof = failed.proof
+        model = failed.model
         stop = find_gap(
             model.protocol,
             proof.invariants,
@@ -126,7 +130,8 @@ class Repairs:
 
     def _without_stale_lemmas(self, failed: ScopedProof) -> ScopedProof:
         """Attempt the proof with the saved lemmas that still hold, if one of them has failed."""
-        request, saved = self._request, [name for name in failed.proof.lemmas if name in self._goal.saved]
+        request = self._request
+        saved = [name for name in failed.proof.lemmas if name in self._goal.saved]
         if request.lemmas is not None or drop_reasons(failed.proof).keys().isdisjoint(saved):
             return failed
         result = self._attempts.repeat(failed, failed.model, None, [*request.houdini, *saved])
@@ -193,7 +198,8 @@ class Repairs:
 
     def _derive_commit_argument(self, failed: ScopedProof) -> CommitArgument | None:
         """Return the argument if it applies. A proof class that someone wrote is repaired by the search instead."""
-        plain, invariants = self._goal.plain, failed.proof.invariants
+        plain = self._goal.plain
+        invariants = failed.proof.invariants
         is_written = not all(map(is_saved, proof_classes(type(plain.protocol), invariants)))
         if is_written and self._request.lemmas is None:
             return None
@@ -239,7 +245,8 @@ class Repairs:
 
     def _with_remainder(self, failed: ScopedProof, remainders: Sequence[Inferred]) -> Proof:
         """Add the best that the failed inferences left: proved invariants, or else lemmas, and where they stopped."""
-        proof, program = failed.proof, failed.model.program
+        proof = failed.proof
+        program = failed.model.program
         for remainder in sorted(remainders, key=lambda inferred: len(inferred.invariants), reverse=True):
             lemmas = replace(proof, inferred=remainder.source, established=remainder.lemmas)
             some = self._prove_some(remainder, failed.scope) if remainder.invariants else None
@@ -253,10 +260,8 @@ class Repairs:
 
     def _prove_some(self, found: Inferred, scope: Scope) -> Proof | None:
         """Attempt the whole proof, with its checks, of the invariants that inference did not give up."""
-        goal, options = (
-            replace(self._goal, invariants=found.invariants),
-            replace(self._attempts.options, unbounded=scope),
-        )
+        goal = replace(self._goal, invariants=found.invariants)
+        options = replace(self._attempts.options, unbounded=scope)
         try:
             proof = ProofAttempt(goal, ProofModel.compile(found.protocol), options, self._attempts.search).run(
                 found.lemmas, ()

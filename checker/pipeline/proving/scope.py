@@ -34,7 +34,8 @@ class Scopes:
     """The scopes in which to attempt a proof, from the widest to the one that the user wrote."""
 
     def __init__(self, model: ProofModel, request: ProofRequest) -> None:
-        cls, self._written = type(model.protocol), tuple(dict.fromkeys(request.unbounded))
+        cls = type(model.protocol)
+        self._written = tuple(dict.fromkeys(request.unbounded))
         _require_bounded_timers(model, request)
         # No protocol tolerates any number of Byzantine processes.
         kept = explicit_parameters(model.protocol).union(byzantine_parameters(cls)).difference(self._written)
@@ -74,7 +75,8 @@ class Scopes:
 
 def _require_bounded_timers(model: ProofModel, request: ProofRequest) -> None:
     """Reject a request for all values of a duration, or for any number of processes with timers."""
-    timing, cls = model.program.timing, type(model.protocol)
+    timing = model.program.timing
+    cls = type(model.protocol)
     if timing is None:
         return
     fixed = {*timing.bindings().values(), *(field.cluster for field in timing.fields)}
@@ -90,13 +92,15 @@ def _require_bounded_timers(model: ProofModel, request: ProofRequest) -> None:
 
 def _fault_budgets(model: ProofModel) -> list[str]:
     """Return the budgets of promised faults, except those that state how many the protocol tolerates."""
-    related, values = constrained_parameters(model.program), model.protocol.parameters
+    related = constrained_parameters(model.program)
+    values = model.protocol.parameters
     budgets = (name for name, role in classify_parameters(model.program).items() if role is ParameterRole.FAULTS)
     return [name for name in budgets if name not in related or values[name] == 0]
 
 
 def _search_bounds(model: ProofModel) -> list[str]:
-    roles, defaults = Bounds.of(model.program, model.protocol).roles, type(model.protocol)._defaults
+    roles = Bounds.of(model.program, model.protocol).roles
+    defaults = type(model.protocol)._defaults
     return [name for name in defaults if roles.get(name) in _SEARCH_BOUNDS and not isinstance(defaults[name], Derived)]
 
 

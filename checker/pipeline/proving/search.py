@@ -141,7 +141,8 @@ class ViolationSearch:
         Each is raised on its own as well as with the others, since a bug may need one bound to overtake another. A
         model `is_small` if the survey at its given parameters is exhaustive.
         """
-        model, given = self.goal.plain, self._bounds.given
+        model = self.goal.plain
+        given = self._bounds.given
         own = without_derived(type(model.protocol), given)
         names = tuple(name for name in own if name in lifted and type(given[name]) is int)
         is_tight = not is_small and budget < TRANSITIONS_PER_BOUND * len(names)
@@ -149,10 +150,13 @@ class ViolationSearch:
         if is_tight:
             budget //= 2  # the other half pays for setting up the surveys
         shares = sum(share for _, _, share in raises)
-        covered, large = set[CoverageTarget](), set[tuple[str, ...]]()
-        surveys, tried = list[tuple[System, Survey]](), [given]
+        covered = set[CoverageTarget]()
+        large = set[tuple[str, ...]]()
+        surveys = list[tuple[System, Survey]]()
+        tried = [given]
         for some, by, share in raises:
-            allowed, shares = budget * share // shares, shares - share
+            allowed = budget * share // shares
+            shares = shares - share
             if by == WIDENINGS[-1] and some in large:  # a few transitions would not get near such a bound
                 continue
             parameters = self._raise({name: min(by, GROWTH) if name in sizes else by for name in some}, lifted)
@@ -190,17 +194,16 @@ class ViolationSearch:
 
     @cached_property
     def _query(self) -> SearchQuery:
-        model, options = self.goal.plain, Options(threads=self.threads, progress=lambda statistics: self.heartbeat())
+        model = self.goal.plain
+        options = Options(threads=self.threads, progress=lambda statistics: self.heartbeat())
         return SearchQuery(model.program, model.protocol, self.goal.searched, (), False, options)
 
     @cached_property
     def _bounds(self) -> Bounds:
         """The model's bounds, with those that the proof keeps treated as constants."""
         model = self.goal.plain
-        bounds, clusters = (
-            Bounds.of(model.program, model.protocol),
-            {cluster.name for cluster in model.program.clusters},
-        )
+        bounds = Bounds.of(model.program, model.protocol)
+        clusters = {cluster.name for cluster in model.program.clusters}
 
         def role(name: str) -> ParameterRole:
             if name not in self.free:
@@ -214,12 +217,14 @@ class ViolationSearch:
     @cached_property
     def _surveys(self) -> tuple[Evidence, bool]:
         """The first finding at increasing bounds, and whether the model is small."""
-        bounds, previous = self._bounds, None
+        bounds = self._bounds
+        previous = None
         for by in (0, *WIDENINGS):
             parameters = bounds.widen(by) if by else bounds.given
             if parameters == previous:
                 continue
-            previous, is_exhaustive = parameters, False
+            previous = parameters
+            is_exhaustive = False
             with suppress(ModelError):  # as in `thorough`
                 evidence, is_exhaustive = self._survey(self._query.problem_at(parameters))
                 if evidence and not (by and _is_overflow(evidence)):
@@ -239,7 +244,8 @@ class ViolationSearch:
             if lower not in (parameters, bounds.given):
                 again, _ = self._survey(self._query.problem_at(lower))
                 if isinstance(again, Violation):
-                    found, parameters = again, lower
+                    found = again
+                    parameters = lower
         return found
 
     def _survey(self, compiled: CompiledProblem) -> tuple[Evidence, bool]:
@@ -268,7 +274,8 @@ class ViolationSearch:
 
     def _explore_automatically(self, walks_far: bool) -> SearchResult | None:
         """Do the required runs of a check with automatic bounds, within the time limit."""
-        options, budget = Options(threads=self.threads), Deadline.after(self.seconds)
+        options = Options(threads=self.threads)
+        budget = Deadline.after(self.seconds)
         any_messages = set(self._bounds.on_messages) <= set(self.free)
 
         def run(symmetry: bool) -> SearchResult | None:

@@ -23,7 +23,9 @@ class ProofStatus:
     def __init__(
         self, progress: Progress, stage: Callable[[str], None], news: Callable[[ProofNews], None] | None
     ) -> None:
-        self._progress, self._show_stage, self._news = progress, stage, news
+        self._progress = progress
+        self._show_stage = stage
+        self._news = news
         self._stage = "encoding the model"
         self._told = set[KeptBound]()
         self._counterexample: Trace | None = None

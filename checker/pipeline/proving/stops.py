@@ -48,7 +48,8 @@ def with_failures_first(failed: Proof, traces: Sequence[Trace]) -> Proof:
 
 def take_step(stop: Stop) -> Trace | None:
     """Return the step that breaks the invariant, if the reference engine can take one."""
-    system, before = System(stop.protocol), stop.state
+    system = System(stop.protocol)
+    before = stop.state
     evaluator = PropertyEvaluator(system, [stop.invariant])
     # The search leaves out ghost fields and limits that do not matter to it, so its state may not be one of the model.
     with suppress(PropertyFailed):

@@ -28,7 +28,8 @@ from ..plan import Plan
 from ..request import BoundsMode
 from .evidence import Evidence, Remark
 
-PROPERTY, BOUND = "linearizable", "operations"
+PROPERTY = "linearizable"
+BOUND = "operations"
 
 MAX_STATES = 500_000
 """The states after which the search gives up. That takes a few seconds."""
@@ -38,7 +39,9 @@ _HISTORY_PARTS = (PAST, PREFIX, RECORDER)
 
 def check_any_operations(evidence: Evidence) -> Iterator[Remark]:
     """Yield the coverage of a pass with what the monitor adds to it, or the violation that the monitor finds."""
-    plan, compiled, coverage = evidence.plan, evidence.compiled, evidence.result.coverage
+    plan = evidence.plan
+    compiled = evidence.compiled
+    coverage = evidence.result.coverage
     if not (compiled and coverage and evidence.search):
         return
     request = plan.request
@@ -50,9 +53,11 @@ def check_any_operations(evidence: Evidence) -> Iterator[Remark]:
         found = evidence.search(_plan_search(plan))
         failure = found.violations[0].found if found.violations else None
     except ModelFailed as error:
-        found, failure = None, error.found
+        found = None
+        failure = error.found
     except ModelError:  # the guesses do not fit the native engine
-        found, failure = None, None
+        found = None
+        failure = None
     try:
         violation = _retake(failure, plan.protocol)
     except ModelFailed as error:
@@ -69,7 +74,8 @@ def check_any_operations(evidence: Evidence) -> Iterator[Remark]:
         covered = PartialSearch(parameters, found.distinct_states, found.depth, found.network_level)
         yield replace(coverage, any_operations=covered)
     elif found is not None and violation is not None:
-        parameters, verdicts = dict(violation.trace.system.protocol.parameters), {violation.name: Verdict.VIOLATED}
+        parameters = dict(violation.trace.system.protocol.parameters)
+        verdicts = {violation.name: Verdict.VIOLATED}
         yield replace(found, violations=(violation,), properties=verdicts, parameters=parameters, warnings=())
     else:
         is_large = found is not None and not found.violations

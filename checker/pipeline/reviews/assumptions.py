@@ -19,13 +19,17 @@ def find_unfair_assumptions(evidence: Evidence) -> Iterator[Remark]:
 
     With fixed bounds it gets a warning instead, unless they are exact.
     """
-    result, plan, compiled = evidence.result, evidence.plan, evidence.compiled
-    protocol, request = plan.protocol, plan.request
+    result = evidence.result
+    plan = evidence.plan
+    compiled = evidence.compiled
+    protocol = plan.protocol
+    request = plan.request
     if result.verdict is not Verdict.HOLDS or result.interrupted or is_exact(protocol, request):
         return
     if compiled is None or not has_inherited_assumptions(compiled.problem.system):
         return
-    bounds, is_automatic = Bounds.of(compiled.program, protocol), plan.main.bounds is BoundsMode.AUTOMATIC
+    bounds = Bounds.of(compiled.program, protocol)
+    is_automatic = plan.main.bounds is BoundsMode.AUTOMATIC
     parameters = bounds.widen() if is_automatic else bounds.add_capacity(bounds.given)
     try:
         found = [masking.warning for masking in find_masking(type(protocol)(**parameters), request.without)]

@@ -21,7 +21,10 @@ COLLISION_THRESHOLD = 1e-3
 
 def list_caveats(evidence: Evidence) -> Iterator[Diagnostic]:
     """Yield the warnings about the bounds, the network and the fingerprints of a search."""
-    plan, program, result, safety = evidence.plan, evidence.program, evidence.result, evidence.safety
+    plan = evidence.plan
+    program = evidence.program
+    result = evidence.result
+    safety = evidence.safety
     if exceeds_capacity(plan, result):
         text = "the counterexample has more messages in flight than the network's capacity, which only limits a search"
         yield Diagnostic(text, Code.UNUSUAL_BOUNDS, "capacity")

@@ -15,7 +15,8 @@ from .evidence import Evidence
 
 def find_unusual_bounds(evidence: Evidence) -> Iterator[Diagnostic]:
     """Yield the hints about the bounds that quorate chose for a violation."""
-    found, protocol = evidence.result.parameters, evidence.protocol or evidence.plan.protocol
+    found = evidence.result.parameters
+    protocol = evidence.protocol or evidence.plan.protocol
     if found != protocol.parameters and not evidence.plan.request.walks and not is_external(protocol):
         yield from list_hints(Bounds.of(compile_model(protocol), protocol), found)
 
@@ -23,7 +24,8 @@ def find_unusual_bounds(evidence: Evidence) -> Iterator[Diagnostic]:
 def list_hints(bounds: Bounds, found: Parameters) -> Iterator[Diagnostic]:
     """Yield a warning for each doubtful value among those at which a violation was `found`, after shrinking."""
     for name in bounds.clusters:
-        size, declared = found[name], bounds.given[name]
+        size = found[name]
+        declared = bounds.given[name]
         if size < declared:
             advice = "if the model needs more"
         elif size > declared + 1 and name not in (*bounds.majorities, *bounds.byzantine, bounds.lone_client):

@@ -29,7 +29,8 @@ MAX_ATTEMPTS = 20_000
 
 def find_idle_faults(evidence: Evidence) -> Iterator[Diagnostic]:
     """Yield a warning for each such fault that a pass did not exercise."""
-    result, protocol = evidence.result, evidence.plan.protocol
+    result = evidence.result
+    protocol = evidence.plan.protocol
     if result.verdict is Verdict.HOLDS and not result.beginning:
         yield from _never_raised(result, protocol)
         yield from _never_seen(result, evidence.program, protocol)
@@ -62,7 +63,8 @@ def _never_seen(result: SearchResult, program: Program, protocol: Protocol) -> l
     searched = [bounds.of_search(result)]
     if result.coverage is not None:
         searched.append(bounds.widen())
-    allowed, seen = set[int](), set[int]()
+    allowed = set[int]()
+    seen = set[int]()
     for parameters in searched:
         wanted = {n for n in hidden if titles[n] not in reported and is_allowed(faults[n], parameters, result.without)}
         allowed |= wanted

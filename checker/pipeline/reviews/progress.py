@@ -29,10 +29,12 @@ MAX_STATES = 300_000
 
 def find_missing_progress(evidence: Evidence) -> Iterator[Remark]:
     """Doubt a pass if a required property is vacuous and the bounds do not explain it."""
-    result, plan = evidence.result, evidence.plan
+    result = evidence.result
+    plan = evidence.plan
     if plan.request.never is not None:
         return
-    protocol, search = plan.protocol, partial(_search, plan, result.any_messages)
+    protocol = plan.protocol
+    search = partial(_search, plan, result.any_messages)
     model = type(protocol)
     has_failed = any(violation.name != plan.ignored for violation in result.violations)
     is_open = has_failed or not result.exhaustive or not all(doubt.is_vacuity for doubt in result.doubts)

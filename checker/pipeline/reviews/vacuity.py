@@ -37,14 +37,18 @@ def find_vacuous_formulas(evidence: Evidence) -> Iterator[Doubt]:
 
 def find_vacuous_properties(evidence: Evidence) -> Sequence[Remark]:
     """Return the warnings of a pass, or the failed assertion that the search for a witness came across."""
-    result, plan, compiled, search = evidence.result, evidence.plan, evidence.compiled, evidence.search
+    result = evidence.result
+    plan = evidence.plan
+    compiled = evidence.compiled
+    search = evidence.search
     if result.verdict is not Verdict.HOLDS or result.interrupted or compiled is None or search is None:
         return []
     if plan.request.is_auxiliary:
         return []
     if plan.request.begin is not None:  # the steps before the start state may have exercised the property
         return []
-    program, system = compiled.program, compiled.problem.system
+    program = compiled.program
+    system = compiled.problem.system
     names = [name for name in evidence.safety.properties if not name.startswith(NEVER_PREFIX)]
     idle = {warning.subject for warning in select_warnings(result.warnings, Code.UNTAKEN_STEP)}
     doubts: list[Doubt] = []
@@ -75,7 +79,8 @@ def _look_at_the_source(
     earlier: Sequence[Diagnostic],
 ) -> list[Diagnostic]:
     """Return the warnings about properties that cannot fail, and about lines that never ran."""
-    program, system = compiled.program, compiled.problem.system
+    program = compiled.program
+    system = compiled.problem.system
     vacuous = {warning.subject for warning in select_warnings(earlier, Code.VACUOUS_PROPERTY)}
     tautologies = list(list_tautologies(program, system, [name for name in names if name not in vacuous]))
     vacuous.update(warning.subject for warning in select_warnings(tautologies, Code.VACUOUS_PROPERTY))

@@ -17,19 +17,25 @@ from ..scheduler import Schedule
 BUDGET_SECONDS = 120.0
 """The budget of all searches and walks: about a minute on two cores."""
 
-SEARCHES_SECONDS, WALKS_SECONDS = 50.0, 45.0
+SEARCHES_SECONDS = 50.0
+WALKS_SECONDS = 45.0
 """The shares of the searches and of the walks beside them. The walks that follow both get the rest."""
 
 TRIALS_SECONDS = 30.0
 """The addition for searches at higher bounds on a network that may cost more than the protocol's own."""
 
-RECOVERY_INITIAL_SECONDS, RECOVERY_RAISING_SECONDS, RECOVERY_WALKS_SECONDS = 13.0, 3.0, 4.5
+RECOVERY_INITIAL_SECONDS = 13.0
+RECOVERY_RAISING_SECONDS = 3.0
+RECOVERY_WALKS_SECONDS = 4.5
 """The shares of recovery: for the declared bounds of each goal, and for the higher bounds and the walks of all."""
 
-SECONDS_PER_WALK, SECONDS_PER_STATE = 220e-6, 2.5e-6
+SECONDS_PER_WALK = 220e-6
+SECONDS_PER_STATE = 2.5e-6
 """The most that a run may take for each walk, or each generated state of its limit: about twice what Raft takes."""
 
-WALKS_SETUP_SECONDS, SEARCH_SETUP_SECONDS, THOROUGH_SETUP_SECONDS = 0.5, 1.0, 3.0
+WALKS_SETUP_SECONDS = 0.5
+SEARCH_SETUP_SECONDS = 1.0
+THOROUGH_SETUP_SECONDS = 3.0
 """The nominal seconds added to a run's allowance for its set-up: cross-checks and the analysis of each process."""
 
 MAX_SEARCH_SECONDS = 15.0

@@ -19,7 +19,8 @@ _Sizes = tuple[int, ...]
 
 def search_affordable(attempts: Sequence[Run], bounds: Bounds, known: Known) -> Series:
     """Do each search that the earlier ones predict to fit what is left of its limit, until one does not finish."""
-    earlier, spent = list(known.outcomes), 0
+    earlier = list(known.outcomes)
+    spent = 0
     for run in attempts:
         assert isinstance(run, Search)
         for previous in earlier:
@@ -48,7 +49,8 @@ def predict_states(run: Search, bounds: Bounds, earlier: Sequence[Outcome]) -> f
     finished: dict[_Sizes, int] = {}
     exceeded: dict[_Sizes, int] = {}
     for outcome in earlier:
-        done, result = outcome.run, outcome.result
+        done = outcome.run
+        result = outcome.result
         if isinstance(done, Search) and result is not None and done.any_messages == run.any_messages:
             if result.exhaustive and done.kind is SearchKind.NEAREST:
                 continue  # alone, a bound often adds no state, so its growth would be far too low
@@ -56,11 +58,13 @@ def predict_states(run: Search, bounds: Bounds, earlier: Sequence[Outcome]) -> f
                 finished[_sizes(bounds, done.parameters)] = max(1, result.generated_states)
             else:  # its own count depends on the machine
                 exceeded[_sizes(bounds, done.parameters)] = done.limit + 1
-    wanted, costs = _sizes(bounds, run.parameters), exceeded | finished
+    wanted = _sizes(bounds, run.parameters)
+    costs = exceeded | finished
     below = [sizes for sizes in costs if all(low <= high for low, high in zip(sizes, wanted, strict=True))]
     if not below:
         return 0
-    base, growth = max(below, key=costs.__getitem__), _measure_growth(finished)
+    base = max(below, key=costs.__getitem__)
+    growth = _measure_growth(finished)
     states = float(costs[base])
     for axis, (low, high) in enumerate(zip(base, wanted, strict=True)):
         states *= growth.get(axis, max(growth.values(), default=1.0)) ** (high - low)

@@ -37,7 +37,8 @@ FIT = "fit"
 MAX_OVERTAKEN = 64
 """The highest number that a counter is raised above. A walk would need thousands of steps for more."""
 
-MAX_CHOICES, MAX_CHOICE_RATIO = 8192, 16
+MAX_CHOICES = 8192
+MAX_CHOICE_RATIO = 16
 """The arguments and forged messages that raised bounds may have: this many, or this multiple of the declared ones.
 
 A fork in HotStuff takes nine views. If a block is the set of its ancestors' views, those have 6,144.
@@ -126,7 +127,8 @@ def resolve(bounds: Bounds, corner: Corner, starred: str = "") -> Parameters:
     for name, level in _columns(bounds, corner):
         wanted[name] = max(wanted.get(name, 0), _value(bounds, name, level, starred))
     wanted.update(_fit_events(bounds, corner))
-    sizes, explicit = {}, explicit_parameters(bounds.protocol)
+    sizes = {}
+    explicit = explicit_parameters(bounds.protocol)
     for name in bounds.clusters:
         declared = bounds.given[name]
         size = wanted.pop(name, declared)

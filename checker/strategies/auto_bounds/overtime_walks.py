@@ -23,7 +23,8 @@ from .budget import usual_allowance
 UNCOUNTED_SECONDS = 2.0
 """The nominal seconds by which a report stays behind the meter, which may still take back some work."""
 
-_STATES, _SECONDS = 0, 1
+_STATES = 0
+_SECONDS = 1
 
 
 class InitialProgress:

@@ -19,10 +19,12 @@ from .corners import lower_until_cheap
 from .required import count_nodes
 from .series import GROWTH, Known, on_network_of, search
 
-MAIN_SECONDS, CHEAP_SECONDS = 2.0, 0.75
+MAIN_SECONDS = 2.0
+CHEAP_SECONDS = 0.75
 """The nominal seconds for raising the bounds of the main search, and for each series that raises only some."""
 
-SETUP_SECONDS, SECONDS_PER_NODE = 0.05, 300e-6
+SETUP_SECONDS = 0.05
+SECONDS_PER_NODE = 300e-6
 """The least charge for a search and, in a series of the second kind, the charge for compiling each IR node."""
 
 TINY_SEARCH = 5_000
@@ -31,7 +33,8 @@ TINY_SEARCH = 5_000
 MAX_DOUBLED = 32
 """The highest range. Beyond it, layouts cost uncounted time."""
 
-PATIENCE_FACTOR, LEAST_PATIENCE = 4, 0.25
+PATIENCE_FACTOR = 4
+LEAST_PATIENCE = 0.25
 """A search that has stalled gives up after these nominal seconds. A main one has this multiple of the one below it."""
 
 TIME_SHARE = 0.35
@@ -67,15 +70,19 @@ def raise_bounds(
     and limited by the user's time.
     """
     assert start.result is not None
-    result, current = start.result, bounds.of_search(start.result)
-    is_main, is_timed = names is None, math.isinf(seconds)
+    result = start.result
+    current = bounds.of_search(start.result)
+    is_main = names is None
+    is_timed = math.isinf(seconds)
     setup = SETUP_SECONDS if is_main else max(SETUP_SECONDS, SECONDS_PER_NODE * count_nodes(bounds.program))
-    rising, careful = set(bounds.order if names is None else names), set[str]()
+    rising = set(bounds.order if names is None else names)
+    careful = set[str]()
     growth = dict.fromkeys(rising, 1.0)  # the factor on the work of each bound's last raise by one step
     seen = [*earlier, start]
     resting: set[str] = set()  # those that add no state, until another bound does
     for name in cycle(bounds.order):
-        wanted, affordable = (bounds.frontier(result).next.keys() & rising) - resting, seconds / SECONDS_PER_STATE
+        wanted = (bounds.frontier(result).next.keys() & rising) - resting
+        affordable = seconds / SECONDS_PER_STATE
         if not wanted or seconds < setup or GROWTH * result.generated_states > 4 * affordable:
             break
         if name not in wanted:
@@ -130,7 +137,8 @@ def raise_bounds(
                 growth[name] = outcome.cost.seconds / start.cost.seconds
             if outcome.result.distinct_states != result.distinct_states:
                 resting.clear()
-            start, result = outcome, outcome.result
+            start = outcome
+            result = outcome.result
             reached = bounds.of_search(result)
             current = reached if is_main else bounds.raise_to(parameters, {name: reached[name]})
         elif outcome.has_checked_rest and not is_main and name not in bounds.clusters:

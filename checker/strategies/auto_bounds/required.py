@@ -53,7 +53,8 @@ from .table import (
 COSTLY_LIMIT = 1_200_000
 """The highest limit of a search whose steps are costly."""
 
-NEAREST_RANGE_LIMIT, NEAREST_LIMIT = 8_000_000, 1_200_000
+NEAREST_RANGE_LIMIT = 8_000_000
+NEAREST_LIMIT = 1_200_000
 """The limits of a search with one higher range, and with more faults or messages."""
 
 BETWEEN_LIMIT = 600_000
@@ -134,7 +135,8 @@ def plan_required(query: SearchQuery, bounds: Bounds, seed: int) -> Required:
                     series.append(replace(run, seed=next(seeds)) if isinstance(run, Walks) else run)
                     planned.append(run)
             by_purpose.setdefault(rows[0].purpose, []).append(series)
-    [leader_change], [together] = by_purpose.pop(LEADER_CHANGE), by_purpose.pop(TOGETHER)
+    [leader_change] = by_purpose.pop(LEADER_CHANGE)
+    [together] = by_purpose.pop(TOGETHER)
     combinations = [*by_purpose.pop(DEEP), *by_purpose.pop(FIVE)]
     others = [series for group in by_purpose.values() for series in group if series]
     others += ([run] for run in _search_between(query, bounds))
@@ -295,7 +297,8 @@ def describe_lowered(bounds: Bounds, wanted: Parameters, cheap: Parameters) -> s
 
 def plan_walks(bounds: Bounds, row: WalkRow, starred: str = "", base: Parameters | None = None) -> Walks:
     """Return the walks of a row, as high as their steps stay cheap. `base` has the cluster sizes, if not the row."""
-    style, parameters = STYLES[row.purpose], resolve(bounds, row.corner, starred)
+    style = STYLES[row.purpose]
+    parameters = resolve(bounds, row.corner, starred)
     if base is not None:
         others = [name for name in bounds.order if name not in bounds.clusters]
         parameters = bounds.raise_to(base, {name: parameters[name] for name in others})
@@ -303,7 +306,8 @@ def plan_walks(bounds: Bounds, row: WalkRow, starred: str = "", base: Parameters
         for name in bounds.all_correct:
             parameters = bounds.increase(parameters, name)
     parameters, left_out = afford(bounds, parameters, style.messages)
-    steps, walks = style.steps, row.walks
+    steps = style.steps
+    walks = row.walks
     if row.purpose in (PHASES, CORNER):
         parameters = shorten_until_small(bounds, parameters, MAX_WORDS if row.purpose == PHASES else math.inf)
     if row.purpose == CORNER:

@@ -33,7 +33,8 @@ class Known(NamedTuple):
     def answer(self, run: Search) -> Outcome | None:
         """Return the outcome of a search that covers this one, or of the same search if that had too many states."""
         for outcome in self.outcomes:
-            done, result = outcome.run, outcome.result
+            done = outcome.run
+            result = outcome.result
             if not isinstance(done, Search) or result is None or outcome.unfinished:
                 continue
             if (done.any_messages, done.capacity) != (run.any_messages, run.capacity):
@@ -180,7 +181,8 @@ def confirming(run: Search) -> Search:
 
 def follow(runs: Sequence[Run], bounds: Bounds, earlier: Outcome | None = None, known: Known = NOTHING_KNOWN) -> Series:
     """Do the runs of a series in order, except those that an earlier search covers or shows to be too large."""
-    only_pruning, rest = bounds.only_pruning, [later for later in runs if not known.rules_out(later)]
+    only_pruning = bounds.only_pruning
+    rest = [later for later in runs if not known.rules_out(later)]
     while rest := [later for later in rest if earlier is None or _is_open(later, earlier, only_pruning)]:
         run = rest.pop(0)
         earlier = (yield from search(run, known)) if isinstance(run, Search) else (yield run)
@@ -197,7 +199,8 @@ def on_network_of(earlier: Outcome, run: Search) -> Search: ...
 def on_network_of(earlier: Outcome, run: Run) -> Run: ...
 def on_network_of(earlier: Outcome, run: Run) -> Run:
     """Return a run that starts on the level of an earlier search, and does not confirm the same steps again."""
-    done, result = earlier.run, earlier.result
+    done = earlier.run
+    result = earlier.result
     if not isinstance(run, Search) or not isinstance(done, Search):
         return run
     if not done.any_messages:
@@ -224,7 +227,8 @@ def _is_open(run: Run, earlier: Outcome, only_pruning: Collection[str]) -> bool:
     """Return whether a run is still worth its time after an earlier one of its series."""
     if isinstance(earlier.run, Walks) or earlier.invalid:
         return True
-    result, done = earlier.result, earlier.run.parameters
+    result = earlier.result
+    done = earlier.run.parameters
     # walks have more room for messages than a search on a bounded network
     own = run.replaces if isinstance(run, Walks) and run.replaces and _is_unbounded(earlier) else run.parameters
     if earlier.is_exhaustive and covers(done, own, only_pruning):

@@ -68,7 +68,9 @@ class _RemoteQuery:
         self._protocol = query.protocol
         self._selection = query.properties, query.without, query.symmetry
         self._switches = query.options.deadlock, query.options.go_on
-        self._cached, self._begin, self._known = query.options.cached, query.begin, query.options.known_assertion
+        self._cached = query.options.cached
+        self._begin = query.begin
+        self._known = query.options.known_assertion
 
     @cached_property
     def _query(self) -> SearchQuery:

@@ -15,9 +15,16 @@ from ...core.focus import Focus, WalkStyle
 from ...core.results.leading_search import LEADER_CHANGE
 from .corners import FIT, HIGH, Corner
 
-TOGETHER, ALONE, NEXT = "bounds together", "one bound at a time", "next sizes"
-DEEP, FIVE = "rounds and items", "five voters"
-WIDER, VALUES, PHASES, ROUNDS, CORNER = "wider bounds", "new values", "long walks", "by rounds", "high bounds"
+TOGETHER = "bounds together"
+ALONE = "one bound at a time"
+NEXT = "next sizes"
+DEEP = "rounds and items"
+FIVE = "five voters"
+WIDER = "wider bounds"
+VALUES = "new values"
+PHASES = "long walks"
+ROUNDS = "by rounds"
+CORNER = "high bounds"
 GRADUAL = "gradual rounds"
 NEAREST = "nearest bounds"
 BETWEEN = "sizes between"

@@ -67,7 +67,8 @@ def _least(bounds: Bounds) -> Parameters:
 
 def describe_too_large(coverage: Coverage) -> str:
     """Return the reason of the result: what was too large, and what was covered instead."""
-    given, lower = coverage.given, coverage.passes_with
+    given = coverage.given
+    lower = coverage.passes_with
     if lower is None:
         parts = ["no violation found, but the declared bounds are too large to finish"]
     else:

@@ -36,7 +36,8 @@ class Resilience(NamedTuple):
 
     def larger(self, model: type[Protocol], current: Parameters) -> Parameters:
         """Return `current` with one more faulty process and the cluster that it needs, or unchanged if invalid."""
-        size, faulty = current[self.cluster], self.faulty(current)
+        size = current[self.cluster]
+        faulty = self.faulty(current)
         if self.budget is not None:
             # The first faulty process gives no proportion to keep, and may fit into the cluster as it is.
             sizes = [size + (size - 1) // faulty if faulty > 0 else size]
@@ -75,7 +76,8 @@ def find_resilience(
     program: ir.Program, protocol: Protocol, roles: Mapping[str, ParameterRole]
 ) -> dict[str, Resilience | None]:
     """Return how each cluster that has Byzantine members or determines their number can grow. None means not at all."""
-    model, found = type(protocol), dict[str, Resilience | None]()
+    model = type(protocol)
+    found = dict[str, Resilience | None]()
     faults = [byzantine for byzantine in program.faults if isinstance(byzantine, Byzantine)]
     sources = [source_parameters(model, names_in(byzantine.at_most)) for byzantine in faults]
     for fault, own in zip(faults, sources, strict=True):
@@ -91,17 +93,20 @@ def find_resilience(
 def _growth(
     program: ir.Program, protocol: Protocol, roles: Mapping[str, ParameterRole], cluster: str, fault: Byzantine
 ) -> Resilience | None:
-    model, given = type(protocol), protocol.parameters
+    model = type(protocol)
+    given = protocol.parameters
     own = without_derived(model, given).keys() - model._clusters.keys()
     names = source_parameters(model, names_in(fault.at_most))
     counts = names.difference(model._clusters)
     is_limited = any(limit.parameter == cluster and limit.most is not None for limit in program.limits)
     if is_limited or explicit_parameters(protocol) & {*counts, *names_in(fault.at_most)}:
         return None
-    related, sizes = dependent_parameters(model, counts) if counts else names, dependent_parameters(model, [cluster])
+    related = dependent_parameters(model, counts) if counts else names
+    sizes = dependent_parameters(model, [cluster])
     in_each_fits = [_parameters_in(program, (name,)) for name in program.rules]
     is_declared = any(related & related_sizes and sizes & related_sizes for related_sizes in in_each_fits)
-    resilience, budgets = Resilience(cluster, str(fault.at_most), None, is_declared), counts & own
+    resilience = Resilience(cluster, str(fault.at_most), None, is_declared)
+    budgets = counts & own
     if not budgets:
         return resilience if cluster in names and roles[cluster] is ParameterRole.CLUSTER else None
     # Any other threshold would stay behind as the cluster grows.

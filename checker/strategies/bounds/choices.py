@@ -84,7 +84,8 @@ class Bounds:
     @once_per_check
     def of(cls, program: ir.Program, protocol: Protocol, *, grows: bool = True) -> Bounds:
         """Return the bounds of a protocol, given its compiled program."""
-        uses, majorities = ParameterUses(program), majority_groups(program)
+        uses = ParameterUses(program)
+        majorities = majority_groups(program)
         indirect = [name for name in indirect_bounds(program, uses) if _widens(protocol, name)]
         roles = classify_parameters(program, indirect)
         # a model without processes represents its servers as symbols or numbers
@@ -98,7 +99,8 @@ class Bounds:
         sources = [name for name in indirect if roles[name] is ParameterRole.BOUND]
         own = without_derived(type(protocol), protocol.parameters)
         followers = dependent_parameters(type(protocol), sources) - own.keys()
-        on_messages, lengths = message_only_bounds(program), length_bounds(program)
+        on_messages = message_only_bounds(program)
+        lengths = length_bounds(program)
         counts = counter_bounds(program), history_only_bounds(program), item_count_bounds(program)
         groups = majorities, lengths, rounds, followers
         bounds = cls(program, protocol, roles, uses, on_messages, False, grows, *groups, *counts, byzantine)
@@ -263,7 +265,8 @@ class Bounds:
         if name in self.byzantine and value <= current[name]:
             return current
         if name in self.byzantine:
-            size, current = current[name], self.byzantine[name].larger(type(self.protocol), current)
+            size = current[name]
+            current = self.byzantine[name].larger(type(self.protocol), current)
             capacities = self.names_with_role(ParameterRole.CAPACITY)
             return self.update(current, {capacity: current[capacity] + current[name] - size for capacity in capacities})
         others = {name: value}
@@ -294,7 +297,8 @@ class Bounds:
 
     def update(self, current: Parameters, others: Parameters) -> Parameters:
         """Apply `others` and recompute derived parameters. Return `current` if the result is invalid."""
-        model, effective = type(self.protocol), {name: others[name] for name in others if name not in self.free}
+        model = type(self.protocol)
+        effective = {name: others[name] for name in others if name not in self.free}
         try:
             return model(**{**without_derived(model, current), **effective}).parameters
         except ModelError:
@@ -333,7 +337,8 @@ class Bounds:
 
     def frontier(self, search: SearchResult, rejected: Collection[str] = ()) -> Frontier:
         """Return the next value of each bound that could add states to an exhaustive search, except the `rejected`."""
-        bounds, current = replace(self, any_messages=search.any_messages), self.of_search(search)
+        bounds = replace(self, any_messages=search.any_messages)
+        current = self.of_search(search)
         cut = [name for name, times in search.cut.items() if times]
         unlimited = [name for name, value in search.parameters.items() if value is ANY]
         names = (name for name in bounds.order if name not in (*unlimited, *rejected) and self.can_be_raised(name, cut))

@@ -41,7 +41,8 @@ def find_violation_with_wider_ranges(trace: Trace, names: Collection[str] | None
     """Return the property that is violated at or soon after the overflow that ends a trace, if ranges are wider."""
     system = System(trace.system.protocol, trace.system.without)
     system.moves.slack = SLACK
-    evaluator, violated = PropertyEvaluator(system, names), list[str]()
+    evaluator = PropertyEvaluator(system, names)
+    violated = list[str]()
 
     def visit(before: State | None, step: Step, tried: object) -> Iterator[State]:
         if isinstance(tried, StepFailed) and isinstance(tried.cause, AssertionError):
@@ -58,7 +59,8 @@ def find_violation_with_wider_ranges(trace: Trace, names: Collection[str] | None
         for step, tried in system.attempts(state):
             yield from visit(state, step, tried)
 
-    before, last = trace.moments[-2].state if trace.length else None, trace.moments[-1].step
+    before = trace.moments[-2].state if trace.length else None
+    last = trace.moments[-1].step
     with suppress(StepFailed):
         starts = list(visit(before, last, retake(system, before, last, lambda _: True)))
         for _ in islice(BreadthFirst(starts, successors), WIDENED_STATES):
@@ -74,7 +76,9 @@ class OperationSearch:
     """
 
     def __init__(self, system: System, place: Place, failing: Place, goal: RecoveryGoal | None = None) -> None:
-        self._system, self._place, self._failing_line = system, place, Place(failing.file, failing.line)
+        self._system = system
+        self._place = place
+        self._failing_line = Place(failing.file, failing.line)
         self._evaluator = PropertyEvaluator(system, [declared.name for declared in properties(system.shape)])
         self._temporal = TemporalSpecification(system)
         self._checker = RecoveryChecker(system, goal) if goal else None
@@ -124,7 +128,8 @@ class OperationSearch:
         yield state
 
     def _walk(self) -> Iterator[State | None]:
-        random, initial = Random(0), list_initial_moments(self._system)
+        random = Random(0)
+        initial = list_initial_moments(self._system)
         for _ in range(WALKS if initial else 0):
             yield from (moment.state for moment in take_walk(self._system, random.choice(initial), random))
 
@@ -168,7 +173,8 @@ class OperationSearch:
             offsets = self._find_offsets(frame.f_code)
             if not offsets:
                 return None
-            frame.f_trace, frame.f_trace_opcodes = note, True
+            frame.f_trace = note
+            frame.f_trace_opcodes = True
             self._has_run |= event == "opcode" and frame.f_lasti in offsets
             return note
 

@@ -48,7 +48,8 @@ from .experiments import OperationSearch, find_violation_with_wider_ranges
 
 FITS_HINT = "if the model is not meant for them, declare that with @fits"
 
-STEPS_AT_DECLARED_BOUNDS, STEPS_AT_OTHER_BOUNDS = 40_000, 4_000
+STEPS_AT_DECLARED_BOUNDS = 40_000
+STEPS_AT_OTHER_BOUNDS = 4_000
 """The limits of the search for an operation. With other bounds raised, it would seldom reach all states."""
 
 Failure = ModelError | Violation
@@ -112,7 +113,8 @@ class FailureJudge:
 
     def dismiss_all(self, violations: Collection[Violation], run: Run) -> Dismissal | None:
         """Return one dismissal for those violations of a run that do not count. Its remainder finds any others."""
-        dismissals, has_counting = [], False
+        dismissals = []
+        has_counting = False
         for violation in violations:
             if dismissal := self.dismiss(violation, run):
                 dismissals.append(dismissal)
@@ -132,11 +134,13 @@ class FailureJudge:
             return None
         cluster = unclaimed[0].cluster
         if isinstance(failure, ModelFailed):
-            what, subject = f"{failure.what}{changed}", f"{cluster}:error"
+            what = f"{failure.what}{changed}"
+            subject = f"{cluster}:error"
         elif failure.name == self.ignored:
             return None
         else:
-            what, subject = f"{failure.name} fails{changed}", f"{cluster}:{failure.name}"
+            what = f"{failure.name} fails{changed}"
+            subject = f"{cluster}:{failure.name}"
         advice = f"if it has to work with {parameters[cluster]} {cluster} it has a bug, and otherwise say so with @fits"
         if failure.found is None:
             return _skip(f"{what}; {advice}", subject)
@@ -152,7 +156,8 @@ class FailureJudge:
             place = assertion_place(trace)
             if place is None or violation.name == self.ignored:
                 return None
-            what, parameters = f"an assertion about the sizes fails{changed}", trace.system.protocol.parameters
+            what = f"an assertion about the sizes fails{changed}"
+            parameters = trace.system.protocol.parameters
             program = self.bounds.program
             sizes = self._changed(parameters, self._sizes_behind_assertion(program, place, trace))
             if not sizes and _fails_in_every_initial_state(trace):
@@ -179,7 +184,8 @@ class FailureJudge:
 
     def _recover_with_wider_ranges(self, trace: Trace, changed: str) -> Dismissal | None:
         """Dismiss a stuck state if a step fails on the way to the goal, and only because of the bounds."""
-        name, state = trace.violated, trace.moments[-1].state
+        name = trace.violated
+        state = trace.moments[-1].state
         assert state is not None
         checker = recovery_checker(trace.system, name, trace.recovery)
         stuck = checker.find_stuck(state)
@@ -200,10 +206,12 @@ class FailureJudge:
         return self._run_at_declared_sizes(self._locate_error(error, trace, trace.system.protocol.parameters))
 
     def _locate_error(self, error: ModelFailed, trace: Trace | None, parameters: Parameters) -> _Site | None:
-        place, given = error.place, self.bounds.given
+        place = error.place
+        given = self.bounds.given
         if place is None:
             return None
-        program, site = self.bounds.program, _Site(error.what, place, place, (), parameters, trace)
+        program = self.bounds.program
+        site = _Site(error.what, place, place, (), parameters, trace)
         if trace is not None and trace.kind == "run":  # it ends in a state in which the goal raises the error
             if (with_goal := self._compile_goal(place)) is None:
                 return site._replace(sizes=self._changed(parameters, self.bounds.clusters), is_only_suspected=True)

@@ -31,7 +31,8 @@ def list_remainders(query: SearchQuery, run: Run, invalid: Dismissal) -> Iterato
     failed_properties = {trace.violated for trace in invalid.traces if trace.moments[-1].state is not None}
     # A step that is skipped could resolve a deadlock.
     query = replace(query, options=replace(query.options, deadlock=False))
-    system, checked = invalid.traces[0].system, query.properties
+    system = invalid.traces[0].system
+    checked = query.properties
     if checked is None:
         checked = tuple(declared.name for declared in properties(system.shape) if not declared.lemma)
     others = tuple(name for name in checked if name not in failed_properties)

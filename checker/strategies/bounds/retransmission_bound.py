@@ -57,7 +57,8 @@ def limit_network(compiled: CompiledProblem, drops: bool) -> tuple[CompiledProbl
     The bound is a capacity or, with `drops`, the copies of a `Bag`. It leaves room for at least one more copy of the
     messages in flight, and for more if the state space is small.
     """
-    system, network = compiled.problem.system, compiled.program.network
+    system = compiled.problem.system
+    network = compiled.program.network
     assert isinstance(network, Bag | Fifo)
     counts_copies = drops and isinstance(network, Bag)
 
@@ -79,11 +80,14 @@ def limit_network(compiled: CompiledProblem, drops: bool) -> tuple[CompiledProbl
     sample = list(islice(_reachable(_without_retransmissions(system)), SAMPLE_STATES))
     peak = max([1, *map(load, sample)])
     if counts_copies:
-        limit, scope = peak + 1, "copies of a message"
+        limit = peak + 1
+        scope = "copies of a message"
     elif isinstance(network, Fifo):
-        limit, scope = peak + 1, "messages per channel"
+        limit = peak + 1
+        scope = "messages per channel"
     else:  # room for one more broadcast
-        limit, scope = peak + max(1, len(system.refs) - 1), "messages"
+        limit = peak + max(1, len(system.refs) - 1)
+        scope = "messages"
     while 2 * limit <= MAX_LIMIT and next(islice(_reachable(limited(2 * limit)), SAMPLE_STATES, None), None) is None:
         limit *= 2
     setting = "copies or a capacity" if isinstance(network, Bag) else "a capacity"
@@ -103,10 +107,8 @@ def _without_retransmissions(system: System) -> System:
 
 
 def _with_system(compiled: CompiledProblem, system: System) -> CompiledProblem:
-    model, evaluator = (
-        type(system.protocol),
-        PropertyEvaluator(system, [p.name for p in compiled.problem.evaluator.properties]),
-    )
+    model = type(system.protocol)
+    evaluator = PropertyEvaluator(system, [p.name for p in compiled.problem.evaluator.properties])
     program = compiled.program.replaced(cls=model, network=model.network)
     return CompiledProblem(program, replace(compiled.problem, system=system, evaluator=evaluator), compiled.warnings)
 

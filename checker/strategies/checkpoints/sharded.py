@@ -31,7 +31,8 @@ def explore_sharded(
     if engine == "reference":
         what = "the reference engine does not support checkpoints, disk storage or clusters"
         raise ModelError("not-scalable", what, instead="remove --engine")
-    factory, disk = _shard_factory(scale, options), _prepare_disk(scale)
+    factory = _shard_factory(scale, options)
+    disk = _prepare_disk(scale)
     options = replace(options, sharded=True, brief=bool(scale.cluster))
     with _open_checkpoints(scale, original, options, any_messages) as checkpoints:
 
@@ -39,7 +40,8 @@ def explore_sharded(
             def native(model: NativeModel, options: Options) -> ShardedExplorer:
                 own = None if options.is_auxiliary else checkpoints
                 if own:
-                    own.bounded, own.layout = bounded, layout_identity(compiled.program, model)
+                    own.bounded = bounded
+                    own.layout = layout_identity(compiled.program, model)
                 return ShardedExplorer(model, options, factory, own, disk)
 
             result = run_on_engine(

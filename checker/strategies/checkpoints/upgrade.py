@@ -29,7 +29,8 @@ UPGRADE_WARNING = (
 
 def judge_stored(program: Program, current: Mapping[str, str], stored: Manifest) -> StoredSearch:
     """Return the identity of a stored search in the terms of the current one, and how far to trust it."""
-    identity, trusted = dict(stored.asked), True
+    identity = dict(stored.asked)
+    trusted = True
     may_be_outdated = _upgrade_may_matter(program, stored)
     if stored.schema == SCHEMA_1:
         # That format has a hash of the printed IR, which omits the definitions of records, enums and symbols.
@@ -41,7 +42,9 @@ def judge_stored(program: Program, current: Mapping[str, str], stored: Manifest)
     if identity.get("messages") == "any" and not stored.bounded:  # this search uses symmetry with or without the flag
         identity["symmetry"] = current["symmetry"]
         if stored.release != installed_release() and any(notice.hides_failure for notice in program.notices):
-            trusted, may_be_outdated = False, True  # that release may have used a symmetry that hides a failure
+            # that release may have used a symmetry that hides a failure
+            trusted = False
+            may_be_outdated = True
     if not may_be_outdated or identity == current:
         return StoredSearch(identity, trusted, may_be_outdated)
     return StoredSearch(_with_current_meaning(program, identity, current), False, True)

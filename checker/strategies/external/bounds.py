@@ -28,7 +28,8 @@ MAX_ARGUMENTS = 5000
 
 def bound_names(protocol: Protocol) -> list[str]:
     """Return the parameters that limit a field, an argument, a fault or the network, in order of declaration."""
-    model, shape = type(protocol), Shape(protocol)
+    model = type(protocol)
+    shape = Shape(protocol)
     named = [*shape.fields, *(field for process in shape.shapes.values() for field in process.fields)]
     limits = {*_limits_of_steps(shape), *(name for field in named for name in _limits(field.domain))}
     free = without_derived(model, protocol.parameters)
@@ -105,7 +106,8 @@ def used_at_start(system: System) -> dict[str, int]:
     amounts: dict[str, int] = {}
     assert system.nodes is not None
     for number, ref in enumerate(system.refs):
-        defaults, line = system.shape.shapes[ref.cluster].initial, system.nodes.start_reply(number)
+        defaults = system.shape.shapes[ref.cluster].initial
+        line = system.nodes.start_reply(number)
         try:
             reply = parse_reply(line, len(system.refs))
             system.nodes.observe(number, defaults, reply)

@@ -45,13 +45,15 @@ from .verdict import Evidence
 WIDENINGS = (3, 4)
 """The amount by which each series of walks raises every bound."""
 
-WALK_STEPS, SHARES = 350_000, (1.2, 0.8)
+WALK_STEPS = 350_000
+SHARES = (1.2, 0.8)
 """The steps that a series takes for a pass, and the factor on that for each. The second may have to start later."""
 
 WALK_TRANSITIONS = 145_000
 """The number of real transitions that ends a series sooner. Without a state key, almost every step is one."""
 
-ROUND_STEPS, ROUND_TRANSITIONS = 700_000, 60_000
+ROUND_STEPS = 700_000
+ROUND_TRANSITIONS = 60_000
 """The same for the search by rounds, whose steps are cheaper."""
 
 RULE_STEPS = 30_000
@@ -60,12 +62,14 @@ RULE_STEPS = 30_000
 AUDIT_STEPS = 20_000
 """The steps of each series at exact bounds, once the search there has finished. They only test the node's key."""
 
-WALK_LENGTH, STRAIGHT_LENGTH = 120, 300
+WALK_LENGTH = 120
+STRAIGHT_LENGTH = 300
 
 STRAIGHT_STEPS = 15_000
 """The steps of the straight walks that a pass needs."""
 
-BLACK_BOX_STEPS, CLOCK_SERIES = 160_000, 4
+BLACK_BOX_STEPS = 160_000
+CLOCK_SERIES = 4
 """Their steps if the other series can do little, and the number of series that share them if the nodes have clocks."""
 
 CALM_FACTOR = 1.5
@@ -145,7 +149,8 @@ class _Check:
         self._unclaimed: dict[str, Counterexample] = {}
 
     def run(self) -> SearchResult:
-        evidence, query = self._evidence, self._query
+        evidence = self._evidence
+        query = self._query
         deadline = self._limits.deadline
         with asking_until(deadline), _collecting_young_objects():
             stop = run_until_stopped(self._gather)
@@ -169,14 +174,17 @@ class _Check:
         return replace(result, draw=None, elapsed_seconds=time.monotonic() - (self._limits.since or 0))
 
     def _take_up_counterexamples(self, stop: Stop) -> list[FoundRun]:
-        query, protocol = self._query, self._evidence.protocol
+        query = self._query
+        protocol = self._evidence.protocol
         runs = [FoundRun(protocol, query.selection, found, query.options.progress) for found in self._found.values()]
         self._keep_drafts(runs, stop)
         return runs
 
     def _review_unclaimed(self, stop: Stop, deadline: Deadline | None) -> list[FoundRun]:
         """Warn of the failures that need an unclaimed premise. Return those whose short trace has none after all."""
-        query, evidence, violations = self._query, self._evidence, []
+        query = self._query
+        evidence = self._evidence
+        violations = []
         for _, found in sorted(self._unclaimed.items()):
             run = despite_stop(partial(FoundRun, evidence.protocol, query.selection, found, query.options.progress))
             if stop.reason is not StopReason.INTERRUPTED:
@@ -194,7 +202,8 @@ class _Check:
             keep(replace(self._evidence.result(drafts, stop), draw=None))
 
     def _gather(self) -> None:
-        query, evidence = self._query, self._evidence
+        query = self._query
+        evidence = self._evidence
         with closing_nodes():
             evidence.start_nodes()
         jobs = list(self._jobs())
@@ -220,7 +229,8 @@ class _Check:
 
     def _queue(self, runs: list[Run]) -> list[list[Run]]:
         """Return the runs in queues, which go on at the same time. Only a run that ends by itself can have a next."""
-        query, workers = self._query, self._query.options.workers
+        query = self._query
+        workers = self._query.options.workers
         if self._evidence.has_clocks and not query.seconds:
             return [runs[number::workers] for number in range(min(workers, len(runs)))]
         if not query.is_automatic or query.seconds or query.walks:
@@ -280,7 +290,8 @@ class _Check:
         self._query.options.progress(evidence.progress(self._limits.since or 0))
 
     def _jobs(self) -> Iterator[tuple[Run, Callable[[], Iterator[Report]]]]:
-        query, protocol = self._query, self._evidence.protocol
+        query = self._query
+        protocol = self._evidence.protocol
         series = [*self._steered_series(), *self._straight_series()]
         self._evidence.series = len(series)
         memory = (self._limits.memory or available_memory()) // (1 if query.options.workers == 1 else len(series) + 1)
@@ -305,14 +316,17 @@ class _Check:
         return int(min(simulation.steps if simulation else usual, (self._limits.depth or math.inf) - 1))
 
     def _straight_series(self) -> Iterator[Walks]:
-        query, simulation, has_clocks = self._query, self._query.walks, self._evidence.has_clocks
+        query = self._query
+        simulation = self._query.walks
+        has_clocks = self._evidence.has_clocks
         if simulation and not has_clocks:
             return
         protocol = widen_for_straight_walks(self._evidence.protocol, self._raised_by_walks, has_clocks=has_clocks)
         count = max(CLOCK_SERIES, query.options.workers if query.seconds else 0) if has_clocks else 1
         is_needed = has_clocks or self._is_black_box
         for number in range(count):
-            seed, length = hash((query.seed, -2 - number)), self._walk_length(STRAIGHT_LENGTH)
+            seed = hash((query.seed, -2 - number))
+            length = self._walk_length(STRAIGHT_LENGTH)
             walks = Walks(protocol, query.selection, Limits(), seed, length, sampler=StraightWalker)
             if simulation is None:
                 steps = BLACK_BOX_STEPS / count if is_needed else STRAIGHT_STEPS
@@ -323,7 +337,9 @@ class _Check:
                 yield replace(walks, walks=share, limits=Limits(states=self._limits.states))
 
     def _steered_series(self) -> Iterator[Walks]:
-        query, simulation, free = self._query, self._query.walks, self._raised_by_walks
+        query = self._query
+        simulation = self._query.walks
+        free = self._raised_by_walks
         if self._evidence.has_clocks:
             return
         extra = query.options.workers if query.seconds else 0
@@ -333,7 +349,8 @@ class _Check:
                 protocol, query.selection, Limits(), hash((query.seed, number)), self._walk_length(WALK_LENGTH)
             )
             if simulation is None:
-                factor, walks = SHARES[number % len(SHARES)], replace(walks, is_endless=bool(query.seconds))
+                factor = SHARES[number % len(SHARES)]
+                walks = replace(walks, is_endless=bool(query.seconds))
                 yield replace(walks, steps=factor * WALK_STEPS, transitions=factor * WALK_TRANSITIONS)
                 if not number:
                     rounds = replace(walks, sampler=Rounds, rule_steps=RULE_STEPS)

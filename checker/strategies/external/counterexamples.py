@@ -42,8 +42,10 @@ class FoundRun:
     """A confirmed counterexample, on its way to a short trace. Raises: `ModelError` for a bad node."""
 
     def __init__(self, protocol: Protocol, selection: Selection, found: Counterexample, progress: Progress) -> None:
-        self._protocol, self._selection = protocol.with_parameters(**found.parameters), selection
-        self._name, self._steps = found.name, found.steps
+        self._protocol = protocol.with_parameters(**found.parameters)
+        self._selection = selection
+        self._name = found.name
+        self._steps = found.steps
         self._silence = found.silence
         self._problem = selection.problem(self._protocol)
         self._shortener: Shortener | None = None
@@ -76,9 +78,11 @@ class FoundRun:
 
     def warn(self) -> Diagnostic | None:
         """Return a warning in place of the violation, if the best steps need a premise that the nodes do not claim."""
-        steps, silence = self._steps, self._silence
+        steps = self._steps
+        silence = self._silence
         if self._shortener is not None and self._shortener.steps:
-            steps, silence = self._shortener.steps, self._shortener.silence
+            steps = self._shortener.steps
+            silence = self._shortener.silence
         return warn_of_failure(self._problem.system, self._name, steps, silence)
 
     def finish(self) -> Finding:
@@ -101,7 +105,9 @@ class _NotRepeated(Exception):
 
 
 def _run_again(problem: Problem, name: str, steps: Sequence[Step], complete: Callable[[Trace], Trace]) -> Finding:
-    system, moments, findings = problem.system, list[Moment](), list[Finding]()
+    system = problem.system
+    moments = list[Moment]()
+    findings = list[Finding]()
     for step in (next(system.initial())[0], *steps):
         before = moments[-1].state if moments else None
         try:

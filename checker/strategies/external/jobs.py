@@ -156,7 +156,8 @@ class Search:
         with self.selection.tables(protocol, status.activity) as tables:
             statistics = status.statistics
             yield from _begin(tables)
-            statistics.cut, statistics.generated = tables.cut, 1
+            statistics.cut = tables.cut
+            statistics.generated = 1
             reporter = _Reporter(status)
             try:
                 for found in explore(tables, statistics):
@@ -200,7 +201,8 @@ class Walks:
     def run(self, job: int) -> Iterator[Report]:
         """Take the walks."""
         status = Status(job, False, self.protocol.parameters)
-        statistics, reporter = status.statistics, _Reporter(status)
+        statistics = status.statistics
+        reporter = _Reporter(status)
         for turn in count():
             with self.selection.tables(self.protocol, status.activity) as tables:
                 yield from _begin(tables)
@@ -307,7 +309,8 @@ def _drop_unclaimed_faults(tables: Tables, found: Found) -> Found:
     events = [event for event in found.events if fault_of(tables.events[event].step) not in unclaimed]
     if len(events) == len(found.events) or found.silence or found.is_pruned:
         return found
-    state, taken = tables.first, list[int]()
+    state = tables.first
+    taken = list[int]()
     assert state is not None
     for event in events:
         after, broken = tables.take(state, event)
@@ -325,14 +328,16 @@ def _make_room(tables: Tables, found: Counterexample) -> Iterator[Counterexample
     selection = Selection(
         tuple(declared.name for declared in tables.problem.evaluator.properties), tables.system.without
     )
-    protocol, problem = tables.system.protocol, tables.problem
+    protocol = tables.system.protocol
+    problem = tables.problem
     for _ in range(MAX_RAISES):
         outcome = _retake(problem, found)
         if not isinstance(outcome, Cut):
             if outcome:
                 yield found._replace(parameters=protocol.parameters, obstacle="")
             return
-        found, value = found._replace(obstacle=outcome.bound), protocol.parameters.get(outcome.bound)
+        found = found._replace(obstacle=outcome.bound)
+        value = protocol.parameters.get(outcome.bound)
         if type(value) is not int:
             break
         higher = (try_parameters(protocol, {outcome.bound: raised}) for raised in (max(value + 1, value**2), value + 1))
@@ -349,7 +354,9 @@ def _make_room(tables: Tables, found: Counterexample) -> Iterator[Counterexample
 
 def _retake(problem: Problem, found: Counterexample) -> Cut | bool:
     """Return the bound that prunes a counterexample, or else whether it is one."""
-    system, before, state = problem.system, None, None
+    system = problem.system
+    before = None
+    state = None
     for step in (next(system.initial())[0], *found.steps):
         try:
             tried = system.take(state, step)
@@ -357,7 +364,8 @@ def _retake(problem: Problem, found: Counterexample) -> Cut | bool:
             return failed_step(failed, state).name == found.name
         if not isinstance(tried, Outcome):
             return tried or False
-        before, state = state, tried.state
+        before = state
+        state = tried.state
     assert state is not None
     return any(
         finding.name == found.name for finding in check_transition(system, problem.evaluator, before, step, state)

@@ -25,7 +25,8 @@ from .check import STRAIGHT_LENGTH, WALK_LENGTH
 from .jobs import Selection
 from .progress import list_idle_inputs, list_missed_milestones, list_unanswered
 
-ROUND_STEPS, WALK_STEPS = 20_000, 4000
+ROUND_STEPS = 20_000
+WALK_STEPS = 4000
 
 PATIENCE = 5
 """The factor by which the search goes on while the nodes have not shown that they work."""
@@ -46,7 +47,8 @@ def _list_recorded_faults(recording: Recording) -> set[str]:
 def _list_changed_fields(system: System, recording: Recording) -> list[str]:
     """Return the reported fields that a trace changes before its last step, which may record only the failure."""
     assert system.nodes is not None
-    states, changed = [step["state"]["processes"] for step in recording.steps[:-1]], []
+    states = [step["state"]["processes"] for step in recording.steps[:-1]]
+    changed = []
     for number, ref in enumerate(system.refs):
         for _, field in system.nodes.reported(number):
             values = [state.get(repr(ref), {}).get(field.name) for state in states]
@@ -123,7 +125,8 @@ class _Probe:
         return [Diagnostic(f"the field {name} never changes", Code.CONSTANT_FIELD, name) for name in names]
 
     def _gaps(self) -> Iterator[str]:
-        system, activity = self._system, self._activity
+        system = self._system
+        activity = self._activity
         missed = list_missed_milestones(system, activity, [self._protocol.parameters], self._used)
         idle = [] if self._has_clocks else list_idle_inputs(system, activity, ())
         yield from (gap.text for gap in (*list_unanswered(activity.tally), *idle, *missed) if gap.is_fatal)

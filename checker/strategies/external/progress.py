@@ -50,7 +50,8 @@ def list_idle_inputs(
     has_received = any(node_input.name == RECEIVE for node_input in activity.effective)
 
     def describe(cls: type[External], name: str) -> Iterator[Gap]:
-        given, required = Input(cls.__name__, name), dict(cls.required_effects)
+        given = Input(cls.__name__, name)
+        required = dict(cls.required_effects)
         if name in cls.idle_inputs or given in activity.effective or given not in activity.given:
             return
         if not has_received:  # otherwise this class may only need to send

@@ -50,7 +50,8 @@ def replay_on_nodes(recording: Recording, system: System) -> Replayed:
 
 def _declined_input(system: System, recording: Recording) -> str:
     """Describe an optional input that the trace has and the nodes no longer accept."""
-    nodes, numbers = system.nodes, {repr(ref): number for number, ref in enumerate(system.refs)}
+    nodes = system.nodes
+    numbers = {repr(ref): number for number, ref in enumerate(system.refs)}
     assert nodes is not None
     for step in recording.steps:
         if step["message"] is not None and is_reset(step["message"]) and not nodes.has_connections:
@@ -88,8 +89,11 @@ def _match_by_position(system: System, steps: list[RecordedStep]) -> tuple[list[
 
     Also return a reason for doubt, if a message's type seems to have been renamed.
     """
-    state, matched, stand_ins = None, list[RecordedStep](), list[tuple[Any, Any]]()
-    types, changed = set[str](), list[Any]()
+    state = None
+    matched = list[RecordedStep]()
+    stand_ins = list[tuple[Any, Any]]()
+    types = set[str]()
+    changed = list[Any]()
     for step in steps:
         recorded = step["message"]
         if recorded is not None and _take(system, state, step) is None:
@@ -97,7 +101,8 @@ def _match_by_position(system: System, steps: list[RecordedStep]) -> tuple[list[
         matched.append(step)
         if not isinstance(tried := _take(system, state, step), Outcome):
             break
-        state, sent = tried.state, _by_channel(encode_sent(system, tried.sent))
+        state = tried.state
+        sent = _by_channel(encode_sent(system, tried.sent))
         types.update(message["type"] for messages in sent.values() for message in messages)
         for channel, old in _by_channel(step["sent"]).items():
             new = sent.get(channel, [])

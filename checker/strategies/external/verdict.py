@@ -157,7 +157,8 @@ class Evidence:
 
     def _shortfall(self, stop: Stop) -> Stop:
         """Return the reason that this is no pass, apart from violations and vacuity, or `COMPLETED`."""
-        search, walks = self.search, self.walks
+        search = self.search
+        walks = self.walks
         if stop.reason in (StopReason.INTERRUPTED, StopReason.WORKER_LOST):
             return stop
         own = next((status.stop for status in (search, *walks) if status and status.stop), stop)
@@ -194,7 +195,8 @@ class Evidence:
 
     def result(self, findings: Sequence[Finding], stop: Stop) -> SearchResult:
         """Return the result of a check that ended with `stop`. Raises: `ModelFailed` if a finding is a model error."""
-        problem, shortfall = self.selection.problem(self.protocol), self._shortfall(stop)
+        problem = self.selection.problem(self.protocol)
+        shortfall = self._shortfall(stop)
         ended = stop if findings else shortfall
         result = FinishedRun(ENGINE, problem, self._statistics(), findings, ended or _FINISHED).result()
         activity = Activity()
@@ -214,9 +216,11 @@ class Evidence:
             widest = [finding.trace.system.protocol.parameters for finding in findings if finding.trace]
             result = replace(result, parameters=highest(widest))
         is_wider = self.is_automatic or any(walk.parameters != self.protocol.parameters for walk in self.walks)
-        log, scope = None, None
+        log = None
+        scope = None
         if is_wider:
-            log, scope = self._log(problem, shortfall), self._scope()
+            log = self._log(problem, shortfall)
+            scope = self._scope()
         if shortfall:
             if not findings and shortfall.reason not in (StopReason.INTERRUPTED, StopReason.WORKER_LOST):
                 result = self._review_sample(result, problem, activity)
@@ -262,7 +266,8 @@ class Evidence:
         return result
 
     def _list_sample_gaps(self, problem: Problem, activity: Activity) -> Iterator[Gap]:
-        system, tally = problem.system, activity.tally
+        system = problem.system
+        tally = activity.tally
         yield from self._list_unreliable(activity)
         yield from list_unanswered(tally)
         if tally.pruned > tally.walks / 2 and self.has_clocks:

@@ -18,7 +18,8 @@ from ..bounds.choices import Bounds
 def recovery_bounds(program: Program, protocol: Protocol) -> RecoveryBounds:
     """Return the parameters that can hinder recovery, which runs no history method."""
     bounds = Bounds.of(program, protocol)
-    uses, clusters = bounds.uses, {cluster.name for cluster in program.clusters}
+    uses = bounds.uses
+    clusters = {cluster.name for cluster in program.clusters}
     limiting = uses.limiting_steps({use.subject for use in uses.all} - set(program.histories)) - clusters
     symbols = frozenset(name for name in bounds.order if bounds.roles[name] is ParameterRole.SYMBOLS)
     kinds = find_parameter_kinds(program)

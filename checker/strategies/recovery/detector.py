@@ -27,7 +27,8 @@ SAMPLE_INTERVAL = 8
 MANY_UNDECIDED = 16
 """The undecided states after which a run checks only a sample, so that it gets past their stall to others."""
 
-MAX_UNDECIDED, MAX_REPEATED_UNDECIDED = 256, 3
+MAX_UNDECIDED = 256
+MAX_REPEATED_UNDECIDED = 3
 """The undecided states after which a run gives up, and its repetition. A later state is often easier to confirm."""
 
 
@@ -50,15 +51,19 @@ class StuckDetector:
         is_sample: bool = False,
         is_repetition: bool = False,
     ) -> None:
-        self.checker, self._is_spent, self._patience = checker, is_spent, patience
-        self._is_sample, self._is_repetition = is_sample, is_repetition
+        self.checker = checker
+        self._is_spent = is_spent
+        self._patience = patience
+        self._is_sample = is_sample
+        self._is_repetition = is_repetition
         self._reads_network = checker.reads_network
         self.states = self.offered = self.unknown = 0
         self.stuck: State | None = None
         self.passes_over: Callable[[State], bool] = lambda _: False
         """Whether a stuck state is known not to end the search. Raises: as `RecoveryChecker.find_stuck`."""
         self.undecided: set[tuple[object, ...]] = set()
-        self.example, self.example_number = "", 0
+        self.example = ""
+        self.example_number = 0
         """The first undecided state as text, and its number among those offered."""
         self.example_state: State | None = None
         self.failure: PropertyFailed | None = None
@@ -92,8 +97,13 @@ class StuckDetector:
         if self.is_spent:
             raise LimitExceeded(Stop("the recovery check used up its budget", StopReason.STATES))
         if state.reader is not self._reader:  # the search has started again
-            self._reader, self.states, self._checked, self._starts = state.reader, 0, set(), {}
-            self.unknown, self.stuck, self.failure = 0, None, None
+            self._reader = state.reader
+            self.states = 0
+            self._checked = set()
+            self._starts = {}
+            self.unknown = 0
+            self.stuck = None
+            self.failure = None
             self._local_states = [set() for _ in state.reader.parts(state.stored)]
         is_sample = self._is_sample or len(self.undecided) >= MANY_UNDECIDED
         if is_sample and not self._has_new_local_state(state) and self.offered % SAMPLE_INTERVAL:
@@ -131,7 +141,8 @@ class StuckDetector:
         return False
 
     def _starts_for(self, number: int, search: SwitchingSearch, reader: StateReader) -> StartStates | None:
-        machine, starts = search.machine, self._starts.get(number)
+        machine = search.machine
+        starts = self._starts.get(number)
         if machine is None:
             return None
         if starts is None or starts.machine is not machine:
@@ -143,7 +154,9 @@ class StuckDetector:
 
     def _examine(self, state: State) -> bool:
         checker = self.checker
-        applied, started, is_stuck = checker.applied, work_done(), False
+        applied = checker.applied
+        started = work_done()
+        is_stuck = False
         charge(2 * SECONDS_PER_STEP)
         try:
             with allowing(self._patience.seconds) as allowance:
@@ -153,7 +166,8 @@ class StuckDetector:
         except UnknownStart:
             self.unknown += 1
         except PropertyFailed as failed:
-            self.failure, is_stuck = failed, True
+            self.failure = failed
+            is_stuck = True
         except Undecided as undecided:
             self._note_undecided(state, undecided.down, work_done() - started)
         self.states += checker.applied > applied
@@ -166,6 +180,7 @@ class StuckDetector:
     def _note_undecided(self, state: State, down: Down, seconds: float) -> None:
         if not self.undecided:
             self.example = describe_state(self.checker.system, state, down)
-            self.example_number, self.example_state = self.offered, state
+            self.example_number = self.offered
+            self.example_state = state
         self.undecided.add((state.shared, state.processes, state.network if self._reads_network else None))
         self._patience.note_undecided(seconds)

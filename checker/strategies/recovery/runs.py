@@ -119,7 +119,8 @@ class GoalRunner:
 
     def _check(self, run: Search | Walks) -> Outcome:
         is_initial = isinstance(run, Search) and run.is_initial
-        problem, options = self.query.problem_at(run.parameters), self._options(run)
+        problem = self.query.problem_at(run.parameters)
+        options = self._options(run)
         searches = MachineSearches(self.query.protocol, options, is_running=not is_initial)
         make_search = MeteredSearch if self.engine == "reference" else searches.make
         checker = RecoveryChecker(System(problem.problem.system.protocol), self.goal, self.scope, make_search)
@@ -140,9 +141,11 @@ class GoalRunner:
     def _find_stuck(
         self, run: Search | Walks, problem: CompiledProblem, options: Options, detector: StuckDetector
     ) -> Outcome:
-        search, targeted = partial(self._explore, run), replace(options, is_target=detector.is_stuck)
+        search = partial(self._explore, run)
+        targeted = replace(options, is_target=detector.is_stuck)
         explored = explore_start_states(search, self.engine, problem, _with_paths(run, targeted), detector)
-        result, checker = explored.result, detector.checker
+        result = explored.result
+        checker = detector.checker
         checked = Checked(
             explored.states,
             len(detector.undecided),
@@ -164,7 +167,8 @@ class GoalRunner:
         self, run: Search | Walks, result: SearchResult, checked: Checked, detector: StuckDetector
     ) -> Outcome:
         """Return the outcome of a run that ended at an assertion, at a stuck state, or at an error of the goal."""
-        violation, raised = result.violations[0], detector.failure
+        violation = result.violations[0]
+        raised = detector.failure
         failure: Failure = violation
         if violation.kind != "run":
             if self.query.ignored and not (isinstance(run, Search) and run.is_initial):
@@ -177,7 +181,8 @@ class GoalRunner:
             return Outcome(run, result, detail=checked._replace(stop=stop))
         else:
             stuck = replace(violation.found, kind="stuck", violated=self.goal.name, recovery=self.scope)
-            checked, failure = checked._replace(found=stuck), Violation(self.goal.name, "stuck", stuck, False)
+            checked = checked._replace(found=stuck)
+            failure = Violation(self.goal.name, "stuck", stuck, False)
             if not detector.meets_failure:  # the judge would have to repeat the searches to learn that
                 return Outcome(run, result, detail=checked)
         if dismissal := self._judge.dismiss(failure, run):
@@ -235,7 +240,8 @@ class GoalRunner:
 
     def _find_trace(self, run: Search | Walks, detector: StuckDetector, options: Options) -> Trace | None:
         """Repeat a run up to its first undecided state, and return the trace to that."""
-        numbers, wanted = count(1), detector.example_state
+        numbers = count(1)
+        wanted = detector.example_state
 
         def is_target(state: StoredState) -> bool:
             if next(numbers) > detector.example_number:

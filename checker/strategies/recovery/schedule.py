@@ -53,7 +53,10 @@ class RecoverySchedule:
     """The runs for one of so many `goals`, which share the budget. With a `deadline`, they go on until then."""
 
     def __init__(self, bounds: Bounds, ceiling: Ceiling, goals: int, seed: int, deadline: Deadline | None) -> None:
-        self._bounds, self._goals, self._seed, self.deadline = bounds, goals, seed, deadline
+        self._bounds = bounds
+        self._goals = goals
+        self._seed = seed
+        self.deadline = deadline
         self._limits = _limit_lasting_crashes(bounds)
         self._walks = list(self._plan_walks())
         self._ranges = [name for name in bounds.order if name not in bounds.clusters]
@@ -94,7 +97,8 @@ class RecoverySchedule:
         """Return whether the deadline left less than the runs that a default check always has."""
         if self.deadline is None:
             return False
-        initial, walks = outcomes[0], [outcome for outcome in outcomes if isinstance(outcome.run, Walks)]
+        initial = outcomes[0]
+        walks = [outcome for outcome in outcomes if isinstance(outcome.run, Walks)]
         if not initial.is_exhaustive and initial.cost.seconds < RECOVERY_INITIAL_SECONDS:
             return True
         return len(walks) < min(REQUIRED_WALKS, len(self._walks))
@@ -106,7 +110,8 @@ class RecoverySchedule:
         allowance = RECOVERY_INITIAL_SECONDS if self.deadline is None else math.inf
         first = yield Search(self._bounds.given, goal, kind=SearchKind.INITIAL, allowance=allowance)
         best: Outcome = yield from repeat_if_undecided(first)
-        outcomes, too_large = [best], list[str]()
+        outcomes = [best]
+        too_large = list[str]()
         last = total_cost(outcomes) + RECOVERY_RAISING_SECONDS / self._goals
         for name, amount in self._list_raises():
             left = last - total_cost(outcomes)
@@ -133,7 +138,8 @@ class RecoverySchedule:
     def _raise(self, best: Outcome, name: str, amount: int) -> Parameters | None:
         """Return the bounds of a search with one raised, or None if that could add no start states."""
         assert best.result is not None
-        bounds, higher = self._bounds, best.run.parameters
+        bounds = self._bounds
+        higher = best.run.parameters
         if name not in bounds.frontier(best.result).next:
             return None
         for _ in range(amount):

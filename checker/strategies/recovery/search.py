@@ -47,7 +47,8 @@ class StuckSearch:
     """The schedule of a goal, and its result."""
 
     def __init__(self, runner: GoalRunner) -> None:
-        self._runner, self._name = runner, runner.goal.name
+        self._runner = runner
+        self._name = runner.goal.name
 
     def schedule(self) -> Schedule:
         """Yield the runs."""
@@ -115,7 +116,8 @@ class StuckSearch:
 
     def _report_stuck(self, initial: SearchResult, outcomes: Sequence[Outcome], found: Outcome) -> SearchResult:
         violation = self._to_violation(found)
-        name, trace = self._name, violation.trace
+        name = self._name
+        trace = violation.trace
         # A violation ends the other runs wherever they happen to be, so their counts would vary with the load.
         result = self._summarise(initial, outcomes[:1])
         result = replace(result, parameters=dict(trace.system.protocol.parameters), reason=f"{name} is violated")
@@ -146,7 +148,8 @@ class StuckSearch:
         return replace(result, violations=(shorter,), parameters=dict(found.system.protocol.parameters))
 
     def _conclude(self, initial: SearchResult, outcomes: Sequence[Outcome], log: Log) -> SearchResult:
-        name, stop = self._name, _find_stop(outcomes, log)
+        name = self._name
+        stop = _find_stop(outcomes, log)
         result = replace(self._summarise(initial, outcomes), properties={name: Verdict.HOLDS})
         result = replace(result, stop_reason=stop.reason, interrupted=stop.reason is StopReason.INTERRUPTED)
         (report,) = result.recovery
@@ -175,7 +178,9 @@ class StuckSearch:
 
     def _list_caveats(self, outcomes: Sequence[Outcome]) -> Iterator[Diagnostic]:
         """Yield the warnings for a pass."""
-        name, schedule, initial = self._name, self._runner.schedule, _checked(outcomes[0])
+        name = self._name
+        schedule = self._runner.schedule
+        initial = _checked(outcomes[0])
         if schedule is not None and schedule.is_cut_short(outcomes):
             yield Diagnostic(_SHORT_WARNING, Code.UNFINISHED_SEARCH, name)
         elif initial.has_run_out:

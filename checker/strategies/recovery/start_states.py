@@ -49,7 +49,8 @@ def explore_start_states(
     try:
         return Explored(first(problem, options), detector.states)
     except SpuriousTrace as error:
-        spurious, stuck = error, detector.stuck
+        spurious = error
+        stuck = detector.stuck
     explored = _search_own_network(engine, problem, options, detector, spurious)
     is_settled = explored.result.exhaustive and explored.capacity is None
     if is_settled or explored.result.violations or explored.result.interrupted:
@@ -99,7 +100,8 @@ def _search_past(
     stuck: State | None,
 ) -> Explored | None:
     """Look for a real stuck state on the unbounded network, past the states in which a duplicate has done its harm."""
-    system, earlier = problem.problem.system, detector.passes_over
+    system = problem.problem.system
+    earlier = detector.passes_over
     passed: set[tuple[frozenset[str], Hashable]] = set()
 
     def describe(state: State, clusters: frozenset[str]) -> Hashable:
@@ -121,7 +123,8 @@ def _search_past(
             try:
                 result = first(problem, options)
             except SpuriousTrace as error:
-                spurious, stuck = error, detector.stuck
+                spurious = error
+                stuck = detector.stuck
             else:
                 return Explored(result, detector.states) if result.violations or result.interrupted else None
         return None

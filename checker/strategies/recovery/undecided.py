@@ -20,7 +20,8 @@ from ....traces.replaying.recovery import list_changed_fields
 from ...core.runs import Outcome
 from ..scheduler import Schedule
 
-QUICK_SECONDS, THOROUGH_SECONDS = 2.0, 30.0
+QUICK_SECONDS = 2.0
+THOROUGH_SECONDS = 30.0
 """The nominal seconds for the undecided states of a run, and for those of its repetition in a default check."""
 
 FIXED_BOUNDS_SECONDS = 120.0
@@ -135,7 +136,8 @@ def _list_lower_bounds(trace: Trace, names: Collection[str]) -> Iterator[str]:
 
 def _allows_steps(trace: Trace, changes: dict[str, int]) -> bool:
     with suppress(ModelError, StepFailed):
-        system, state = System(trace.system.protocol.with_parameters(**changes)), None
+        system = System(trace.system.protocol.with_parameters(**changes))
+        state = None
         for moment in trace.moments:
             tried = system.take(state, moment.step)
             if not isinstance(tried, StepOutcome):

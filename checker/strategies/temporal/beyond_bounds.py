@@ -49,7 +49,9 @@ class BeyondBounds:
     def __init__(
         self, graph: LabelledGraph, program: Program, names: Collection[str], poll: Callable[[], None]
     ) -> None:
-        self.graph, self._program, self.poll = graph, program, poll
+        self.graph = graph
+        self._program = program
+        self.poll = poll
         self._names = names
         self.system = _widen(graph.system, names)
         self._raised = RaisedStates(graph.system, self.system, find_stored_bounds(program))
@@ -88,7 +90,8 @@ class BeyondBounds:
         Such a step excuses a stall, so it must be enabled both in the node's own state and in its counterpart.
         """
         own = {step for step, _ in self.edges(node)}
-        padded, raised = self._padded(node), self.state(node)
+        padded = self._padded(node)
+        raised = self.state(node)
         steps = [step for step in self._list_fair_steps(padded) if step not in own]
         if steps and raised != padded:
             also = set(self._list_fair_steps(raised))
@@ -166,8 +169,12 @@ class _Follower:
     """One search of the behaviours in which a goal is pending."""
 
     def __init__(self, beyond: BeyondBounds, goal: Atom, pending: Iterable[int], unblocks: bool) -> None:
-        self._beyond, self._graph, self._goal, self._unblocks = beyond, beyond.graph, goal, unblocks
-        self._size, self._read = len(beyond.graph), beyond.read_by(goal)
+        self._beyond = beyond
+        self._graph = beyond.graph
+        self._goal = goal
+        self._unblocks = unblocks
+        self._size = len(beyond.graph)
+        self._read = beyond.read_by(goal)
         self._pending = dict.fromkeys(pending)
         self._found = Continuation([], {})
         self._states: list[State] = []
@@ -227,7 +234,8 @@ def _widen(system: System, names: Collection[str]) -> System:
     protocol = system.protocol
     sizes = [protocol.parameters[cluster] for cluster in system.shape.classes]
     # A round-robin ballot needs one more for each process. A derived bound follows its source, if that is raised.
-    most, own = max([3, *sizes]), without_derived(type(protocol), protocol.parameters)
+    most = max([3, *sizes])
+    own = without_derived(type(protocol), protocol.parameters)
     for group in ([name for name in names if name in own], *([name] for name in sorted(names))):
         lower = [name for name in group if protocol.parameters[name] == system.protocol.parameters[name]]
         protocol = _raised(protocol, lower, (most, 2, 1), system.without)

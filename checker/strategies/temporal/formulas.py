@@ -54,8 +54,12 @@ class FormulaChecker:
         poll: Callable[[], None],
         follows: bool,
     ) -> None:
-        self._graph, self._program, self._memory, self._kernels = graph, program, memory, kernels
-        self._poll, self._follows = poll, follows
+        self._graph = graph
+        self._program = program
+        self._memory = memory
+        self._kernels = kernels
+        self._poll = poll
+        self._follows = follows
         self._cycles = CycleSearch(graph, memory, kernels)
         self._views: dict[frozenset[str], BeyondBounds] = {}
 
@@ -74,7 +78,8 @@ class FormulaChecker:
 
     def _find_ending_bounds(self, goal: Atom, pattern: Pattern) -> tuple[str, ...]:
         """Return the bounds that end a loop by disabling a step, if the loop may otherwise violate the formula."""
-        kinds, uses = find_parameter_kinds(self._program), self._bounds.uses
+        kinds = find_parameter_kinds(self._program)
+        uses = self._bounds.uses
         guarding = uses.used_as([Use.GUARD]) & (kinds.enforced | declared_bounds(self._program.cls))
         bounds = self._bounds_among(self._limiting) | (self._limiting & (guarding | kinds.run_lengths))
         if not (bounds and self._follows):
@@ -113,7 +118,8 @@ class FormulaChecker:
         if not any(map(self._was_fair, steps)):
             warning = f"is violated {self._describe(bounds, steps)}" if steps else self._caveat(lasso)
             return FormulaVerdict(lasso, warning=warning)
-        beyond, edges = self._view(bounds), {}
+        beyond = self._view(bounds)
+        edges = {}
         for node in self._cycles.fair_nodes():
             edges[node] = [
                 *beyond.edges(node),
@@ -153,7 +159,8 @@ class FormulaChecker:
             closing(ExtendedGraph(self._graph, added.marks, added.edges, self._memory)) as graph,
             closing(CycleSearch(graph, self._memory, self._kernels)) as cycles,
         ):
-            original, self._cycles = self._cycles, cycles
+            original = self._cycles
+            self._cycles = cycles
             try:
                 self._poll()
                 return cycles.find_lasso(pattern)

@@ -20,7 +20,8 @@ from ..scheduler import Schedule, Scheduler, Work
 FIRST_ROUND_STATES = 500_000
 """State limit while each bound is raised for the first time. It keeps the default check counted in work."""
 
-LATER_STATES, LEAST_CHARGE = 100_000, 10_000
+LATER_STATES = 100_000
+LEAST_CHARGE = 10_000
 """The budget of states for raising bounds further in a default check, and the charge for compiling each search."""
 
 TemporalCheck = Callable[[Parameters, Sequence[str], Limits], SearchResult]
@@ -40,8 +41,13 @@ class TemporalSearch:
         keep_going: bool,
         state_limit: int | None = None,
     ) -> None:
-        self._check, self._bounds, self._names, self._limits = check, bounds, names, limits
-        self._budget, self._keep_going, self._state_limit = budget, keep_going, state_limit
+        self._check = check
+        self._bounds = bounds
+        self._names = names
+        self._limits = limits
+        self._budget = budget
+        self._keep_going = keep_going
+        self._state_limit = state_limit
         self._best: SearchResult | None = None
         self._adopted: list[SearchResult] = []
 
@@ -84,7 +90,9 @@ class TemporalSearch:
 
     def _raise(self, last: SearchResult, kept: Collection[str]) -> Schedule:
         """Raise each bound in turn except those `kept`, and return the highest exhaustive result."""
-        bounds, dropped, raised = self._bounds, set(kept), set[str]()
+        bounds = self._bounds
+        dropped = set(kept)
+        raised = set[str]()
         states = LATER_STATES if self._budget is None else math.inf
         while names := [name for name in bounds.frontier(last).next if name not in dropped]:
             for name in names:

@@ -112,7 +112,9 @@ class _TemporalSearch:
     def __init__(
         self, compiled: CompiledProblem, names: Sequence[str], options: Options, follows_up_to: int | None
     ) -> None:
-        self._problem, self._program, self._options = compiled.problem, compiled.program, options
+        self._problem = compiled.problem
+        self._program = compiled.program
+        self._options = options
         self._follows_up_to = follows_up_to
         self._specification = TemporalSpecification(compiled.problem.system)
         self._formulas = {name: list(self._specification.formulas(name)) for name in names}
@@ -136,7 +138,8 @@ class _TemporalSearch:
 
     def explore(self, make_graph: Callable[..., LabelledGraph], kernels: Mapping[str, Kernel] | None) -> Stop:
         """Build a graph, check the properties on it, and free it. Return the reason for stopping."""
-        self._statistics, self._kernels = Statistics(), kernels
+        self._statistics = Statistics()
+        self._kernels = kernels
         try:
             self._graph = make_graph(self._specification, self._statistics, self._findings, self._poll)
             return run_until_stopped(lambda: run_cancellable(self, self._options, self._statistics))
@@ -173,11 +176,13 @@ class _TemporalSearch:
                         self._check(name, self._checker)
                     self._statistics.complete = True
         except PredicateFailed as failed:
-            name, cause = failed.failure.name, failed.failure.cause
+            name = failed.failure.name
+            cause = failed.failure.cause
             raise ModelFailed(self._trace("error", name, self._graph.path_to(failed.node)), cause, name) from cause
 
     def _check(self, name: str, checker: FormulaChecker) -> None:
-        nodes, judgements = range(len(self._graph)), list[FormulaVerdict]()
+        nodes = range(len(self._graph))
+        judgements = list[FormulaVerdict]()
         for formula in self._formulas[name]:
             self._graph.mark(formula.goal, nodes, GOAL)
             is_raised = formula.premise is None or self._graph.mark(formula.premise, nodes, PREMISE)
@@ -217,7 +222,8 @@ class _TemporalSearch:
 
     def _is_pending_at_start(self, formula: Formula) -> bool:
         """Return whether the obligation is pending before the first node, given the trace prefix of a start state."""
-        is_pending, start = formula.operator is Operator.EVENTUALLY, self._problem.beginning
+        is_pending = formula.operator is Operator.EVENTUALLY
+        start = self._problem.beginning
         if start is None:
             return is_pending
         for number, moment in enumerate(start.run.moments[:-1]):
@@ -234,10 +240,8 @@ class _TemporalSearch:
     def _trace(
         self, kind: Kind, name: str, path: Sequence[int], labels: Sequence[int] = (), loop: int | None = None
     ) -> Trace:
-        trace, start = (
-            Trace(self._problem.system, self._graph.moments(path, labels), kind, name),
-            self._problem.beginning,
-        )
+        trace = Trace(self._problem.system, self._graph.moments(path, labels), kind, name)
+        start = self._problem.beginning
         if start:
             trace = start.whole(trace)
         skipped = start.run.length if start else 0
@@ -246,7 +250,8 @@ class _TemporalSearch:
     def result(self, engine: str, stop: Stop) -> SearchResult:
         """Return the result of the run."""
         usage = Usage(memory=dict(self.memory.peak) if engine == "native" else {})
-        findings, warnings = tuple(self._findings.found), tuple(self.warnings)
+        findings = tuple(self._findings.found)
+        warnings = tuple(self.warnings)
         result = FinishedRun(engine, self._problem, self._statistics, findings, stop, usage, False, warnings).result()
         verdicts = {name: self._verdicts.get(name, Verdict.INCONCLUSIVE) for name in self._formulas}
         if result.verdict is Verdict.INCONCLUSIVE and result.exhaustive:  # The model takes no step.

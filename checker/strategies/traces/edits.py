@@ -86,9 +86,11 @@ def move_to_cause(plan: Plan, number: int, first: int) -> Plan | None:
 
 def edit_at_random(trace: Trace, first: int, random: Random) -> Plan | None:
     """Return the steps with one change from position `first` on, or None if the chosen one is not possible."""
-    system, plan = trace.system, plan_steps(trace)
+    system = trace.system
+    plan = plan_steps(trace)
     number = random.randrange(first, len(plan))
-    process, before = plan[number].step.process, trace.moments[number - 1].state
+    process = plan[number].step.process
+    before = trace.moments[number - 1].state
     assert before is not None
     [edit] = random.choices(list(EDIT_WEIGHTS), list(EDIT_WEIGHTS.values()))
     if edit == "move":

@@ -32,7 +32,8 @@ SECONDS_PER_STEP = 100e-6
 RUNS_PER_STEP = 4
 """The calls of model code that cost as much as a step. Listing the enabled actions of a process may take hundreds."""
 
-PATIENCE, MAX_PATIENCE = 8, 6_000
+PATIENCE = 8
+MAX_PATIENCE = 6_000
 """The replayed steps without a gain that end the random edits: a multiple of the squared length, and a limit."""
 
 MAX_GROWTH = 2
@@ -81,11 +82,14 @@ class LocalSearch:
         keeps_end: bool = False,
     ) -> None:
         self._original = self.best = found
-        self._lowest, self._capacities = lowest, tuple(capacities)
+        self._lowest = lowest
+        self._capacities = tuple(capacities)
         self._without = without
         self._fixed = fixed
         self._first = (fixed or 0) + 1
-        self._poll, self._max_work, self._keeps_end = poll, effort * MAX_WORK, keeps_end
+        self._poll = poll
+        self._max_work = effort * MAX_WORK
+        self._keeps_end = keeps_end
         self._replayers: dict[str, PartialReplayer] = {}
         self._other_work = self._charged = 0
 
@@ -111,7 +115,8 @@ class LocalSearch:
         for name in names:
             if name not in self._lowest:
                 continue
-            floor, value = self._lowest[name], self.best.system.protocol.parameters[name]
+            floor = self._lowest[name]
+            value = self.best.system.protocol.parameters[name]
             while value - floor > FEW_VALUES:
                 middle = (floor + value) // 2
                 replayer = self._find_replayer({name: middle})
@@ -125,7 +130,8 @@ class LocalSearch:
                     break
 
     def _adopt_lower(self, name: str, replayer: PartialReplayer) -> bool:
-        old, plan = self.best.system, plan_steps(self.best)
+        old = self.best.system
+        plan = plan_steps(self.best)
         plans = (rename_steps(old, plan, renaming) for renaming in list_renamings(old, replayer.system, name))
         return any(self._adopt(self._replay(renamed, replayer, is_loose=True)) for renamed in plans)
 
@@ -201,10 +207,12 @@ class LocalSearch:
 
     def _delete_blocks(self, trace: Trace, width: int, *, is_loose: bool) -> Trace:
         """Delete blocks of steps from the end backwards, along with the steps that depend on them."""
-        plan, start = plan_steps(trace), trace.length - width + 1
+        plan = plan_steps(trace)
+        start = trace.length - width + 1
         while start >= self._first:
             if shorter := self._replay([*plan[:start], *plan[start + width :]], is_loose=is_loose):
-                trace, plan = shorter, plan_steps(shorter)
+                trace = shorter
+                plan = plan_steps(shorter)
                 if trace.length < self.best.length:  # an interrupt must not lose it
                     self.best = trace
             start = min(start, trace.length + 1) - width
@@ -212,7 +220,10 @@ class LocalSearch:
 
     def _wander(self) -> None:
         """Make random edits that keep the violation, after which other steps may have become needless."""
-        random, current, edits, last_gain = Random(0), self.best, 0, self._work
+        random = Random(0)
+        current = self.best
+        edits = 0
+        last_gain = self._work
         while self._first < self.best.length:
             length = self.best.length
             patience = min(MAX_PATIENCE, PATIENCE * (length - self._first + 1) ** 2)
@@ -224,7 +235,8 @@ class LocalSearch:
             edited = plan and self._replay(plan, is_loose=True)
             if not edited or edited.length > length + MAX_GROWTH:
                 continue
-            current, edits = edited, edits + 1
+            current = edited
+            edits = edits + 1
             if current.length < length:
                 self.best = current
             if current.length < length or edits % EDITS_PER_DELETION == 0:

@@ -87,7 +87,8 @@ def _is_only_cause(fixed: Replayed, edits: Edits) -> bool:
 def _is_at_goal(fixed: Replayed) -> bool:
     """Return whether today's goal is true in the state in which the trace was stuck."""
     assert fixed.trace is not None
-    system, state = fixed.trace.system, fixed.trace.moments[-1].state
+    system = fixed.trace.system
+    state = fixed.trace.moments[-1].state
     assert state is not None
     goal = next(goal for goal in recovery_goals(type(system.protocol)) if goal.name == fixed.violated)
     try:

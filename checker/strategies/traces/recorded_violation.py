@@ -58,7 +58,8 @@ def is_fixed_through_shared_code(recording: Recording, program: Program) -> bool
     expression = next((reason.expression for reason in recording.why if reason.line), "")
     if not expression or list_parts(own).isdisjoint(list_parts(steps)):
         return False
-    sources, lines = SourceIndex(), {(function.place.file, function.place.line) for function in own}
+    sources = SourceIndex()
+    lines = {(function.place.file, function.place.line) for function in own}
     for file in {file for file, _ in lines}:
         for node in ast.walk(sources.tree(file)):
             is_own = isinstance(node, ast.FunctionDef) and (file, node.lineno) in lines

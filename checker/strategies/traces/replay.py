@@ -137,7 +137,8 @@ def _replay_on(recording: Recording, protocol: Protocol, given: Container[str]) 
     program = compile_model(protocol)
     bounds = recovery_bounds(program, protocol) if recording.header.kind == "stuck" else None
     kinds = find_parameter_kinds(program)
-    roles, pruning = classify_parameters(program), (ParameterRole.CAPACITY, ParameterRole.BOUND)
+    roles = classify_parameters(program)
+    pruning = (ParameterRole.CAPACITY, ParameterRole.BOUND)
     raisable = [name for name, role in roles.items() if role in pruning and name not in given]
     raisable = [name for name in raisable if name not in kinds.limits]
 
@@ -155,7 +156,8 @@ def _replay_on(recording: Recording, protocol: Protocol, given: Container[str]) 
         if beyond is None and replayed.outcome is Replay.FIXED and tight in replayed.raised:
             warning = warn_beyond(protocol, [tight], "the trace cannot be replayed, so it had a higher value")
             replayed = replace(replayed, warnings=(*replayed.warnings, warning))
-    recorded, protocol = protocol, protocol.with_parameters(**replayed.raised)
+    recorded = protocol
+    protocol = protocol.with_parameters(**replayed.raised)
     capacity = program.network.capacity if isinstance(program.network, Bag | Fifo) else None
     if capacity and capacity not in protocol._defaults and replayed.cut_by in ("capacity", *names_in(capacity)):
         # A check raises a capacity that is no parameter for a counterexample, so its replay must too.
@@ -201,7 +203,8 @@ def _raise_bounds(attempt: Callable[[Protocol], Replayed], protocol: Protocol, r
 
     Bounds that prune only detours are raised too, but they count only if they reproduce the violation.
     """
-    replayed, raised = attempt(protocol), {}
+    replayed = attempt(protocol)
+    raised = {}
     fixed: Replayed | None = None
     for _ in range(MAX_BOUND_INCREASES):
         if fixed is None and replayed.outcome is Replay.FIXED:

@@ -34,7 +34,8 @@ MAX_REFERENCE_STATES = 500
 MAX_NATIVE_STATES = 300_000
 """State limit of the native search for a shortest trace."""
 
-LENGTH_FACTOR, MAX_EXTRA_STEPS = 2, 4
+LENGTH_FACTOR = 2
+MAX_EXTRA_STEPS = 4
 """The length to which a trace may grow when a change adds a round of messages: a multiple, and a few steps more."""
 
 TargetViolation = Trace | Header
@@ -54,7 +55,8 @@ def search_similar_length(recording: Recording, system: System) -> Trace | None:
     known = header.kind == "assertion" or header.violated in [p.name for p in properties(system.shape)]
     if not known or header.assumes is not None:
         return None
-    steps, options = LENGTH_FACTOR * header.length + MAX_EXTRA_STEPS, Options(Limits().begun())
+    steps = LENGTH_FACTOR * header.length + MAX_EXTRA_STEPS
+    options = Options(Limits().begun())
     return find_shortest(system, header, steps, options).found
 
 

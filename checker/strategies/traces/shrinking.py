@@ -44,7 +44,8 @@ from .shortest_trace import ShortestTraceResult, find_any, find_shortest
 SHRINKABLE_KINDS = ("invariant", "step invariant", "assertion", "stuck")
 """Deadlocks and model errors are not shrunk."""
 
-ALLOWANCE_SECONDS, SEARCH_SECONDS = 10.0, 1.5
+ALLOWANCE_SECONDS = 10.0
+SEARCH_SECONDS = 1.5
 """The nominal seconds for each counterexample of a check, and for each search. The result depends on no clock."""
 
 STUCK_SHARES = 0.3, 0.2, 0.5
@@ -96,7 +97,8 @@ def shrink_result(
         return result
     if options.known_assertion:  # a shorter trace might fail another assertion
         return result
-    started, first_trace = time.monotonic(), result.violations[0].trace
+    started = time.monotonic()
+    first_trace = result.violations[0].trace
     if len(result.violations) > 1:
         lowest = result.parameters
     is_timed = options.limits.seconds is not None or first_trace.system.nodes is not None
@@ -164,7 +166,9 @@ class _Shrinker:
         passed: Sequence[Parameters],
         effort: int = 1,
     ) -> None:
-        self._found, self._original, self._effort = found, found.trace, effort
+        self._found = found
+        self._original = found.trace
+        self._effort = effort
         self.interrupt: KeyboardInterrupt | None = None
         self._lowest = type(self._original.system.protocol)().parameters if lowest is None else lowest
         self._without = without
@@ -276,7 +280,8 @@ class _Shrinker:
         """Return whether the best trace is as short as one that was shortest at bounds which cover its own."""
         if self._shortest is None or self._best.length != self._shortest.length:
             return False
-        searched, own = self._shortest.system.protocol.parameters, self._best.system.protocol.parameters
+        searched = self._shortest.system.protocol.parameters
+        own = self._best.system.protocol.parameters
         return self._covers(searched, own)
 
     def _covers(self, higher: Parameters, lower: Parameters) -> bool:
@@ -356,7 +361,8 @@ class _Shrinker:
         if self._is_shortest():
             return False
         check_allowance()
-        best, system = self._best, System(self._best.system.protocol, self._without)
+        best = self._best
+        system = System(self._best.system.protocol, self._without)
         outcome = find_shortest(system, best, best.length - 1, self._search_options, self._begin)
         if outcome.certain and not (outcome.found and outcome.found.is_impossible):
             self._shortest = outcome.found or best

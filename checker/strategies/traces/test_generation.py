@@ -50,7 +50,8 @@ def tour(
     traces. On reaching a limit, return the traces found so far. The other arguments are those of `simulate`.
     """
     protocol, names = add_never_property(protocol, properties, never)
-    without, prefix = tuple(without), TracePrefix.of(begin)
+    without = tuple(without)
+    prefix = TracePrefix.of(begin)
     options = Options((limits or Limits()).begun())
     initial = compile_problem(protocol, names, without=without, begin=prefix)
     query = SearchQuery(initial.program, protocol, names, without, False, options, begin=prefix)

@@ -104,7 +104,8 @@ def _renew_definition(
     header = recording.header
     if replayed.trace is None or header.definition is None:
         return ""
-    protocol, last = _instantiate(recording, model, parameters), replayed.trace.moments[-1].step
+    protocol = _instantiate(recording, model, parameters)
+    last = replayed.trace.moments[-1].step
     edits = find_edits(recording, protocol, header.violated, last)
     if edits is not None and not edits.changes.own:
         return ""
@@ -116,7 +117,8 @@ def _list_removed(
     recording: Recording, system: System, given: Collection[str], renames: Mapping[str, str]
 ) -> tuple[str, ...]:
     """Return the recorded steps that the model has lost, if the user says so or no new step could be their new name."""
-    before, titles = list_recorded_steps(recording), system.titles()
+    before = list_recorded_steps(recording)
+    titles = system.titles()
     has_new_steps = before is None or any(title not in before for title in system.step_names())
     # Without any action nothing can happen, which is hardly a fix.
     has_actions = bool(system.shape.actions) or any(process.actions for process in system.shape.shapes.values())
@@ -136,7 +138,8 @@ def _list_removed(
 
 def _match_property(recording: Recording, system: System, renames: Mapping[str, str]) -> str:
     """Return the new name of the violated property, or an empty string if it has none."""
-    header, model = recording.header, type(system.protocol)
+    header = recording.header
+    model = type(system.protocol)
     if header.kind in ("invariant", "step invariant"):
         known = [p.name for p in properties(system.shape) if p.on_step == (header.kind == "step invariant")]
     elif header.kind == "stuck":
@@ -170,7 +173,8 @@ def _instantiate(recording: Recording, model: type[Protocol], parameters: Mappin
 
 def _match_parameters(recording: Recording, model: type[Protocol], renames: Mapping[str, str]) -> dict[str, str]:
     """Map each obsolete parameter or cluster name to the most similar new one."""
-    recorded, matched = recording.header.parameters, {}
+    recorded = recording.header.parameters
+    matched = {}
     old = [name for name in recorded if name not in {**model._clusters, **model._defaults}]
     new = [name for name in {**model._clusters, **model._defaults} if name not in recorded]
     clusters = {name.partition("[")[0] for name in (recording.steps[0]["state"] or {}).get("processes", ())}

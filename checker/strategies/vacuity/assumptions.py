@@ -62,7 +62,8 @@ def _inherited(system: System, base: type[Protocol]) -> list[str]:
 
 def find_masking(protocol: Protocol, without: Collection[str] = ()) -> list[Masking]:
     """Return the kinds of step that seeded walks find disabled by an assumption in the changed protocol alone."""
-    changed, found = System(protocol, without), list[Masking]()
+    changed = System(protocol, without)
+    found = list[Masking]()
     for base in unchanged_protocols(type(protocol)):
         if not (names := _inherited(changed, base)):
             continue
@@ -76,7 +77,9 @@ def find_masking(protocol: Protocol, without: Collection[str] = ()) -> list[Mask
 
 
 def _only_in(changed: System, unchanged: System, names: Collection[str]) -> list[tuple[str, str]]:
-    titles, suspects, cleared = set(unchanged.titles()), dict[tuple[str, str], None](), set[tuple[str, str]]()
+    titles = set(unchanged.titles())
+    suspects = dict[tuple[str, str], None]()
+    cleared = set[tuple[str, str]]()
     for kind, run, step in _disabled_on_walks(changed, WALKS):
         if kind[0] in names and kind[1] in titles and kind not in cleared and kind not in suspects:
             if _is_disabled_after(unchanged, run, step):
@@ -94,7 +97,8 @@ def _only_in(changed: System, unchanged: System, names: Collection[str]) -> list
 
 def _disabled_on_walks(system: System, walks: int) -> Iterator[tuple[tuple[str, str], Sequence[Moment], Step]]:
     """Yield an assumption with the title of a step that it disables, the run to that step, and the step."""
-    random, seen = Random(0), set[State]()
+    random = Random(0)
+    seen = set[State]()
     initial = [Moment(step, (), tried.state) for step, tried in system.attempts(None) if isinstance(tried, Outcome)]
     if not initial:
         return

@@ -35,7 +35,8 @@ from ...ir.roles import message_only_bounds
 from ..problem import CompiledProblem
 from .probes import Probe, Targets, exhaustive_probes, pursue
 
-SHORT_WALKS, LONG_WALKS = Probe("reference", 500, walks=True), Probe("reference", 20_000, walks=True)
+SHORT_WALKS = Probe("reference", 500, walks=True)
+LONG_WALKS = Probe("reference", 20_000, walks=True)
 NATIVE_WALKS = Probe("auto", 1_000_000, walks=True, seconds=2.0)
 
 
@@ -50,7 +51,8 @@ def confirm_witnesses(result: SearchResult, compiled: CompiledProblem, options: 
     concrete = _concrete_problem(compiled) if is_decided else None
     if concrete is None:
         return result
-    given, system = compiled.problem, concrete.problem.system
+    given = compiled.problem
+    system = concrete.problem.system
     if result.verdict is Verdict.HOLDS and (reason := explain_no_transitions(system, depth=1)):
         return decide(result, [Doubt(reason, is_vacuity=True)])
     steps = [name for name in (*system.step_names(), *fault_titles(system)) if result.actions.get(name)]
@@ -118,7 +120,8 @@ def _raise_bounds(protocol: Protocol, bounds: Sequence[str]) -> tuple[Protocol, 
 
     In that case every execution on the unbounded network is one of the protocol, at some values of the parameters.
     """
-    network, free = type(protocol).network, set()
+    network = type(protocol).network
+    free = set()
     for name in bounds:
         for increase in range(MAX_INCREASE, 0, -1):
             if (larger := try_parameters(protocol, {name: protocol.parameters[name] + increase})) is not None:

@@ -84,7 +84,8 @@ def derive_witnesses(program: ir.Program, system: System, declared: ir.Property)
     literals += [
         tuple(literal) for literal in literals if isinstance(literal, Map)
     ]  # the keys of a table, as for `role.value`
-    cases, changes = [], []
+    cases = []
+    changes = []
     for changed in dict.fromkeys(_fields_read(program, nodes)):
         slots = changed.slots(system)
         if not slots:
@@ -158,7 +159,8 @@ class Assignments:
     def __init__(self, program: ir.Program, idle: Collection[str]) -> None:
         self._program = program
         self._flow = ValueFlow(program, ())
-        unused, used = set[str](), set[str]()
+        unused = set[str]()
+        used = set[str]()
         for cluster in program.clusters:
             for process in program.processes:
                 if process.type != cluster.process:
@@ -172,7 +174,8 @@ class Assignments:
 
     def setters(self, witness: DerivedWitness) -> list[Value]:
         """Return the assigned values that may satisfy a witness. Those that name its case come first."""
-        named, others = [], []
+        named = []
+        others = []
         for value in self._stored(witness):
             origins = [origin.expr for origin in self._flow.origins([value])]
             if witness.case is None:

@@ -19,7 +19,8 @@ from .probes import Targets, exhaustive_probes, pursue
 MAX_DELIVERIES = 20_000
 """The number of dead messages to try on a handler before assuming that it may accept one."""
 
-PROBE_SECONDS, BRIEF_SECONDS = 10.0, 0.05
+PROBE_SECONDS = 10.0
+BRIEF_SECONDS = 0.05
 """The nominal seconds for a probe, and for one after each of the many short searches of a check."""
 
 
@@ -28,7 +29,8 @@ def count_idle_handlers(result: SearchResult, unbounded: CompiledProblem, option
 
     A second search keeps the messages that the steps which were never taken may need, and stops once all of them are.
     """
-    system, reduction = unbounded.problem.system, unbounded.problem.reduction
+    system = unbounded.problem.system
+    reduction = unbounded.problem.reduction
     if result.verdict is not Verdict.HOLDS or reduction is None or all(result.actions.values()):
         return result
     masks = {name: 0 for name, times in result.actions.items() if not times}

@@ -79,7 +79,8 @@ def _walk(
         position = len(histories[number - 1].past)
         if len(histories[number].past) == position:
             continue
-        invoked, final = histories[number].past[position], last.past[position]
+        invoked = histories[number].past[position]
+        final = last.past[position]
         kind = type(invoked.request) if hasattr(invoked, "request") else invoked.writes
         key = moments[number].step._replace(crash=None).title, kind
         if final.ended is not None or position in last.failures:
@@ -97,7 +98,8 @@ def _select_first(calls: Sequence[_Call]) -> Iterator[_Call]:
 
 def _stays_pending(call: _Call) -> bool:
     """Return whether a search from a call has finished without an end to its operation."""
-    protocol, position = call.system.protocol, call.position
+    protocol = call.system.protocol
+    position = call.position
     is_over = f"self.past[{position}].ended is not None or {position} in self.{FAILURES}"
     never = NeverWitnessed(f"len(self.past) > {position} and ({is_over})")
     variant = with_never(type(protocol), never)(**protocol.parameters)

@@ -62,7 +62,8 @@ class Effects:
     """
 
     def __init__(self, program: ir.Program, idle: Collection[str]) -> None:
-        self._program, self._sources = program, SourceIndex()
+        self._program = program
+        self._sources = SourceIndex()
         taken = [function.name for title, function in step_functions(program).items() if title not in idle]
         self._functions = [*dict.fromkeys([*taken, *program.histories])]
 

@@ -38,7 +38,9 @@ class MappingSearch:
     """The refinements among the named properties. `is_raised` says that the check has also tried higher bounds."""
 
     def __init__(self, program: ir.Program, system: System, names: Collection[str], *, is_raised: bool) -> None:
-        self._program, self._system, self._is_raised = program, system, is_raised
+        self._program = program
+        self._system = system
+        self._is_raised = is_raised
         self._refinements = [own for name, own in refinements_of(program.cls).items() if name in names]
         self.doubts: list[Doubt] = []
 
@@ -59,7 +61,8 @@ class MappingSearch:
     def _observe(self, unseen: _Unseen, result: SearchResult) -> None:
         """Look at a few walks, at the steps with which the searches first took each branch, and at more walks."""
         wider = widen(self._program, self._system) if self._is_raised else None
-        systems, random = cycle([self._system, wider or self._system]), Random(0)
+        systems = cycle([self._system, wider or self._system])
+        random = Random(0)
         with suppress(ModelError, PropertyFailed):
             for system in islice(systems, FIRST_WALKS):
                 unseen.walk(system, random)
@@ -71,7 +74,8 @@ class MappingSearch:
 
 def list_unmatched_actions(protocol: Protocol, name: str, actions: Collection[str], seek: Seek) -> list[str]:
     """Return those actions of a refinement's specification that a finished search lacks. Raises: as `seek_witness`."""
-    system, random = System(protocol), Random(0)
+    system = System(protocol)
+    random = Random(0)
     unseen = _Unseen(refinements_of(type(protocol))[name], system, actions)
     with suppress(PropertyFailed):  # the search below reports it
         for _ in range(MORE_WALKS):
@@ -100,7 +104,8 @@ class _Unseen:
     """
 
     def __init__(self, refinement: Refinement, system: System, only: Collection[str] | None = None) -> None:
-        self._refinement, self._model = refinement, type(system.protocol)
+        self._refinement = refinement
+        self._model = type(system.protocol)
         self._view = AbstractView(system, refinement)
         steps = refinement.links.steps
         actions = [name for name in refinement.links.actions if steps[name].effects.written]
@@ -108,7 +113,8 @@ class _Unseen:
         written = {field for name in self.actions for field in steps[name].effects.written}
         self._fields = [name for name in refinement.spec.fields if name in written and name not in refinement.unused]
         if only is not None:
-            self.actions, self._fields = [name for name in actions if name in only], []
+            self.actions = [name for name in actions if name in only]
+            self._fields = []
         self._links = {name: refinement.links.define_link(name) for name in self.actions}
         self.has_moved = not self.actions
 
@@ -157,7 +163,8 @@ class _Unseen:
 
     def describe(self, runs: str) -> Iterator[Diagnostic]:
         """Yield the warnings."""
-        refinement, spec = self._refinement, self._view.name
+        refinement = self._refinement
+        spec = self._view.name
         covered = {field for name in self.actions for field in refinement.links.steps[name].effects.written}
         findings = [(name, f"no step matches {spec}.{name}") for name in self.actions]
         findings += [(name, f"{spec}.{name} never changes") for name in self._fields if name not in covered]
@@ -169,7 +176,8 @@ class _Unseen:
 def _warn_about_ghosts(program: ir.Program, refinement: Refinement) -> Iterator[Diagnostic]:
     name = refinement.abstract_state.__name__
     mapping = next(function for function in program.functions.values() if function.name.endswith(name))
-    receiver, spec = refinement.mapping.__code__.co_varnames[1], refinement.spec.cls.__name__
+    receiver = refinement.mapping.__code__.co_varnames[1]
+    spec = refinement.spec.cls.__name__
     for field in refinement.spec.fields:
         sources = _list_sources(program, mapping, f"{receiver}{JOINER}{field}")
         ghosts = sorted({node.name for node in sources if isinstance(node, ir.ReadField) and _is_ghost(program, node)})
@@ -185,7 +193,8 @@ def _warn_about_ghosts(program: ir.Program, refinement: Refinement) -> Iterator[
 def _list_sources(program: ir.Program, function: ir.Function, variable: str) -> list[ir.Node]:
     """Return the code that computes the values of a variable, and the conditions and loops around that."""
     assignments = list(_list_assignments(function.body, ()))
-    needed, sources = [variable], list[ir.Node]()
+    needed = [variable]
+    sources = list[ir.Node]()
     for name in needed:  # grows while it is read
         for target, nodes in assignments:
             if target == name:

@@ -46,7 +46,9 @@ class Relevance:
     def __init__(
         self, program: ir.Program, system: System, declared: ir.Property, witnesses: Sequence[DerivedWitness]
     ) -> None:
-        self._program, self._system, self._declared = program, system, declared
+        self._program = program
+        self._system = system
+        self._declared = declared
         self._evaluator = PropertyEvaluator(system, [declared.name])
         self._slots = {witness: witness.slots(system) for witness in witnesses}
         self._random = Random(0)
@@ -106,7 +108,8 @@ class Relevance:
     def _forbids_message(self, message: ir.Expr, reached: Reached) -> bool:
         if not isinstance(message.type, ir.RecordT):
             return False
-        cls, fixed = message.type.cls, dict[str, object]()
+        cls = message.type.cls
+        fixed = dict[str, object]()
         if Reads.of(self._program, self._declared).messages != {cls}:  # another message may excuse it
             return False
         if isinstance(message, ir.Literal):
@@ -185,7 +188,8 @@ class Relevance:
 
     def _is_read(self, witness: DerivedWitness) -> bool:
         """Return whether a test in some step reads the field, which makes it a part of the protocol."""
-        program, tests = self._program, list[ir.Expr]()
+        program = self._program
+        tests = list[ir.Expr]()
         for node in ir.walk(*reachable_functions(program, *program.steps)):
             if isinstance(node, ir.If | ir.Require):
                 tests.append(node.test if isinstance(node, ir.If) else node.condition)

@@ -75,7 +75,9 @@ class WitnessSearch:
 
     def __init__(self, program: Program, system: System, names: Sequence[str], idle: Collection[str] = ()) -> None:
         self._idle = idle
-        self._program, self._given, self._random = program, system, Random(0)
+        self._program = program
+        self._given = system
+        self._random = Random(0)
         self._properties = {declared.name: declared for declared in program.properties}
         self._witnesses: dict[str, list[DerivedWitness]] = {}
         for declared in (*program.invariants, *program.step_invariants):

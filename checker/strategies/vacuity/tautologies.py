@@ -25,9 +25,11 @@ from .lines import is_excused
 from .relevance import Relevance
 from .walks import list_initial_moments, widen
 
-MAX_BOUND, MAX_PROCESSES = 64, 7
+MAX_BOUND = 64
+MAX_PROCESSES = 7
 
-ENCODING_SECONDS, SOLVER_UNITS = 5.0, 1_000_000
+ENCODING_SECONDS = 5.0
+SOLVER_UNITS = 1_000_000
 """The limits for one property."""
 
 
@@ -85,7 +87,8 @@ def _beyond_thresholds(program: ir.Program, protocol: Protocol, declared: ir.Pro
 
     `count < 6` cannot fail while the bound of `count` is 3, but it is no tautology.
     """
-    roles, numbers = classify_parameters(program), [0]
+    roles = classify_parameters(program)
+    numbers = [0]
     for node in walk_reachable(program, program.functions[declared.function]):
         if isinstance(node, ir.Literal):
             numbers.append(node.value if type(node.value) is int else 0)

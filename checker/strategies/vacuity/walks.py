@@ -45,7 +45,8 @@ def list_initial_moments(system: System, most: int = MAX_INITIAL_STATES) -> list
 def take_walk(system: System, initial: Moment, random: Random) -> list[Moment]:
     """Return a random execution. Steps that fail or break a constraint are not taken."""
     weights = swarm_weights(random, 5)
-    rate, moments = random.choice(DELIVERY_RATES), [initial]
+    rate = random.choice(DELIVERY_RATES)
+    moments = [initial]
     prompt: list[Step] = []
     while len(moments) <= WALK_STEPS and (state := moments[-1].state):
         moment = None
