@@ -11,8 +11,11 @@ from hypothesis import HealthCheck, settings
 from quorate.checker.codegen import tiering
 from quorate.checker.codegen.dialect import reusing_compiler
 from quorate.checker.core.counterexamples import reconstruction
+from quorate.checker.core.results.proof import Proof
+from quorate.checker.core.results.search_result import SearchResult
 from quorate.checker.pipeline import early_end
 from quorate.models.language.excuses import describe_internal_error
+from quorate.models.language.origins import Origin, origin_of
 
 from .budgets import (  # noqa: F401
     AMPLE,
@@ -77,6 +80,23 @@ def _raising_internal_errors():
     with pytest.MonkeyPatch.context() as patch:
         for module in (early_end, reconstruction):
             patch.setattr(module, "describe_internal_error", raise_error)
+        yield
+
+
+@pytest.fixture(autouse=True, scope="session")
+def _naming_verdicts():
+    """Fail if the checker tests a result for truth. That is for users; in our code it reads as a test for None."""
+
+    def guard(original):
+        def is_true(result):
+            assert origin_of(sys._getframe(1)) is not Origin.CHECKER, "compare the verdict or the outcome by its name"
+            return original(result)
+
+        return is_true
+
+    with pytest.MonkeyPatch.context() as patch:
+        for cls in (SearchResult, Proof):
+            patch.setattr(cls, "__bool__", guard(cls.__bool__))
         yield
 
 

@@ -10,6 +10,7 @@ from typing import Literal
 import click
 
 from ...models.language import Protocol
+from ..core.results.search_result import Verdict
 from ..loading.model import ModelSpec
 from ..pipeline.request import CheckRequest
 from ..runtime.cache import is_caching_on_disk
@@ -94,7 +95,7 @@ def _named(result: Mutation, model: str) -> Mutation:
 
 
 def _status(result: Mutation, *, fails_on_survivor: bool) -> ExitStatus:
-    if result.check is not None and not result.check:
+    if result.check is not None and result.check.verdict is not Verdict.HOLDS:
         return CHECK_RENDERER.status(result.check)
     if result.interrupted:
         return ExitStatus.INTERRUPTED

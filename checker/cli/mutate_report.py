@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from ...traces.display.model_values import format_source_path, pluralise
+from ..core.results.search_result import Verdict
 from ..reporting import text
 from ..reporting.result_json import as_data
 from ..reporting.verdicts import format_label
@@ -36,7 +37,7 @@ _HEADINGS = {
 
 def report(result: Mutation, *, is_verbose: bool) -> str:
     """Return the report. Unless it `is_verbose`, it lists only the first edits that add behaviour."""
-    if result.check is not None and not result.check:
+    if result.check is not None and result.check.verdict is not Verdict.HOLDS:
         advice = "the model must hold before its edits can be checked; run quorate check to see more"
         return f"{text.summary(result.check)}\n{advice}"
     lines = []

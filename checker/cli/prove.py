@@ -16,7 +16,7 @@ from ...models.language.protocol import as_instance_of
 from ...models.semantics import System
 from ...traces import Trace
 from ...traces.display.summaries import property_summaries
-from ..core.results.proof import InductionGap, Obligation, Proof, ProofNews
+from ..core.results.proof import InductionGap, Obligation, Proof, ProofNews, ProofOutcome
 from ..loading.model import ModelSpec
 from ..reporting.console import keep_verdict, print_stderr
 from ..reporting.proof_brief import brief_report, format_news
@@ -168,7 +168,7 @@ def _status(account: ProofReport) -> ExitStatus:
         return ExitStatus.VIOLATED
     if proof.interrupted:
         return ExitStatus.INTERRUPTED
-    return ExitStatus.HOLDS if proof else ExitStatus.INCONCLUSIVE
+    return ExitStatus.HOLDS if proof.outcome is ProofOutcome.PROVED else ExitStatus.INCONCLUSIVE
 
 
 def _with_model_name(account: ProofReport, model: str) -> ProofReport:

@@ -19,6 +19,7 @@ from ...models.language import ModelError
 from ...models.language.bytecode import reject_stale_modules
 from ...traces import Replay, open_recording, write
 from ..core import Result
+from ..core.results.search_result import Verdict
 from ..engines.native.tables.linking import kernel_source
 from ..loading.changes import (
     POLL_SECONDS,
@@ -158,7 +159,7 @@ class _Watcher:
         for result in results:
             if found := trace_files.traces(result.named(str(self.spec))):
                 yield write(found[0][1])
-            elif result:
+            elif result.verdict is Verdict.HOLDS:
                 yield ""
 
     def _replay(self) -> None:

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import copy
+from typing import TypeVar
+
 from ...models.language import ModelError, Place, Ref
 from ...models.semantics import OutOfDomainError
 from ...models.semantics.domains import IntDomain
@@ -9,6 +12,8 @@ from ...models.semantics.locate import locate_assignment, locate_method
 from ...models.semantics.mutable import MISPLACED_NONE
 from ...traces import Trace
 from .source_files import locate_exception
+
+E = TypeVar("E", bound=ModelError)
 
 
 class ModelFailed(ModelError):
@@ -41,6 +46,16 @@ class ModelFailed(ModelError):
         if self.found is None:
             raise ValueError("the search stopped before the trace to the error was reconstructed")
         return self.found
+
+
+def amend(error: E, *, suffix: str = "", because: str = "", instead: str = "") -> E:
+    """Return a copy of an error with a `suffix` to its text, or with another cause and advice."""
+    amended = copy.copy(error)
+    amended.what += suffix
+    amended.because = because or error.because
+    amended.instead = instead or error.instead
+    amended.__cause__ = error.__cause__
+    return amended.with_traceback(error.__traceback__)
 
 
 class SelfCheckFailed(Exception):

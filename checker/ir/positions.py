@@ -4,6 +4,8 @@ With `tail: int = 2` and `rank(self.id) == self.tail`, a fourth node would come 
 `self.clock[rank(self.id)] < self.limit`, the position only selects a number, and the constant suits any size.
 
 A meeting too many keeps a cluster at its size, and the result prints why. One too few can cause a false alarm.
+
+Recovery goals are not translated, so a position in one is not seen.
 """
 
 from __future__ import annotations

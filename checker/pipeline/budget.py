@@ -47,13 +47,13 @@ def fits_default(seconds: float) -> bool:
 def share_seconds(request: CheckRequest, share: float) -> float | None:
     """Return a share of the user's budget, or None for the default."""
     seconds = explicit_seconds(request)
-    return seconds and share * seconds
+    return _scale(seconds, share)
 
 
 def without_temporal_share(request: CheckRequest) -> CheckRequest:
     """Return the request with the part of its budget that temporal properties leave."""
-    seconds, limit = (given and given * (1 - TEMPORAL_SHARE) for given in (request.seconds, request.time_limit))
-    return replace(request, seconds=seconds, time_limit=limit)
+    share = 1 - TEMPORAL_SHARE
+    return replace(request, seconds=_scale(request.seconds, share), time_limit=_scale(request.time_limit, share))
 
 
 def guarantee_seconds(request: CheckRequest, clock: Clock = time.monotonic) -> float | None:
@@ -83,3 +83,7 @@ def watchdog_seconds(request: CheckRequest) -> float | None:
         return None
     searches = 2 if request.deadlock and not request.time_limit else 1
     return searches * seconds + REPORT_SECONDS
+
+
+def _scale(seconds: float | None, share: float) -> float | None:
+    return None if seconds is None else share * seconds

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
-from dataclasses import fields
-from typing import Any
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import fields, replace
 
 from ...models.language import Protocol
 from ...models.language.diagnostics import Code, Diagnostic, with_distinct_names
@@ -23,36 +22,52 @@ from .warning_lines import add_line
 def build_result(model: type[Protocol], log: CheckLog) -> Result:
     """Return the result of a check of a model."""
     found = log.result
-    deciding = log.deciding
-    guarantees = log.guarantees
-    parts: dict[str, Any] = {field.name: getattr(found, field.name) for field in fields(SearchResult)}
+    result = _extend(found)
+    warnings: Sequence[Diagnostic] = found.warnings
     if log.ran:
         first = log.ran[0].phase
         checked = {report.goal for report in found.recovery}
-        parts["waived"] = first.request.waive if first.kind is PhaseKind.SAFETY else ()
-        parts["unchecked_goals"] = tuple(goal.name for goal in recovery_goals(model) if goal.name not in checked)
-        parts["fallbacks"] = list_fallbacks(found, log.ran)
-        parts["warnings"] = merge_fallback_warnings(found, log.ran)
-        parts["bounded"] = explain_bounded_network(found, log.ran)
-    parts["warnings"] = (*parts["warnings"], *list_failed_explanations(found.violations))
-    parts["warnings"] = with_distinct_names(add_line(warning, model) for warning in parts["warnings"])
-    parts["design_limits"] = tuple(sorted(_list_limits(model, log)))
-    parts["exceeded"] = log.exceeded
-    if guarantees is not None:
+        warnings = merge_fallback_warnings(found, log.ran)
+        result = replace(
+            result,
+            waived=first.request.waive if first.kind is PhaseKind.SAFETY else (),
+            unchecked_goals=tuple(goal.name for goal in recovery_goals(model) if goal.name not in checked),
+            fallbacks=list_fallbacks(found, log.ran),
+            bounded=explain_bounded_network(found, log.ran),
+        )
+    warnings = (*warnings, *list_failed_explanations(found.violations))
+    result = replace(
+        result,
+        warnings=with_distinct_names(add_line(warning, model) for warning in warnings),
+        design_limits=tuple(sorted(_list_limits(model, log))),
+        exceeded=log.exceeded,
+        follow_up=log.commands.follow_up,
+        passing=log.commands.passing,
+        literals=log.literals,
+    )
+    if (guarantees := log.guarantees) is not None:
         own_log = CheckLog(guarantees.result, commands=guarantees.commands, literals=guarantees.literals)
-        parts["guarantees"] = build_result(model, own_log)
-    if deciding is not None and deciding.compiled is not None and not found.interrupted:
-        try:
-            parts["diagnosis"] = diagnose(deciding.plan, deciding.compiled, deciding.result)
-        except KeyboardInterrupt:
-            parts["interrupted"] = True
-    return Result(**parts, follow_up=log.commands.follow_up, passing=log.commands.passing, literals=log.literals)
+        result = replace(result, guarantees=build_result(model, own_log))
+    deciding = log.deciding
+    if deciding is None or deciding.compiled is None or found.interrupted:
+        return result
+    try:
+        return replace(result, diagnosis=diagnose(deciding.plan, deciding.compiled, deciding.result))
+    except KeyboardInterrupt:
+        return replace(result, interrupted=True)
+
+
+def _extend(found: SearchResult) -> Result:
+    """Return a result with the fields of its base class as they are. mypy checks every change to it."""
+    return Result(**{field.name: getattr(found, field.name) for field in fields(SearchResult)})
 
 
 def list_failed_explanations(violations: Iterable[Violation]) -> Iterator[Diagnostic]:
     """Yield a warning for each internal error that has kept a trace from being explained."""
     for violation in violations:
-        for reason in violation.found.why if violation.found else ():
+        if violation.found is None:
+            continue
+        for reason in violation.found.why:
             if isinstance(reason, FailedExplanation):
                 yield Diagnostic(reason.expression, Code.INTERNAL_ERROR)
 

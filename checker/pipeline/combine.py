@@ -2,6 +2,10 @@
 
 An unexpected violation outranks a phase that was skipped or undecided, which outranks the expected violation, which
 outranks *holds*. Since a check passes only with one of the last two, an undecided phase never leads to a pass.
+
+Suppose that `quorate.toml` expects a violation of `log_matching`. The safety phase finds it, and the remainder checks
+the other properties. If the remainder runs out of memory, the check is inconclusive and not a pass, because a second
+bug could hide there. If it finds that second bug, the result leads with that one.
 """
 
 from __future__ import annotations
@@ -255,6 +259,7 @@ def _verdicts(ranking: Ranking) -> Iterator[tuple[str, Verdict]]:
         request = finished.phase.request
         # A goal that holds is listed only if its verdict applies to the result's bounds, or the user named properties.
         is_listed = choose_bounds(request) is BoundsMode.FIXED or request.properties or request.expected
-        if finished.phase.goal is None or is_listed or finished is ranking.main or not finished.result:
+        is_passed_goal = finished.phase.goal is not None and finished.result.verdict is Verdict.HOLDS
+        if not is_passed_goal or is_listed or finished is ranking.main:
             yield from finished.result.properties.items()
     yield from ((name, Verdict.INCONCLUSIVE) for phase in ranking.skipped for name in phase.temporal)

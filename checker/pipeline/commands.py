@@ -97,19 +97,30 @@ def suggest_commands(plan: Plan, request: CheckRequest, result: SearchResult) ->
 
 def follow_up_arguments(plan: Plan, result: SearchResult) -> tuple[str, ...]:
     """Return the arguments that reproduce a result's violations at fixed bounds, or else search for longer."""
+    if result.violations:
+        return _reproducing_arguments(plan, result)
+    return _longer_arguments(plan, result)
+
+
+def _longer_arguments(plan: Plan, result: SearchResult) -> tuple[str, ...]:
+    given = plan.request
+    # Naming a message bound would switch the unbounded network off.
+    unnamed = set(message_parameters(plan.protocol)) - given.explicit
+    parameters = {name: value for name, value in _parameters(plan, result).items() if name not in unnamed}
+    seconds = max(LONGER_SECONDS, 4 * (given.seconds or 0))
+    if result.coverage and result.coverage.seen is None and not (given.seconds or result.interrupted):
+        seconds = TOO_LARGE_SECONDS
+    if result.elapsed_seconds > seconds:
+        seconds = 2 * 60.0 * math.ceil(result.elapsed_seconds / 60)
+    request = replace(_same_question(given, result.without), seconds=seconds, no_recovery=given.no_recovery)
+    return tuple(to_arguments(request, parameters))
+
+
+def _reproducing_arguments(plan: Plan, result: SearchResult) -> tuple[str, ...]:
     given = plan.request
     parameters = _parameters(plan, result)
-    request = _same_question(plan.request, result.without)
+    request = _same_question(given, result.without)
     messages = set(message_parameters(plan.protocol))
-    if not result.violations:
-        # naming a message bound would switch the unbounded network off
-        parameters = {name: value for name, value in parameters.items() if name not in messages - given.explicit}
-        seconds = max(LONGER_SECONDS, 4 * (given.seconds or 0))
-        if result.coverage and result.coverage.seen is None and not (given.seconds or result.interrupted):
-            seconds = TOO_LARGE_SECONDS
-        if result.elapsed_seconds > seconds:
-            seconds = 2 * 60.0 * math.ceil(result.elapsed_seconds / 60)
-        return tuple(to_arguments(replace(request, seconds=seconds, no_recovery=given.no_recovery), parameters))
     violated = [violation.name for violation in result.violations]
     is_property = all(name in result.properties for name in violated) and not {"deadlock", "assertion"} & {*violated}
     if is_property:  # at these bounds another property could fail first

@@ -131,7 +131,7 @@ class GoalCheck:
     @cached_property
     def _search(self) -> StuckSearch:
         planned = self._planned
-        (program, problem, _) = self._compiled
+        program, problem, _ = self._compiled
         scope = RecoveryScope(problem.system.without, recovery_bounds(program, self._protocol))
         request = planned.request
         options = search_options(planned, planned.main, self._progress)

@@ -1,4 +1,9 @@
-"""The phases of a check: their order, their share of the time, and the results after which each one runs."""
+"""The phases of a check: their order, their share of the time, and the results after which each one runs.
+
+Suppose that a design rule fails. `list_phases` has listed every phase that might be needed. `narrow` drops those for
+deadlocks and for the remainder, and gives the next one the guarantees to check. `is_due` then lets recovery run, since
+only a rule is broken, and skips the temporal properties.
+"""
 
 from __future__ import annotations
 

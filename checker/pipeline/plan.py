@@ -1,4 +1,9 @@
-"""The choice of bounds, network mode, storage and fallbacks for the searches of a phase. It runs no search."""
+"""The choice of bounds, network mode, storage and fallbacks for the searches of a phase. It runs no search.
+
+Plain `quorate check raft` raises the bounds, on the unbounded network. `-p terms=3` fixes the bounds and keeps that
+network. `-p messages=2` bounds the network too. `--deadlock` needs bounded messages, so such a plan has two searches:
+`safety` on the unbounded network, and then `main`.
+"""
 
 from __future__ import annotations
 

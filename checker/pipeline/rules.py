@@ -1,4 +1,9 @@
-"""Design rules: waiving them, and what follows a broken one: a broken guarantee, or an error."""
+"""Design rules: waiving them, and what follows a broken one: a broken guarantee, or an error.
+
+A change to Raft may break the rule "a server votes once in a term" on purpose. The first search stops at that rule,
+which leaves open whether two leaders can result. So a second search checks the guarantees alone, and the user learns
+whether to fix the change or to waive the rule.
+"""
 
 from __future__ import annotations
 
@@ -17,6 +22,7 @@ from ...traces import Trace
 from ...traces.display.model_values import format_source_path
 from ...traces.moments import Kind
 from ..core import Doubt, ModelFailed, SearchResult, Verdict, decide
+from ..core.failures import amend
 from .budget import guarantee_seconds
 from .request import CheckRequest
 
@@ -61,7 +67,9 @@ def request_guarantees(request: CheckRequest, result: SearchResult) -> CheckRequ
     rest = replace(request, properties=guarantees, waive=(), expected="", deadlock=False)
     if seconds is None:
         return rest
-    return replace(rest, seconds=round(seconds, 1), time_limit=None, since=time.monotonic()) if seconds >= 1 else None
+    if seconds < 1:
+        return None
+    return replace(rest, seconds=round(seconds, 1), time_limit=None, since=time.monotonic())
 
 
 def find_earlier_violation(error: ModelFailed) -> Trace | None:
@@ -82,10 +90,12 @@ def find_earlier_violation(error: ModelFailed) -> Trace | None:
     return None
 
 
-def note_earlier_violation(error: ModelFailed) -> None:
-    """Add to an error that a property was violated on the way to it, which is the likelier cause."""
-    if earlier := find_earlier_violation(error):
-        error.what += f", after {earlier.violated} was violated at step {earlier.length}"
+def with_earlier_violation(error: ModelFailed) -> ModelFailed:
+    """Return an error that names a property which was violated on the way to it, since that is the likelier cause."""
+    earlier = find_earlier_violation(error)
+    if earlier is None:
+        return error
+    return amend(error, suffix=f", after {earlier.violated} was violated at step {earlier.length}")
 
 
 def describe_later_error(error: ModelError) -> Diagnostic:

@@ -21,7 +21,7 @@ from .phases import Phase, PhaseKind, PhaseResult
 from .plan import Plan, SearchSettings
 from .request import BoundsMode, CheckRequest
 from .reviews import Evidence, Occasion, review
-from .rules import as_undecided, note_earlier_violation
+from .rules import as_undecided, with_earlier_violation
 from .single_search import explore_fixed_bounds, search_options
 
 
@@ -46,8 +46,7 @@ def check_safety(
         result = explain_pruned_steps(_shrink(plan, search, result, progress), compiled)
     except ModelFailed as error:
         if broken is None:
-            note_earlier_violation(error)
-            raise
+            raise with_earlier_violation(error) from error.__cause__
         result = as_undecided(plan.properties or (), broken, error)
     if broken is not None:  # its budget counts from the start of the check
         result = replace(result, elapsed_seconds=time.monotonic() - started)

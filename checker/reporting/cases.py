@@ -9,7 +9,7 @@ from ...models.language import ModelError
 from ...traces import Replay, Replayed
 from ...traces.display.model_values import format_bounds, pluralise
 from ..core import Result, Verdict
-from ..core.results.proof import Proof
+from ..core.results.proof import Proof, ProofOutcome
 from ..core.results.search_result import describe_assumptions
 from . import coverage_text
 from .formats import CaseOutcome, ChangeReview, ReportCase
@@ -81,7 +81,7 @@ def summarise_case(case: ReportCase) -> str:
 
 
 def _summarise_proof(proof: Proof) -> str:
-    if proof:
+    if proof.outcome is ProofOutcome.PROVED:
         return (
             f"proved {', '.join(proof.invariants)}{describe_assumptions(proof.assumptions)} ({describe_scope(proof)})"
         )

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Sequence
 from ...traces import Trace
 from ...traces.display.model_values import pluralise
 from ...traces.export.text import annotate_steps, format_headline
-from ..core.results.proof import Answer, InductionGap, KeptBound, Proof, ProofNews
+from ..core.results.proof import Answer, InductionGap, KeptBound, Proof, ProofNews, ProofOutcome
 from .proof_text import ProofReport, format_refuting_run, headline, limit_rows, reason, report
 from .text import format_labelled_rows, format_titled_trace
 
@@ -21,7 +21,7 @@ MAX_OWNERS, MAX_CHANGES, MAX_WARNINGS = 6, 3, 2
 def brief_report(account: ProofReport, explain: Callable[[Trace], InductionGap]) -> str:
     """Return the short report, or the full one if the proof is decided."""
     proof = account.proof
-    if proof or proof.violation:
+    if proof.outcome is not ProofOutcome.NOT_PROVED:
         return report(account)
     rows = [("proved", ", ".join(proof.proved))] if proof.proved else []
     if run := format_refuting_run(proof):  # a reachable state says more than a counterexample to induction

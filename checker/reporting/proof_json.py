@@ -8,7 +8,7 @@ from typing import Any
 
 from ...traces import write
 from ..core import Violation
-from ..core.results.proof import FailedArgument, ObligationResult, Proof
+from ..core.results.proof import FailedArgument, ObligationResult, Proof, ProofOutcome
 from ..loading.parameters import parameter_to_json
 from .proof_text import ProofReport, reason
 from .trace_files import as_saved
@@ -44,7 +44,7 @@ def _header(proof_report: ProofReport) -> dict[str, Any]:
         "dropped": list(proof.dropped),
         "inferred": proof.inferred or None,
         "established": list(proof.established),
-        "proved": list(proof.invariants if proof else proof.proved),
+        "proved": list(proof.invariants if proof.outcome is ProofOutcome.PROVED else proof.proved),
         "inexpressible": list(proof.inexpressible),
         "argument": proof.argument and _argument(proof.argument),
         "meanings": dict(proof_report.meanings),

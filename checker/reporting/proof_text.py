@@ -138,7 +138,7 @@ def _value(proof: Proof, name: str, value: object) -> str:
 
 def _summary_rows(proof: Proof) -> Iterator[tuple[str, str]]:
     yield ("found", reason(proof)) if proof.violation else ("covered", _covered(proof))
-    if proof and not (proof.unbounded or proof.any):
+    if proof.outcome is ProofOutcome.PROVED and not (proof.unbounded or proof.any):
         yield "", "no bound is lifted, so this covers no more than quorate check --exactly"
     if proof.left_out:
         yield "left out", _left_out(proof)

@@ -74,7 +74,7 @@ def describe_guarantees(guarantees: Result | None) -> str:
     """Describe a search for a broken guarantee that found none. Return an empty string for any other."""
     if guarantees is None or guarantees.violations:
         return ""
-    if not guarantees:
+    if guarantees.verdict is not Verdict.HOLDS:
         return f"undecided: {guarantees.reason}"
     coverage = guarantees.coverage
     parts = [f"they hold at {format_bounds(guarantees.parameters)}".removesuffix(" at ")]
@@ -83,6 +83,11 @@ def describe_guarantees(guarantees: Result | None) -> str:
     if coverage and coverage.walked:
         parts.append(f"no violation in {coverage.walked:,} random steps up to {coverage.format_widest()}")
     return "; ".join(parts)
+
+
+def _has_passed_whole_check(result: Result) -> bool:
+    is_whole = result.coverage is not None and result.coverage.minimum_met and not result.interrupted
+    return is_whole and result.verdict is Verdict.HOLDS
 
 
 def advise_on_rule(result: Result, name: str) -> str:
@@ -94,10 +99,14 @@ def advise_on_rule(result: Result, name: str) -> str:
         if violation.kind != "stuck" and violation.name not in result.design_rules
     ]:
         return f"the guarantee {harmed[0]} is violated too"
-    if guarantees and not guarantees.interrupted and guarantees.coverage and guarantees.coverage.minimum_met:
+    if guarantees is not None and _has_passed_whole_check(guarantees):
         every = " (or --waive-rules, for all of them)" if len(result.design_rules) > 1 else ""
         return f"a safe design may differ here; if yours does, add --waive {name}{every}"
-    if guarantees is not None and guarantees.stop_reason is not StopReason.TIME and not guarantees:
+    if (
+        guarantees is not None
+        and guarantees.stop_reason is not StopReason.TIME
+        and guarantees.verdict is not Verdict.HOLDS
+    ):
         return "a safe design may differ here, but the guarantees are undecided"
     return "a safe design may differ here; the default check, with no bounds or time limit, tests the guarantees"
 

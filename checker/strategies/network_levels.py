@@ -1,4 +1,9 @@
-"""A search at fixed bounds that descends from the unbounded network to the protocol's own, as far as it has to."""
+"""A search at fixed bounds that descends from the unbounded network to the protocol's own, as far as it has to.
+
+A server that counts votes in an integer fails on the unbounded network, which repeats a vote. If its own network never
+repeats one, that trace is spurious, and the next level delivers votes at most once. If that level fails too, the
+protocol's own network is searched, with room for as many messages as the trace had.
+"""
 
 from __future__ import annotations
 
@@ -95,7 +100,8 @@ class _Descent:
                 raise
             if spurious.real is not None and not options.go_on:
                 return spurious.real
-            self._spurious, self._reason = spurious, str(spurious)
+            self._spurious = spurious
+            self._reason = str(spurious)
             if spurious.consumption is None or options.sharded:
                 return None
             self._consumption = spurious.consumption
@@ -166,9 +172,8 @@ def _limit_trial(options: Options, seconds: float) -> Options:
 
 def _with_real(own: SearchResult, real: SearchResult | None) -> SearchResult:
     """Add to a search of the protocol's own network the violations that need more room than it had."""
-    if real is None or {violation.name for violation in real.violations} <= {
-        violation.name for violation in own.violations
-    }:
+    known = {violation.name for violation in own.violations}
+    if real is None or all(violation.name in known for violation in real.violations):
         return own
     properties = dict(own.properties) | {violation.name: Verdict.VIOLATED for violation in real.violations}
     result = replace(real, properties=properties, exhaustive=own.exhaustive, interrupted=own.interrupted)

@@ -1,4 +1,9 @@
-"""One search or batch of walks at fixed bounds, as a worker performs it."""
+"""One search or batch of walks at fixed bounds, as a worker performs it.
+
+Suppose that `only(self.peers)` raises in a search with three nodes, and `bounds/failures.py` blames the size. The
+outcome is then a warning. But those bounds are not given up: the run is repeated without that step, so that a real bug
+with three nodes is still found.
+"""
 
 from __future__ import annotations
 
@@ -129,7 +134,8 @@ def _check_what_is_supported(query: SearchQuery, run: Run, end: float) -> Outcom
 
 def _attempt(query: SearchQuery, run: Run, end: float) -> Outcome | Dismissal:
     try:
-        problem, left = query.problem_at(run.parameters), Deadline.until(end)
+        problem = query.problem_at(run.parameters)
+        left = Deadline.until(end)
         limits = replace(query.options.limits, seconds=left.seconds, since=left.since)
         options = replace(query.options, limits=limits, brief=_is_brief(run))
         if isinstance(run, Search):
@@ -146,9 +152,7 @@ def _attempt(query: SearchQuery, run: Run, end: float) -> Outcome | Dismissal:
     except _NeedsReference:
         return Outcome(run, lacks_native=True)
     except ModelError as error:
-        if dismissal := _judge(query).dismiss(error, run):
-            return dismissal
-        raise
+        return _judge(query).dismiss_or_raise(error, run)
     if _is_stopped_in_analysis(query, run, result):
         return Outcome(run, bounded=SLOW_ANALYSIS)
     if result.violations and (dismissal := _judge(query).dismiss_all(result.violations, run)):

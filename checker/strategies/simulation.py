@@ -21,7 +21,7 @@ from ..engines.native.walks.simulation import NativeWalker
 from ..engines.reference import Walker
 from ..runtime.deadline import Deadline
 from .bounds.choices import Bounds
-from .bounds.failures import FailureJudge
+from .bounds.failures import Dismissal, FailureJudge
 from .exhaustive import Engine, run_on_engine
 from .problem import CompiledProblem
 from .query import SearchQuery
@@ -41,8 +41,7 @@ def run_simulation(query: SearchQuery, engine: Engine, walks: WalkOptions, *, wi
         try:
             result = _walk(query, engine, replace(walks, walks=run.count), query.problem_at(run.parameters))
         except ModelError as error:
-            if (dismissal := judge.dismiss(error, run)) is None:
-                raise
+            dismissal: Dismissal | None = judge.dismiss_or_raise(error, run)
         else:
             dismissal = judge.dismiss_all(result.violations, run)
         yield Outcome(run, invalid=dismissal.warning) if dismissal else Outcome(run, result)

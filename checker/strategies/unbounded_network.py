@@ -162,7 +162,8 @@ def check_unbounded(
                 return _search_and_concretise(problem, lambda reduced: run(reduced, given), given, abstract, native)
             except SecondCopy as copy:
                 assert consumption is not None
-                reason, consumption = consumption.reason, consumption.restricted_to(consumed - {copy.message})
+                reason = consumption.reason
+                consumption = consumption.restricted_to(consumed - {copy.message})
                 if consumption is None:
                     raise NotReducible(reason) from copy
 

@@ -19,7 +19,7 @@ from ...models.language import ModelError, Protocol, proof_of
 from ...models.language.proofs import SAVED, has_property, is_proof_class, lemmas_of, proved_by
 from ...models.language.protocol import source_class, substituted_processes
 from ...models.semantics.lineage import is_bundled_class
-from ..core.results.proof import DOES_NOT_COMPILE, IS_FALSE, Proof
+from ..core.results.proof import DOES_NOT_COMPILE, IS_FALSE, Proof, ProofOutcome
 from ..inference.terms import Namespace
 from ..loading.importing import import_file
 from ..pipeline.proving.goal import ProofModel, add_proof_classes
@@ -68,10 +68,11 @@ class LemmaFile:
         proved = [name for name in proved_by(saved) if has_property(saved, name)] if saved else []
         is_renamed = saved is not None and len(proved) < len(proved_by(saved))
         # A lemma that this proof could not use may still serve another invariant of the class.
-        is_whole = bool(proof) and set(proved) <= set(proof.invariants)
+        is_proved = proof.outcome is ProofOutcome.PROVED
+        is_whole = is_proved and set(proved) <= set(proof.invariants)
         dropped = [name for name, why in proof.dropped.items() if is_whole or why in (IS_FALSE, DOES_NOT_COMPILE)]
         dropped = [name for name in dropped if saved and name in vars(saved)]
-        if proof.violation or not (proof.inferred or dropped or (is_renamed and proof)):
+        if proof.violation or not (proof.inferred or dropped or (is_renamed and is_proved)):
             return False
         invariants = list(dict.fromkeys([*proved, *proof.invariants]))
         content = self._edited(proof.inferred, invariants, dropped)

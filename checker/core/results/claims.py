@@ -1,20 +1,27 @@
-"""The coverage of a log of runs, computed for `decide` from the engines' results and never from the request."""
+"""The coverage of a log of runs, computed for `decide` from the engines' results and never from the request.
+
+Suppose that `terms=3` has finished, `terms=4` gave up, and walks went up to `terms=9`. Then only `terms=3` is `seen`.
+`terms=4` is `begun` and `terms=9` is `widest`, and neither promises anything about the states that were not visited.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
+from typing import TypeVar
 
 from ....models.language.diagnostics import Code, drop_warnings, select_warnings
 from ....traces.display.model_values import format_bounds
 from ..focus import ALL_STATES
 from ..run_kinds import WalkEngine, WalkKind
-from ..runs import Frontier, Log, Outcome, Scope, Search, Walks, covers, is_within, reached_by
+from ..runs import Frontier, Log, Outcome, Run, Scope, Search, Walks, covers, is_within, reached_by
 from .coverage import ANY, Coverage, NetworkLevel, Parameters, PartialSearch, RunSummary, includes
 from .leading_search import LEADER_CHANGE, main_search
 from .omissions import list_left_out
 from .search_result import SearchResult, Verdict
 from .vacuity import describe_idle, describe_vacuous, idle_steps
+
+R = TypeVar("R", bound=Run)
 
 
 def needs_own_network(main: SearchResult, log: Log) -> bool:
@@ -29,58 +36,48 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
     """Return the coverage of the runs."""
     main = main_search(log.outcomes)
     level: NetworkLevel = "declared" if main is None else main.network_level
-    if main is not None and main.exhaustive:
-        base = main.parameters
-        frontier = _frontier(main, log, scope)
-    else:  # an unfinished search covers nothing
-        main = None
-        base = scope.given
-        frontier = Frontier({}, ())
-    ran = [(outcome.run, outcome.result) for outcome in log.outcomes if outcome.result is not None]
-    searches = [result for run, result in ran if isinstance(run, Search)]
-    walks = [(run, result) for run, result in ran if isinstance(run, Walks) and result.distinct_states]
-    walks = [
-        (run, result) for run, result in walks if run.engine is not WalkEngine.REFERENCE
-    ]  # too few to count as coverage
+    if main is not None and not main.exhaustive:
+        main = None  # an unfinished search covers nothing
+    base = scope.given if main is None else main.parameters
+    frontier = Frontier({}, ()) if main is None else _frontier(main, log, scope)
+
+    searches = [result for _, result in _list_results(log, Search)]
     explored = [search for search in searches if search.exhaustive and not search.violations]
-    stopped = {
-        str(search.parameters): search for search in searches if not search.exhaustive and search.distinct_states
-    }
-    begun = [_relative(search, base) for search in stopped.values() if not is_within(search.parameters, base)]
-    begun = [replace(search, changed=_numbers(search.changed, base)) for search in begun]
-    replaced = [run.replaces for run, _ in walks if run.purpose == LEADER_CHANGE and run.replaces]
-    if any(run.purpose == LEADER_CHANGE and isinstance(run, Search) and result for run, result in ran):
-        replaced = []  # on the protocol's own network, after the trials
     passing = [search.parameters for search in explored if search.verdict is Verdict.HOLDS]
     others = _uncovered(explored, [] if main is None else [main], scope)
+    begun = _list_begun(searches, base)
+
+    walks = _list_counted_walks(log)
+    walked_bounds = [run.parameters for run, _ in walks]
     walked_beyond = 0
     for run, result in walks:
         if not any(covers(search.parameters, run.parameters, scope.only_pruning) for search in explored):
             walked_beyond += result.generated_states
+    cluster_sizes = {}
+    if walks:
+        cluster_sizes = {name: tuple(sorted({bounds[name] for bounds in walked_bounds})) for name in scope.clusters}
+
+    up_to = [name for name, value in base.items() if name in scope.only_pruning and type(value) is int]
     rejected = [name for name in frontier.unraised if name not in scope.reasons]
     return Coverage(
         given=scope.given,
         seen=None if main is None else base,
-        begun=tuple(search for search in begun if search.changed),
+        begun=tuple(begun),
         walked=sum(result.generated_states for _, result in walks),
-        widest=highest([scope.given, *(run.parameters for run, _ in walks)]),
+        widest=highest([scope.given, *walked_bounds]),
         next=frontier.next,
         untried=tuple(name for name in frontier.next if not any(name in search.changed for search in begun)),
         fixed=scope.fixed,
         on_cluster=sum(result.generated_states for run, result in walks if run.kind is WalkKind.ON_CLUSTER),
-        cluster_sizes={
-            name: tuple(sorted({run.parameters[name] for run, _ in walks})) for name in scope.clusters if walks
-        },
+        cluster_sizes=cluster_sizes,
         minimum_met=main is not None and not log.shortfall,
         also_explored=tuple(_relative(search, base) for search in others),
-        simulated_only=next((bounds for bounds in replaced if not is_within(bounds, base)), None),
+        simulated_only=_find_simulated_leader_change(log, base),
         unraised=frontier.unraised,
         unlimited=tuple(name for name, value in base.items() if value is ANY and name not in scope.on_messages),
         reached=reached_by(log.outcomes, scope),
         samples=tuple(samples for result in log.results for samples in result.samples),
-        up_to=tuple(
-            name for name in base if main is not None and name in scope.only_pruning and type(base[name]) is int
-        ),
+        up_to=() if main is None else tuple(up_to),
         runs=tuple(map(_summarise, log.outcomes)),
         literals=() if main is None else scope.literals(main),
         left_out=tuple(list_left_out(log, scope, is_final=main is not None and not frontier.next)),
@@ -90,9 +87,50 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
         network_level=level,
         on_messages=tuple(scope.on_messages),
         passed=tuple((search.parameters, search.network_level) for search in explored),
-        sparse=_find_sparse([run.parameters for run, _ in walks], [search.parameters for search in explored], scope),
-        is_found_by_walks=any(isinstance(run, Walks) and result.violations for run, result in ran),
+        sparse=_find_sparse(walked_bounds, [search.parameters for search in explored], scope),
+        is_found_by_walks=any(result.violations for _, result in _list_results(log, Walks)),
     )
+
+
+def _list_results(log: Log, kind: type[R]) -> list[tuple[R, SearchResult]]:
+    """Return the searches or the walks that have a result, each with it."""
+    results = []
+    for outcome in log.outcomes:
+        if isinstance(outcome.run, kind) and outcome.result is not None:
+            results.append((outcome.run, outcome.result))
+    return results
+
+
+def _list_counted_walks(log: Log) -> list[tuple[Walks, SearchResult]]:
+    """Return the walks that count as coverage. Those that are planned for the reference engine are too few."""
+    started = [(run, result) for run, result in _list_results(log, Walks) if result.distinct_states]
+    return [(run, result) for run, result in started if run.engine is not WalkEngine.REFERENCE]
+
+
+def _list_begun(searches: Sequence[SearchResult], base: Parameters) -> list[PartialSearch]:
+    """Return the last unfinished search at each set of bounds beyond the `base`."""
+    stopped = {}
+    for search in searches:
+        if not search.exhaustive and search.distinct_states:
+            stopped[str(search.parameters)] = search
+    begun = []
+    for search in stopped.values():
+        relative = _relative(search, base)
+        changed = _numbers(relative.changed, base)
+        if changed and not is_within(search.parameters, base):
+            begun.append(replace(relative, changed=changed))
+    return begun
+
+
+def _find_simulated_leader_change(log: Log, base: Parameters) -> Parameters | None:
+    """Return the bounds that allow a change of leader, if only walks have covered them."""
+    for search, result in _list_results(log, Search):
+        if search.purpose == LEADER_CHANGE and result.verdict is Verdict.HOLDS:
+            return None  # it may have come later, on the protocol's own network
+    for walks, _ in _list_counted_walks(log):
+        if walks.purpose == LEADER_CHANGE and walks.replaces and not is_within(walks.replaces, base):
+            return walks.replaces
+    return None
 
 
 def merge_usage(result: SearchResult, log: Log, scope: Scope) -> SearchResult:

@@ -136,8 +136,10 @@ class Coverage:
 
     def format_widest(self, names: Iterable[str] | None = None) -> str:
         """Format the highest bounds of the walks, to follow "up to". With a gap below it, a bound lists its values."""
+        if names is None:
+            names = self.widest
         shown = []
-        for name in self.widest if names is None else names:
+        for name in names:
             if name in self.sparse:
                 shown.append(f"{name}={','.join(map(str, self.sparse[name]))}")
             else:

@@ -1,4 +1,17 @@
-"""The choice of the search with which a result leads, and from which the bounds are raised further."""
+"""The choice of the search with which a result leads, and from which the bounds are raised further.
+
+It is the search on the `exhaustive` line. Suppose that these have finished, in this order:
+
+    terms=2 crashes=0       the initial bounds
+    terms=3 crashes=0       higher, so it takes the lead
+    terms=3 crashes=2       higher again, but only `terms` prunes a step: the second crash adds no state
+    terms=4 crashes=1       lower in `crashes`, which did not matter. It leads if it has more states
+
+A search that allows a change of leader takes the lead even if it had to lower another bound. And if the protocol turns
+out to need its own network at higher bounds, a search of that network leads instead of one on the unbounded network.
+
+The choice is never the evidence for a pass. The result lists every finished search that the leading one does not cover.
+"""
 
 from __future__ import annotations
 
@@ -35,10 +48,12 @@ def main_search(outcomes: Sequence[Outcome]) -> SearchResult | None:
         is_raised = any(own[name] != value for name, value in _pruning(highest).items())
         return is_raised and is_within(highest.parameters, own)
 
-    rivals = [own for own in searches if not own.run.any_messages and own.result and is_further(own.result.parameters)]
+    bounded = [search for search in searches if not search.run.any_messages]
+    passed = [search for search in bounded if search.result.verdict is Verdict.HOLDS]
+    rivals = [search for search in passed if is_further(search.result.parameters)]
     if not rivals:
         return highest
-    return max(rivals, key=lambda own: (own.run.kind is SearchKind.LEADING, own.result.distinct_states)).result
+    return max(rivals, key=lambda rival: (rival.run.kind is SearchKind.LEADING, rival.result.distinct_states)).result
 
 
 def highest_search(outcomes: Iterable[Outcome]) -> SearchResult | None:

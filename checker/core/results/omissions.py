@@ -2,6 +2,9 @@
 
 What the user can repair is a warning, which fails a strict check. A limit that is normal for a check is a line of its
 summary.
+
+Suppose that a literal `Range(0, 3)` overflows at `terms=4`. That search is skipped with a warning, since the user can
+write `Range(0, "terms")`. If `terms=4` merely has too many states, the summary says so under `left out`.
 """
 
 from __future__ import annotations
@@ -48,7 +51,9 @@ def list_gaps(log: Log, scope: Scope) -> Iterator[Diagnostic]:
         if not outcome.invalid or _is_settled(outcome, log):
             continue
         # Of the bounds that failed for one cause, those nearest to the declared ones say most.
-        cause = (isinstance(outcome.invalid, Diagnostic) and outcome.invalid.subject) or outcome.invalid
+        cause = outcome.invalid
+        if isinstance(cause, Diagnostic) and cause.subject:
+            cause = cause.subject
         skipped.setdefault(cause, []).append(outcome)
     for outcomes in skipped.values():
         invalid = _nearest(outcomes, log).invalid
@@ -238,8 +243,10 @@ def _reaches(explored: Parameters, wanted: Parameters) -> bool:
 
 def _list_reduced_runs(log: Log) -> Iterator[str]:
     """Yield the work that the reference engine, or the cost of a model's steps, removed from the required runs."""
-    planned = taken = 0.0
-    is_slow = has_lower_limits = False
+    planned = 0.0
+    taken = 0.0
+    is_slow = False
+    has_lower_limits = False
     for outcome in log.outcomes:
         run = outcome.run
         result = outcome.result

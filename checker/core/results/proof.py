@@ -237,7 +237,7 @@ class Proof:
         """The conclusion. Unlike `answer`, it tells a false invariant from lemmas that are too weak."""
         if self.violation:
             return ProofOutcome.VIOLATED
-        return ProofOutcome.PROVED if self else ProofOutcome.NOT_PROVED
+        return ProofOutcome.PROVED if self.answer is Answer.PROVED else ProofOutcome.NOT_PROVED
 
     @property
     def bounds(self) -> tuple[str, ...]:

@@ -13,7 +13,7 @@ from ....traces.display.model_values import format_keyword_call, show
 from ...plots import notebook
 from .coverage import OVERTIME
 from .diagnosis import Diagnosis, DisabledOptimisation
-from .search_result import SearchResult
+from .search_result import SearchResult, Verdict
 
 if TYPE_CHECKING:
     from ...plots.states import StateGraph
@@ -108,7 +108,8 @@ class Result(SearchResult):
 
         In a pass, a name that matches no warning adds one. Raises: `ModelError` for an unknown code.
         """
-        return replace(self, warnings=accept_warnings(self.warnings, parse_acceptances(names), is_complete=bool(self)))
+        is_complete = self.verdict is Verdict.HOLDS
+        return replace(self, warnings=accept_warnings(self.warnings, parse_acceptances(names), is_complete=is_complete))
 
     @property
     def unaccepted(self) -> tuple[Diagnostic, ...]:

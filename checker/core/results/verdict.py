@@ -3,6 +3,9 @@
 Other code supplies evidence: the violations that an engine found, whether its search finished, the log of the runs, and
 doubts. A pass needs a finished search. Only the functions here remove a doubt, and none of them can restore a pass
 without other evidence.
+
+For example, a search may finish without a violation while a required one beside it loses its worker. The log then
+yields a doubt, and the result is inconclusive. Had either found a violation, that would stand whatever the doubts.
 """
 
 from __future__ import annotations
@@ -46,8 +49,8 @@ def decide(
         doubts = *_doubts_about(log, expected), *doubts
     if has_failed:
         return replace(result, verdict=Verdict.VIOLATED)
-    if every := (*result.doubts, *doubts):
-        return _withdraw(result, every)
+    if all_doubts := (*result.doubts, *doubts):
+        return _withdraw(result, all_doubts)
     if result.violations:
         return replace(result, verdict=Verdict.VIOLATED)
     if not (result.exhaustive or passes_on_sample):

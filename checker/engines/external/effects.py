@@ -1,4 +1,8 @@
-"""Evidence that an input matters. An adapter that ignores one would otherwise pass without testing it."""
+"""Evidence that an input matters. An adapter that ignores one would otherwise pass without testing it.
+
+An effect is a message or a changed field. A change of `hidden` alone counts once a later input gives other fields or
+messages because of it.
+"""
 
 from __future__ import annotations
 

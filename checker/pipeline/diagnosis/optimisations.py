@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
-from itertools import islice
 
 from ....models.language import Fifo, ModelError, Place, Protocol
 from ....models.language.diagnostics import Code, Diagnostic, select_warnings
@@ -56,9 +55,9 @@ def lost_network_reduction(compiled: CompiledProblem, reason: str) -> DisabledOp
     obstacle = None
     with suppress(ModelError, PropertyFailed):  # the search itself reports what a first step raises
         obstacle = next(_network_obstacles(compiled), None)
-    return DisabledOptimisation(
-        "network_reduction", *(obstacle or (str(reason), _locate_network(type(compiled.problem.system.protocol))))
-    )
+    if obstacle is None:
+        obstacle = str(reason), _locate_network(type(compiled.problem.system.protocol))
+    return DisabledOptimisation("network_reduction", *obstacle)
 
 
 def _symmetry(plan: Plan, compiled: CompiledProblem, result: SearchResult) -> Iterator[DisabledOptimisation]:
@@ -73,9 +72,9 @@ def _network_reduction(compiled: CompiledProblem, result: SearchResult) -> Itera
     if result.bounded:
         yield lost_network_reduction(compiled, result.bounded)
     elif not result.any_messages and has_messages(compiled.program):
-        yield from (
-            DisabledOptimisation("network_reduction", *obstacle) for obstacle in islice(_network_obstacles(compiled), 1)
-        )
+        obstacle = next(_network_obstacles(compiled), None)
+        if obstacle is not None:
+            yield DisabledOptimisation("network_reduction", *obstacle)
 
 
 def _network_obstacles(compiled: CompiledProblem) -> Iterator[tuple[str, Place | None]]:

@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from ....models.language import ModelError
 from ....models.language.diagnostics import Code, Diagnostic
-from ...core.results.proof import Answer, KeptBound, Proof
+from ...core.results.proof import Answer, KeptBound, Proof, ProofOutcome
 from ...engines.symbolic.deadline import Limit, Work
 from ...engines.symbolic.prove import ProofOptions
 from .goal import ProofGoal, ProofModel, describe_error
@@ -82,7 +82,7 @@ class Attempts:
                 if not scopes:
                     raise refuse(model, self.goal.invariants, options, obstacles) from error
                 continue
-            if proof or proof.violation or not scopes or not is_inductive(proof):
+            if proof.outcome is not ProofOutcome.NOT_PROVED or not scopes or not is_inductive(proof):
                 break
             try:
                 if self.search.thorough or (ghosts := attempt.failing_ghosts(proof)):
@@ -154,7 +154,7 @@ def describe_kept_bounds(kept: Sequence[KeptBound]) -> list[str]:
 
 def is_decided(result: ScopedProof) -> bool:
     """Return whether an attempt has proved or refuted the invariants."""
-    return bool(result.proof or result.proof.violation)
+    return result.proof.outcome is not ProofOutcome.NOT_PROVED
 
 
 def is_inductive(proof: Proof) -> bool:

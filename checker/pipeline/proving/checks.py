@@ -90,7 +90,10 @@ def _beyond_search(supplied: Sequence[Sample], searched: Collection[CoverageTarg
     covered = set(searched)
     for sample in supplied:
         met = targets.covered_by(sample.before, sample.step)
-        (others if met <= covered else needed).append(sample)
+        if met <= covered:
+            others.append(sample)
+        else:
+            needed.append(sample)
         covered |= met
     return [*needed, *_draw(others, optional)]
 

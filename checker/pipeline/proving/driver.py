@@ -1,4 +1,9 @@
-"""Answer a proof request: attempt the widest scope, search for a violation, and repair the lemmas."""
+"""Answer a proof request: attempt the widest scope, search for a violation, and repair the lemmas.
+
+Take a lock service whose `epochs` the user has not set. The first attempt lifts that bound and uses the declared
+lemmas. If the induction fails, a search looks for a real violation, since no lemma can repair a false invariant. Only
+then does `repairs.py` try other lemmas. If the model cannot be encoded without the bound, the proof keeps it and warns.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +17,7 @@ from ....models.language.parameters import dependent_parameters
 from ....models.language.proofs import proof_ghosts
 from ...core import ModelFailed, SelfCheckFailed, Statistics, Stop, StopReason, Violation
 from ...core.counterexamples.keeping import Kept, find_kept_violation, keeping
-from ...core.results.proof import DOES_NOT_COMPILE, Proof, ProofNews
+from ...core.results.proof import DOES_NOT_COMPILE, Proof, ProofNews, ProofOutcome
 from ...core.stages import report_stage, reporting_stages
 from ...engines.symbolic.deadline import STUCK_SECONDS, Work
 from ...engines.symbolic.prove import Progress, ProofOptions
@@ -140,29 +145,39 @@ class ProofDriver:
     def _with_violation(self, result: ScopedProof) -> ScopedProof:
         """Add a reachable violation, unless the proof is complete and the unchanged model was already searched."""
         proof = result.proof
+        if proof.outcome is ProofOutcome.VIOLATED:
+            return result
+        is_proved = proof.outcome is ProofOutcome.PROVED
         has_ghosts = bool(proof_ghosts(type(result.model.protocol)))
         covers_all = result.scope == self._scopes.widest and not proof.omitted and not self._unproved(proof)
-        is_complete = bool(proof) and covers_all
-        if proof.violation or (is_complete and (proof.unbounded_check or not has_ghosts)):
+        if not (is_proved and covers_all):
+            evidence = self._search.thorough or _real_failure(proof)
+        elif has_ghosts and not proof.unbounded_check:
+            # The cross-check ran on the model with the proof's ghost fields, whose bounds may have pruned its steps.
+            evidence = self._search.quick
+        else:
             return result
-        # The cross-check ran on the model with the proof's ghost fields, whose bounds may have pruned its steps.
-        evidence = self._search.quick if is_complete else self._search.thorough or _real_failure(proof)
         if isinstance(evidence, ModelFailed) and evidence.found and evidence.trace.is_impossible:
             evidence = Violation(evidence.trace.violated, "error", evidence.trace)
         if isinstance(evidence, ModelFailed):
-            # A command that names invariants has always reported its failed obligation in this case.
-            if proof or self._request.invariants is None:
+            # A command that names invariants reports its failed obligation in this case, and scripts rely on that.
+            if is_proved or self._request.invariants is None:
                 raise evidence
             note = Diagnostic(f"a reachable step fails: {describe_error(evidence)}", Code.FAILING_STEP)
             return result._replace(notes=(*result.notes, note))
-        is_claimed = evidence and evidence.found and proof and evidence.name not in self._unproved(proof)
-        if evidence and evidence.kind == "assertion" and proof.omitted:
-            is_claimed = False
-        if evidence and is_claimed and not has_ghosts and _is_within(evidence, proof):
+        if evidence is not None and is_proved and not has_ghosts and self._contradicts(evidence, proof):
             raise SelfCheckFailed(
                 f"the solver proved {evidence.name}, but a run of {evidence.length} steps violates it"
             )
         return result._replace(proof=replace(proof, violation=evidence))
+
+    def _contradicts(self, violation: Violation, proof: Proof) -> bool:
+        """Return whether a successful proof claims that this violation cannot happen."""
+        if violation.found is None or violation.name in self._unproved(proof):
+            return False
+        if violation.kind == "assertion" and proof.omitted:
+            return False
+        return _is_within(violation, proof)
 
     def _unproved(self, proof: Proof) -> list[str]:
         """Return the invariants of a subclass that only a search examines."""
@@ -183,11 +198,12 @@ class ProofDriver:
                 )
             )
             proof = replace(proof, violation=None)
-            if proof:  # Its obligations do not cover this violation, and a proof without any is not proved.
+            # Its obligations do not cover this violation, and a proof without any is not proved.
+            if proof.outcome is ProofOutcome.PROVED:
                 proof = replace(proof, outcomes=())
         free = dependent_parameters(type(model.protocol), (*result.scope, *proof.any))
         derived = [name for name in proof.parameters if name in free and name not in (*result.scope, *proof.any)]
-        if proof and (names := ", ".join(self._unproved(proof))):
+        if proof.outcome is ProofOutcome.PROVED and (names := ", ".join(self._unproved(proof))):
             text = f"only searched for a violation, because the default proof does not name it: {names}"
             self._warnings.append(Diagnostic(text, Code.UNPROVED_PROPERTY, names.replace(", ", ",")))
         dropped = {**proof.dropped, **dict.fromkeys(self._goal.stale, DOES_NOT_COMPILE)}

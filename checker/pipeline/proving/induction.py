@@ -12,7 +12,7 @@ from ....models.language.proofs import proof_ghosts
 from ....models.semantics.client_history import RECORDER_LEMMA
 from ....traces import Trace
 from ...core import Limits, ModelFailed, Result, SelfCheckFailed, Violation, reconstruct_trace
-from ...core.results.proof import Answer, Obligation, ObligationResult, Proof
+from ...core.results.proof import Answer, Obligation, ObligationResult, Proof, ProofOutcome
 from ...engines.reference.sampling import survey
 from ...engines.symbolic.deadline import STUCK_SECONDS
 from ...engines.symbolic.prove import ProofOptions, Prover
@@ -70,7 +70,7 @@ class ProofAttempt:
         try:
             if lemmas is None:
                 proof = self._drop_optional_lemmas(proof)
-            return self._validate(proof) if proof else proof
+            return self._validate(proof) if proof.outcome is ProofOutcome.PROVED else proof
         except KeyboardInterrupt:
             return replace(proof, interrupted=True)
 
@@ -105,16 +105,18 @@ class ProofAttempt:
         # A search prunes the steps that exceed the bound of a proof's ghost field, although the model has them.
         if bounded and sample.exhaustive and not proof_ghosts(type(prover.protocol)):
             result = _discharge(result)
-        if not result and (stronger := self._retry_with_lemmas(proof)):
+        if result.outcome is not ProofOutcome.PROVED and (stronger := self._retry_with_lemmas(proof)):
             result, prover = stronger
-        if bounded and not result:
+        if bounded and result.outcome is not ProofOutcome.PROVED:
             result = self._search_for_failures(proof, result)
         result = replace(result, checked_states=len(sample.parents), checked_transitions=compared)
         if prover.protocol is not self.model.protocol:
             supplied = []  # Further proof classes have ghost fields that the solver's states lack.
-        if result and not bounded:
+        if result.outcome is ProofOutcome.PROVED and not bounded:
             result = check_above_bounds(result, prover, self.search, (problem.system, sample), supplied)
-        return check_limits(result, prover, self.search) if result else result
+        if result.outcome is ProofOutcome.PROVED:
+            result = check_limits(result, prover, self.search)
+        return result
 
     def _retry_with_lemmas(self, proof: Proof) -> tuple[Proof, Prover] | None:
         """Try the other lemmas and proof classes: excluding failures may need some that the invariants did not."""
@@ -133,10 +135,10 @@ class ProofAttempt:
         stronger = prove_with_candidates(prover, proof.invariants, proof.lemmas, others)
         if stronger.interrupted:
             raise KeyboardInterrupt
-        if not stronger:
+        if stronger.outcome is not ProofOutcome.PROVED:
             return None
         whole = _extend(replace(stronger, dropped=proof.dropped), prover.exclude_failures(stronger))
-        return (whole, prover) if whole else None
+        return (whole, prover) if whole.outcome is ProofOutcome.PROVED else None
 
     def _search_for_failures(self, proof: Proof, undecided: Proof) -> Proof:
         """Decide by exhaustive search whether a failure that the hypothesis allows is reachable."""

@@ -1,4 +1,9 @@
-"""Examine the steps that a proof leaves out because they exceed a possible limit of the design."""
+"""Examine the steps that a proof leaves out because they exceed a possible limit of the design.
+
+With `held: Annotated[int, Range(0, "permits")]`, the induction assumes `held <= permits`. If that is what the protocol
+should enforce, the proof would assume its own claim. So the solver must show that no step exceeds `permits`. Failing
+that, a search takes those steps, and the proof gets a violation or a warning.
+"""
 
 from __future__ import annotations
 

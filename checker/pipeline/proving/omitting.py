@@ -12,7 +12,7 @@ from dataclasses import replace
 from ....models.language import ModelError
 from ....models.language.diagnostics import Code, Diagnostic
 from ...core import ModelFailed
-from ...core.results.proof import Proof
+from ...core.results.proof import Proof, ProofOutcome
 from ...engines.symbolic.deadline import LimitReached
 from .attempts import Attempts, ScopedProof, describe_kept_bounds
 from .goal import ProofModel
@@ -26,7 +26,7 @@ from .scope import Scope
 def widen_by_omitting(attempts: Attempts, bounded: ScopedProof, *, infers: bool) -> ScopedProof:
     """Return a proof without those bounds, a violation that the attempt has found, or else the given result."""
     lifted = [bound for bound in bounded.kept if not bound.must_stay]
-    if not bounded.proof or not lifted:
+    if bounded.proof.outcome is not ProofOutcome.PROVED or not lifted:
         return bounded
     names = {*bounded.scope, *(bound.name for bound in lifted)}
     scope = tuple(name for name in attempts.scopes.widest if name in names)
@@ -84,7 +84,7 @@ def _attempt(attempts: Attempts, model: ProofModel, scope: Scope, lemmas: Sequen
         raise
     if proof.interrupted:
         raise KeyboardInterrupt
-    return proof if proof or proof.violation else None
+    return None if proof.outcome is ProofOutcome.NOT_PROVED else proof
 
 
 def _infer_again(attempts: Attempts, bounded: ScopedProof, scope: Scope) -> Proof | None:

@@ -1,4 +1,9 @@
-"""Look for other lemmas after a failed induction: the model's own, the saved ones that hold, and inferred ones."""
+"""Look for other lemmas after a failed induction: the model's own, the saved ones that hold, and inferred ones.
+
+Suppose that a pull request changes a handler, and one of twenty saved lemmas becomes false. The other nineteen are
+tried first, since they may still suffice. Then inference starts from them. A search for a violation comes before both,
+and a default check runs beside inference: a false invariant should end in a counterexample, not in a time-out.
+"""
 
 from __future__ import annotations
 
@@ -14,7 +19,7 @@ from ....models.language.proofs import declared_proof, is_saved, proof_classes
 from ....models.semantics.client_history import RECORDER_LEMMA
 from ....traces import Trace
 from ...core import ModelFailed
-from ...core.results.proof import IS_FALSE, Obligation, Proof
+from ...core.results.proof import IS_FALSE, Obligation, Proof, ProofOutcome
 from ...engines.symbolic.deadline import Limit, Work, scale_limit
 from ...engines.symbolic.prove import Prover
 from ...engines.symbolic.solving.houdini import drop_reasons
@@ -67,7 +72,7 @@ class Repairs:
     def run(self, failed: ScopedProof) -> ScopedProof:
         """Return a better result if the induction failed and the invariants seem true, and otherwise the same."""
         search = self._attempts.search
-        if failed.proof or failed.proof.violation or is_inductive(failed.proof) or search.quick:
+        if is_decided(failed) or is_inductive(failed.proof) or search.quick:
             return failed
         refutation = self._refute_own_lemma(failed)
         seeking = self._status.seeking_counterexample(partial(self._find_gap, failed))
@@ -235,7 +240,7 @@ class Repairs:
             self._warn(f"the argument for commit safety does not fit this model: {error.what}")
             return failed
         proof = result.proof
-        if proof or proof.violation:
+        if is_decided(result):
             source = commits.inferred(without=proof.dropped).source
             unused = dict.fromkeys((*failed.proof.lemmas, *self._goal.saved), "inference did not keep")
             dropped = {**unused, **failed.proof.dropped}
@@ -252,7 +257,7 @@ class Repairs:
             some = self._prove_some(remainder, failed.scope) if remainder.invariants else None
             if some is not None and some.violation:
                 return replace(proof, violation=some.violation)
-            if some:
+            if some is not None and some.outcome is ProofOutcome.PROVED:
                 return with_stops(with_partial_proof(lemmas, some), remainder.stops, program)
             if remainder.lemmas and not remainder.invariants and self._are_proved(remainder, failed.scope):
                 return with_stops(lemmas, remainder.stops, program)
@@ -284,7 +289,7 @@ class Repairs:
             return False
         if proof.interrupted:
             raise KeyboardInterrupt
-        return bool(proof)
+        return proof.outcome is ProofOutcome.PROVED
 
     def _search_lemmas(
         self, failed: ScopedProof, seeds: Sequence[str], history: bool, limit: Limit, heartbeat: Heartbeat

@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 
 from ....traces import Trace
-from ...core.results.proof import KeptBound, Obligation, Proof, ProofNews
+from ...core.results.proof import KeptBound, Obligation, Proof, ProofNews, ProofOutcome
 from ...engines.symbolic.prove import Progress
 from .side_jobs import Job
 from .stops import with_failures_first
@@ -90,6 +90,6 @@ class ProofStatus:
 
     def interrupted(self, proof: Proof) -> Proof:
         """Mark a proof as interrupted, with the stage and the latest counterexample."""
-        if self._counterexample is not None and not proof:
+        if self._counterexample is not None and proof.outcome is not ProofOutcome.PROVED:
             proof = with_failures_first(proof, [self._counterexample])
         return replace(proof, interrupted=True, stage=self._stage)

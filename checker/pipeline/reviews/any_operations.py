@@ -62,10 +62,7 @@ def check_any_operations(evidence: Evidence) -> Iterator[Remark]:
         violation = _retake(failure, plan.protocol)
     except ModelFailed as error:
         judge = FailureJudge(Bounds.of(compiled.program, plan.protocol), plan.properties)
-        dismissal = judge.dismiss(error, Search(error.trace.system.protocol.parameters, PROPERTY))
-        if dismissal is None:
-            raise
-        yield dismissal.warning
+        yield judge.dismiss_or_raise(error, Search(error.trace.system.protocol.parameters, PROPERTY)).warning
         violation = None
     if found is not None and found.interrupted:
         yield INTERRUPTED
@@ -100,7 +97,7 @@ def _suits_a_monitor(program: Program) -> bool:
         return False
     others = [name for name in program.histories if not name.endswith(_HISTORY_PARTS)]
     others += [*program.steps, *program.constraints, *(assumption.function for assumption in program.assumptions)]
-    if "past" in fields_read(program, *(program.functions[name] for name in others)):
+    if PAST in fields_read(program, *(program.functions[name] for name in others)):
         return False
     # A guess beyond a bound would prune its step, although the protocol can take it.
     is_object = recording.sequential_object(cls) is not None

@@ -1,4 +1,8 @@
-"""The effect on a verdict of an inherited assumption that may hide a bug."""
+"""The effect on a verdict of an inherited assumption that may hide a bug.
+
+Suppose that a lease protocol assumes that no server votes while a lease runs. A change that makes a server forget its
+lease should break safety, but the assumption discards exactly the steps that would show it.
+"""
 
 from __future__ import annotations
 

@@ -56,7 +56,9 @@ def _never_seen(result: SearchResult, program: Program, protocol: Protocol) -> l
     faults = program.faults
     titles = [fault.title for fault in faults]
     reported = {warning.subject for warning in select_warnings(result.warnings, Code.UNTAKEN_STEP)}
-    hidden = [n for n, fault in enumerate(faults) if isinstance(fault, Byzantine) or titles.count(fault.title) > 1]
+    hidden = [
+        number for number, fault in enumerate(faults) if isinstance(fault, Byzantine) or titles.count(fault.title) > 1
+    ]
     if not hidden:
         return []
     bounds = Bounds.of(program, protocol)
@@ -66,12 +68,16 @@ def _never_seen(result: SearchResult, program: Program, protocol: Protocol) -> l
     allowed = set[int]()
     seen = set[int]()
     for parameters in searched:
-        wanted = {n for n in hidden if titles[n] not in reported and is_allowed(faults[n], parameters, result.without)}
+        wanted = {
+            number
+            for number in hidden
+            if titles[number] not in reported and is_allowed(faults[number], parameters, result.without)
+        }
         allowed |= wanted
         if wanted - seen:
             with suppress(ModelError, PropertyFailed):  # the model need not support wider bounds
                 seen |= _find(System(type(protocol)(**parameters), result.without), wanted - seen)
-    return [_describe(faults[n], n) for n in sorted(allowed - seen)]
+    return [_describe(faults[number], number) for number in sorted(allowed - seen)]
 
 
 def _find(system: System, wanted: set[int]) -> set[int]:

@@ -1,4 +1,9 @@
-"""Detect a model that is safe only because it never elects a leader or decides anything."""
+"""Detect a model that is safe only because it never elects a leader or decides anything.
+
+If a pull request makes Raft refuse every vote, "one leader in a term" holds, since no state has a leader. Such a pass
+is withdrawn. With `-p entries=0` nothing is committed either, but the unchanged protocol is just as idle at those
+bounds, so that is excused.
+"""
 
 from __future__ import annotations
 

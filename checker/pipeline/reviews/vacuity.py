@@ -51,24 +51,27 @@ def find_vacuous_properties(evidence: Evidence) -> Sequence[Remark]:
     system = compiled.problem.system
     names = [name for name in evidence.safety.properties if not name.startswith(NEVER_PREFIX)]
     idle = {warning.subject for warning in select_warnings(result.warnings, Code.UNTAKEN_STEP)}
-    doubts: list[Doubt] = []
+
+    def seek(never: NeverInvariant) -> SearchResult:
+        return search(_plan_search(plan, never))
+
     try:
-        seek = None if plan.request.is_brief else lambda never: search(_plan_search(plan, never))
-        warnings = WitnessSearch(program, system, names, idle).warnings(seek, compiled.problem.samples)
-        if seek is not None:
-            is_raised = plan.main.bounds is BoundsMode.AUTOMATIC
-            warnings += warn_about_history(program, system, names, seek, is_raised=is_raised)
-            mappings = MappingSearch(program, system, names, is_raised=is_raised)
-            warnings += mappings.warnings(seek, evidence.safety)
-            doubts += mappings.doubts
-        if not plan.request.is_brief and plan.request.never is None:
+        witnesses = WitnessSearch(program, system, names, idle)
+        if plan.request.is_brief:
+            return witnesses.warnings(None, compiled.problem.samples)
+        warnings = witnesses.warnings(seek, compiled.problem.samples)
+        is_raised = plan.main.bounds is BoundsMode.AUTOMATIC
+        warnings += warn_about_history(program, system, names, seek, is_raised=is_raised)
+        mappings = MappingSearch(program, system, names, is_raised=is_raised)
+        warnings += mappings.warnings(seek, evidence.safety)
+        if plan.request.never is None:
             warnings += _look_at_the_source(compiled, evidence.safety, names, idle, (*result.warnings, *warnings))
     except KeyboardInterrupt:
         return [INTERRUPTED]
     except OtherViolation as other:
         verdicts = {violation.name: Verdict.VIOLATED for violation in other.result.violations}
         return [replace(other.result, properties=verdicts)]
-    return [*warnings, *doubts]
+    return [*warnings, *mappings.doubts]
 
 
 def _look_at_the_source(

@@ -16,7 +16,7 @@ from ....traces.display.model_values import pluralise, printable
 from ....traces.moments import find_sentence
 from ....traces.replaying.lasso import describe_loop
 from ...core import ModelFailed, Result, Verdict, Violation
-from ...core.results.proof import Proof
+from ...core.results.proof import Proof, ProofOutcome
 from ..proof_text import describe_scope, reason
 from .attribution import locate_violation, repository_path
 from .case import CaseOutcome, ReportCase
@@ -141,7 +141,7 @@ def _proof_entries(proof: Proof) -> Iterator[ReportEntry]:
         return
     trace = next((failure.trace for failure in proof.failures if failure.trace), None)
     for name in map(printable, proof.invariants or ("proof",)):
-        if proof:
+        if proof.outcome is ProofOutcome.PROVED:
             yield ReportEntry(name, CaseOutcome.PASSED, f"{name} is proved ({printable(describe_scope(proof))})")
         else:
             yield ReportEntry(

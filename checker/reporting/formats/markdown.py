@@ -11,7 +11,8 @@ from ....traces import EXPORTERS
 from ....traces.display.model_values import printable
 from ....traces.export.text import format_reason_lines
 from ...core import Result
-from ...core.results.proof import Proof
+from ...core.results.proof import Proof, ProofOutcome
+from ...core.results.search_result import Verdict
 from ..brief import format_coverage
 from .case import CaseOutcome, ReportCase
 from .entries import ReportEntry, report_entries
@@ -63,7 +64,11 @@ def render_markdown(cases: Sequence[ReportCase], limit: int) -> str:
 def _list_coverage(cases: Sequence[ReportCase]) -> Iterator[str]:
     """Yield a section for each pass that took several searches, since the table of verdicts has room for only one."""
     for case in cases:
-        if isinstance(case.found, Result) and case.found and (table := format_coverage(case.found)):
+        if (
+            isinstance(case.found, Result)
+            and case.found.verdict is Verdict.HOLDS
+            and (table := format_coverage(case.found))
+        ):
             title = f"#### {inline_code(truncate(case.name, 60))} covers"
             yield f"{title}\n\n{_code_block(table.splitlines(), _MIN_SECTION_CHARS)}"
 
@@ -94,7 +99,7 @@ def _summarise(case: ReportCase, entries: Sequence[ReportEntry]) -> str:
     """Summarise a case in one sentence, or list its properties by outcome if it has several."""
     if isinstance(case.found, Result) and case.outcome is CaseOutcome.INCONCLUSIVE:
         return escape_markdown(truncate(case.found.reason, _MAX_LABEL_CHARS))
-    if len(entries) == 1 or (isinstance(case.found, Proof) and not case.found):
+    if len(entries) == 1 or (isinstance(case.found, Proof) and case.found.outcome is not ProofOutcome.PROVED):
         return escape_markdown(truncate(entries[0].message, _MAX_LABEL_CHARS))
     worst_first = sorted(entries, key=lambda entry: list(_LABELS).index(entry.outcome))
     groups = groupby(worst_first, key=lambda entry: entry.outcome)

@@ -2,6 +2,9 @@
 
 Series that run side by side get fixed shares, because a common pot would depend on which of them is faster. What a
 series leaves passes on only in the order of the schedule.
+
+For example, two series of equal weight that have 50 seconds get 25 each. If the first needs only 5, the second still
+ends at 25, and the other 20 go to the step that follows both.
 """
 
 from __future__ import annotations

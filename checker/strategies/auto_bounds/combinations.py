@@ -1,4 +1,8 @@
-"""Searches that raise several bounds at once, where the growth of the earlier searches says that they can finish."""
+"""Searches that raise several bounds at once, where the growth of the earlier searches says that they can finish.
+
+If one more term took 12 times the work and one more entry 5 times, a search with both is predicted to take 60 times. It
+is tried only if that fits its limit.
+"""
 
 from __future__ import annotations
 

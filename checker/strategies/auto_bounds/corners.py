@@ -2,6 +2,8 @@
 
 What is recognised in the source only narrows a column to the bounds that matter most. If no step computes a majority,
 every cluster counts as voters. If no step compares round numbers, every counter counts as the rounds.
+
+For Raft, a row with voters `"3+"`, rounds `3` and items `1` means at least three servers, `terms=3` and `entries=1`.
 """
 
 from __future__ import annotations
@@ -66,7 +68,8 @@ def _columns(bounds: Bounds, corner: Corner) -> Iterator[tuple[str, Level]]:
     clusters = [name for name in bounds.clusters if name not in bounds.byzantine]
     voters = [name for name in bounds.clusters if name in (*bounds.majorities, *bounds.byzantine)] or clusters
     yield from ((name, corner.voters if name in voters else corner.others) for name in clusters)
-    faults, symbols = map(bounds.names_with_role, (ParameterRole.FAULTS, ParameterRole.SYMBOLS))
+    faults = bounds.names_with_role(ParameterRole.FAULTS)
+    symbols = bounds.names_with_role(ParameterRole.SYMBOLS)
     columns = bounds.round_counters, bounds.raisable_lengths, bounds.budgets, bounds.other_ranges, faults, symbols
     for names, level in zip(columns, corner[2:], strict=True):
         yield from ((name, level) for name in names)
@@ -173,10 +176,10 @@ def lower_until_cheap(bounds: Bounds, parameters: Parameters) -> Parameters:
         candidates = []
         for name in bounds.order:
             excess = parameters[name] - bounds.given[name]
-            if (
-                excess > 0
-                and (lower := bounds.update(parameters, {name: bounds.given[name] + excess // 2})) != parameters
-            ):
+            if excess <= 0:
+                continue
+            lower = bounds.update(parameters, {name: bounds.given[name] + excess // 2})
+            if lower != parameters:
                 candidates.append(((name in bounds.clusters, _count_choices(bounds, lower), -excess), lower))
         if not candidates:
             return bounds.given

@@ -1,4 +1,8 @@
-"""The searches at the declared bounds, from the unbounded network down to the protocol's own."""
+"""The searches at the declared bounds, from the unbounded network down to the protocol's own.
+
+A protocol with a `Fifo` first gets a trial on the unbounded network. If a vote counts twice when it is repeated, the
+next trial delivers votes at most once. If the protocol needs the order too, its own network decides.
+"""
 
 from __future__ import annotations
 
@@ -42,7 +46,8 @@ def search_initial(query: SearchQuery, bounds: Bounds, *, is_timed: bool) -> Ser
         # A lack of time or memory must not weaken the default check. A `MessageSet` has no bound to fall back on.
         return bool(outcome.bounded) or is_timed or not (outcome.unfinished or isinstance(network, MessageSet))
 
-    first: Outcome = yield from persist(as_trial(run) if is_unbounded and has_queues(query.protocol) else run, network)
+    is_trial = is_unbounded and has_queues(query.protocol)
+    first: Outcome = yield from persist(as_trial(run) if is_trial else run, network)
     last = first
     if first.consumption is not None:
         last = yield as_trial(replace(run, parameters=first.run.parameters, consumption=first.consumption))

@@ -19,7 +19,10 @@ NEAREST_SHARE = 0.5
 
 
 def search_nearest(planned: Sequence[Run], bounds: Bounds, initial: Outcome) -> Series:
-    """Do the searches that can add states to the `initial` one, first those whose bound has pruned it most."""
+    """Do the searches that can add states to the `initial` one, first those whose bound has pruned it most.
+
+    A range always gets its search. A fault count or a capacity gets one only if that is likely to finish.
+    """
     assert initial.result is not None
     pruned = initial.result.cut
     raisable = bounds.frontier(initial.result).next

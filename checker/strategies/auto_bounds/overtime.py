@@ -1,4 +1,8 @@
-"""The search at the declared bounds, which may exceed the budget because no pass is possible without it."""
+"""The search at the declared bounds, which may exceed the budget because no pass is possible without it.
+
+A search that has used up its allowance while its levels are already growing more slowly goes on, for up to twenty times
+as long. One whose growth predicts far more states than that ends at once, and `too_large.py` takes over.
+"""
 
 from __future__ import annotations
 

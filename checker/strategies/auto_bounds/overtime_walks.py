@@ -82,7 +82,8 @@ def _keep_pace(search: Search, ended: list[Outcome], walks: Iterator[Walks]) -> 
         )
         if ended:
             result = ended[0].result
-            most = min(most, _measure_work(search, result.generated_states if result else 0, ended[0].cost.seconds))
+            generated = 0 if result is None else result.generated_states
+            most = min(most, _measure_work(search, generated, ended[0].cost.seconds))
         if seconds > most:
             return
         seconds += usual_allowance(run)

@@ -1,4 +1,8 @@
-"""The decision to search higher bounds on the protocol's own network too, after the trials on the unbounded one."""
+"""The decision to search higher bounds on the protocol's own network too, after the trials on the unbounded one.
+
+A protocol may pass its trials up to `epochs=2`, and rely on the order of its queues from `epochs=3` on. Only its own
+network can then say anything about three epochs.
+"""
 
 from __future__ import annotations
 

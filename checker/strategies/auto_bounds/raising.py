@@ -1,4 +1,8 @@
-"""Searches that raise bounds for as long as that is cheap, or as the user's time lasts."""
+"""Searches that raise bounds for as long as that is cheap, or as the user's time lasts.
+
+A small lock service may finish its planned searches in a blink. Its `tokens` then go from 2 to 4, 8 and 16, and its
+clients from 2 to 5, until the next search is predicted to exceed the seconds below or adds no state.
+"""
 
 from __future__ import annotations
 
@@ -45,7 +49,12 @@ EXTRA_WALKS = 32_768
 
 
 def search_by_cost(bounds: Bounds, initial: Outcome, earlier: Sequence[Outcome], *, is_timed: bool) -> Series:
-    """Raise all bounds of the highest search so far. Then raise each alone from the declared ones, and then groups."""
+    """Raise all bounds of the highest search so far. Then raise each alone from the declared ones, and then groups.
+
+    There are four series: all bounds in turn, from the highest search so far; each bound alone, from the declared ones;
+    the bounds that only prune, while the others keep their declared values; and clusters and symbols, with the other
+    bounds on top of them.
+    """
     known = list(earlier)
     if not is_timed:  # the user's time goes to the same series later
         known += yield [Part(1, raise_bounds(bounds, highest_outcome(known), MAIN_SECONDS, known))]
@@ -76,7 +85,7 @@ def raise_bounds(
     is_timed = math.isinf(seconds)
     setup = SETUP_SECONDS if is_main else max(SETUP_SECONDS, SECONDS_PER_NODE * count_nodes(bounds.program))
     rising = set(bounds.order if names is None else names)
-    careful = set[str]()
+    careful = set[str]()  # those that rise by one step, since doubling them was too much
     growth = dict.fromkeys(rising, 1.0)  # the factor on the work of each bound's last raise by one step
     seen = [*earlier, start]
     resting: set[str] = set()  # those that add no state, until another bound does
@@ -87,7 +96,8 @@ def raise_bounds(
             break
         if name not in wanted:
             continue
-        parameters = step = bounds.increase(current, name)
+        step = bounds.increase(current, name)
+        parameters = step
         may_double = name in bounds.only_pruning and bounds.roles[name] is not ParameterRole.SYMBOLS
         if may_double and name not in careful and result.generated_states < TINY_SEARCH:
             # A guard may wait for a far higher value, so a range that has added no state gets one more try.

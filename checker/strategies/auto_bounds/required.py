@@ -1,4 +1,8 @@
-"""The runs that a pass requires: the rows of the table, at the bounds of one model. No machine changes them."""
+"""The runs that a pass requires: the rows of the table, at the bounds of one model. No machine changes them.
+
+Two rows may come to the same run. In a model without rounds or faults, most rows of `TOGETHER` do. The run is then
+planned once, unless the later row has a higher limit.
+"""
 
 from __future__ import annotations
 
@@ -103,7 +107,8 @@ class Required(NamedTuple):
         def keep_open(runs: Sequence[Run]) -> list[Run]:
             return list(filter(is_open, runs))
 
-        series, combinations = ([*map(keep_open, group)] for group in (self.series, self.combinations))
+        series = [keep_open(runs) for runs in self.series]
+        combinations = [keep_open(runs) for runs in self.combinations]
         leader_change = list(takewhile(is_open, self.leader_change))
         return Required((), leader_change, series, keep_open(self.together), combinations, keep_open(self.nearest))
 

@@ -1,9 +1,17 @@
-"""The searches of a series, each on the best network that can decide it, unless its outcome is known."""
+"""The searches of a series, each on the best network that can decide it, unless its outcome is known.
+
+Suppose that a series asks for `terms=3`. If `terms=4` has finished and a higher `terms` only prunes less, that is the
+answer. If `terms=2` gave up with as much work, this search would too, and is not tried. Otherwise it runs on the
+unbounded network. A counterexample there that repeats a message sends it down to at-most-once delivery, and then to the
+protocol's own network.
+
+A search that is wrongly skipped loses coverage, but claims none: the result is computed from the searches that ran.
+"""
 
 from __future__ import annotations
 
 import math
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 from typing import NamedTuple, overload
 
@@ -39,7 +47,8 @@ class Known(NamedTuple):
                 continue
             if (done.any_messages, done.capacity) != (run.any_messages, run.capacity):
                 continue
-            own_crashes, wanted_crashes = (search.any_crashes and search.any_messages for search in (done, run))
+            own_crashes = done.any_crashes and done.any_messages
+            wanted_crashes = run.any_crashes and run.any_messages
             if result.exhaustive and not result.doubts:
                 if own_crashes >= wanted_crashes and covers(result.parameters, run.parameters, self.only_pruning):
                     return outcome
@@ -53,8 +62,8 @@ class Known(NamedTuple):
         Walks are needless if an exhaustive search on that network covers the one that they stand in for.
         """
         if isinstance(run, Walks) and run.replaces:
-            finished = [outcome.result for outcome in self.outcomes if outcome.is_exhaustive and _is_unbounded(outcome)]
-            return any(result and covers(result.parameters, run.replaces, self.only_pruning) for result in finished)
+            passed = _list_passes(filter(_is_unbounded, self.outcomes))
+            return any(covers(result.parameters, run.replaces, self.only_pruning) for result in passed)
         if not isinstance(run, Search) or self.answer(run):
             return False
         if self.is_on_plateau(run):
@@ -108,10 +117,8 @@ class Known(NamedTuple):
 
     def has_covered(self, run: Run) -> bool:
         """Return whether a search has passed at bounds that cover those of a run, on whichever network."""
-        passed = (outcome.result for outcome in self.outcomes if outcome.result)
-        return any(
-            covers(result.parameters, run.parameters, self.only_pruning) for result in passed if result.exhaustive
-        )
+        passed = _list_passes(self.outcomes)
+        return any(covers(result.parameters, run.parameters, self.only_pruning) for result in passed)
 
 
 NOTHING_KNOWN = Known()
@@ -185,7 +192,10 @@ def follow(runs: Sequence[Run], bounds: Bounds, earlier: Outcome | None = None, 
     rest = [later for later in runs if not known.rules_out(later)]
     while rest := [later for later in rest if earlier is None or _is_open(later, earlier, only_pruning)]:
         run = rest.pop(0)
-        earlier = (yield from search(run, known)) if isinstance(run, Search) else (yield run)
+        if isinstance(run, Search):
+            earlier = yield from search(run, known)
+        else:
+            earlier = yield run
         if isinstance(run, Search) and run.any_messages:
             rest = [
                 on_network_of(earlier, later) if is_within(run.parameters, later.parameters) else later
@@ -210,8 +220,16 @@ def on_network_of(earlier: Outcome, run: Run) -> Run:
     consumption = done.consumption
     if consumption is not None and result is not None and result.consumed:
         consumption = consumption.restricted_to(result.consumed)
-    confirmed = _list_exercised(result) if done.is_initial and result else done.confirmed
+    confirmed = done.confirmed
+    if done.is_initial and result is not None and result.verdict is Verdict.HOLDS:
+        confirmed = _list_exercised(result)
     return replace(run, consumption=consumption or run.consumption, network=done.network, confirmed=confirmed)
+
+
+def _list_passes(outcomes: Iterable[Outcome]) -> list[SearchResult]:
+    """Return the results of the exhaustive searches that hold."""
+    results = [outcome.result for outcome in outcomes if outcome.result is not None]
+    return [result for result in results if result.exhaustive and result.verdict is Verdict.HOLDS]
 
 
 def _list_exercised(passed: SearchResult) -> frozenset[str]:

@@ -44,7 +44,11 @@ class SearchRow(NamedTuple):
 
 
 class WalkRow(NamedTuple):
-    """A batch of walks. Its purpose selects one of the `STYLES`."""
+    """A batch of walks. Its purpose selects one of the `STYLES`.
+
+    A batch stays on one core: each walk continues from earlier ones, so a split would make the verdict depend on the
+    machine.
+    """
 
     purpose: str
     corner: Corner
@@ -109,7 +113,11 @@ WALKS = (
     WalkRow(ROUNDS,           Corner("5+",  ".",   "4+",  "3+",  "4+",  "1+",  ".",   "."),   32768),
 )
 FORKS = WalkRow(GRADUAL,      Corner("3+",  ".",   "9+",  "4+",  "9+",  "+1",  "1+",  "2+"),  4096)
-"""The walks of a model with rounds. A fork in a protocol that commits a chain of three blocks takes eight rounds."""
+"""The walks of a model with rounds. A fork in a protocol that commits a chain of three blocks takes eight rounds.
+
+If no parameter bounds a counter, the round numbers are the fields whose range ends at a literal 4 or more, and the
+walks stay within that range.
+"""
 # fmt: on
 
 

@@ -1,4 +1,8 @@
-"""The answer of a default check whose declared bounds are too large to finish: lower bounds, and walks."""
+"""The answer of a default check whose declared bounds are too large to finish: lower bounds, and walks.
+
+If `terms=6 entries=4` cannot finish, the result is inconclusive. It can still say that `terms=4 entries=2` holds, and
+give the command that checks just that.
+"""
 
 from __future__ import annotations
 

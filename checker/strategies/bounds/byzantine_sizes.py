@@ -36,21 +36,34 @@ class Resilience(NamedTuple):
 
     def larger(self, model: type[Protocol], current: Parameters) -> Parameters:
         """Return `current` with one more faulty process and the cluster that it needs, or unchanged if invalid."""
+        if self.budget is None:
+            return self._grow_by_size(model, current)
         size = current[self.cluster]
         faulty = self.faulty(current)
-        if self.budget is not None:
-            # The first faulty process gives no proportion to keep, and may fit into the cluster as it is.
-            sizes = [size + (size - 1) // faulty if faulty > 0 else size]
-            if self.is_declared:
-                sizes += range(size + 1, size + MAX_GROWTH + 1)
-            tried = (_with(model, current, {self.cluster: n, self.budget: current[self.budget] + 1}) for n in sizes)
-            return next((candidate for candidate in tried if candidate and self.faulty(candidate) > faulty), current)
-        valid = {
-            n: resized for n in range(1, size + MAX_GROWTH + 1) if (resized := _with(model, current, {self.cluster: n}))
-        }
-        least = {self.faulty(valid_bounds): n for n, valid_bounds in reversed(valid.items())}
-        spare = size - least[faulty] if faulty > 0 else 0
-        return valid.get(least.get(faulty + 1, -size) + spare, current)
+        # The first faulty process gives no proportion to keep, and may fit into the cluster as it is.
+        sizes = [size + (size - 1) // faulty if faulty > 0 else size]
+        if self.is_declared:
+            sizes += range(size + 1, size + MAX_GROWTH + 1)
+        for new_size in sizes:
+            candidate = _with(model, current, {self.cluster: new_size, self.budget: current[self.budget] + 1})
+            if candidate and self.faulty(candidate) > faulty:
+                return candidate
+        return current
+
+    def _grow_by_size(self, model: type[Protocol], current: Parameters) -> Parameters:
+        """Return the size with one more faulty process, and as many processes beyond the least as `current` has."""
+        size = current[self.cluster]
+        faulty = self.faulty(current)
+        valid: dict[int, Parameters] = {}
+        least_size: dict[int, int] = {}  # for each number of faulty processes
+        for new_size in range(1, size + MAX_GROWTH + 1):
+            if resized := _with(model, current, {self.cluster: new_size}):
+                valid[new_size] = resized
+                least_size.setdefault(self.faulty(resized), new_size)
+        if faulty + 1 not in least_size:
+            return current
+        spare = size - least_size[faulty] if faulty > 0 else 0
+        return valid.get(least_size[faulty + 1] + spare, current)
 
     def list_between(self, model: type[Protocol], current: Parameters) -> list[int]:
         """Return the larger sizes that the model allows, short of the one that has one more faulty process."""
@@ -58,9 +71,9 @@ class Resilience(NamedTuple):
         end = self.larger(model, current)[self.cluster]
         if self.is_declared:  # one more correct process is worth a try even if a faulty one needs no room
             end = max(end, size + 2)
-        padded = {n: _with(model, current, {self.cluster: n}) for n in range(size + 1, end)}
+        padded = {between: _with(model, current, {self.cluster: between}) for between in range(size + 1, end)}
         # A derived bound may rise sooner, at a size that lacks the spare processes of the declared one.
-        return [n for n, valid in padded.items() if valid and self.faulty(valid) == self.faulty(current)]
+        return [between for between, valid in padded.items() if valid and self.faulty(valid) == self.faulty(current)]
 
     def is_unclaimed(self, given: Parameters, parameters: Parameters) -> bool:
         """Return whether the cluster has grown without its faulty members, and no `@fits` constraint decides that."""

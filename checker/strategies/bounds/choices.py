@@ -1,4 +1,8 @@
-"""Ways to change a protocol's bounds: one at a time, all at once, at random, or one at the cost of another."""
+"""Ways to change a protocol's bounds: one at a time, all at once, at random, or one at the cost of another.
+
+Raft's `terms` only limits a range, so it may rise and fall. A `quorum` that steps compare with is part of the design,
+and never changes. `crashes` and `messages` are raised in ways of their own. Each of these is a role.
+"""
 
 from __future__ import annotations
 
@@ -98,17 +102,28 @@ class Bounds:
         rounds = round_bound(program, [name for name, role in roles.items() if role is ParameterRole.BOUND])
         sources = [name for name in indirect if roles[name] is ParameterRole.BOUND]
         own = without_derived(type(protocol), protocol.parameters)
-        followers = dependent_parameters(type(protocol), sources) - own.keys()
-        on_messages = message_only_bounds(program)
-        lengths = length_bounds(program)
-        counts = counter_bounds(program), history_only_bounds(program), item_count_bounds(program)
-        groups = majorities, lengths, rounds, followers
-        bounds = cls(program, protocol, roles, uses, on_messages, False, grows, *groups, *counts, byzantine)
-        fixed_rounds = None if rounds else round_bound(program, bounds.fixed)
         reasons = explain_fixed(program, indirect)
         reasons |= {name: FIXED_BY_FAULTS for name in found if name not in byzantine}
-        bounds = replace(bounds, literals=literal_bounds(program), times=time_constants(program))
-        return replace(bounds, fixed_rounds=fixed_rounds, reasons=reasons)
+        bounds = cls(
+            program,
+            protocol,
+            roles,
+            uses,
+            on_messages=message_only_bounds(program),
+            grows=grows,
+            majorities=majorities,
+            lengths=length_bounds(program),
+            rounds=rounds,
+            followers=dependent_parameters(type(protocol), sources) - own.keys(),
+            counters=counter_bounds(program),
+            totals=history_only_bounds(program),
+            item_counts=item_count_bounds(program),
+            byzantine=byzantine,
+            literals=literal_bounds(program),
+            times=time_constants(program),
+            reasons=reasons,
+        )
+        return replace(bounds, fixed_rounds=None if rounds else round_bound(program, bounds.fixed))
 
     @property
     def given(self) -> Parameters:
@@ -133,7 +148,6 @@ class Bounds:
     def lone_client(self) -> str | None:
         """The cluster of the only process whose operations are recorded. It takes a second one for two to overlap."""
         clusters = self.program.clusters
-        # Only a `RecordedClient` has this attribute. Importing that class would slow the start of every check.
         clients = [cluster.name for cluster in clusters if is_recorded_client(cluster.process.classes[0])]
         if sum(self.given[name] for name in clients) != 1:
             return None

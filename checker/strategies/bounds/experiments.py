@@ -5,6 +5,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager, suppress
+from enum import Enum, auto
 from itertools import islice
 from random import Random
 from types import CodeType, FrameType
@@ -69,6 +70,15 @@ def find_violation_with_wider_ranges(trace: Trace, names: Collection[str] | None
     return next((name for name in violated if name != ignored), "")
 
 
+class Experiment(Enum):
+    """The outcome of the search for an operation."""
+
+    SUCCEEDS = auto()
+    NEVER_SUCCEEDS = auto()
+    """It fails there too, or no state runs it."""
+    UNDECIDED = auto()
+
+
 class OperationSearch:
     """A search for a state of `system` in which an operation runs. A `place` without a column stands for its line.
 
@@ -83,31 +93,36 @@ class OperationSearch:
         self._temporal = TemporalSpecification(system)
         self._checker = RecoveryChecker(system, goal) if goal else None
         self._offsets: dict[CodeType, frozenset[int]] = {}
-        self._has_run = self._has_failed = False
+        self._has_run = False
+        self._has_failed = False
         self._steps = 0
 
-    def succeeds(self, guide: Trace | None, max_steps: int) -> bool | None:
-        """Return whether the operation runs without failing, or None if the search ends before that is known.
+    def run(self, guide: Trace | None, max_steps: int) -> Experiment:
+        """Find out whether the operation runs without failing.
 
         It first follows a `guide` as far as the system allows, and then searches all states. Random walks come last.
         """
         with self._tracing():
             for state in self._follow(guide):
                 self._expand(state)
-                if self._has_run or self._has_failed:
-                    return not self._has_failed
+                if self._outcome is not Experiment.UNDECIDED:
+                    return self._outcome
             for _ in BreadthFirst[State | None]([None], self._expand):
-                if self._has_run or self._has_failed or self._steps > max_steps:
+                if self._outcome is not Experiment.UNDECIDED or self._steps > max_steps:
                     break
-            else:
-                return self._has_run and not self._has_failed
+            else:  # there is no other state
+                return Experiment.SUCCEEDS if self._outcome is Experiment.SUCCEEDS else Experiment.NEVER_SUCCEEDS
             for state in self._walk():
-                if self._has_run or self._has_failed:
+                if self._outcome is not Experiment.UNDECIDED:
                     break
                 self._expand(state)
-        if self._has_run or self._has_failed:
-            return not self._has_failed
-        return None
+        return self._outcome
+
+    @property
+    def _outcome(self) -> Experiment:
+        if self._has_failed:
+            return Experiment.NEVER_SUCCEEDS
+        return Experiment.SUCCEEDS if self._has_run else Experiment.UNDECIDED
 
     def _follow(self, guide: Trace | None) -> Iterator[State | None]:
         yield None
@@ -161,9 +176,8 @@ class OperationSearch:
 
     def _dive(self, checker: RecoveryChecker, state: State) -> bool:
         search = checker.list_first_searches()[0]
-        return all(
-            map(search.finds_goal_quickly, search.system.starts(state, checker.list_choices_of_down(state)).values())
-        )
+        starts = search.system.starts(state, checker.list_choices_of_down(state))
+        return all(map(search.finds_goal_quickly, starts.values()))
 
     @contextmanager
     def _tracing(self) -> Iterator[None]:

@@ -27,6 +27,7 @@ from ....traces import Trace
 from ....traces.display.model_values import format_bounds, format_changes
 from ....traces.replaying.recovery import recovery_checker
 from ...core import ModelFailed, Parameters, Violation, assertion_place
+from ...core.failures import E, amend
 from ...core.results.excess import find_outgrown_specification
 from ...core.results.omissions import describe_undecided
 from ...core.runs import Run, Search
@@ -44,7 +45,7 @@ from ...ir.size_failures import (
 from ...reduction.abstraction import abstract_network
 from ..traces.declared_clusters import replay_with_sizes
 from .choices import Bounds
-from .experiments import OperationSearch, find_violation_with_wider_ranges
+from .experiments import Experiment, OperationSearch, find_violation_with_wider_ranges
 
 FITS_HINT = "if the model is not meant for them, declare that with @fits"
 
@@ -86,30 +87,46 @@ class FailureJudge:
     ignored: str = ""
     goal: RecoveryGoal | None = None
 
-    def dismiss(self, failure: Failure, run: Run) -> Dismissal | None:
-        """Return the reason that a failure in a run does not count, or None if it does.
-
-        The message of an error gains the changed bounds.
-        """
+    def dismiss(self, violation: Violation, run: Run) -> Dismissal | None:
+        """Return the reason that a violation in a run does not count, or None if it does."""
         changed = format_changes(run.parameters, self.bounds.given)
         if not changed:
             return None
-        if dismissal := self._dismiss_unclaimed_size(failure, run.parameters, changed):
+        if dismissal := self._dismiss_unclaimed_size(violation, run.parameters, changed):
             return dismissal
-        if isinstance(failure, Violation):
-            return self._dismiss_violation(failure, changed)
-        if not isinstance(failure, ModelFailed):  # the model cannot even be built
-            return _skip(f"{failure.what}{changed}", failure.code)
-        failure.what += changed
+        return self._dismiss_violation(violation, changed)
+
+    def rule_on(self, error: E, run: Run) -> Dismissal | E:
+        """Return the reason that an error in a run does not count, or else the error to report, with its bounds."""
+        changed = format_changes(run.parameters, self.bounds.given)
+        if not changed:
+            return error
+        if dismissal := self._dismiss_unclaimed_size(error, run.parameters, changed):
+            return dismissal
+        counted = amend(error, suffix=changed)
+        if not isinstance(counted, ModelFailed):  # the model cannot even be built
+            return _skip(counted.what, counted.code)
+        trace = counted.found
         if isinstance(run, Search) and run.stands_for is not None:
-            if failure.found and not failure.is_overflow and replay_on_declared_clusters(run, failure.found):
-                return None
-            return _skip(f"{failure.what}; {FITS_HINT}", failure.place, failure.found)
-        if failure.exceeds_limit:
-            return None
-        if failure.is_overflow:
-            return self._widen_range(failure)
-        return self._run_at_declared_sizes(self._locate_error(failure, failure.found, run.parameters))
+            if trace and not counted.is_overflow and replay_on_declared_clusters(run, trace):
+                return counted
+            return _skip(f"{counted.what}; {FITS_HINT}", counted.place, trace)
+        if counted.exceeds_limit:
+            return counted
+        if not counted.is_overflow:
+            return self._run_at_declared_sizes(self._locate_error(counted, trace, run.parameters)) or counted
+        if trace and (violated := find_violation_with_wider_ranges(trace, self.properties, self.ignored)):
+            because = f"the overflow hides a bug: if the range is widened, {violated} is then violated"
+            advice = "widen the range to get that counterexample, and correct the protocol"
+            return amend(counted, because=because, instead=advice)
+        return _skip(counted.what, counted.place, trace)
+
+    def dismiss_or_raise(self, error: ModelError, run: Run) -> Dismissal:
+        """Return the reason that an error in a run does not count. Raises: the error, if it does."""
+        ruling = self.rule_on(error, run)
+        if isinstance(ruling, Dismissal):
+            return ruling
+        raise ruling from ruling.__cause__
 
     def dismiss_all(self, violations: Collection[Violation], run: Run) -> Dismissal | None:
         """Return one dismissal for those violations of a run that do not count. Its remainder finds any others."""
@@ -174,14 +191,6 @@ class FailureJudge:
             return _skip(f"{cause}{changed}; {FITS_HINT}", cause, trace)
         return None
 
-    def _widen_range(self, error: ModelFailed) -> Dismissal | None:
-        """Dismiss an overflow, unless it hides a violation."""
-        if error.found and (violated := find_violation_with_wider_ranges(error.found, self.properties, self.ignored)):
-            error.because = f"the overflow hides a bug: if the range is widened, {violated} is then violated"
-            error.instead = "widen the range to get that counterexample, and correct the protocol"
-            return None
-        return _skip(error.what, error.place, error.found)
-
     def _recover_with_wider_ranges(self, trace: Trace, changed: str) -> Dismissal | None:
         """Dismiss a stuck state if a step fails on the way to the goal, and only because of the bounds."""
         name = trace.violated
@@ -201,8 +210,7 @@ class FailureJudge:
             return _skip(f"{name} is unreachable because a step would exceed a literal range{changed}; {advice}", name)
         if (failed := stuck.search.system.failure) is None:
             return None
-        error = ModelFailed(None, failed.cause, failed.step.name)
-        error.what += changed
+        error = amend(ModelFailed(None, failed.cause, failed.step.name), suffix=changed)
         return self._run_at_declared_sizes(self._locate_error(error, trace, trace.system.protocol.parameters))
 
     def _locate_error(self, error: ModelFailed, trace: Trace | None, parameters: Parameters) -> _Site | None:
@@ -264,12 +272,15 @@ class FailureJudge:
         system = System(protocol if is_ordered else abstract_network(protocol) or protocol)
         is_declared = not self._changed(protocol.parameters, set(protocol.parameters) - set(self.bounds.on_messages))
         search = OperationSearch(system, site.operation, site.place, self.goal)
-        succeeds = search.succeeds(site.trace, STEPS_AT_DECLARED_BOUNDS if is_declared else STEPS_AT_OTHER_BOUNDS)
-        if succeeds is False:
-            return None
-        if (succeeds and not site.is_only_suspected) or site.trace is None:
+        experiment = search.run(site.trace, STEPS_AT_DECLARED_BOUNDS if is_declared else STEPS_AT_OTHER_BOUNDS)
+        if experiment is Experiment.NEVER_SUCCEEDS:
+            return None  # the failure counts
+        is_explained = experiment is Experiment.SUCCEEDS and not site.is_only_suspected
+        if is_explained or site.trace is None:
             return _skip(f"{site.what}; {FITS_HINT}", site.place, site.trace)
-        doubt = "the sizes may not be the cause" if succeeds else f"no run with {format_bounds(declared)} got there"
+        doubt = "the sizes may not be the cause"
+        if experiment is Experiment.UNDECIDED:
+            doubt = f"no run with {format_bounds(declared)} got there"
         warning = describe_undecided(
             f"{site.what} at {site.place}, and {doubt}", site.trace, FITS_HINT, name_line(site.place), site.place
         )

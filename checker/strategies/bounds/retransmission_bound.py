@@ -38,9 +38,8 @@ def explore_with_limit(
 ) -> FinishedRun:
     """Explore a flooding protocol on a limited network. A pass covers every behaviour without a retransmission."""
     # Dropping copies leaves far fewer states than a capacity, but could cause a false alarm if absence is observable.
-    drops = not options.deadlock and not any(
-        isinstance(n, UnderWay) for n in walk(*compiled.program.functions.values())
-    )
+    reads_absence = any(isinstance(node, UnderWay) for node in walk(*compiled.program.functions.values()))
+    drops = not options.deadlock and not reads_absence
     limited, is_enough = limit_network(compiled, drops)
     run = explore(limited, options)
     if is_enough or run.ended or (run.findings and not options.known_assertion):
@@ -96,9 +95,9 @@ def limit_network(compiled: CompiledProblem, drops: bool) -> tuple[CompiledProbl
         f"to choose the bound, give the network {setting}"
     )
     bounded = _with_system(compiled, limited(limit))
-    return bounded._replace(warnings=(*compiled.warnings, Diagnostic(warning, Code.BOUNDED_RETRANSMISSIONS))), len(
-        sample
-    ) < SAMPLE_STATES
+    warnings = (*compiled.warnings, Diagnostic(warning, Code.BOUNDED_RETRANSMISSIONS))
+    is_whole_sample = len(sample) < SAMPLE_STATES
+    return bounded._replace(warnings=warnings), is_whole_sample
 
 
 def _without_retransmissions(system: System) -> System:

@@ -1,4 +1,9 @@
-"""The decision to continue from a stored checkpoint, to compute its levels again, or to refuse it."""
+"""The decision to continue from a stored checkpoint, to compute its levels again, or to refuse it.
+
+Suppose that the model's digest differs from the stored one. If this release wrote the checkpoint, the user has edited
+the model, and it is refused. If another release did, the upgrade may be the cause, so the levels are computed again.
+Stored states are used only if nothing differs.
+"""
 
 from __future__ import annotations
 

@@ -322,7 +322,9 @@ class _Check:
         if simulation and not has_clocks:
             return
         protocol = widen_for_straight_walks(self._evidence.protocol, self._raised_by_walks, has_clocks=has_clocks)
-        count = max(CLOCK_SERIES, query.options.workers if query.seconds else 0) if has_clocks else 1
+        count = CLOCK_SERIES if has_clocks else 1
+        if has_clocks and query.seconds:
+            count = max(count, query.options.workers)
         is_needed = has_clocks or self._is_black_box
         for number in range(count):
             seed = hash((query.seed, -2 - number))

@@ -130,7 +130,7 @@ def _run_again(problem: Problem, name: str, steps: Sequence[Step], complete: Cal
                 trace = complete(Trace(system, tuple(moments), finding.kind, finding.name))
                 return Finding(finding.kind, finding.name, None, cause=finding.cause, shortest=False, trace=trace)
     except SelfCheckFailed:
-        pass
+        pass  # the node has replied differently in the verification, which the caller reports
     process, state = next((moment.step.process, moment.state) for moment in reversed(moments) if moment.state)
     assert system.nodes is not None
     number = system.number(process) if process else 0

@@ -263,7 +263,8 @@ class _Reporter:
             yield self.now(tables)
 
     def now(self, tables: Tables) -> Status:
-        self._due, status = time.monotonic() + REPORT_SECONDS, self._status
+        self._due = time.monotonic() + REPORT_SECONDS
+        status = self._status
         status.transitions = self._earlier_transitions + tables.nodes.transitions
         status.has_keys &= tables.nodes.has_keys
         return deepcopy(status)
@@ -296,7 +297,8 @@ def _confirm(tables: Tables, found: Found) -> Iterator[Counterexample]:
     steps = [tables.events[event].step for event in found.events]
     premise = find_premise(tables.system, steps, found.silence)
     counterexample = Counterexample(tables.system.protocol.parameters, found.name, steps, "", found.silence, premise)
-    for confirmed in _make_room(tables, counterexample) if found.is_pruned else [counterexample]:
+    remaining = _make_room(tables, counterexample) if found.is_pruned else [counterexample]
+    for confirmed in remaining:
         if premise or found.silence:  # one trace is enough, and the test of nodes that stay silent is long
             tables.activity.set_aside.add(premise or found.name)
         yield confirmed

@@ -110,6 +110,8 @@ def _match_by_position(system: System, steps: list[RecordedStep]) -> tuple[list[
             if new and _has_recorded_fields(system, state, step):
                 changed += old
     known = {message["type"] for step in steps for message in step["sent"]}
-    lost = next((message for message in changed if message["type"] not in types), None) if types - known else None
-    doubt = lost and f"the nodes send other types of message in place of {format_envelope(lost)}; save the trace again"
-    return [*matched, *steps[len(matched) :]], doubt or ""
+    lost = [message for message in changed if message["type"] not in types]
+    doubt = ""
+    if lost and types - known:
+        doubt = f"the nodes send other types of message in place of {format_envelope(lost[0])}; save the trace again"
+    return [*matched, *steps[len(matched) :]], doubt

@@ -1,4 +1,8 @@
-"""The evidence about external nodes, which claims no more than their searches and walks have shown."""
+"""The evidence about external nodes, which claims no more than their searches and walks have shown.
+
+Suppose that an adapter ignores every timeout. No node ever leads, and the search finishes without a violation. That is
+a fatal gap, and the result is inconclusive with the likely mistake. A field that merely never changes is a warning.
+"""
 
 from __future__ import annotations
 
@@ -128,12 +132,12 @@ class Evidence:
             self.assumptions = _list_clock_assumptions(system.nodes)
         first = parse_reply(system.nodes.start_reply(0), len(system.refs))
         self.starts_with_keys = first.hidden is not None
-        optional = {
-            name for cls in descriptions_of(system.shape) for name in cls._optional_fields
-        } - first.fields.keys()
+        optional = {name for cls in descriptions_of(system.shape) for name in cls._optional_fields}
+        unreported = optional - first.fields.keys()
         reported = {field.name for number in range(len(system.refs)) for _, field in system.nodes.reported(number)}
-        self.reported = sorted(reported - optional)
-        self.declined = list(dict.fromkeys(name for n in range(len(system.refs)) for name in system.nodes.declined(n)))
+        self.reported = sorted(reported - unreported)
+        declined = (name for number in range(len(system.refs)) for name in system.nodes.declined(number))
+        self.declined = list(dict.fromkeys(declined))
 
     @property
     def search(self) -> Status | None:
@@ -308,9 +312,8 @@ class Evidence:
         yield from self._list_unreliable(activity)
         yield from list_unanswered(activity.tally)
         # With exact bounds and a description that expects nothing, the user may have meant the nodes to stay silent.
-        expects_progress = any(cls.required_effects for cls in descriptions_of(system.shape)) or any(
-            declared.required for declared in properties(system.shape)
-        )
+        requires_effects = any(cls.required_effects for cls in descriptions_of(system.shape))
+        expects_progress = requires_effects or any(declared.required for declared in properties(system.shape))
         yield from list_idle_inputs(system, activity, self.free, may_be_mute=self.is_exact and not expects_progress)
         if self.needs_progress:
             bounds = [status.parameters for status in self.statuses.values() if status.is_done]

@@ -57,7 +57,9 @@ class StuckDetector:
         self._is_sample = is_sample
         self._is_repetition = is_repetition
         self._reads_network = checker.reads_network
-        self.states = self.offered = self.unknown = 0
+        self.states = 0
+        self.offered = 0
+        self.unknown = 0
         self.stuck: State | None = None
         self.passes_over: Callable[[State], bool] = lambda _: False
         """Whether a stuck state is known not to end the search. Raises: as `RecoveryChecker.find_stuck`."""

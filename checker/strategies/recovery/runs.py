@@ -33,7 +33,7 @@ from ...engines.native.walks.simulation import NativeWalker
 from ...engines.reference import Walker
 from ...runtime.meter import charge, measuring
 from ..bounds.choices import Bounds
-from ..bounds.failures import Dismissal, Failure, FailureJudge
+from ..bounds.failures import Dismissal, FailureJudge
 from ..exhaustive import Engine, run_on_engine
 from ..problem import CompiledProblem
 from ..query import SearchQuery
@@ -110,12 +110,12 @@ class GoalRunner:
         return FailureJudge(Bounds.of(self.query.program, self.query.protocol), (), self.query.ignored, self.goal)
 
     def _after_error(self, run: Search | Walks, error: ModelError) -> Outcome:
-        dismissal = self._judge.dismiss(error, run)
         if not isinstance(error, ModelFailed):  # no run has failed, and the bounds are just not claimed
             return Outcome(run, invalid=error.what, detail=Checked())
-        if dismissal is None:
-            return Outcome(run, invalid=error.what, detail=Checked(error=error))
-        return _skip_bounds(run, dismissal, Checked())
+        ruling = self._judge.rule_on(error, run)
+        if isinstance(ruling, Dismissal):
+            return _skip_bounds(run, ruling, Checked())
+        return Outcome(run, invalid=ruling.what, detail=Checked(error=ruling))
 
     def _check(self, run: Search | Walks) -> Outcome:
         is_initial = isinstance(run, Search) and run.is_initial
@@ -169,24 +169,25 @@ class GoalRunner:
         """Return the outcome of a run that ended at an assertion, at a stuck state, or at an error of the goal."""
         violation = result.violations[0]
         raised = detector.failure
-        failure: Failure = violation
         if violation.kind != "run":
             if self.query.ignored and not (isinstance(run, Search) and run.is_initial):
                 return Outcome(run, invalid=result.reason, detail=checked)  # the safety check has to tell which it is
         elif raised is not None:
-            failure = ModelFailed(violation.found, raised.cause, raised.name)
-            checked = checked._replace(error=failure)
+            ruling = self._judge.rule_on(ModelFailed(violation.found, raised.cause, raised.name), run)
+            if isinstance(ruling, Dismissal):
+                return _skip_bounds(run, ruling, checked)
+            return Outcome(run, result, detail=checked._replace(error=ruling))
         elif violation.found is None:
             stop = Stop("the search stopped before it had the trace to a stuck state", result.stop_reason)
             return Outcome(run, result, detail=checked._replace(stop=stop))
         else:
             stuck = replace(violation.found, kind="stuck", violated=self.goal.name, recovery=self.scope)
             checked = checked._replace(found=stuck)
-            failure = Violation(self.goal.name, "stuck", stuck, False)
+            violation = Violation(self.goal.name, "stuck", stuck, shortest=False)
             if not detector.meets_failure:  # the judge would have to repeat the searches to learn that
                 return Outcome(run, result, detail=checked)
-        if dismissal := self._judge.dismiss(failure, run):
-            return _skip_bounds(run, dismissal, checked._replace(error=None))
+        if dismissal := self._judge.dismiss(violation, run):
+            return _skip_bounds(run, dismissal, checked)
         return Outcome(run, result, detail=checked)
 
     def _with_ending(

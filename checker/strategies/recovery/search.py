@@ -1,4 +1,9 @@
-"""The check of one recovery goal: its schedule, and the verdict that follows from its runs."""
+"""The check of one recovery goal: its schedule, and the verdict that follows from its runs.
+
+One stuck state, in any run, violates the goal. One state that stays undecided makes the check inconclusive, and so does
+a precondition that no state meets. Otherwise the goal holds, with a warning if the budget ended before all states at
+the declared bounds were tested.
+"""
 
 from __future__ import annotations
 
@@ -99,13 +104,16 @@ class StuckSearch:
         undecided = sum(_checked(outcome).undecided for outcome in outcomes)
         is_exhaustive = bool(whole) and not _checked(best).undecided
         sampled = [outcome.run.parameters for outcome in others if _checked(outcome).states]
+        parameters = initial.parameters
+        if best.result is not None and best.result.verdict is Verdict.HOLDS:
+            parameters = best.result.parameters
         report = RecoveryResult(
             self._name,
-            (best.result or initial).parameters,
-            _checked(best).states,
-            is_exhaustive,
-            sum(_checked(outcome).states for outcome in others),
-            undecided,
+            parameters,
+            states=_checked(best).states,
+            exhaustive=is_exhaustive,
+            sampled=sum(_checked(outcome).states for outcome in others),
+            undecided=undecided,
             sampled_parameters=highest(sampled) if sampled else {},
             fallback=next(filter(None, (_checked(outcome).obstacle for outcome in outcomes)), ""),
             capacity=_checked(best).capacity,
@@ -225,10 +233,9 @@ def _find_stop(outcomes: Sequence[Outcome], log: Log) -> Stop:
     """Return the reason that the check is unfinished, if it is."""
     for outcome in outcomes:
         stop = _checked(outcome).stop
+        is_raised_search = isinstance(outcome.run, Search) and outcome is not outcomes[0]
         # Bounds that need too much memory are just not claimed.
-        if stop and not (
-            stop.reason is StopReason.MEMORY and isinstance(outcome.run, Search) and outcome is not outcomes[0]
-        ):
+        if stop and not (stop.reason is StopReason.MEMORY and is_raised_search):
             return stop
     return log.stop if log.is_partial else COMPLETED
 

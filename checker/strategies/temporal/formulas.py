@@ -1,9 +1,15 @@
-"""The verdict on one temporal formula in a complete state graph, allowing for the effects of its bounds."""
+"""The verdict on one temporal formula in a complete state graph, allowing for the effects of its bounds.
+
+A bound can mislead in both directions. Two candidates that outbid each other forever have no cycle, because the bound
+on terms cuts their run: that must not pass. And a server that has used up its terms looks stalled: that must not fail.
+In both cases the behaviours are followed past the bound, and what stays unclear is undecided.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Mapping
 from contextlib import closing
+from enum import Enum, auto
 from functools import cached_property
 from typing import NamedTuple
 
@@ -27,6 +33,14 @@ FOLLOWED_STATES = 20_000
 
 SAMPLED_NODES = 5_000
 """The most nodes that are tested for a step which a bound disables."""
+
+
+class _Loop(Enum):
+    """Whether a violating loop appears when the behaviours continue past the bounds."""
+
+    FOUND = auto()
+    ABSENT = auto()
+    UNKNOWN = auto()
 
 
 class FormulaVerdict(NamedTuple):
@@ -89,7 +103,7 @@ class FormulaChecker:
         disabled = {step for node in sample for step in self._view(bounds).disabled(node)}
         if not disabled:
             return ()
-        if len(self._graph) <= FOLLOWED_STATES and self._loops_beyond(goal, pattern, bounds) is False:
+        if len(self._graph) <= FOLLOWED_STATES and self._find_loop_beyond(goal, pattern, bounds) is _Loop.ABSENT:
             return ()
         return tuple(sorted(self._behind(bounds, disabled)))
 
@@ -103,11 +117,11 @@ class FormulaChecker:
             return FormulaVerdict(undecided=f"every fair behaviour that exercises it exceeds {bounds}")
         if not self._cycles.is_pruned_while_pending(pattern):
             return FormulaVerdict()
-        match self._loops_beyond(goal, pattern, ()):
-            case True:
+        match self._find_loop_beyond(goal, pattern, ()):
+            case _Loop.FOUND:
                 why = f"a fair behaviour may repeat its steps forever without satisfying it, but exceeds {bounds}"
                 return FormulaVerdict(undecided=why, is_suspect=True)
-            case None:
+            case _Loop.UNKNOWN:
                 return FormulaVerdict(undecided=f"some behaviours exceed {bounds} before they satisfy it")
         return FormulaVerdict(warning=f"is not checked on the behaviours that exceed {bounds} before they satisfy it")
 
@@ -128,7 +142,7 @@ class FormulaChecker:
         if other := self._find_lasso(Continuation([], edges), pattern):
             return FormulaVerdict(other)
         stall = self._describe(bounds, steps)
-        if self._loops_beyond(goal, pattern, bounds):
+        if self._find_loop_beyond(goal, pattern, bounds) is _Loop.FOUND:
             return FormulaVerdict(lasso, warning=f"is violated {stall}")
         return FormulaVerdict(undecided=f"it is violated only {stall}", is_suspect=True)
 
@@ -144,15 +158,16 @@ class FormulaChecker:
             return f"is violated {self._describe(names, changed, 'affects the step')}"
         return ""
 
-    def _loops_beyond(self, goal: Atom, pattern: Pattern, unblocked: Collection[str]) -> bool | None:
-        """Return whether a violating loop appears when the behaviours continue past the bounds, or None if unknown."""
+    def _find_loop_beyond(self, goal: Atom, pattern: Pattern, unblocked: Collection[str]) -> _Loop:
         if not self._follows:
-            return None
+            return _Loop.UNKNOWN
         beyond = self._view({*unblocked, *self._integers(self._bounds.uses.behind(self._graph.statistics.cut))})
         continuation = beyond.follow(
             goal, pattern.allowed, self._cycles.pending_nodes(pattern), unblocks=bool(unblocked)
         )
-        return None if continuation is None else self._find_lasso(continuation, pattern) is not None
+        if continuation is None:
+            return _Loop.UNKNOWN
+        return _Loop.ABSENT if self._find_lasso(continuation, pattern) is None else _Loop.FOUND
 
     def _find_lasso(self, added: Continuation, pattern: Pattern) -> LassoPath | None:
         with (

@@ -1,4 +1,8 @@
-"""The check of temporal properties at increasing bounds."""
+"""The check of temporal properties at increasing bounds.
+
+Suppose that "a leader is eventually elected" fails at `terms=2` only because no third term is allowed. That is a
+suspicion, and it stands until a search at higher bounds shows a pass. A real violation at any bounds ends the check.
+"""
 
 from __future__ import annotations
 
@@ -59,7 +63,7 @@ class TemporalSearch:
         if best is None:
             raise KeyboardInterrupt
         faults = [name for name in bounds.frontier(best).next if bounds.roles[name] is ParameterRole.FAULTS]
-        unchecked = [name for name in faults if best and not best.parameters[name]]
+        unchecked = [name for name in faults if best.verdict is Verdict.HOLDS and not best.parameters[name]]
         warnings = (
             Diagnostic(
                 f"temporal properties were checked only with {name}=0; add -p {name}=1", Code.PARTIAL_TEMPORAL, name
@@ -144,8 +148,7 @@ class TemporalSearch:
         try:
             result = self._check(run.parameters, self._open_names, limits)
         except ModelError as error:
-            if (dismissal := FailureJudge(self._bounds, properties=()).dismiss(error, run)) is None:
-                raise
+            dismissal = FailureJudge(self._bounds, properties=()).dismiss_or_raise(error, run)
             yield Outcome(run, invalid=dismissal.warning)
             return
         if is_users and result.stop_reason is StopReason.STATES:
@@ -162,8 +165,10 @@ def _as_main(outcome: Outcome) -> Outcome:
 def _replaces(result: SearchResult, best: SearchResult) -> bool:
     """Return whether a result at higher bounds says more. A suspected violation stands until they show a pass."""
     is_suspect = best.temporal is not None and best.temporal.suspect
-    return bool(result) if is_suspect else _count_decided(result) >= _count_decided(best)
+    if is_suspect:
+        return result.verdict is Verdict.HOLDS
+    return _count_decided(result) >= _count_decided(best)
 
 
 def _count_decided(result: SearchResult) -> tuple[bool, int]:
-    return bool(result), sum(verdict is Verdict.HOLDS for verdict in result.properties.values())
+    return result.verdict is Verdict.HOLDS, sum(verdict is Verdict.HOLDS for verdict in result.properties.values())

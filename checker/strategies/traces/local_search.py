@@ -91,7 +91,8 @@ class LocalSearch:
         self._max_work = effort * MAX_WORK
         self._keeps_end = keeps_end
         self._replayers: dict[str, PartialReplayer] = {}
-        self._other_work = self._charged = 0
+        self._other_work = 0
+        self._charged = 0
 
     def run(self) -> None:
         """Delete steps, lower parameters and weaken faults, with random edits in between."""
@@ -220,7 +221,7 @@ class LocalSearch:
 
     def _wander(self) -> None:
         """Make random edits that keep the violation, after which other steps may have become needless."""
-        random = Random(0)
+        random = Random(0)  # a trace must shrink alike on every machine
         current = self.best
         edits = 0
         last_gain = self._work

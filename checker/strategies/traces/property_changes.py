@@ -1,4 +1,9 @@
-"""Decide whether a trace that no longer shows its violation is fixed, or whether its property has changed."""
+"""Decide whether a trace that no longer shows its violation is fixed, or whether its property has changed.
+
+Suppose that a saved trace ends with two leaders, and now replays without a violation. If a guard stops one of its
+steps, it is fixed. If every state is as recorded, only the property can have changed, and the trace is stale. The
+exception is a rule that the property shares with the steps, such as `is_quorum`: its fix may change no state.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +22,7 @@ from ...definitions.parts import Part, Role, list_causes, list_names
 from ...definitions.stored import Edits, find_edits
 from ...ir import Assert, Program
 from ...ir.callgraph import walk_reachable
-from .recorded_violation import forbids_last_step, is_fixed_through_shared_code
+from .recorded_violation import LastStep, is_fixed_through_shared_code, judge_last_step
 
 _CONSEQUENCE = "so the trace would not notice if its bug came back"
 
@@ -35,7 +40,7 @@ def judge_fixed(
         return fixed
     edits = find_edits(recording, protocol, header.violated, fixed.trace.moments[-1].step)
     is_invariant = header.kind in ("invariant", "step invariant")
-    forbids = forbids_last_step(recording, program, system, header.violated) if is_invariant else None
+    last_step = judge_last_step(recording, program, system, header.violated) if is_invariant else LastStep.UNKNOWN
     if edits is None:
         is_rule_fixed = is_fixed_through_shared_code(recording, program)
     else:
@@ -49,7 +54,8 @@ def judge_fixed(
     if edits and edits.changes.own and not fixed.reason:
         # The property's code is cleared if it still forbids the recorded state. Nothing can clear its monitor.
         has_other_monitor = _is_any_in_monitor(edits.changes.own, program)
-        if fixed.has_recorded_behaviour and (has_other_monitor or not forbids) and _is_only_cause(fixed, edits):
+        is_cleared = last_step is LastStep.FORBIDDEN and not has_other_monitor
+        if fixed.has_recorded_behaviour and not is_cleared and _is_only_cause(fixed, edits):
             return blame_the_property(fixed, edits)
         if has_other_monitor or (not is_invariant and fixed.has_recorded_behaviour):
             advice = "if it can still catch that bug, run quorate traces update"
@@ -57,7 +63,7 @@ def judge_fixed(
     if header.definition is not None and edits is None:
         cause = f"{OTHER_SCHEME} {header.definition.scheme}, so a change of its property goes unnoticed"
         return _warn(fixed, f"{cause}; if it can still catch that bug, run quorate traces update")
-    if forbids is False and not is_rule_fixed:
+    if last_step is LastStep.ALLOWED and not is_rule_fixed:
         return _warn(fixed, f"{header.violated} no longer forbids the recorded violation, {_CONSEQUENCE}")
     if header.kind == "assertion" and not _has_assertions(program):
         return _warn(fixed, f"the model has no assertion any more, {_CONSEQUENCE}")

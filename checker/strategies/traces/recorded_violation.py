@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Iterator, Mapping, Sequence
+from enum import Enum, auto
 from typing import Any
 
 from ....models.semantics import Outcome, PropertyFailed, State, System
@@ -18,8 +19,18 @@ from ...ir.callgraph import fields_read, reachable_functions
 from ...ir.roles import protocol_constants
 
 
-def forbids_last_step(recording: Recording, program: Program, system: System, name: str) -> bool | None:
-    """Return whether a property first fails in the last recorded step, or None if the states do not suit the model."""
+class LastStep(Enum):
+    """What today's property says about the last step of a recording."""
+
+    FORBIDDEN = auto()
+    """The property first fails there."""
+    ALLOWED = auto()
+    UNKNOWN = auto()
+    """The recorded states do not suit the model, or the property is not one of states and steps."""
+
+
+def judge_last_step(recording: Recording, program: Program, system: System, name: str) -> LastStep:
+    """Evaluate an invariant or a step invariant in the last recorded step."""
     declared = next(recorded for recorded in program.properties if recorded.name == name)
     needed = fields_read(program, program.functions[declared.function])
     expected = ExpectedViolation(system, recording.header.kind, name)
@@ -31,10 +42,10 @@ def forbids_last_step(recording: Recording, program: Program, system: System, na
         step = match_step(system, before, recording.steps[-1]) if is_on_step else next(iter(system.initial()))[0]
         is_other_invariant = not is_on_step and name != recording.header.violated
         if is_other_invariant and before is not None and expected.occurs(None, step, before):
-            return False
-        return expected.occurs(before, step, after)
+            return LastStep.ALLOWED
+        return LastStep.FORBIDDEN if expected.occurs(before, step, after) else LastStep.ALLOWED
     except (TraceError, StepDisabled, PropertyFailed):
-        return None
+        return LastStep.UNKNOWN
 
 
 def is_fixed_through_shared_code(recording: Recording, program: Program) -> bool:

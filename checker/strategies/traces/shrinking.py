@@ -258,7 +258,8 @@ class _Shrinker:
         self._edits = LocalSearch(self._best, {}, (), self._without, self._fixed_steps, self._poll, keeps_end=True)
         with allowing(same_end):
             self._edits.run()
-        confirming.best, self._edits = self._best, confirming
+        confirming.best = self._best
+        self._edits = confirming
         with allowing(rest):
             self._run_edits()
 

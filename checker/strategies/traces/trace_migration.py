@@ -25,7 +25,7 @@ from ...core import verify_and_explain
 from ...definitions.stored import describe_property, find_edits, list_recorded_steps, with_definition
 from ...frontend import compile_model
 from .property_changes import CHANGED_PROPERTY, OTHER_SCHEME
-from .recorded_violation import forbids_last_step
+from .recorded_violation import LastStep, judge_last_step
 from .replay import NO_PARAMETERS, replay
 from .shortest_trace import search_similar_length
 
@@ -157,8 +157,10 @@ def _match_property(recording: Recording, system: System, renames: Mapping[str, 
     similarity = {name: SequenceMatcher(None, header.violated, name).ratio() for name in known}
     can_evaluate = header.kind in ("invariant", "step invariant") and not is_external(system.protocol)
     for name in sorted(known, key=similarity.__getitem__, reverse=True):
-        forbids = forbids_last_step(recording, compile_model(system.protocol), system, name) if can_evaluate else None
-        if forbids or (forbids is None and similarity[name] >= SIMILAR):
+        last_step = LastStep.UNKNOWN
+        if can_evaluate:
+            last_step = judge_last_step(recording, compile_model(system.protocol), system, name)
+        if last_step is LastStep.FORBIDDEN or (last_step is LastStep.UNKNOWN and similarity[name] >= SIMILAR):
             return name
     return ""
 

@@ -83,15 +83,17 @@ def confirm_precondition(
     """Return a goal's result, made inconclusive if only states of the unbounded network met its precondition."""
     # Sampled states come from the protocol's own network.
     is_abstract = result.any_messages and not any(checked.sampled for checked in result.recovery)
-    concrete = _concrete_problem(compiled) if result and is_abstract and goal.when else None
+    concrete = _concrete_problem(compiled) if result.verdict is Verdict.HOLDS and is_abstract and goal.when else None
     if concrete is None:
         return result
     system = concrete.problem.system
     targets = Targets([], [], partial(_meets_precondition, system, GoalPredicates(system, goal), goal.down))
     if stop := pursue(targets, concrete, (SHORT_WALKS, *exhaustive_probes("reference"), LONG_WALKS), options, ()):
         return _stopped(result, stop)
+    if targets.are_reached:
+        return result
     reason = f"no execution found on the protocol's own network meets the precondition of {goal.name}"
-    return replace(decide(result, [Doubt(reason, lacks_progress=True)]), exhaustive=False) if targets else result
+    return replace(decide(result, [Doubt(reason, lacks_progress=True)]), exhaustive=False)
 
 
 def _meets_precondition(system: System, predicates: GoalPredicates, most_down: int, state: State) -> bool:

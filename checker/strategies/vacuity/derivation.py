@@ -190,8 +190,10 @@ class Assignments:
 
     def list_constant_ghosts(self, witness: DerivedWitness) -> list[DerivedWitness]:
         """Return the ghost fields that no line assigns, although each function that sets a ghost witness reads them."""
+        if not is_ghost(self._program, witness):
+            return []
         common: set[DerivedWitness] | None = None
-        for value in self.setters(witness) if is_ghost(self._program, witness) else ():
+        for value in self.setters(witness):
             nodes = list(walk_reachable(self._program, self._program.functions[value.function]))
             read = set(_fields_read(self._program, nodes))
             common = read if common is None else common & read

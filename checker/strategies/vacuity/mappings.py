@@ -63,10 +63,11 @@ class MappingSearch:
         wider = widen(self._program, self._system) if self._is_raised else None
         systems = cycle([self._system, wider or self._system])
         random = Random(0)
-        with suppress(ModelError, PropertyFailed):
+        sampled = result.samples if result.coverage is None else result.coverage.samples
+        with suppress(ModelError, PropertyFailed):  # what stays unseen is then searched for, and warned of
             for system in islice(systems, FIRST_WALKS):
                 unseen.walk(system, random)
-            for samples in result.samples if result.coverage is None else result.coverage.samples:
+            for samples in sampled:
                 unseen.retake(System(samples.protocol, self._system.without), samples.steps)
             for system in islice(systems, MORE_WALKS):
                 unseen.walk(system, random)
@@ -118,19 +119,22 @@ class _Unseen:
         self._links = {name: refinement.links.define_link(name) for name in self.actions}
         self.has_moved = not self.actions
 
-    def __bool__(self) -> bool:
+    @property
+    def _is_any_left(self) -> bool:
         return bool(self.actions or self._fields)
 
     def walk(self, system: System, random: Random) -> None:
         """Observe a random walk."""
-        if self and (initial := list_initial_moments(system)):
+        if self._is_any_left and (initial := list_initial_moments(system)):
             states = [moment.state for moment in take_walk(system, random.choice(initial), random) if moment.state]
             self._observe(system, states)
 
     def retake(self, system: System, steps: Sequence[tuple[State, str]]) -> None:
         """Observe the steps with some titles from some states."""
         for state, title in reversed(steps):  # the deepest first
-            for step in list_steps(system, state) if self else ():
+            if not self._is_any_left:
+                return
+            for step in list_steps(system, state):
                 if step.title == title and isinstance(outcome := advance(system, state, step), Outcome):
                     self._observe(system, [state, outcome.state])
 
@@ -149,7 +153,7 @@ class _Unseen:
 
     def search(self, seek: Seek) -> bool:
         """Repeat the searches of the check until they find nothing new. Return whether the last of them finished."""
-        while self:
+        while self._is_any_left:
             sought = tuple(self.actions), tuple(self._fields)
             name = self._refinement.name
             result = seek_witness(seek, NeverTaken(f"{name} is exercised", name, *sought, self._model))

@@ -62,8 +62,10 @@ class Targets:
     is_exhausted: bool = False
     """Whether a complete search has shown that the remaining ones are unreachable."""
 
-    def __bool__(self) -> bool:
-        return bool(self.steps or self.witnesses or self.condition)
+    @property
+    def are_reached(self) -> bool:
+        """Whether none is left."""
+        return not (self.steps or self.witnesses or self.condition)
 
     def observe(self, state: StoredState) -> bool:
         """Test the condition in a state. Return False, since no path to the state is needed."""
@@ -80,7 +82,7 @@ def pursue(
     Raises: `UnsoundReduction` if a probe finds a violation besides those that the main search found `violated`.
     """
     for probe in probes:
-        if not targets or targets.is_exhausted:
+        if targets.are_reached or targets.is_exhausted:
             break
         run = _run(probe, targets, compiled, options)
         if missed := [finding.name for finding in run.findings if finding.name not in violated]:
@@ -90,7 +92,7 @@ def pursue(
         targets.steps = [name for name in targets.steps if not targets.taken[name]]
         targets.witnesses = list(run.problem.evaluator.vacuous())
         targets.is_exhausted = run.statistics.complete
-        if targets and run.ended.reason not in (StopReason.COMPLETED, StopReason.STATES):
+        if not targets.are_reached and run.ended.reason not in (StopReason.COMPLETED, StopReason.STATES):
             return run.ended
     return COMPLETED
 

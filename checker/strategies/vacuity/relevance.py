@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from enum import Enum, auto
 from functools import cached_property
 from random import Random
 from typing import Any
@@ -40,6 +41,14 @@ CHANGE_RATES = (0.15, 0.5, 1.0)
 Reached = Sequence[tuple[Step, State]]
 
 
+class _Value(Enum):
+    """The value of a property in a sample."""
+
+    TRUE = auto()
+    FALSE = auto()
+    ERROR = auto()
+
+
 class Relevance:
     """The `witnesses` of one property that were present in the samples in which it failed, and in which it held."""
 
@@ -64,10 +73,10 @@ class Relevance:
             # Half of the samples avoid all unseen witnesses, and the others about half of them.
             avoided = [candidate for candidate in own if number % 2 == 0 or self._random.random() < 0.5]
             step, state = self._random.choice(reached)
-            present, holds = self._try(step, self._vary(state, avoided), avoided)
-            if holds:
+            present, value = self._try(step, self._vary(state, avoided), avoided)
+            if value is _Value.TRUE:
                 self._tolerated |= present
-            elif holds is False:
+            elif value is _Value.FALSE:
                 self._failing.add(present)
                 if present.isdisjoint(own):
                     return
@@ -83,7 +92,8 @@ class Relevance:
             for cls in sorted(messages, key=lambda cls: cls.__name__):
                 for _ in range(self._random.randint(0, LONGEST)):
                     state = self._send(state, cls, {})
-            if not self._try(step, self._vary(state, ()), ())[1]:
+            _, value = self._try(step, self._vary(state, ()), ())
+            if value is not _Value.TRUE:
                 return True
         return False
 
@@ -130,16 +140,24 @@ class Relevance:
         targets = [ref for ref in system.refs if cls in system.shape.shapes[ref.cluster].accepts]
         with suppress(IndexError, NetworkFull):
             message: Any = draw_value(system.shape.resolver.record(cls), self._random)
-            source, target = self._random.choice(system.refs), self._random.choice(targets)
+            source = self._random.choice(system.refs)
+            target = self._random.choice(targets)
             envelope = Envelope(source, target, replace(message, **fixed))
             state = state._replace(sent=state.sent | {envelope})
             state = state._replace(network=system.network_semantics.send(state.network, [envelope]))
         return state
 
     def _is_error_flag(self, witness: DerivedWitness, reached: Reached, values: Sequence[object] = ()) -> bool:
-        """Return whether the property forbids a witness in one process, with one of the `values` if there are any."""
-        tried = failed = 0
-        is_local = is_premise = False
+        """Return whether the property forbids a witness in one process, with one of the `values` if there are any.
+
+        A flag breaks the property alone, as in `role != "broken"`. If it is forbidden only under a further condition,
+        it must be a ghost field, or a field that no step tests and whose condition is on its own process. For any
+        other, the warning says that it may be a false alarm.
+        """
+        tried = 0
+        failed = 0
+        is_local = False
+        is_premise = False
         for _ in range(FLAG_SAMPLES):
             slot = self._random.choice(self._slots[witness])
             with suppress(IndexError):
@@ -222,8 +240,8 @@ class Relevance:
 
     def _try(
         self, step: Step, state: State, avoided: Sequence[DerivedWitness]
-    ) -> tuple[frozenset[DerivedWitness], bool | None]:
-        """Return the witnesses that a sample shows, and the property's value, or None if it raises an error."""
+    ) -> tuple[frozenset[DerivedWitness], _Value]:
+        """Return the witnesses that a sample shows, and the property's value."""
         states = [state]
         if self._evaluator.properties[0].on_step:
             states.append(self._vary(state, avoided))
@@ -232,9 +250,9 @@ class Relevance:
             broken = self._evaluator.broken(state)
         present = frozenset(witness for witness in self._slots if any(self._shows(witness, one) for one in states))
         try:
-            return present, not list(broken)
+            return present, _Value.FALSE if list(broken) else _Value.TRUE
         except PropertyFailed:
-            return present, None
+            return present, _Value.ERROR
 
     def _shows(self, witness: DerivedWitness, state: State) -> bool:
         return any(witness.is_shown_by(slot, slot.read(state)) for slot in self._slots[witness])

@@ -2,6 +2,8 @@
 
 Nearly all show up within a few walks in CPython, or in the steps that the native engine has sampled. Only for the rest,
 and only if a property depends on them, are the searches of the check repeated.
+
+A witness counts if a run at higher bounds shows it, but not if only a smaller cluster does.
 """
 
 from __future__ import annotations

@@ -183,7 +183,7 @@ class Analysis:
         seconds, original = time.monotonic() - self._started, self._original
         result = Mutation(self._program.name, original, interrupted=is_interrupted, elapsed_seconds=seconds)
         known = self._first if original is None else original
-        if known is None or (original is not None and not original):
+        if known is None or (original is not None and original.verdict is not Verdict.HOLDS):
             return result
         names = [*known.properties, *(checked.goal for checked in known.recovery)]
         edits = tuple(self._judge_all(Trial.of(known).after(None if self._first is None else Trial.of(self._first))))

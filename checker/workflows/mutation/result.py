@@ -7,6 +7,7 @@ from enum import Enum
 
 from ....traces.display.model_values import format_source_path, pluralise
 from ...core import Result
+from ...core.results.search_result import Verdict
 from .edits import Edit
 from .mistakes import EditKind
 
@@ -93,9 +94,11 @@ class Mutation:
         return f"{pluralise(tried, 'edit')}: {', '.join(counts)}"
 
     def __bool__(self) -> bool:
-        return bool(self.check) and len(self.with_fate(Fate.CAUGHT, Fate.HARMLESS)) == len(self.edits)
+        if self.check is None or self.check.verdict is not Verdict.HOLDS:
+            return False
+        return len(self.with_fate(Fate.CAUGHT, Fate.HARMLESS)) == len(self.edits)
 
     def __str__(self) -> str:
-        if self.check is not None and not self.check:
+        if self.check is not None and self.check.verdict is not Verdict.HOLDS:
             return str(self.check)
         return "\n".join([f"{self.model}: {self.summary}", *map(str, self.survivors)])

@@ -71,7 +71,7 @@ def _check_edit(protocol: Protocol, edit: Edit, request: CheckRequest, sample: B
     if result.interrupted and not result.violations:
         raise KeyboardInterrupt
     trial = Trial.of(result)
-    return replace(trial, difference=sample.compare()) if result and sample else trial
+    return replace(trial, difference=sample.compare()) if result.verdict is Verdict.HOLDS and sample else trial
 
 
 def _apply(protocol: Protocol, edit: Edit) -> bool:

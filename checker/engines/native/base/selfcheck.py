@@ -62,7 +62,13 @@ class SelfCheck:
         self._reserve: list[list[int]] = []
 
     def cover(self, samples: Iterable[CoverageSample]) -> None:
-        """Compare the steps that triggered a probe for the first time in any thread or shard."""
+        """Compare the steps that triggered a probe for the first time in any thread or shard.
+
+        A probe fires when an action, handler or fault is first taken or first pruned, and when it first completes after
+        each arm of an `if` or a conditional expression, or after the body of a `for` loop. Helpers and history methods
+        have probes; comprehensions, the operands of `and` and `or`, and properties have none. With several threads, the
+        sampled states can differ between runs.
+        """
         for probe, title, words in samples:
             with self._model.lock:
                 if probe not in self._probes and (title, *words) not in self._compared:

@@ -1,4 +1,8 @@
-"""The kernels of random walks, as the linker takes them."""
+"""The kernels of random walks, as the linker takes them.
+
+The engine's kernels are cached on their own, so an edit of a model that keeps the size of its states and its steps
+compiles only the model's part.
+"""
 
 from __future__ import annotations
 
