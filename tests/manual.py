@@ -55,7 +55,7 @@ def documented_keys(document):
 
 def list_saved_files():
     """Return the name and content of each file that a page tells the reader to save."""
-    pages = [ROOT / "README.md", *sorted((ROOT / "docs").glob("*.md"))]
+    pages = [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]
     return [found for page in pages for found in SAVED.findall(page.read_text())]
 
 

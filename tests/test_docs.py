@@ -30,10 +30,25 @@ from quorate.checker.reporting.trace_files import FORMATS_BY_SUFFIX
 from quorate.checker.workflows.ci.values import KEYS
 from quorate.checker.workflows.explorer import ExplorerService
 
-from .manual import ROOT, assert_console_examples, blocks, documented_keys, quoted, rows, run, save
+from .manual import (
+    FILES,
+    ROOT,
+    assert_console_examples,
+    assert_matches,
+    blocks,
+    documented_keys,
+    quoted,
+    read,
+    rows,
+    run,
+    save,
+)
 
 COMMAND_LINE = "docs/command-line.md"
 FORMATS = "docs/formats.md"
+PROTOCOLS = "docs/language/protocols.md"
+PROVE = "docs/commands/prove.md"
+COMMAND_PAGES = [COMMAND_LINE, *sorted(f"docs/commands/{page.name}" for page in (ROOT / "docs/commands").glob("*.md"))]
 
 pytestmark = pytest.mark.usefixtures("given_bounds")
 
@@ -53,7 +68,7 @@ def subcommand(name: str) -> click.Command:
 
 
 def test_language_guide_candidate_change_is_violated() -> None:
-    candidate, protocol, *_ = blocks("docs/language.md", "python")
+    candidate, protocol, *_ = blocks("docs/language.md#Candidate changes", "python")
     imports = "from quorate.models.language import *\nfrom quorate.models.raft import *\n"
     Path("eager.py").write_text(f"{imports}{candidate}")
     assert run("check", "raft", "--with", "eager.py:EagerServer", "--exactly", "--symmetry", "--quiet")[0] == 1
@@ -62,7 +77,7 @@ def test_language_guide_candidate_change_is_violated() -> None:
 
 
 def test_language_guide_parameter_constraint_is_enforced() -> None:
-    (source,) = blocks("docs/language.md#Derived parameters and constraints", "python")
+    (source,) = blocks(f"{PROTOCOLS}#Derived parameters and constraints", "python")
     disk = "from quorate.models.language import *\n\n\nclass Disk(Process):\n    full: bool = durable(False)\n\n\n"
     Path("stored.py").write_text(f"{disk}{source}")
     assert json.loads(run("check", "stored.py", "-p", "disks=5", "--deadlock", "--format", "json")[1])[
@@ -79,7 +94,7 @@ def test_language_guide_parameter_constraint_is_enforced() -> None:
 
 
 def test_language_guide_preset_has_documented_counts() -> None:
-    (source,) = blocks("docs/language.md#Named sizes", "python")
+    (source,) = blocks(f"{PROTOCOLS}#Named sizes", "python")
     imports = "from quorate.models.language import *\nfrom quorate.models.raft import *\n"
     Path("sized.py").write_text(f"{imports}class Sized(Raft):\n    {source.strip()}\n")
     status, output = run("check", "sized.py", "--size", "small", "--format", "json")
@@ -108,6 +123,37 @@ def test_check_options_are_documented() -> None:
     }
     actual = {option.opts[-1] for option in subcommand("check").params if option.opts[0].startswith("-")}
     assert documented == actual
+
+
+def test_every_option_of_every_command_is_mentioned() -> None:
+    text = "".join(read(page) for page in [*COMMAND_PAGES, "docs/ci.md"])
+    commands = [subcommand(name) for name in main.list_commands(click.Context(main))]
+    commands += [inner for group in commands if isinstance(group, click.Group) for inner in group.commands.values()]
+    options = {name for command in commands for option in command.params for name in option.opts if name[:2] == "--"}
+    assert options - set(re.findall(r"--[\w-]+", text)) == set()
+
+
+@pytest.mark.parametrize("page", [*COMMAND_PAGES, FORMATS])
+def test_commands_without_output_have_valid_options(page: str) -> None:
+    lines = [line.split(";")[0] for block in blocks(page, "sh") for line in block.splitlines()]
+    examples = [shlex.split(line, comments=True)[1:] for line in lines if line.startswith("quorate ")]
+    assert examples
+    for name, *arguments in examples:
+        command = subcommand(name)
+        if isinstance(command, click.Group):
+            command = command.commands[arguments.pop(0)]
+        command.make_parser(click.Context(command)).parse_args(arguments)
+
+
+def test_renamed_action_is_updated_as_documented() -> None:
+    save("tickets.py")
+    assert run("check", "tickets.py", "-p", "crashes=1", "--exactly", "--trace", "bug.json")[0] == 1
+    Path("tickets.py").write_text(FILES["tickets.py"].replace("def take(", "def ask("))
+    sys.modules.pop("tickets", None)
+    (session,) = blocks("docs/commands/replay.md#traces update", "text")
+    for example in session.split("$ quorate ")[1:]:
+        command, expected = example.split("\n", 1)
+        assert_matches(expected, run(*command.split())[1])
 
 
 def test_result_keys_are_documented() -> None:
@@ -155,7 +201,7 @@ SHARED_OPTIONS |= {"--strict", "--accept"}
 
 @pytest.mark.parametrize(("heading", "name"), [("Options of prove", "prove"), ("bmc", "bmc")])
 def test_solver_options_are_documented(heading: str, name: str) -> None:
-    documented = {text.split()[0] for option, _ in rows(f"{COMMAND_LINE}#{heading}") for text in quoted(option)}
+    documented = {text.split()[0] for option, _ in rows(f"{PROVE}#{heading}") for text in quoted(option)}
     actual = {option.opts[-1] for option in subcommand(name).params if option.opts[0].startswith("-")}
     assert documented == actual - SHARED_OPTIONS
 

@@ -30,6 +30,15 @@ GUIDES = [
     "docs/cost.md",
     "docs/from-tla.md",
     "docs/compiler.md",
+    "docs/command-line.md",
+    "docs/commands/simulate.md",
+    "docs/commands/replay.md",
+    "docs/commands/compare.md",
+    "docs/commands/prove.md",
+    "docs/commands/mutate.md",
+    "docs/commands/follow.md",
+    "docs/commands/inspect.md",
+    "docs/commands/clusters.md",
 ]
 """The pages whose examples need only the saved files. The others have tests beside their features."""
 
