@@ -96,7 +96,11 @@ def shared_code(
 
 
 def _try(lower: Callable[[System], T], system: System) -> T | None:
-    """Return None if the ceiling exceeds a size limit, or the code needs a parameter as a constant."""
+    """Return None if the ceiling exceeds a size limit, or the code needs a parameter as a constant.
+
+    That is so for a parameter that is no int, that sets the keys of a `Map` or `dict`, the lower end of a range or the
+    step of `range`, or that occurs in a type other than a range of ints which `self.domain` lists.
+    """
     try:
         return lower(system)
     except (NotNative, NoLayout):

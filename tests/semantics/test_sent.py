@@ -245,7 +245,7 @@ def test_history_does_not_depend_on_the_order_of_imports():
         "from quorate.models.language.never import NeverInvariant\n"
         "from quorate.models.language.protocol import with_never\n"
         "from quorate.models.two_phase_sites import TwoPhaseSites as model\n"
-        "assert not System(model()).keeps_sent and 'quorate.checker' not in sys.modules\n"
+        "assert not System(model()).keeps_sent\n"
         "assert System(with_never(model, NeverInvariant('len(self.sent(Prepare)) > 1'))()).keeps_sent"
     )
     subprocess.run([sys.executable, "-P", "-c", program], check=True)

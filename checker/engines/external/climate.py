@@ -13,7 +13,11 @@ LONGEST_JUMP = 20_000
 """The most milliseconds by which a wait exceeds the next timer."""
 
 CALM_SHARE = 0.45
-"""The share of calm walks for nodes with clocks and clients. A race or a fault shows only if operations complete."""
+"""The share of calm walks for nodes with clocks and clients. A race or a fault shows only if operations complete.
+
+In a calm walk two clients race, disks are slow and no timer is early. Two thirds of them have no fault at all, and the
+others only faults of sockets, files and jobs.
+"""
 
 POLLING_WAITS = 3
 """The number of waits in a row without a visible effect, after which the nodes are taken to poll."""

@@ -51,7 +51,11 @@ def check_guard_rule(program: ir.Program) -> tuple[ir.Program, list[ModelError]]
 
 
 def list_doubtful_iterables(program: ir.Program) -> Iterator[ir.Expr]:
-    """Yield those of the quantifiers in doubtful steps that more messages can end before a lookup."""
+    """Yield those of the quantifiers in doubtful steps that more messages can end before a lookup.
+
+    If only a negative index or a key of a computed map is in doubt, the `any` or `all` evaluates every item and the
+    search decides. Any other doubt makes the reference engine run the step with every subset of the messages.
+    """
     steps = (program.functions[name] for name, _ in program.doubtful_guards)
     for quantifier in walk_reachable(program, *steps):
         if not isinstance(quantifier, ir.Quantified) or is_always_true(quantifier):

@@ -85,7 +85,10 @@ def replay(
 
 
 def list_constants(protocol: Protocol) -> dict[str, object]:
-    """Return the values of the parameters that define a protocol, as opposed to those that bound its search."""
+    """Return the values of the parameters that define a protocol, as opposed to those that bound its search.
+
+    A parameter that only limits a counter is no constant, so a replay keeps the trace's value of it.
+    """
     if is_external(protocol):
         return {}
     program = compile_model(protocol)

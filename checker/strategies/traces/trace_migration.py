@@ -137,7 +137,10 @@ def _list_removed(
 
 
 def _match_property(recording: Recording, system: System, renames: Mapping[str, str]) -> str:
-    """Return the new name of the violated property, or an empty string if it has none."""
+    """Return the new name of the violated property, or an empty string if it has none.
+
+    Prefer a property with the same definition, and then the most similar name that forbids the recorded last state.
+    """
     header = recording.header
     model = type(system.protocol)
     if header.kind in ("invariant", "step invariant"):

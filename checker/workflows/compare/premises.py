@@ -59,6 +59,8 @@ def _list_pruned_steps(pair: Pair, lockstep: Lockstep) -> Iterator[Weakening]:
     """Yield the steps that only the candidate prunes, although the protocol does the same in them.
 
     A step that has changed may well need a higher bound, as when a fix sends one more message.
+
+    A lower range shows as such a step, if the search reaches one.
     """
     old, new = pair.base.definitions, pair.candidate.definitions
     for title, divergence in lockstep.pruned.items():

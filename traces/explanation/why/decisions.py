@@ -96,7 +96,10 @@ class StepAnalysis:
         ]
 
     def explain_refusal(self, sender: object) -> Decision | None:
-        """Explain a field that is false in the answer to a message, as in `Vote(granted=False)`."""
+        """Explain a field that is false in the answer to a message, as in `Vote(granted=False)`.
+
+        A false field of the answer is no refusal if it only copies a field of the same name.
+        """
         refusals = [answer for answer in self.list_answers(sender) if not getattr(answer[0], answer[1])]
         if not refusals:
             return None

@@ -36,8 +36,12 @@ from .model import NativeModel
 from .worker import CoverageSample, Entry
 
 _FIRST = 8
+"""The first states of a run, in which all steps and properties are compared."""
+
 _EVERY = 2
 _RESERVE = 256
+"""The states, one from each of the first levels, in which `finish` tries the steps that were never taken."""
+
 _REMEMBERED = 128
 _MAX_IMAGES = 120
 """Number of tied orders of an orbit above which the reference engine canonicalises a state too slowly."""
