@@ -5,6 +5,9 @@
 Writes `messages.json` and `messages.md`. Each row is one check of all properties, with symmetry, in a fresh process
 without a compilation cache, timed from the first import to the verdict. On an unbounded network, states that differ
 only in their messages count once.
+
+`--only zab.election` compares the first level of the network with the protocol's `Fifo`, at medium size. They have
+10,518 and 3,232,081 states.
 """
 
 from __future__ import annotations

@@ -3,6 +3,8 @@
     python -m benchmarks.styles [--runs N] [--engine NAME] [--size NAME]
 
 Searches both models in turn on one core, after a first search that compiles them, and reports the ratio of CPU times.
+
+`cases/counterparts/everyday_raft.py` is that protocol. With `--size small`, both have 3,226,442 states.
 """
 
 from __future__ import annotations

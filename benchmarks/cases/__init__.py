@@ -1,4 +1,4 @@
-"""The models and programs that the benchmarks check. README.md describes each folder."""
+"""The models and programs that the benchmarks check. benchmarks/README.md describes each folder."""
 
 from pathlib import Path
 

@@ -69,6 +69,7 @@ def explain_stuck(system: System, name: str, scope: RecoveryScope, state: State)
 
 
 def _summarise(stuck: Stuck, *, needs_loss: bool) -> Reason:
+    """Describe a stall. The text mentions lost messages unless the state is known to be stuck with them too."""
     recovery = stuck.search.system
     conditions = [f"{ref} stays down" for ref in stuck.down]
     faulty = recovery.system.faulty(recovery.decode(stuck.start[0]))
