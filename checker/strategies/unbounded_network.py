@@ -270,7 +270,7 @@ def _search_and_concretise(
         result,
         parameters=parameters,
         any_messages=True,
-        violations=tuple(replace(v, found=t) for v, t in zip(real, traces, strict=True)),
+        violations=tuple(replace(violation, found=trace) for violation, trace in zip(real, traces, strict=True)),
         draw=partial(state_graph, concrete or protocol, compiled.problem.system.without),
     )
     if has_queues(protocol):  # a branch that only another order takes has not been exercised
@@ -297,9 +297,15 @@ def _run_until_predicted(
             return _run_unbounded(compiled, run, options, partial(abstract, sampling))
         except LocalStateLimit as limit:
             better = limit.sampling if isinstance(limit, Mispredicted) else None
-            if better is None or better[:2] == (sampling or ())[:2] or len(better.seeds) > MAX_SAMPLES:
+            if better is None or not _is_worth_trying(better, sampling):
                 raise explain_limit(compiled.program, compiled.problem.system, limit) from limit
             sampling = better
+
+
+def _is_worth_trying(better: Sampling, last: Sampling | None) -> bool:
+    if len(better.seeds) > MAX_SAMPLES:
+        return False
+    return last is None or better.projections != last.projections or better.seeds != last.seeds
 
 
 def _run_unbounded(
@@ -343,9 +349,10 @@ def _abstract_problem(
             raise NotReducible(f"{bound} is not only a message bound")
     program = on_network(compiled.program, type(protocol))
     system = System(protocol, given.system.without)
-    for step in set(system.without) - set(system.titles()):
-        raise NotReducible(f"{step} is disabled, and it acts on individual messages")
-    evaluator = PropertyEvaluator(system, [p.name for p in given.evaluator.properties])
+    missing_steps = set(system.without) - set(system.titles())
+    if missing_steps:
+        raise NotReducible(f"{min(missing_steps)} is disabled, and it acts on individual messages")
+    evaluator = PropertyEvaluator(system, [declared.name for declared in given.evaluator.properties])
     problem = Problem(system, evaluator, symmetry_of(system, program.asymmetric))
     poll = partial(replace(options.limits.time, work=options.limits.work).check, Statistics())
     accelerator = partial(_tabulate, program, problem, options, moves, sampling)

@@ -80,7 +80,9 @@ def _require_bounded_timers(model: ProofModel, request: ProofRequest) -> None:
     if timing is None:
         return
     fixed = {*timing.bindings().values(), *(field.cluster for field in timing.fields)}
-    for name in sorted(fixed.intersection((*request.unbounded, *request.any))):
+    lifted = fixed.intersection((*request.unbounded, *request.any))
+    if lifted:
+        name = min(lifted)
         raise ModelError(
             "no-symbolic-meaning",
             f"a proof cannot cover all values of {name}",

@@ -44,7 +44,7 @@ class _Loop(Enum):
 
 
 class FormulaVerdict(NamedTuple):
-    """The outcome for a formula, which holds unless it has a `lasso` or is `undecided`. Graver fields come first."""
+    """The outcome for a formula, which holds unless it has a `lasso` or is `undecided`."""
 
     lasso: LassoPath | None = None
     is_suspect: bool = False
@@ -54,6 +54,10 @@ class FormulaVerdict(NamedTuple):
     """A caveat, to follow the property's name."""
     ended_by: tuple[str, ...] = ()
     """The bounds without which it may be violated, although they prune no step."""
+
+    def gravity(self) -> tuple[bool, ...]:
+        """Return a key that is highest for the outcome that a property with several formulas should report."""
+        return bool(self.lasso), self.is_suspect, bool(self.undecided), bool(self.warning), bool(self.ended_by)
 
 
 class FormulaChecker:

@@ -86,8 +86,8 @@ def _check_natively(
     def run(attempt: Attempt) -> SearchResult:
         search = _TemporalSearch(compiled, names, options, follows_up_to)
         atoms = search.atoms()
-        given = compiled.program, compiled.problem, attempt.options, atoms, attempt.slots
-        with compile_graph_kernels(*given) as (code, kernels):
+        compilation = compile_graph_kernels(compiled.program, compiled.problem, attempt.options, atoms, attempt.slots)
+        with compilation as (code, kernels):
             log = FallbackLog(code.sites, attempt)
 
             def on_fallback(scratch: Sequence[int]) -> None:
@@ -170,8 +170,9 @@ class _TemporalSearch:
                     self._graph.label_expiries()
                 if self._statistics.depth:
                     follows = self._follows_up_to is None or len(self._graph) <= self._follows_up_to
-                    engine = self.memory, self._kernels
-                    self._checker = FormulaChecker(self._graph, self._program, *engine, self._poll, follows)
+                    self._checker = FormulaChecker(
+                        self._graph, self._program, self.memory, self._kernels, self._poll, follows
+                    )
                     for name in self._formulas:
                         self._check(name, self._checker)
                     self._statistics.complete = True
@@ -192,9 +193,7 @@ class _TemporalSearch:
                 judgements.append(checker.decide(formula.goal, pattern))
                 if judgements[-1].lasso:
                     break
-        worst = max(
-            judgements, key=lambda judgement: tuple(map(bool, judgement)), default=FormulaVerdict(undecided=VACUOUS)
-        )
+        worst = max(judgements, key=FormulaVerdict.gravity, default=FormulaVerdict(undecided=VACUOUS))
         if worst.warning:
             code = Code.BOUNDED_LASSO if worst.lasso else Code.PARTIAL_TEMPORAL
             self.warnings.append(Diagnostic(f"{name} {worst.warning}", code, name))
@@ -252,16 +251,21 @@ class _TemporalSearch:
         usage = Usage(memory=dict(self.memory.peak) if engine == "native" else {})
         findings = tuple(self._findings.found)
         warnings = tuple(self.warnings)
-        result = FinishedRun(engine, self._problem, self._statistics, findings, stop, usage, False, warnings).result()
+        run = FinishedRun(engine, self._problem, self._statistics, findings, stop, usage, warnings=warnings)
+        result = run.result()
         verdicts = {name: self._verdicts.get(name, Verdict.INCONCLUSIVE) for name in self._formulas}
         if result.verdict is Verdict.INCONCLUSIVE and result.exhaustive:  # The model takes no step.
             verdicts = dict.fromkeys(verdicts, Verdict.INCONCLUSIVE)
         open_names = [name for name, verdict in verdicts.items() if verdict is Verdict.INCONCLUSIVE]
         undecided = {name: self._undecided.get(name, str(result.reason)) for name in open_names}
-        fairness = tuple(map(str, self._specification.fairness))
-        scope = fairness, result.parameters, result.distinct_states
         coverage = TemporalCoverage(
-            tuple(verdicts), *scope, undecided, bool(self._checker and not stop), self._is_suspect
+            properties=tuple(verdicts),
+            fairness=tuple(map(str, self._specification.fairness)),
+            parameters=result.parameters,
+            distinct_states=result.distinct_states,
+            undecided=undecided,
+            finished=self._checker is not None and not stop,
+            suspect=self._is_suspect,
         )
         result = replace(result, properties=verdicts, temporal=coverage)
         if result.verdict is not Verdict.HOLDS:
