@@ -19,6 +19,7 @@ class Code(StrEnum):
     UNUSED_DEFINITION = "unused-definition"
     CHANGED_PROPERTY = "changed-property"
     MASKING_ASSUMPTION = "masking-assumption"
+    UNCOMPARED_ASSUMPTION = "uncompared-assumption"
     LOOKUP_IN_GUARD = "lookup-in-guard"
     INSTANT_RESTART = "instant-restart"
 

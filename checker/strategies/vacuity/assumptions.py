@@ -10,11 +10,13 @@ from collections.abc import Collection, Iterator, Sequence
 from random import Random
 from typing import NamedTuple
 
-from ....models.language import ModelError, Protocol
+from ....models.language import Protocol
 from ....models.language.decorators import MethodRole, methods_with_role
 from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.errors import place_of
+from ....models.language.protocol import source_class
 from ....models.semantics import Outcome, State, Step, System
+from ....models.semantics.lineage import is_bundled_protocol
 from ....models.semantics.walks import advance, candidate_steps
 from ....traces import Moment
 from ....traces.display.model_values import format_source_path
@@ -46,13 +48,19 @@ class Masking(NamedTuple):
         return Diagnostic(text, Code.MASKING_ASSUMPTION, f"{self.assumption}:{self.title}", place)
 
 
-def has_inherited_assumptions(system: System) -> bool:
-    """Return whether a model is a candidate change that keeps an assumption of a protocol which it extends."""
-    return any(_inherited(system, base) for base in unchanged_protocols(type(system.protocol)))
+def list_baselines(model: type[Protocol]) -> list[type[Protocol]]:
+    """Return the protocols that a candidate change extends, and of which it keeps an assumption."""
+    return [base for base in unchanged_protocols(model) if _inherited(model, base)]
 
 
-def _inherited(system: System, base: type[Protocol]) -> list[str]:
-    model = type(system.protocol)
+def list_own_ancestors(model: type[Protocol]) -> list[type[Protocol]]:
+    """Return the user's protocols that a model extends, and of which it keeps an assumption. The oldest come first."""
+    ancestors = [base for base in reversed(source_class(model).__mro__[1:]) if issubclass(base, Protocol)]
+    own = [base for base in ancestors if base._clusters and not is_bundled_protocol(base)]
+    return [base for base in own if _inherited(model, base)]
+
+
+def _inherited(model: type[Protocol], base: type[Protocol]) -> list[str]:
     return [
         name
         for name in methods_with_role(model, MethodRole.ASSUME)
@@ -60,20 +68,17 @@ def _inherited(system: System, base: type[Protocol]) -> list[str]:
     ]
 
 
-def find_masking(protocol: Protocol, without: Collection[str] = ()) -> list[Masking]:
-    """Return the kinds of step that seeded walks find disabled by an assumption in the changed protocol alone."""
+def find_masking(protocol: Protocol, baseline: type[Protocol], without: Collection[str] = ()) -> list[Masking]:
+    """Return the kinds of step that seeded walks find disabled by an assumption in the changed protocol alone.
+
+    Raises: `ModelError` if one of the two protocols cannot run with these parameters.
+    """
+    known = {*baseline._clusters, *baseline._defaults}
+    parameters = {name: value for name, value in protocol.parameters.items() if name in known}
     changed = System(protocol, without)
-    found = list[Masking]()
-    for base in unchanged_protocols(type(protocol)):
-        if not (names := _inherited(changed, base)):
-            continue
-        known = {*base._clusters, *base._defaults}
-        try:
-            unchanged = System(base(**{name: value for name, value in protocol.parameters.items() if name in known}))
-        except ModelError:  # the unchanged protocol need not accept the parameters
-            continue
-        found += (Masking(*masked, base) for masked in _only_in(changed, unchanged, names))
-    return found
+    unchanged = System(baseline(**parameters))
+    masked = _only_in(changed, unchanged, _inherited(type(protocol), baseline))
+    return [Masking(assumption, title, baseline) for assumption, title in masked]
 
 
 def _only_in(changed: System, unchanged: System, names: Collection[str]) -> list[tuple[str, str]]:
