@@ -155,7 +155,8 @@ class Analysis:
 
     def _note(self, outcome: Outcome) -> bool:
         """Record an outcome, and return whether the original has failed."""
-        run, found = outcome.run, outcome.detail
+        run = outcome.run
+        found = outcome.detail
         assert isinstance(run, _Check)
         if outcome.stop.reason is StopReason.WORKER_LOST and run.purpose == _FULL:
             self._trials[run.number] = Trial(None, reason=str(outcome.stop))
@@ -163,7 +164,7 @@ class Analysis:
             return False
         if run.purpose == _ORIGINAL:
             self._original = None if found.interrupted else found
-            return self._original is not None and not found
+            return self._original is not None and found.verdict is not Verdict.HOLDS
         if found is None:
             self._invalid.add(run.number)
         elif run.purpose == _FULL or found.verdict is Verdict.VIOLATED:
