@@ -25,9 +25,8 @@ def suggest_fixes(validator: LogValidator, remaining: Iterable[Observation | Non
     """Return possible fixes to the log or its reader. Consumes some of the `remaining` events."""
     hints: list[str] = []
     if validator.mismatch is None:
-        with ExcusingModel(
-            "looking for hints", SearchLimitError
-        ):  # Speculative steps can fail in any way, which must not hide the rejection.
+        # Speculative steps can fail in any way, which must not hide the rejection.
+        with ExcusingModel("looking for hints", SearchLimitError):
             hints.extend(islice(_hints(validator, list(_read_ahead(remaining))), MAX_HINTS))
     elif isinstance(validator.event, Begins):
         hints.append("Begins events must describe one instant; a process without one starts in its initial state")

@@ -26,13 +26,17 @@ def locate_assignment(system: System, before: State, step: Step, field: str) -> 
 
     Return None if the step itself does neither, for example because a history method does.
     """
+    if step.kind not in (Kind.ACTION, Kind.RECEIVE, Kind.DUPLICATE):
+        return None
     view = system.filled_view(before)
     owner: Any = view.protocol if step.process is None else view.processes[system.number(step.process)]
+    if not hasattr(owner, field):  # the value is in a message, or in a field of the protocol
+        return None
     noted: list[Place] = []
     owner.__class__ = trace_assignments(type(owner), field, noted.append)
     with ExcusingModel("locating an assignment"), _trace_changes(lambda: getattr(owner, field), noted):
         getattr(owner, step.name)(*system.shape.thaw_arguments(step.process, step.name, step.arguments))
-    return noted[-1] if noted and step.kind in (Kind.ACTION, Kind.RECEIVE, Kind.DUPLICATE) else None
+    return noted[-1] if noted else None
 
 
 def locate_method(system: System, step: Step, field: str) -> Place | None:

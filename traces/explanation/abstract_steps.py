@@ -85,8 +85,7 @@ def describe_abstract_steps(system: System, moments: Sequence[Moment]) -> Mappin
         for number in range(1, len(moments)):
             before, after = moments[number - 1].state, moments[number].state
             if before is not None and after is not None:
-                with ExcusingModel(
-                    "describing an abstract step"
-                ):  # the mapping may fail in a state that a proof assumes
+                # The mapping may fail in a state that a proof assumes.
+                with ExcusingModel("describing an abstract step"):
                     lines.setdefault(number, []).extend(view.describe_step(before, after))
     return lines
