@@ -1,6 +1,5 @@
 """Generated honest pull requests pass the gate, and hide no slip."""
 
-import importlib.util
 from random import Random
 
 import pytest
@@ -15,6 +14,7 @@ from ..compare.slips import NO_SLIPS, list_pull_requests
 from ..compare.sources import CACHE, PRINTER, QUEUE
 from ..support.edited_models import models
 from ..tiers import thin
+from ..tools import require_package
 from .brute_force import refute
 from .rewrites import fix_with_ruff, list_rewrites
 
@@ -50,9 +50,9 @@ def test_rewrites_that_keep_the_meaning_are_green(tmp_path, name, stride):
 
 
 @thin("printer")
-@pytest.mark.skipif(importlib.util.find_spec("ruff") is None, reason="needs ruff")
 @pytest.mark.parametrize("name", ["printer", "queue"])
 def test_the_fixes_of_ruff_are_green(tmp_path, name):
+    require_package("ruff")
     clumsy = [
         SOURCES[name],
         *(text for description, text in list_rewrites(SOURCES[name]) if "invert_if" in description),

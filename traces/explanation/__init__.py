@@ -1,1 +1,1 @@
-"""What a reader is told about a trace besides its steps: causes, guards, operations and phases."""
+"""Explanations of a trace: causes, guards, operations and phases."""

@@ -20,7 +20,7 @@ from ...ir.roles import protocol_constants
 
 
 class LastStep(Enum):
-    """What today's property says about the last step of a recording."""
+    """The outcome of evaluating the current property on the last step of a saved trace."""
 
     FORBIDDEN = auto()
     """The property first fails there."""

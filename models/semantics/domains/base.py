@@ -1,4 +1,4 @@
-"""What every domain can do, and the error for a value outside it."""
+"""The base class of domains, and the error for an out-of-domain value."""
 
 from __future__ import annotations
 
