@@ -273,6 +273,16 @@ def test_a_property_that_the_memo_misjudges_is_an_error():
         check(election(ALWAYS_YES, model=Peeking), threads=1)
 
 
+def test_a_property_that_raises_only_without_the_memo_is_an_error():
+    class Peeking(Unwitnessed):
+        @invariant
+        def one_winner(self) -> bool:
+            return all(1 // dict.get(vars(voter), "won", True) for voter in self.voters)
+
+    with pytest.raises(ModelError, match="impure-property"):
+        check(election(ALWAYS_YES, model=Peeking), threads=1)
+
+
 @pytest.fixture(scope="module")
 def lost_entry():
     return check(raft(ANY_LOG)(terms=2), properties=["leader_completeness"], threads=1).violation.trace.export("json")

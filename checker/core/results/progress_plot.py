@@ -132,8 +132,8 @@ def _rates(levels: Sequence[Level]) -> Iterator[Point]:
     states = 0
     seconds = 0.0
     for depth, level in enumerate(levels, 1):
-        states = states + level.found
-        seconds = seconds + level.seconds
+        states += level.found
+        seconds += level.seconds
         if seconds > least or (depth == len(levels) and seconds):
             yield depth, states / seconds
             states = 0

@@ -156,7 +156,7 @@ class ViolationSearch:
         tried = [given]
         for some, by, share in raises:
             allowed = budget * share // shares
-            shares = shares - share
+            shares -= share
             if by == WIDENINGS[-1] and some in large:  # a few transitions would not get near such a bound
                 continue
             parameters = self._raise({name: min(by, GROWTH) if name in sizes else by for name in some}, lifted)

@@ -81,7 +81,8 @@ class LocalSearch:
         *,
         keeps_end: bool = False,
     ) -> None:
-        self._original = self.best = found
+        self._original = found
+        self.best = found
         self._lowest = lowest
         self._capacities = tuple(capacities)
         self._without = without
@@ -224,11 +225,11 @@ class LocalSearch:
         random = Random(0)  # a trace must shrink alike on every machine
         current = self.best
         edits = 0
-        last_gain = self._work
+        work_at_last_gain = self._work
         while self._first < self.best.length:
             length = self.best.length
             patience = min(MAX_PATIENCE, PATIENCE * (length - self._first + 1) ** 2)
-            if self._work > min(self._max_work, last_gain + patience):
+            if self._work > min(self._max_work, work_at_last_gain + patience):
                 return
             runs = current.system.moves.runs
             plan = edit_at_random(current, self._first, random)
@@ -237,13 +238,13 @@ class LocalSearch:
             if not edited or edited.length > length + MAX_GROWTH:
                 continue
             current = edited
-            edits = edits + 1
+            edits += 1
             if current.length < length:
                 self.best = current
             if current.length < length or edits % EDITS_PER_DELETION == 0:
                 current = self._delete_blocks(current, 1, is_loose=True)
             if self.best.length < length:
-                last_gain = self._work
+                work_at_last_gain = self._work
 
     def _group_by_cause(self) -> None:
         """Move each delivery next to its cause, so that the trace tells one thing at a time."""

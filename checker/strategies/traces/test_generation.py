@@ -94,9 +94,9 @@ class _TourBuilder:
     def build(self) -> Tour:
         """Return the traces, except those whose targets the others cover."""
         findings = list(self._found)
-        for one in self._found:
-            others = [met for trace, met in findings if trace is not one[0]]
-            if one[1] <= frozenset[CoverageTarget]().union(*others):
-                findings.remove(one)
+        for trace, covered in self._found:
+            others = [met for other, met in findings if other is not trace]
+            if covered <= frozenset[CoverageTarget]().union(*others):
+                findings.remove((trace, covered))
         met = frozenset[CoverageTarget]().union(*(met for _, met in findings))
         return Tour(tuple(trace for trace, _ in findings), met, frozenset(self._missing - met))

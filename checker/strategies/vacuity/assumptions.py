@@ -86,7 +86,8 @@ def _only_in(changed: System, unchanged: System, names: Collection[str]) -> list
     suspects = dict[tuple[str, str], None]()
     cleared = set[tuple[str, str]]()
     for kind, run, step in _disabled_on_walks(changed, WALKS):
-        if kind[0] in names and kind[1] in titles and kind not in cleared and kind not in suspects:
+        assumption, title = kind
+        if assumption in names and title in titles and kind not in cleared and kind not in suspects:
             if _is_disabled_after(unchanged, run, step):
                 cleared.add(kind)
             else:

@@ -57,8 +57,10 @@ def confirm_witnesses(result: SearchResult, compiled: CompiledProblem, options: 
         return decide(result, [Doubt(reason, is_vacuity=True)])
     steps = [name for name in (*system.step_names(), *fault_titles(system)) if result.actions.get(name)]
     exercised = [p.name for p in given.evaluator.properties if p.witness and result.properties[p.name] is Verdict.HOLDS]
-    steps, exercised = ([name for name in names if name not in options.confirmed] for names in (steps, exercised))
-    targets = Targets(steps, exercised)
+    targets = Targets(
+        steps=[name for name in steps if name not in options.confirmed],
+        witnesses=[name for name in exercised if name not in options.confirmed],
+    )
     probes: tuple[Probe, ...] = SHORT_WALKS, *exhaustive_probes(result.engine), LONG_WALKS
     if result.engine == "native":
         probes += (NATIVE_WALKS,)

@@ -81,9 +81,8 @@ def derive_witnesses(program: ir.Program, system: System, declared: ir.Property)
     nodes = list(walk_reachable(program, *program.functions[declared.function].body))
     constants = fields_written(program, *(program.functions[name] for name in program.initial))
     literals = [node.value for node in nodes if isinstance(node, ir.Literal)]
-    literals += [
-        tuple(literal) for literal in literals if isinstance(literal, Map)
-    ]  # the keys of a table, as for `role.value`
+    # A table names its keys, as the one for `role.value` does.
+    literals += [tuple(literal) for literal in literals if isinstance(literal, Map)]
     cases = []
     changes = []
     for changed in dict.fromkeys(_fields_read(program, nodes)):
@@ -167,7 +166,10 @@ class Assignments:
                     continue
                 for name in process.steps:
                     title = f"{cluster.name}.{name.rpartition('.')[2]}"
-                    (unused if title in idle else used).add(name)
+                    if title in idle:
+                        unused.add(name)
+                    else:
+                        used.add(name)
         unused -= used
         others = program.functions.keys() - {function.name for function in reachable_functions(program, *unused)}
         self._running = {function.name for function in reachable_functions(program, *others, *used)}
