@@ -6,13 +6,13 @@ import ast
 import copy
 import inspect
 import re
-import textwrap
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
 from ...models.language import ModelError
+from ...models.language.sources import function_of, read_def
 from .. import ir
 from .grammar import Grammar
 from .tables import ordered
@@ -39,13 +39,14 @@ def split_seed(function: Callable[..., bool], grammar: Grammar, compile_: Compil
     return templates
 
 
-def _returned(function: Callable[..., Any], grammar: Grammar) -> ast.expr | None:
+def _returned(member: Callable[..., Any], grammar: Grammar) -> ast.expr | None:
     """Return the result of a function of the state as an expression over `self`, or None if it has other statements."""
-    try:
-        definition = ast.parse(textwrap.dedent(inspect.getsource(function))).body[0]
-    except (OSError, SyntaxError, TypeError):
+    function = function_of(member)
+    if function is None:
         return None
-    assert isinstance(definition, ast.FunctionDef)
+    definition = read_def(function)
+    if definition is None or not definition.args.args:  # a static method is no function of the state
+        return None
     known = inspect.unwrap(function).__globals__
     bound = {node.id for node in ast.walk(definition) if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store)}
     values: dict[str, ast.expr] = {definition.args.args[0].arg: ast.Name("self")}

@@ -8,9 +8,10 @@ from types import FunctionType
 from typing import Any, NamedTuple
 
 from .decorators import MethodRole, method_role
-from .errors import ModelError, Place
+from .errors import ModelError
 from .memo import once_per_check
 from .parameters import resolve_derived
+from .sources import locate_name
 
 
 class FailedConstraint(NamedTuple):
@@ -30,7 +31,7 @@ def validate_parameters(model: type[Any], given: Mapping[str, Any]) -> Mapping[s
         raise ModelError(
             "does-not-fit",
             f"the parameters of {model.__name__} are incompatible: {values}",
-            place=_locate(_function(model, broken.rule)),
+            place=locate_name(_function(model, broken.rule)),
             because=broken.because,
             instead=_advice(model, given, broken),
         )
@@ -131,14 +132,3 @@ def _is_valid(model: type[Any], given: Mapping[str, Any]) -> bool:
 def _function(model: type[Any], rule: str) -> FunctionType:
     function: FunctionType = getattr(model, rule)
     return function
-
-
-def _locate(function: FunctionType) -> Place | None:
-    """Return the location of the method's name in its `def` line."""
-    try:
-        lines, first = inspect.getsourcelines(function)
-    except OSError:
-        return None
-    number, line = next((n, line) for n, line in enumerate(lines) if line.lstrip().startswith("def "))
-    column = line.index("def ") + len("def ") + 1
-    return Place(function.__code__.co_filename, first + number, column, column + len(function.__name__))

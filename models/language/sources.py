@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import ast
+import inspect
 import linecache
 import tokenize
 from collections.abc import Iterator, Mapping
 from functools import lru_cache
 from types import CodeType, FunctionType
 
+from .errors import Place, place_of
 from .parsing import parse_python, synthetic_tree
 
 MAX_CACHED_FILES = 100
@@ -75,6 +77,25 @@ def find_nodes(code: CodeType, tree: ast.Module) -> list[FunctionNode]:
 def find_def(code: CodeType, tree: ast.Module) -> ast.FunctionDef | None:
     """Return the `def` of a code object. A lambda has none, and neither has an `async def`."""
     return _index_functions(tree).get((code.co_name, code.co_firstlineno))
+
+
+def read_def(function: FunctionType) -> ast.FunctionDef | None:
+    """Return the shared `def` of a function as its file has it, or None if that file cannot be read or has none."""
+    code = inspect.unwrap(function).__code__
+    try:
+        return find_def(code, read_tree(code.co_filename))
+    except (OSError, SyntaxError, ValueError):
+        return None
+
+
+def locate_name(function: FunctionType) -> Place | None:
+    """Return the location of a function's name in its `def` line, or of its first line if it has no `def`."""
+    place = place_of(function)
+    definition = read_def(function)
+    if place is None or definition is None:
+        return place
+    column = definition.col_offset + len("def ") + 1
+    return Place(place.file, definition.lineno, column, column + len(definition.name))
 
 
 def rewritten_definition(function: FunctionType) -> ast.FunctionDef | None:

@@ -231,6 +231,30 @@ def test_the_true_conjunct_of_a_false_seed_is_kept():
     assert "self.made - self.shipped >= 0" in found.source
 
 
+class Unindented(Pipeline):
+    @lemma
+    def half_true(self) -> bool:
+        """A line at the margin
+keeps this method from being parsed on its own."""  # fmt: skip
+        return self.made - self.shipped >= 0 and self.made < 2
+
+
+class Switched(Pipeline):
+    @staticmethod
+    def is_on() -> bool:
+        return True
+
+    @lemma
+    def half_true(self) -> bool:
+        return self.is_on() and self.made - self.shipped >= 0 and self.made < 2
+
+
+@pytest.mark.parametrize("model", [Unindented, Switched])
+def test_a_false_seed_is_split_however_it_is_written(model):
+    found = infer(model(), "nothing_is_invented", ["half_true", "received_was_shipped"])
+    assert "self.made - self.shipped >= 0" in found.source
+
+
 def test_no_time_gives_no_lemmas():
     assert infer_lemmas(Pipeline(), ["nothing_is_invented"], [], unbounded=(), limit=0, seed=0) is None
 

@@ -86,6 +86,15 @@ def test_violated_constraint_reports_its_name_values_and_a_fix() -> None:
     assert error.place.source().strip() == "def majorities_meet(self) -> bool:"
 
 
+def test_violated_constraint_without_a_def_reports_its_line() -> None:
+    class Brief(Quorums):
+        is_light = fits(lambda self: self.weight < 2)
+
+    error = catch_error(lambda: Brief(weight=2))
+    assert error.code == "does-not-fit"
+    assert error.place.source().strip().startswith("is_light = ")
+
+
 class Careless(Quorums):
     """Removes the constraint."""
 
