@@ -15,6 +15,7 @@ _ABOUT_METHODS = (
     Code.PARTIAL_TEMPORAL,
     Code.BOUNDED_LASSO,
     Code.BOUNDED_LOOP,
+    Code.UNTESTED_LOOP,
 )
 
 

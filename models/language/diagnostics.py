@@ -51,6 +51,7 @@ class Code(StrEnum):
     UNTIMED_RECOVERY = "untimed-recovery"
     PARTIAL_TEMPORAL = "partial-temporal"
     BOUNDED_LOOP = "bounded-loop"
+    UNTESTED_LOOP = "untested-loop"
 
     UNUSUAL_BOUNDS = "unusual-bounds"
     UNPROMISED_FAULT = "unpromised-fault"

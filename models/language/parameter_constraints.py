@@ -1,16 +1,17 @@
-"""Evaluate a protocol's parameter constraints (`@fits`) when it is instantiated."""
+"""Evaluate a protocol's parameter constraints (`@fits`), and find nearby values that satisfy them."""
 
 from __future__ import annotations
 
 import inspect
-from collections.abc import Iterator, Mapping
+from collections import deque
+from collections.abc import Container, Iterator, Mapping
 from types import FunctionType
 from typing import Any, NamedTuple
 
 from .decorators import MethodRole, method_role
 from .errors import ModelError
 from .memo import once_per_check
-from .parameters import resolve_derived
+from .parameters import override_parameters, resolve_derived, source_parameters
 from .sources import locate_name
 
 
@@ -100,6 +101,43 @@ class ClusterStub:
 
     def __len__(self) -> int:
         return self._size
+
+
+MAX_TIED_CANDIDATES = 300
+"""The combinations of higher bounds that are tried for one change. A constraint may reject them all."""
+
+
+def add_tied_bounds(
+    model: type[Any], current: Mapping[str, Any], changes: Mapping[str, Any], raisable: Container[str]
+) -> Mapping[str, Any]:
+    """Return `changes` with the least increase of other `raisable` bounds that satisfies the constraints.
+
+    Under `self.attempts <= self.ids`, a third attempt needs a third id, so `{"attempts": 3}` gains `"ids": 3`.
+    If no such increase is found, return `changes` alone, which the model then rejects.
+    """
+    if not _rules(model):
+        return changes
+    others = [name for name in current if name in raisable and name not in changes]
+    candidates = deque([changes])
+    for _ in range(MAX_TIED_CANDIDATES):
+        if not candidates:
+            break
+        candidate = candidates.popleft()
+        try:
+            parameters = override_parameters(model, current, **candidate)
+        except ModelError:  # a value is outside its parameter's own range
+            continue
+        broken = _first_failure(model, parameters)
+        if broken is None:
+            return candidate
+        tied = source_parameters(model, broken.accessed)
+        for name in others:
+            if name not in tied:
+                continue
+            higher = {**candidate, name: parameters[name] + 1}
+            if higher not in candidates:
+                candidates.append(higher)
+    return changes
 
 
 MAX_SUGGESTION_DISTANCE = 8

@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 import typing
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from types import GenericAlias
 from typing import Any, ClassVar, Generic, Self, TypeVar, cast
@@ -28,7 +28,7 @@ from .limits import take_kind_declarations
 from .memo import remember
 from .networks import Bag, Fifo, Network
 from .never import NeverInvariant
-from .parameter_constraints import validate_parameters
+from .parameter_constraints import add_tied_bounds, validate_parameters
 from .parameters import without_derived
 from .process import Process
 from .sizes import Size, Sizes
@@ -319,8 +319,13 @@ def with_explicit(protocol: Protocol, names: Iterable[str]) -> Protocol:
     return other
 
 
-def try_parameters(protocol: Protocol, values: Mapping[str, object]) -> Protocol | None:
-    """Return a copy with these values, or None if a parameter's domain or a `@fits` method forbids them."""
+def try_parameters(protocol: Protocol, values: Mapping[str, object], raisable: Collection[str] = ()) -> Protocol | None:
+    """Return a copy with these values, or None if a parameter's domain or a `@fits` method forbids them.
+
+    The `raisable` bounds rise too, as far as a `@fits` method needs.
+    """
+    if raisable:
+        values = add_tied_bounds(type(protocol), protocol.parameters, values, raisable)
     try:
         return protocol.with_parameters(**values)
     except ModelError:

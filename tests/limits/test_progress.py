@@ -157,3 +157,61 @@ def test_the_warning_outlasts_higher_bounds_that_are_not_followed(build, monkeyp
 def test_a_limit_or_fairness_may_end_a_loop(change, build):
     result = check(build(RETRIES, change)(), exactly=True, engine="reference")
     assert (result.verdict, result.warnings) == ("holds", ())
+
+
+STRONG = 'WeakFairness("finish")', 'StrongFairness("finish")'
+NUMBERED = [
+    ("    is_done:", '    ids: int = 4\n    last: Annotated[int, Range(0, "ids")] = shared(0)\n    is_done:'),
+    ("self.attempt += 1", "self.attempt += 1; self.last = 1"),
+]
+TIES = ["self.attempts + 2 <= self.ids", "self.attempts + 2 == self.ids", "2 * self.attempts == self.ids"]
+
+
+def fitting(condition):
+    return "    @eventually", f"    @fits\n    def suits(self) -> bool: return {condition}\n    @eventually"
+
+
+@pytest.mark.parametrize("tie", TIES)
+@pytest.mark.parametrize(("edits", "warnings"), [([], ["bounded-loop:finishes/attempts"]), ([STRONG], [])])
+def test_a_loop_is_followed_beyond_a_bound_that_is_tied_to_another(tie, edits, warnings, build):
+    result = check(build(RETRIES, *NUMBERED, fitting(tie), *edits)(), exactly=True, engine="reference")
+    assert (result.verdict, names_of(result)) == ("holds", warnings)
+
+
+@pytest.mark.parametrize("tie", TIES)
+def test_a_stall_above_a_tied_bound_is_found(tie, build):
+    gives_up = "require(self.is_prepared)", "require(self.is_prepared and self.attempt != 3)"
+    result = check_for(build(RETRIES, *NUMBERED, fitting(tie), STRONG, gives_up)())
+    assert (result.verdict, result.parameters["attempts"]) == ("violated", 3)
+
+
+WIDE_ARGUMENT = """    @action
+    def pick(self, some: frozenset[Annotated[int, Range(1, "attempts * attempts * attempts")]]) -> None:
+        require(not some)
+
+    @eventually"""
+
+CAPS = {
+    "a constraint": fitting("self.attempts <= 2"),
+    "a range": ("attempts: int", "attempts: Annotated[int, Range(1, 2)]"),
+    "too many arguments": ("    @eventually", WIDE_ARGUMENT),
+}
+
+
+@pytest.mark.parametrize("cap", CAPS)
+def test_a_bound_that_cannot_rise_gets_a_warning_unless_it_is_a_limit(cap, build):
+    model = build(RETRIES, CAPS[cap])
+    result = check(model(), exactly=True, engine="reference")
+    assert (result.verdict, names_of(result)) == ("holds", ["untested-loop:finishes/attempts"])
+    assert names_of(check(model(attempts=1), exactly=True, engine="reference")) == ["bounded-loop:finishes/attempts"]
+    limited = build(RETRIES, CAPS[cap], (" = 2\n", " = design_limit(2)\n"))
+    assert names_of(check(limited(), exactly=True, engine="reference")) == []
+
+
+@pytest.mark.parametrize(
+    ("highest", "edits", "warnings"),
+    [(2, [], ["untested-loop:finishes/attempts"]), (4, [], ["bounded-loop:finishes/attempts"]), (4, [STRONG], [])],
+)
+def test_a_default_check_tests_a_bound_below_its_highest_value(highest, edits, warnings, build):
+    result = check_for(build(RETRIES, fitting(f"self.attempts <= {highest}"), *edits)())
+    assert (result.verdict, result.parameters["attempts"], names_of(result)) == ("holds", highest, warnings)

@@ -14,6 +14,7 @@ from random import Random
 from ....models.language import ModelError, Protocol
 from ....models.language.arithmetic import names_in
 from ....models.language.memo import once_per_check
+from ....models.language.parameter_constraints import add_tied_bounds
 from ....models.language.parameters import dependent_parameters, source_parameters, without_derived
 from ....models.language.protocol import explicit_parameters, try_parameters
 from ....models.semantics.client_history import is_recorded_client
@@ -231,6 +232,11 @@ class Bounds:
         return self.uses.only_pruning(deadlock=self.deadlock)
 
     @cached_property
+    def yielding(self) -> tuple[str, ...]:
+        """The bounds that may rise to let another satisfy a `@fits` method, since they lose no behaviour by it."""
+        return tuple(name for name in self.order if name in self.only_pruning and name not in self.clusters)
+
+    @cached_property
     def interchangeable(self) -> tuple[str, ...]:
         """The numbers of symbols and of symmetric processes. If one more is never used, neither are further ones."""
         symbols = (name for name in self.names_with_role(ParameterRole.SYMBOLS) if name in self.only_pruning)
@@ -269,7 +275,7 @@ class Bounds:
         return self.roles[name] not in (ParameterRole.BOUND, ParameterRole.CAPACITY)
 
     def increase(self, current: Parameters, name: str) -> Parameters:
-        """Return `current` with the next value of one parameter, or unchanged if that is invalid."""
+        """Return `current` with the next value of one parameter and of those tied to it, or else unchanged."""
         by = max(1, current[name] // 2) if self.roles[name] is ParameterRole.CAPACITY else 1
         raised = self._set_one(current, name, current[name] + by)
         # a parameter constraint may allow only even or only odd lengths
@@ -290,7 +296,10 @@ class Bounds:
                 capacity: current[capacity] + max(0, value - current[name])
                 for capacity in self.names_with_role(ParameterRole.CAPACITY)
             }
-        return self.update(current, others)
+        updated = self.update(current, others)
+        if updated == current and value > current[name]:
+            return self.update(current, add_tied_bounds(type(self.protocol), current, others, self.yielding))
+        return updated
 
     def pad(self, current: Parameters, cluster: str, size: int) -> Parameters:
         """Return `current` with more correct processes in a Byzantine cluster, and room for their messages."""

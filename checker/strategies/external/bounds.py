@@ -58,10 +58,20 @@ def _limits(domain: d.Domain) -> Iterator[str]:
 
 
 def raise_bounds(protocol: Protocol, amounts: Mapping[str, int]) -> Protocol:
-    """Return the protocol with each bound higher by its amount, or by as much of that as the protocol accepts."""
+    """Return the protocol with each bound higher by its amount, or by as much of that as the protocol accepts.
+
+    One of these bounds rises further if a `@fits` method ties it to another.
+    """
+    given = protocol.parameters
     for name, amount in amounts.items():
-        higher = (try_parameters(protocol, {name: protocol.parameters[name] + more}) for more in range(amount, 0, -1))
-        protocol = next(filter(None, higher), protocol)
+        values = range(given[name] + amount, protocol.parameters[name], -1)
+        # The search for tied bounds is too slow to repeat for each of a thousand values.
+        with_tied = {given[name] + min(amount, widening) for widening in (amount, *STRAIGHT_WIDENINGS)}
+        for value in values:
+            higher = try_parameters(protocol, {name: value}, amounts.keys() if value in with_tied else ())
+            if higher is not None:
+                protocol = higher
+                break
     return protocol
 
 

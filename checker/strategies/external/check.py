@@ -299,7 +299,8 @@ class _Check:
             job = partial(replace(walks, limits=replace(walks.limits, memory=memory)).run, -1 - number)
             yield Run(walks.protocol.parameters, "wider bounds"), job
         if not (query.walks or self._evidence.has_clocks):
-            larger = {name: raise_bounds(protocol, {name: 1}) for name in self._free if query.is_automatic}
+            unchanged = dict.fromkeys(self._free, 0)
+            larger = {name: raise_bounds(protocol, unchanged | {name: 1}) for name in self._free if query.is_automatic}
             larger = {name: variant for name, variant in larger.items() if variant is not protocol}
             usual = FIRST_STATES * (1 if isinstance(type(protocol).network, MessageSet) else PLAIN_FACTOR)
             states = self._limits.states or (usual if query.is_automatic and not query.seconds else None)

@@ -33,8 +33,9 @@ def recovery_bounds(program: Program, protocol: Protocol) -> RecoveryBounds:
     counters = silent & raisable & (counter_bounds(program) | declared_bounds(program.cls))
     stored = find_stored_bounds(program)
     on_senders = silent & (uses.used_as(IN_STEPS, _list_sending_actions(program)) | stored.parameters)
+    yielding = frozenset(raisable.intersection(bounds.yielding)) - limiting - kinds.enforced - stored.parameters
     return RecoveryBounds(
-        silent, counters, symbols - limits, behind, thresholds, on_senders, stored, limits, kinds.enforced
+        silent, counters, symbols - limits, behind, thresholds, on_senders, stored, limits, kinds.enforced, yielding
     )
 
 

@@ -15,16 +15,17 @@ from typing import NamedTuple
 
 from ....models.language import Bag, Fifo, ModelError, Protocol
 from ....models.language.parameters import without_derived
-from ....models.language.protocol import as_instance_of
+from ....models.language.protocol import as_instance_of, try_parameters
 from ....models.semantics import Cut, Outcome, PropertyFailed, State, Step, System
 from ....models.semantics.raised_states import NotExtendable, RaisedStates
 from ....models.semantics.temporal import Atom, TemporalSpecification
 from ...core.labelled_graph import GOAL, OUTSIDE, PRUNED, LabelledGraph
-from ...ir import Order, Program, walk
+from ...ir import Order, walk
 from ...ir.callgraph import fields_read, reachable_functions
 from ...ir.parameter_kinds import find_parameter_kinds
 from ...ir.stored_bounds import find_stored_bounds
 from ...ir.type_bounds import parameters_read
+from ..bounds.choices import Bounds
 from .outlines import Outlines
 
 MAX_NEW_STATES = 5_000
@@ -46,17 +47,21 @@ class Continuation(NamedTuple):
 class BeyondBounds:
     """A state graph as seen from a system in which the parameters in `names` are higher and the network has room."""
 
-    def __init__(
-        self, graph: LabelledGraph, program: Program, names: Collection[str], poll: Callable[[], None]
-    ) -> None:
+    def __init__(self, graph: LabelledGraph, bounds: Bounds, names: Collection[str], poll: Callable[[], None]) -> None:
         self.graph = graph
-        self._program = program
+        self._program = bounds.program
         self.poll = poll
         self._names = names
-        self.system = _widen(graph.system, names)
-        self._raised = RaisedStates(graph.system, self.system, find_stored_bounds(program))
+        self.system = _widen(graph.system, names, bounds.yielding)
+        self._raised = RaisedStates(graph.system, self.system, find_stored_bounds(bounds.program))
         self._specification = TemporalSpecification(self.system)
         self._indexes: dict[Hashable, dict[Hashable, list[int]]] = {}
+
+    @property
+    def unraised(self) -> list[str]:
+        """The parameters in `names` that have no higher value with which the model runs."""
+        given = self.graph.system.protocol.parameters
+        return sorted(name for name in self._names if self.system.protocol.parameters[name] == given[name])
 
     def state(self, node: int) -> State:
         """Return a state that the runs to a node reach at the higher bounds, or else its own with padded maps."""
@@ -229,7 +234,7 @@ class _Follower:
         return [node]
 
 
-def _widen(system: System, names: Collection[str]) -> System:
+def _widen(system: System, names: Collection[str], yielding: Collection[str]) -> System:
     """Return the system with these parameters raised as far as the model allows, and with no network capacity."""
     protocol = system.protocol
     sizes = [protocol.parameters[cluster] for cluster in system.shape.classes]
@@ -238,18 +243,26 @@ def _widen(system: System, names: Collection[str]) -> System:
     own = without_derived(type(protocol), protocol.parameters)
     for group in ([name for name in names if name in own], *([name] for name in sorted(names))):
         lower = [name for name in group if protocol.parameters[name] == system.protocol.parameters[name]]
-        protocol = _raised(protocol, lower, (most, 2, 1), system.without)
+        protocol = _raised(protocol, lower, (most, 2, 1), yielding, system.without)
     network = type(protocol).network
     if isinstance(network, Bag | Fifo) and network.capacity is not None:
         protocol = as_instance_of(type(protocol).with_network(replace(network, capacity=None)), protocol)
     return System(protocol, system.without)
 
 
-def _raised(protocol: Protocol, names: Collection[str], increases: Iterable[int], without: Iterable[str]) -> Protocol:
+def _raised(
+    protocol: Protocol,
+    names: Collection[str],
+    increases: Iterable[int],
+    yielding: Collection[str],
+    without: Iterable[str],
+) -> Protocol:
     if not names:
         return protocol
     for by in increases:
-        with suppress(ModelError):  # from a parameter constraint, or too many arguments to enumerate
-            raised = protocol.with_parameters(**{name: protocol.parameters[name] + by for name in names})
+        raised = try_parameters(protocol, {name: protocol.parameters[name] + by for name in names}, yielding)
+        if raised is None:
+            continue
+        with suppress(ModelError):  # too many arguments to enumerate; `unraised` lists what stays
             return System(raised, without).protocol
     return protocol

@@ -54,6 +54,8 @@ class FormulaVerdict(NamedTuple):
     """A caveat, to follow the property's name."""
     ended_by: tuple[str, ...] = ()
     """The bounds without which it may be violated, although they prune no step."""
+    untested: tuple[str, ...] = ()
+    """The bounds that may end a loop unnoticed, because the model does not run with a higher value."""
 
     def gravity(self) -> tuple[bool, ...]:
         """Return a key that is highest for the outcome that a property with several formulas should report."""
@@ -92,24 +94,27 @@ class FormulaChecker:
         verdict = self._decide_pruned(goal, pattern)
         if verdict.undecided or not (pattern.trigger or pattern.entry):
             return verdict
-        return verdict._replace(ended_by=self._find_ending_bounds(goal, pattern))
+        return self._add_ending_bounds(verdict, goal, pattern)
 
-    def _find_ending_bounds(self, goal: Atom, pattern: Pattern) -> tuple[str, ...]:
-        """Return the bounds that end a loop by disabling a step, if the loop may otherwise violate the formula."""
+    def _add_ending_bounds(self, verdict: FormulaVerdict, goal: Atom, pattern: Pattern) -> FormulaVerdict:
+        """Add the bounds that end a loop by disabling a step, if the loop may otherwise violate the formula."""
         kinds = find_parameter_kinds(self._program)
         uses = self._bounds.uses
         guarding = uses.used_as([Use.GUARD]) & (kinds.enforced | declared_bounds(self._program.cls))
         bounds = self._bounds_among(self._limiting) | (self._limiting & (guarding | kinds.run_lengths))
         if not (bounds and self._follows):
-            return ()
+            return verdict
         pending = list(self._cycles.pending_nodes(pattern))
+        if not pending:
+            return verdict
+        verdict = verdict._replace(untested=tuple(self._view(bounds).unraised))
         sample = pending[:: -(len(pending) // SAMPLED_NODES + 1)]
         disabled = {step for node in sample for step in self._view(bounds).disabled(node)}
         if not disabled:
-            return ()
+            return verdict
         if len(self._graph) <= FOLLOWED_STATES and self._find_loop_beyond(goal, pattern, bounds) is _Loop.ABSENT:
-            return ()
-        return tuple(sorted(self._behind(bounds, disabled)))
+            return verdict
+        return verdict._replace(ended_by=tuple(sorted(self._behind(bounds, disabled))))
 
     def _decide_pruned(self, goal: Atom, pattern: Pattern) -> FormulaVerdict:
         """Decide a formula that has no lasso within the bounds."""
@@ -208,7 +213,7 @@ class FormulaChecker:
 
     def _view(self, names: Collection[str]) -> BeyondBounds:
         if (key := frozenset(names)) not in self._views:
-            self._views[key] = BeyondBounds(self._graph, self._program, key, self._poll)
+            self._views[key] = BeyondBounds(self._graph, self._bounds, key, self._poll)
         return self._views[key]
 
     def _blocked(self, names: Collection[str], lasso: LassoPath) -> list[Step]:

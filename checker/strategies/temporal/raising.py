@@ -72,15 +72,24 @@ class TemporalSearch:
         )
         seconds = sum(result.elapsed_seconds for result in log.results)
         # A larger graph may not be followed beyond its bounds, so a warning about a smaller one stands.
-        loops = [warning for result in log.results for warning in select_warnings(result.warnings, Code.BOUNDED_LOOP)]
+        loops = [warning for result in log.results for warning in self._list_loop_warnings(result)]
         loops = [warning for warning in loops if best.properties.get(warning.subject) is Verdict.HOLDS]
-        best = replace(best, warnings=distinct_causes((*best.warnings, *loops, *warnings)), elapsed_seconds=seconds)
+        own = [warning for warning in best.warnings if warning.code is not Code.UNTESTED_LOOP]
+        best = replace(best, warnings=distinct_causes((*own, *loops, *warnings)), elapsed_seconds=seconds)
         outcomes = [
             _as_main(outcome) if any(outcome.result is one for one in self._adopted) else outcome
             for outcome in log.outcomes
         ]
         # A higher bound allows more steps, which fairness can then force, so it covers no lower one.
         return decide(best, (), replace(log, outcomes=outcomes), replace(bounds.scope(), only_pruning=()))
+
+    def _list_loop_warnings(self, result: SearchResult) -> Iterator[Diagnostic]:
+        yield from select_warnings(result.warnings, Code.BOUNDED_LOOP)
+        for warning in select_warnings(result.warnings, Code.UNTESTED_LOOP):
+            # A bound that this check raised to its highest value was tested at the values below.
+            bound = warning.detail
+            if result.parameters[bound] == self._bounds.given[bound]:
+                yield warning
 
     def _schedule(self) -> Schedule:
         given = self._bounds.given

@@ -206,13 +206,25 @@ class _TemporalSearch:
             self._verdicts[name] = Verdict.INCONCLUSIVE
         else:
             self._verdicts[name] = Verdict.HOLDS
-            for bound in sorted({bound for judgement in judgements for bound in judgement.ended_by}):
-                text = (
-                    f"{name} may hold only because {bound} ends a loop: with ever higher values, a fair behaviour "
-                    f"could repeat its steps without satisfying it; if the protocol has that limit, declare {bound} "
-                    "with design_limit, and otherwise remove the livelock or assume more fairness"
-                )
-                self.warnings.append(Diagnostic(text, Code.BOUNDED_LOOP, name, detail=bound))
+            self._warn_about_loops(name, judgements)
+
+    def _warn_about_loops(self, name: str, judgements: list[FormulaVerdict]) -> None:
+        ending = {bound for judgement in judgements for bound in judgement.ended_by}
+        untested = {bound for judgement in judgements for bound in judgement.untested}
+        for bound in sorted(ending):
+            text = (
+                f"{name} may hold only because {bound} ends a loop: with ever higher values, a fair behaviour "
+                f"could repeat its steps without satisfying it; if the protocol has that limit, declare {bound} "
+                "with design_limit, and otherwise remove the livelock or assume more fairness"
+            )
+            self.warnings.append(Diagnostic(text, Code.BOUNDED_LOOP, name, detail=bound))
+        for bound in sorted(untested - ending):
+            text = (
+                f"{name} was not tested for a livelock that only {bound} ends, since the model does not run with a "
+                f"higher value; if the protocol has that limit, declare {bound} with design_limit, and otherwise "
+                "start from a lower value"
+            )
+            self.warnings.append(Diagnostic(text, Code.UNTESTED_LOOP, name, detail=bound))
 
     def _report(self, name: str, trace: Trace) -> None:
         self._verdicts[name] = Verdict.VIOLATED

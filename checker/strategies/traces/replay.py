@@ -13,6 +13,7 @@ from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.excess import excess_of
 from ....models.language.external import is_external
 from ....models.language.memo import unchanging_models
+from ....models.language.parameter_constraints import add_tied_bounds
 from ....models.language.parameters import format_parameter_value, without_derived
 from ....models.language.protocol import try_parameters
 from ....models.semantics import System
@@ -207,16 +208,18 @@ def _raise_bounds(attempt: Callable[[Protocol], Replayed], protocol: Protocol, r
     Bounds that prune only detours are raised too, but they count only if they reproduce the violation.
     """
     replayed = attempt(protocol)
-    raised = {}
+    raised: dict[str, int] = {}
     fixed: Replayed | None = None
     for _ in range(MAX_BOUND_INCREASES):
         if fixed is None and replayed.outcome is Replay.FIXED:
             fixed = replayed
         if (bound := replayed.cut_by or replayed.tight_bound) not in raisable:
             break
-        raised[bound] = protocol.parameters[bound] + 1
-        if (larger := try_parameters(protocol, {bound: raised[bound]})) is None:
+        current = protocol.parameters
+        higher = add_tied_bounds(type(protocol), current, {bound: current[bound] + 1}, raisable)
+        if (larger := try_parameters(protocol, higher)) is None:
             break
+        raised.update(higher)
         protocol = larger
         try:
             replayed = replace(attempt(protocol), raised=dict(raised))

@@ -97,11 +97,12 @@ def _beyond_thresholds(program: ir.Program, protocol: Protocol, declared: ir.Pro
     wanted = max(map(abs, numbers)) + 2
     if wanted > MAX_BOUND:
         raise _Refused(f"it has a number above {MAX_BOUND - 2}")
+    bounds = [name for name, role in roles.items() if role not in (ParameterRole.RULE, ParameterRole.CLUSTER)]
     for name, role in roles.items():
         value = min(wanted, MAX_PROCESSES) if role is ParameterRole.CLUSTER else wanted
         is_single = role is ParameterRole.CLUSTER and protocol.parameters[name] == 1
         if role is not ParameterRole.RULE and not is_single and protocol.parameters[name] < value:
-            protocol = try_parameters(protocol, {name: value}) or protocol
+            protocol = try_parameters(protocol, {name: value}, bounds) or protocol
     return protocol
 
 

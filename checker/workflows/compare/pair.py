@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from functools import cached_property
 
+from ....models.language.parameter_constraints import add_tied_bounds
 from ....models.language.parameters import without_derived
 from ....models.language.protocol import try_parameters
 from ....models.semantics.instance import Instance
@@ -49,14 +50,15 @@ class Pair:
         """Both versions with each bound of the base raised, as far as both allow."""
         base, candidate = self.base.version, self.candidate.version
         old, new = base.protocol, candidate.protocol
-        for name, value in without_derived(type(old), old.parameters).items():
-            if name not in self.base.bounds or name in old._clusters:
-                continue
-            own = rename(self.renames, "parameter", name)
+        given = without_derived(type(old), old.parameters)
+        bounds = [name for name in given if name in self.base.bounds and name not in old._clusters]
+        for bound in bounds:
             with base.imported.activate():
-                higher_old = try_parameters(old, {name: value + RAISE})
+                values = add_tied_bounds(type(old), old.parameters, {bound: given[bound] + RAISE}, bounds)
+                higher_old = try_parameters(old, values)
+            renamed = {rename(self.renames, "parameter", name): value for name, value in values.items()}
             with candidate.imported.activate():
-                higher_new = try_parameters(new, {own: value + RAISE}) if own in new.parameters else new
+                higher_new = try_parameters(new, {name: renamed[name] for name in renamed if name in new.parameters})
             if higher_old and higher_new:
                 old, new = higher_old, higher_new
         with base.imported.activate():

@@ -12,6 +12,7 @@ from ...language import ModelError, Protocol
 from ...language.faults import byzantine_parameters
 from ...language.limits import declared_limits
 from ...language.parameters import Derived, parameter_type
+from ...language.protocol import try_parameters
 from ...language.recovery import RecoveryGoal
 from ..properties import PropertyFailed
 from ..raised_states import NotExtendable
@@ -316,9 +317,10 @@ class RecoveryChecker:
     def _search_with(self, headroom: int, silent: Collection[str] = ()) -> RecoverySearch:
         key = headroom, frozenset(silent), self.used_up
         if key not in self._searches:
-            protocol = raise_bounds(self.system.protocol, sorted(self._raised.union(silent)), headroom)
+            yielding = self.scope.bounds.yielding - self._kept if self.scope.bounds else ()
+            protocol = raise_bounds(self.system.protocol, sorted(self._raised.union(silent)), headroom, yielding)
             unlimited = sorted(self._on_senders - self.used_up)
-            wider = raise_bounds(protocol, unlimited, HEADROOM) if unlimited else None
+            wider = raise_bounds(protocol, unlimited, HEADROOM, yielding) if unlimited else None
             system = RecoverySystem(protocol, self.goal, self.scope, self.system, wider, self._slack)
             self._searches[key] = self._make_search(system)
         return self._searches[key]
@@ -331,18 +333,20 @@ def _can_recover_cheaply(search: RecoverySearch, start: Point) -> bool:
         return search.can_recover(start, Effort.SEPARATE)
 
 
-def raise_bounds(protocol: Protocol, names: list[str], headroom: int) -> Protocol:
+def raise_bounds(protocol: Protocol, names: list[str], headroom: int, yielding: Collection[str]) -> Protocol:
     """Raise the bounds by at least `headroom`. Derived ones come last, since their rule may raise them further."""
     wanted = {name: protocol.parameters[name] + headroom for name in names}
-    plain = _set_all(protocol, {n: wanted[n] for n in names if not isinstance(protocol._defaults[n], Derived)})
-    return _set_all(plain, {name: value for name, value in wanted.items() if plain.parameters[name] < value})
+    plain = {name: wanted[name] for name in names if not isinstance(protocol._defaults[name], Derived)}
+    protocol = _set_all(protocol, plain, yielding)
+    missing = {name: value for name, value in wanted.items() if protocol.parameters[name] < value}
+    return _set_all(protocol, missing, yielding)
 
 
-def _set_all(protocol: Protocol, raised: dict[str, int]) -> Protocol:
+def _set_all(protocol: Protocol, raised: dict[str, int], yielding: Collection[str]) -> Protocol:
     """Set the bounds together or, if a parameter constraint forbids that, as many of them as it allows."""
-    with suppress(ModelError):
-        return protocol.with_parameters(**raised)
+    together = try_parameters(protocol, raised, yielding)
+    if together is not None:
+        return together
     for name, value in raised.items():
-        with suppress(ModelError):
-            protocol = protocol.with_parameters(**{name: value})
+        protocol = try_parameters(protocol, {name: value}, {*raised, *yielding}) or protocol
     return protocol

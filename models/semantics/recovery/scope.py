@@ -27,6 +27,8 @@ class RecoveryBounds(NamedTuple):
     """The limits of the design, and the parameters that they are derived from."""
     enforced: frozenset[str] = frozenset()
     """The parameters that may be such limits, so that a pass has to say if it raises them."""
+    yielding: frozenset[str] = frozenset()
+    """The bounds that do nothing but prune, and so may rise if a `@fits` method ties them to another."""
 
 
 class RecoveryScope(NamedTuple):

@@ -1,0 +1,166 @@
+"""A bound that a `@fits` method ties to another rises with it."""
+
+import operator
+from itertools import product
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from quorate.checker import check, check_for, replay
+from quorate.checker.frontend import compile_model
+from quorate.checker.strategies.bounds.choices import Bounds
+from quorate.checker.strategies.external.bounds import raise_bounds
+from quorate.models.language import Protocol, fits
+from quorate.models.language.parameter_constraints import add_tied_bounds
+
+from ..compare.pairs import weakenings
+
+TICKETS = """
+class Clerk(Process):
+    is_busy: bool = durable(False)
+
+class Model(Protocol):
+    clerks: Cluster[Clerk] = cluster(2)
+    tickets: int = 2
+    stamps: int = 2
+    sold: Annotated[int, Range(0, "tickets")] = shared(0)
+    stamp: Annotated[int, Range(0, "stamps")] = shared(0)
+
+    @action
+    def sell(self) -> None:
+        self.sold += 1
+        self.stamp = 1
+
+    @invariant
+    def is_in_stock(self) -> bool:
+        return self.sold < 20
+
+    @fits
+    def suits(self) -> bool:
+        return self.tickets == self.stamps
+"""
+
+TIE = "self.tickets == self.stamps"
+NAMES = "first", "second", "third"
+HIGHEST = 9
+RULES = st.tuples(
+    st.permutations(NAMES), st.integers(1, 2), st.sampled_from([operator.le, operator.eq, operator.ne, operator.lt])
+)
+
+
+@given(st.lists(RULES, min_size=1, max_size=3), st.sets(st.sampled_from(NAMES)))
+def test_the_increase_is_the_least_of_all_that_fit(rules, raisable):
+    def holds(read):
+        is_tied = all(compare(factor * read(left), read(right)) for (left, right, _), factor, compare in rules)
+        return is_tied and all(read(name) <= HIGHEST for name in NAMES)
+
+    class Model(Protocol):
+        first: int = 1
+        second: int = 1
+        third: int = 1
+
+        @fits
+        def suits(self) -> bool:
+            return holds(lambda name: getattr(self, name))
+
+    current = dict.fromkeys(NAMES, 1)
+    for value in (2, 3, 4):
+        ranges = [range(1, HIGHEST + 1) if name in raisable else [1] for name in NAMES[1:]]
+        points = [dict(zip(NAMES, point, strict=True)) for point in product([value], *ranges)]
+        valid = [point for point in points if holds(point.get)]
+        changes = add_tied_bounds(Model, current, {"first": value}, raisable)
+        if valid:
+            assert current | changes in valid
+            assert sum((current | changes).values()) == min(sum(point.values()) for point in valid)
+        else:
+            assert changes == {"first": value}
+
+
+@pytest.mark.parametrize(
+    ("edits", "name", "changed"),
+    [
+        ([], "tickets", {"tickets": 3, "stamps": 3}),
+        ([(TIE, "len(self.clerks) <= self.stamps")], "clerks", {"clerks": 3, "stamps": 3}),
+        ([(TIE, "self.tickets + self.stamps <= 4")], "tickets", {}),
+        ([("stamps: int = 2", "stamps: int = design_limit(2)")], "tickets", {}),
+        ([("stamps: int", "stamps: Annotated[int, Range(1, 2)]")], "tickets", {}),
+        (
+            [(TIE, "self.tickets < self.ink"), ("    sold:", '    ink: int = derived("stamps + 1")\n    sold:')],
+            "tickets",
+            {"tickets": 3, "stamps": 3, "ink": 4},
+        ),
+    ],
+)
+def test_only_a_bound_of_the_search_rises_for_another(edits, name, changed, build):
+    model = build(TICKETS, *edits)
+    bounds = Bounds.of(compile_model(model), model())
+    assert bounds.increase(bounds.given, name) == {**bounds.given, **changed}
+
+
+def test_a_default_check_finds_a_bug_far_above_a_tied_bound(build):
+    result = check_for(build(TICKETS)())
+    assert (result.verdict, result.violation.length) == ("violated", 20)
+
+
+@pytest.mark.parametrize(
+    ("amounts", "raised"),
+    [({"tickets": 3, "stamps": 3}, 5), ({"tickets": 1, "stamps": 0}, 3), ({"tickets": 1}, 2)],
+)
+def test_the_bounds_of_real_code_rise_together(amounts, raised, build):
+    protocol = raise_bounds(build(TICKETS)(), amounts)
+    assert (protocol.tickets, protocol.stamps) == (raised, raised)
+
+
+def test_a_replay_raises_both_bounds(build):
+    early = "sold < 20", "sold < 2"
+    trace = check(build(TICKETS, early)(), exactly=True, engine="reference").violation.trace
+    replayed = replay(trace, build(TICKETS, early, ("sold += 1", "sold += 1 + self.stamp")))
+    assert (replayed.outcome, replayed.raised) == ("reproduced", {"tickets": 3, "stamps": 3})
+
+
+def test_a_literal_in_place_of_a_tied_bound_is_a_weakening(build):
+    stamps = "sell(self)", 'sell(self, stamp: Annotated[int, Range(1, "stamps")])'
+    literal = "sell(self)", "sell(self, stamp: Annotated[int, Range(1, 2)])"
+    untied = TIE, "self.tickets > 0"
+    expected = weakenings(build(TICKETS, stamps, untied)(), build(TICKETS, literal, untied)())
+    assert len(expected) == 1
+    assert weakenings(build(TICKETS, stamps)(), build(TICKETS, literal)()) == expected
+
+
+def test_a_threshold_above_a_tied_bound_is_no_tautology(build):
+    result = check(build(TICKETS)(), exactly=True, engine="reference")
+    assert (result.verdict, result.warnings) == ("holds", ())
+
+
+SELLS_AGAIN = """    @action
+    def clear(self) -> None:
+        self.stamp = 0
+
+    @recovery_goal()
+    def sells(self) -> bool:
+        return self.stamp == 1
+
+    @fits"""
+
+STAMP_ARGUMENT = "sell(self)", 'sell(self, stamp: Annotated[int, Range(1, "stamps")])'
+FRESH_STAMP = "self.sold += 1", "require(stamp > self.sold); self.sold += 1"
+HEADROOM = "goal()", 'goal(headroom=("stamps",))'
+
+
+@pytest.mark.parametrize("tie", [TIE, "2 * self.tickets <= self.stamps + 2"])
+@pytest.mark.parametrize(
+    ("edits", "verdict"),
+    [
+        ([], "holds"),
+        ([("self.sold += 1", "require(self.sold != 2); self.sold += 1")], "violated"),
+        ([STAMP_ARGUMENT, FRESH_STAMP], "violated"),
+        ([STAMP_ARGUMENT, FRESH_STAMP, HEADROOM], "holds"),
+    ],
+)
+def test_recovery_raises_a_tied_bound_only_if_that_can_hide_no_stall(tie, edits, verdict, build):
+    no_record = 'Range(0, "stamps")', "Range(0, 1)"  # `stamps` then bounds no counter, so it may be a pool
+    if STAMP_ARGUMENT in edits:
+        edits = [*edits, no_record]
+    model = build(TICKETS, (TIE, tie), ("    @fits", SELLS_AGAIN), *edits)
+    assert check(model(), exactly=True, engine="reference", recovery=True).verdict == verdict
