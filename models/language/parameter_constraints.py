@@ -10,8 +10,8 @@ from typing import Any, NamedTuple
 
 from .decorators import MethodRole, method_role
 from .errors import ModelError
-from .memo import once_per_check
-from .parameters import override_parameters, resolve_derived, source_parameters
+from .memo import once_per_check, remember
+from .parameters import resolve_derived, source_parameters, without_derived
 from .sources import locate_name
 
 
@@ -103,8 +103,9 @@ class ClusterStub:
         return self._size
 
 
-MAX_TIED_CANDIDATES = 300
-"""The combinations of higher bounds that are tried for one change. A constraint may reject them all."""
+MAX_TIED_INCREASE = 32
+MAX_TIED_CANDIDATES = 150
+"""The most that one change adds to a tied bound, and the combinations that it tries. A constraint may reject all."""
 
 
 def add_tied_bounds(
@@ -117,27 +118,41 @@ def add_tied_bounds(
     """
     if not _rules(model):
         return changes
+    given = {**model._clusters, **model._defaults, **without_derived(model, current)}
     others = [name for name in current if name in raisable and name not in changes]
+    # Planning a check tries the same values many times.
+    known: dict[str, Mapping[str, Any] | None] = remember((_find_tied, model), dict)
     candidates = deque([changes])
     for _ in range(MAX_TIED_CANDIDATES):
         if not candidates:
             break
         candidate = candidates.popleft()
-        try:
-            parameters = override_parameters(model, current, **candidate)
-        except ModelError:  # a value is outside its parameter's own range
-            continue
-        broken = _first_failure(model, parameters)
-        if broken is None:
+        values = {**given, **candidate}
+        key = repr(values)  # a model of real code may have a parameter without a hash
+        if key not in known:
+            known[key] = _find_tied(model, values)
+        tied = known[key]
+        if tied is None:
             return candidate
-        tied = source_parameters(model, broken.accessed)
         for name in others:
-            if name not in tied:
+            if name not in tied or tied[name] >= current[name] + MAX_TIED_INCREASE:
                 continue
-            higher = {**candidate, name: parameters[name] + 1}
+            higher = {**candidate, name: tied[name] + 1}
             if higher not in candidates:
                 candidates.append(higher)
     return changes
+
+
+def _find_tied(model: type[Any], given: Mapping[str, Any]) -> Mapping[str, Any] | None:
+    """Return the values on which the first violated constraint depends, or None if the parameters are valid."""
+    try:
+        parameters = resolve_derived(model, given)
+    except ModelError:  # a value is outside its parameter's own range
+        return {}
+    broken = _first_failure(model, parameters)
+    if broken is None:
+        return None
+    return {name: parameters[name] for name in source_parameters(model, broken.accessed)}
 
 
 MAX_SUGGESTION_DISTANCE = 8

@@ -87,7 +87,7 @@ def without_derived(model: type[Any], parameters: Mapping[str, Any]) -> dict[str
     }
 
 
-def override_parameters(model: type[Any], parameters: Mapping[str, Any], /, **others: object) -> dict[str, Any]:
+def override_parameters(model: type[Any], parameters: Mapping[str, Any], **others: object) -> dict[str, Any]:
     """Apply `others` and recompute the derived parameters. Raise `ModelError` for an invalid value."""
     return resolve_derived(
         model, {**model._clusters, **model._defaults, **without_derived(model, parameters), **others}

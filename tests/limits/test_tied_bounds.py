@@ -12,7 +12,8 @@ from quorate.checker.frontend import compile_model
 from quorate.checker.strategies.bounds.choices import Bounds
 from quorate.checker.strategies.external.bounds import raise_bounds
 from quorate.models.language import Protocol, fits
-from quorate.models.language.parameter_constraints import add_tied_bounds
+from quorate.models.language.memo import unchanging_models
+from quorate.models.language.parameter_constraints import MAX_TIED_INCREASE, add_tied_bounds
 
 from ..compare.pairs import weakenings
 
@@ -164,3 +165,22 @@ def test_recovery_raises_a_tied_bound_only_if_that_can_hide_no_stall(tie, edits,
         edits = [*edits, no_record]
     model = build(TICKETS, (TIE, tie), ("    @fits", SELLS_AGAIN), *edits)
     assert check(model(), exactly=True, engine="reference", recovery=True).verdict == verdict
+
+
+def test_a_hopeless_search_is_not_repeated_within_a_check():
+    tried = []
+
+    class Model(Protocol):
+        first: int = 2
+        second: int = 2
+        unhashable: list = []  # noqa: RUF012
+
+        @fits
+        def is_small(self) -> bool:
+            tried.append((self.first, self.second))
+            return self.first + self.second <= 4
+
+    with unchanging_models():
+        for second in (1, 2, 2):
+            assert add_tied_bounds(Model, {"first": 2, "second": second}, {"first": 4}, NAMES) == {"first": 4}
+    assert tried == [(4, second) for second in range(1, 3 + MAX_TIED_INCREASE)]
