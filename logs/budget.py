@@ -6,6 +6,7 @@ from collections import Counter
 from typing import Any
 
 from ..models.language import Map
+from ..models.semantics.domains import SparseMap
 
 FREE_STATES = 1000
 """Number of states at the start of a log in which everything is evaluated."""
@@ -50,6 +51,8 @@ def size_of(value: Any) -> int:
     """Return the length of a collection, or of the longest one in a map; 0 for other values."""
     if type(value) is int:
         return 0
+    if isinstance(value, SparseMap):
+        value = Map(value.present)
     if type(value) is Map:
         return max([len(value), *map(size_of, value.values())])
     return len(value) if isinstance(value, _COLLECTIONS) else 0

@@ -62,6 +62,9 @@ class _SparseSymbols(SymbolDomain):
         yield from super().values()
         yield from map(self.cls.nth, sorted(self.extra))
 
+    def _count(self) -> int:
+        return self.size + len(self.extra)
+
 
 @decode.register
 def _(domain: UnboundedSymbols, data: Json, at: str) -> object:

@@ -19,12 +19,16 @@ from .dialect.module import BOUNDS
 from .layout.ceiling import CeilingSystem, raise_to_ceiling
 from .layout.errors import NoLayout
 from .layout.pack import Packing
+from .layout.slot_estimates import estimate_slots
 from .layout.state import StateLayout
 from .lower.errors import NotNative
 from .lower.packed_code import Code
 from .tiering import SharedCache
 
 T = TypeVar("T")
+
+_Made = tuple[T, Mapping[str, int]]
+"""Generated code, and the levels of its `Room`."""
 
 
 class Lowered(NamedTuple, Generic[T]):
@@ -49,7 +53,7 @@ def lowered(
     cache = SharedCache(default_folder() if source else None, store)
     variant = recipe, program.network, model.network, model.faults, takes_retransmissions(model), system.without
 
-    def shared(target: System, spans: object, make: Callable[[], T | None]) -> T | None:
+    def shared(target: System, spans: object, make: Callable[[], _Made[T] | None]) -> _Made[T] | None:
         if source is None and store is None:
             start_compiler_early()
             return make()
@@ -57,7 +61,7 @@ def lowered(
         key = engine_key(source or "", repr((variant, instance))) + "-source"
         with cache.exclusive(key, options):
             if (known := cache.get(key)) is not None:
-                return cast("T | None", pickle.loads(known))  # The cache is as trusted as the machine code in it.
+                return cast("_Made[T] | None", pickle.loads(known))  # It is as trusted as the machine code beside it.
             if store is None:  # the workers that share one mostly run LLVM themselves
                 start_compiler_early()
             code = make()
@@ -65,14 +69,27 @@ def lowered(
                 cache.put(key, pickle.dumps(code))
             return code
 
+    def lower_with_slots(target: System) -> _Made[T]:
+        room = {**options.room, **estimate_slots(program, target, options.room)}
+        return lower(_with_room(target, room)), room
+
     wide = raise_to_ceiling(system, ceiling, options.room) if ceiling and not options.sharded else None
-    if wide is not None and (code := shared(wide, wide.spans, partial(_try, lower, wide))) is not None:
+    if wide is not None and (made := shared(wide, wide.spans, partial(_try, lower_with_slots, wide))) is not None:
+        code, wide.room = made
         wide.searched = system.protocol.parameters
         return Lowered(code, wide, {BOUNDS: wide.values(system)})
-    own = CeilingSystem(system, options.room, {}, ()) if options.room else system
-    code = shared(own, None, partial(lower, own))
-    assert code is not None
-    return Lowered(code, own, {})
+    own = _with_room(system, options.room)
+    made = shared(own, None, partial(lower_with_slots, own))
+    assert made is not None
+    code, room = made
+    return Lowered(code, _with_room(own, room), {})
+
+
+def _with_room(system: System, room: Mapping[str, int]) -> System:
+    if isinstance(system, CeilingSystem):
+        system.room = room
+        return system
+    return CeilingSystem(system, room, {}, ()) if room else system
 
 
 def shared_code(

@@ -50,4 +50,4 @@ def _partial_facts(model: type[Protocol], compiled: ModelFacts | ModelError | No
     if not compiler.errors:
         return facts
     syncing = frozenset(model._clusters) if compiler.notes.syncing else unknown.syncing
-    return facts._replace(syncing=syncing, forgers=(), assigns_items=True, error=compiler.errors[0].what)
+    return facts._replace(syncing=syncing, forgers=(), draws=(), assigns_items=True, error=compiler.errors[0].what)

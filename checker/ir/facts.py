@@ -7,6 +7,7 @@ import re
 from ...models.language import Byzantine
 from ...models.language.forwarding import FORWARDED
 from ...models.semantics.facts import ModelFacts
+from .draws import find_draws
 from .expressions import Sent
 from .features import heard_classes, syncing_functions
 from .program import Program
@@ -36,6 +37,11 @@ def find_facts(program: Program) -> ModelFacts:
             if action.endswith(f".{FORWARDED}"):
                 message = program.functions[action].parameters[0]
                 forwarded.append((name, tuple(variant.cls for variant in variants(message.type))))
+    draws = []
+    for owner, actions in {"": program.actions, **{name: own.actions for name, own in clusters.items()}}.items():
+        for action in actions:
+            if sources := find_draws(program, action):
+                draws.append((owner, action.rpartition(".")[2], sources))
     return ModelFacts(
         calls_sent=any(isinstance(node, Sent) for node in walk(*program.functions.values())),
         overridden_calls=frozenset(call for name in program.functions for call in _OVERRIDDEN.findall(name)),
@@ -49,6 +55,7 @@ def find_facts(program: Program) -> ModelFacts:
         loops=program.loops,
         reorderings=program.reorderings,
         doubtful_steps=frozenset(step.rpartition(".")[2] for step, _ in program.doubtful_guards),
+        draws=tuple(draws),
         error=program.uncompiled.what if program.uncompiled else "",
         is_without_retransmissions=program.uncompiled is not None,
         limits=program.limits,

@@ -6,7 +6,6 @@ from ...models.language.diagnostics import Code, Diagnostic
 from ...models.language.errors import Place, place_of
 from ...models.language.records import MESSAGES
 from ...models.semantics import System
-from ...models.semantics.cardinality import cardinality
 from ...models.semantics.domains import Domain, IdentityDomain, MapDomain, RecordDomain
 from .. import ir
 from ..core import NotReducible
@@ -30,7 +29,7 @@ def explain_limit(program: ir.Program, system: System, error: LocalStateLimit) -
         fields = [(name, item, place_of(owner)) for name, item in zip(domain.field_names, domain.items, strict=True)]
     reason, place = str(error), place_of(owner)
     if fields:
-        name, largest, place = max(fields, key=lambda field: cardinality(field[1]))
+        name, largest, place = max(fields, key=lambda field: field[1].cardinality)
         if error.message is None and _holds_replies(largest):
             advice = f"if it gathers replies, take the best one with heard(...): see {BEST_REPLY}"
         reason += f" (give {owner.__name__}.{name} fewer values, or {advice})"

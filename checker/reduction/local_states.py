@@ -152,7 +152,7 @@ class LocalReachability:
         graph = self.processes[number]
         state = graph.states[fields]
         alone = self._alone[number]
-        for step in self._moves.actions_of(number):
+        for step in self._moves.actions_of(number, fields):
             for done in self._results(number, step, fields):
                 self._record(number, state, done)
         for crash in alone.faults:

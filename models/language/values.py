@@ -82,7 +82,6 @@ class Symbol:
         return type(self).nth, (self.index,)
 
 
-@final
 class Map(Mapping[K, V]):
     """A total map over a finite domain: unlike a `dict`, it has a value for every key.
 
@@ -131,7 +130,8 @@ class Map(Mapping[K, V]):
 
     def __hash__(self) -> int:
         if self._hash is None:
-            self._hash = hash(frozenset(self._items.items()))
+            # Without None, so that the stored form of a dict, which omits it, can have the same hash.
+            self._hash = hash(frozenset([pair for pair in self._items.items() if pair[1] is not None]))
         return self._hash
 
     def __repr__(self) -> str:

@@ -6,11 +6,12 @@ import itertools
 from collections.abc import Collection, Iterator, Sequence
 from typing import Any
 
-from ..language import Protocol
+from ..language import Protocol, Ref
 from ..language.decorators import Disabled
-from .cardinality import has_enumerable_parts
-from .domains import Domain
+from .domains import MAX_VALUES, Domain, NamedDomain, OptionalDomain, UnionDomain
+from .draws import draw_arguments
 from .shape import MethodShape, Shape
+from .state import Locals
 from .steps import Kind, Step
 
 SAMPLE_SIZE = 10_000
@@ -38,7 +39,14 @@ def combinations(domains: Sequence[Domain]) -> Iterator[tuple[Any, ...]]:
 
 
 def _is_small(domain: Domain) -> bool:
-    return not any(True for _ in itertools.islice(domain.values(), MAX_CACHED_VALUES, None))
+    return domain.cardinality <= MAX_CACHED_VALUES
+
+
+def _has_enumerable_parts(domain: Domain) -> bool:
+    """Return whether a domain can be sampled. Listing even one value may hold all values of its parts in memory."""
+    if isinstance(domain, OptionalDomain | UnionDomain):
+        return all(map(_has_enumerable_parts, domain.parts))
+    return all(part.cardinality <= MAX_VALUES for part in domain.parts)
 
 
 class _StateAccessed(BaseException):
@@ -55,13 +63,28 @@ def choices(
     """
     stateless = _make_stateless(protocol, shape, unknown)
     domains = [p.domain for p in method.parameters]
-    if not all(map(has_enumerable_parts, domains)):
+    if not all(map(_has_enumerable_parts, domains)):
         method.require_enumerable()
     for count, arguments in enumerate(combinations(domains)):
         if count == SAMPLE_SIZE:
             method.require_enumerable()
         if not _is_always_disabled(stateless, method.name, shape.thaw_arguments(None, method.name, arguments)):
             yield Step(kind, method.name, None, arguments)
+
+
+def list_all_steps(action: MethodShape, process: Ref[Any] | None = None) -> Iterator[Step]:
+    """Yield an action with every choice of arguments, drawn or not. Raises: `ModelError` if they are too many."""
+    action.require_enumerable(with_drawn=True)
+    for arguments in combinations(action.arguments.items):
+        yield Step(Kind.ACTION, action.name, process, arguments)
+
+
+def draw_steps(
+    action: MethodShape, declared: Sequence[NamedDomain], fields: Locals, process: Ref[Any] | None = None
+) -> Iterator[Step]:
+    """Yield an action with the arguments that the fields of its owner leave possible."""
+    for arguments in draw_arguments(action.parameters, action.draws, declared, fields):
+        yield Step(Kind.ACTION, action.name, process, arguments)
 
 
 def _is_always_disabled(stateless: Protocol, name: str, arguments: tuple[Any, ...]) -> bool:

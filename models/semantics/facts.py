@@ -14,6 +14,7 @@ from weakref import WeakKeyDictionary
 
 from ..language import ModelError, Place, Protocol
 from ..language.orders import Reordering
+from .draws import Draws
 from .lineage import before_network_change
 from .timers.timing import Timing
 
@@ -58,6 +59,8 @@ class ModelFacts(NamedTuple):
     """The iterations that must try each item first."""
     doubtful_steps: frozenset[str] = frozenset()
     """The methods that may fail only if `heard` has fewer messages, so that each subset must be tried."""
+    draws: tuple[tuple[str, str, Draws], ...] = ()
+    """Each action whose guard requires arguments to be stored: its cluster or "", its name, and their sources."""
     error: str = ""
     """The first compile error, if the facts come from only a part of the model."""
     is_without_retransmissions: bool = False

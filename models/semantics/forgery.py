@@ -7,7 +7,7 @@ from typing import Any
 
 from ..language import Ref
 from ..language.process import Where
-from .cardinality import require_enumerable
+from .domains import require_enumerable
 from .envelopes import EnvelopeIndex
 from .inbox import Guarded, Inbox, Question, Senders
 from .local_transitions import Attempt, LocalTransition, LocalTransitions

@@ -8,7 +8,7 @@ from typing import Any, Generic, TypeVar, cast
 from ..language import MessageSet, ModelError, Ref
 from ..language.process import Hear, Where
 from ..language.records import is_signed
-from .cardinality import cardinality, require_enumerable
+from .domains import require_enumerable
 from .shape import Shape
 from .state import Envelope, snapshot_value
 from .steps import StepFailed
@@ -118,7 +118,7 @@ class Question:
             if inbox.faulty and self.is_forgeable is None:
                 domain = self._shape.resolver.record(self.kind)
                 require_enumerable(domain, f"the forged messages of class {self.kind.__name__}")
-                messages = domain.listed if cardinality(domain) <= MAX_LISTED else domain.values()
+                messages = domain.listed if domain.cardinality <= MAX_LISTED else domain.values()
                 self.forgery = next(filter(matches, messages), None)
                 self.is_forgeable = self.forgery is not None
         return cast(Senders, self.recall(inbox))

@@ -14,7 +14,7 @@ from ..language.fields import StorageClass
 from ..language.orders import in_every_order
 from ..language.process import Hear, Where
 from ..language.recovery import retransmissions_of
-from .choices import combinations
+from .choices import draw_steps, list_all_steps
 from .client_history import ARGUMENT_FIELDS
 from .domains import NamedDomain, OutOfDomainError
 from .envelopes import EnvelopeIndex
@@ -76,7 +76,10 @@ class LocalTransitions:
         self._envelopes = envelopes
         self._shapes = [shape.shapes[ref.cluster] for ref in shape.refs]
         self._numbers = {ref: number for number, ref in enumerate(shape.refs)}
-        self._choices = [list(self.actions_of(number)) for number in range(len(shape.refs))]
+        self._listed = [
+            {method.name: list(list_all_steps(method, ref)) for method in own.actions if not method.draws}
+            for ref, own in zip(shape.refs, self._shapes, strict=True)
+        ]
         self._actions: list[dict[Locals, tuple[tuple[Step, Any], ...]]] = [{} for _ in shape.refs]
         self._receipts: dict[tuple[Envelope, Locals], tuple[Step, Any] | None] = {}
         self._restarts: dict[tuple[Step, Locals], Done] = {}
@@ -93,17 +96,22 @@ class LocalTransitions:
         self._known: dict[str, dict[Locals, Locals]] = {}
         self._validated: set[int] = set()
 
-    def actions_of(self, number: int) -> Iterator[Step]:
-        """Yield a process's actions with every choice of arguments."""
-        for method in self._shapes[number].actions:
-            for arguments in combinations([p.domain for p in method.parameters]):
-                yield Step(Kind.ACTION, method.name, self._shape.refs[number], arguments)
+    def actions_of(self, number: int, fields: Locals | None = None) -> Iterator[Step]:
+        """Yield a process's actions with every choice of arguments, or only those that its `fields` leave possible."""
+        shape, ref = self._shapes[number], self._shape.refs[number]
+        for method in shape.actions:
+            if not method.draws:
+                yield from self._listed[number][method.name]
+            elif fields is None:
+                yield from list_all_steps(method, ref)
+            else:
+                yield from draw_steps(method, shape.fields, fields, ref)
 
     def actions(self, number: int, fields: Locals, inbox: Inbox | None = None) -> tuple[LocalTransition, ...]:
         """Return the enabled actions of a local state in order, including those that fail or are pruned."""
         known = self._actions[number].get(fields)
         if known is None:
-            tried = ((step, self.attempt(step, number, fields)) for step in self._choices[number])
+            tried = ((step, self.attempt(step, number, fields)) for step in self.actions_of(number, fields))
             known = self._actions[number][fields] = tuple([(step, done) for step, done in tried if done is not None])
         if not self._shape.hears:
             return known

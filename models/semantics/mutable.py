@@ -55,8 +55,10 @@ def thawing(domain: d.Domain, maps: bool, hashable: bool = False) -> Conversion:
             return _unchanged
         case d.DictDomain():
             make_dict = _HashableDict if hashable else dict
+            if parts[1] is _unchanged and not domain.boxed:
+                return lambda value: make_dict(domain.entries(value))
             return lambda value: make_dict(
-                (key, domain.unbox(parts[1](item))) for key, item in value.items() if item is not None
+                (key, domain.unbox(parts[1](item))) for key, item in domain.entries(value).items()
             )
         case d.MapDomain() if parts[1] is not _unchanged:
             return lambda value: Map({key: parts[1](item) for key, item in value.items()})
@@ -94,8 +96,12 @@ MISPLACED_NONE = _MisplacedNone()
 
 
 def _freeze_dict(domain: d.DictDomain, parts: Sequence[Conversion], value: dict[Any, Any]) -> Map[Any, Any]:
-    stored = {parts[0](key): parts[1](domain.box(item)) for key, item in value.items()}
-    return Map(dict.fromkeys(domain.keys) | {k: MISPLACED_NONE if v is None else v for k, v in stored.items()})
+    stored = value
+    if domain.boxed or any(part is not _unchanged for part in parts):
+        stored = {parts[0](key): parts[1](domain.box(item)) for key, item in value.items()}
+    if any(item is None for item in stored.values()):
+        stored = {key: MISPLACED_NONE if item is None else item for key, item in stored.items()}
+    return domain.store(stored)
 
 
 def _lift(domain: d.Domain, parts: Sequence[Conversion]) -> Conversion:

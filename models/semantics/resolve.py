@@ -17,7 +17,6 @@ from ..language.limits import declared_limits, depends_only_on
 from ..language.records import is_frozen_dataclass, is_record_like, record_fields, union_order
 from ..language.refinement import replaced_types
 from ..language.timers import RunningTimer, Timer
-from .cardinality import require_enumerable
 from .domains import (
     BoolDomain,
     DictDomain,
@@ -36,6 +35,7 @@ from .domains import (
     SymbolDomain,
     TupleDomain,
     UnionDomain,
+    require_enumerable,
 )
 from .opaque import EXTERNAL_DOMAINS
 
@@ -104,8 +104,9 @@ class Resolver:
             return (MutableSetDomain if origin is set else SetDomain)(self.domain(arguments[0]))
         if origin in (Map, dict):
             keys = self.domain(arguments[0])
-            require_enumerable(keys, f"the keys of a {origin.__name__} (each {keys})")
-            return (DictDomain.of if origin is dict else MapDomain)(keys, self.domain(arguments[1]))
+            if origin is dict:
+                return DictDomain.of(keys, self.domain(arguments[1]))
+            return MapDomain(require_enumerable(keys, f"the keys of a Map (each {keys})"), self.domain(arguments[1]))
         if origin is tuple and Ellipsis not in arguments:
             return TupleDomain(tuple(self.domain(a) for a in arguments))
         if isinstance(hint, type):

@@ -23,8 +23,16 @@ from ..language.protocol import cluster_classes, reject_assignments
 from ..language.records import MESSAGES, union_order
 from ..language.recovery import retransmissions_of
 from ..language.timers import RunningTimer
-from .cardinality import require_enumerable
-from .domains import BoolDomain, IdentityDomain, NamedDomain, OutOfDomainError, RecordDomain, TupleDomain
+from .domains import (
+    BoolDomain,
+    IdentityDomain,
+    NamedDomain,
+    OutOfDomainError,
+    RecordDomain,
+    TupleDomain,
+    require_enumerable,
+)
+from .draws import Draws, select_draws
 from .facts import ModelFacts, facts_of
 from .mutable import Converter, MessageConverter, freezing
 from .resolve import Resolver
@@ -34,18 +42,34 @@ from .timers.timing import ASSUMPTION, HISTORY, RESTART, Ghost, Timing
 
 
 class MethodShape:
-    """The name of a step method and the domains of its parameters, excluding `self`."""
+    """The name of a step method and the domains of its parameters, excluding `self`.
+
+    `draws` has the parameters of an action for which only the values in some fields are tried.
+    """
 
     def __init__(self, name: str, parameters: tuple[NamedDomain, ...]) -> None:
         self.name = name
         self.parameters = parameters
+        self.draws: Draws = {}
 
-    def require_enumerable(self) -> None:
+    @property
+    def tried(self) -> TupleDomain:
+        """The combinations of the arguments that are not drawn."""
+        return TupleDomain(tuple(p.domain for p in self.parameters if p.name not in self.draws))
+
+    @property
+    def arguments(self) -> TupleDomain:
+        """The combinations of all arguments."""
+        return TupleDomain(tuple(p.domain for p in self.parameters))
+
+    def require_enumerable(self, *, with_drawn: bool = False) -> None:
         """Raise `ModelError` if there are too many combinations of arguments to try them all."""
         signature = ", ".join(f"{p.name}: {p.domain}" for p in self.parameters)
-        require_enumerable(
-            TupleDomain(tuple(p.domain for p in self.parameters)), f"the arguments of {self.name}({signature})"
-        )
+        advice = ""
+        if any(p.domain.parts and p.name not in self.draws for p in self.parameters):
+            advice = "; if an argument must be in a set or dict, require that first, before anything that could fail"
+        domain = self.arguments if with_drawn else self.tried
+        require_enumerable(domain, f"the arguments of {self.name}({signature})", advice)
 
 
 class HandlerShape:
@@ -188,6 +212,10 @@ class Shape:
         self.actions = tuple(
             MethodShape(n, parameters_of(cls, n, self.resolver)) for n in action_names(cls, retransmits)
         )
+        for owner, name, possible in facts.draws:
+            for action in self.shapes[owner].actions if owner else self.actions:
+                if action.name == name:
+                    action.draws = select_draws(action.parameters, possible)
         self.initials = tuple(
             MethodShape(n, parameters_of(cls, n, self.resolver)) for n in methods_with_role(cls, MethodRole.INITIAL)
         )
@@ -207,6 +235,11 @@ class Shape:
     def facts(self) -> ModelFacts:
         """The facts about the model's code."""
         return facts_of(type(self.protocol))
+
+    @cached_property
+    def draws(self) -> bool:
+        """Whether an action of the protocol or of a process draws an argument."""
+        return any(action.draws for owner in (self, *self.shapes.values()) for action in owner.actions)
 
     def _add_timer_steps(self, timing: Timing) -> None:
         for bound in (timing.clocks.drift, timing.clocks.faulty):

@@ -6,6 +6,7 @@ from typing import Any, NamedTuple, TypeVar, cast
 
 from ..language import Map, Ref
 from ..language.records import is_frozen_dataclass, record_fields
+from .domains import SparseMap, present_entries
 
 T = TypeVar("T")
 
@@ -48,7 +49,17 @@ def pad_maps(value: Any, blank: Any) -> Any:
     """Give a map over a raised range the entries that `blank`, the field's default, has for its new keys."""
     if not (isinstance(value, Map) and isinstance(blank, Map)):
         return value
+    if isinstance(blank, SparseMap):
+        new = {key: item for key, item in blank.present.items() if key not in value}
+        kept = {key: pad_maps(item, blank.present.get(key)) for key, item in present_entries(value).items()}
+        return SparseMap(blank.index, new | kept)
     return Map({**blank, **{key: pad_maps(item, blank.get(key)) for key, item in value.items()}})
+
+
+def share_unchanged(before: Locals, after: Locals) -> Locals:
+    """Replace each copy of a collection that a step has left alone by the original, which needs no check."""
+    pairs = zip(before, after, strict=True)
+    return tuple([old if isinstance(new, Map | frozenset) and new == old else new for old, new in pairs])
 
 
 def freeze_value(value: T) -> T:
@@ -69,6 +80,8 @@ def _freeze_recursively(value: Any) -> Any:
     match value:
         case set() | frozenset():
             return frozenset(map(_freeze_recursively, value))
+        case SparseMap():
+            return SparseMap(value.index, {key: _freeze_recursively(item) for key, item in value.present.items()})
         case Map():
             return Map({key: _freeze_recursively(item) for key, item in value.items()})
         case tuple():

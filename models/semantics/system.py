@@ -13,7 +13,7 @@ from ..language import Crash, ModelError, Protocol
 from ..language.external import is_external
 from ..language.memo import unchanging_models
 from ..language.orders import in_every_order
-from .choices import choices
+from .choices import choices, draw_steps, list_all_steps
 from .faults import ByzantineSemantics, FaultEffect
 from .forgery import Forgeries, minimal_witness
 from .inbox import Inbox, audible
@@ -24,7 +24,7 @@ from .network import NetworkFull
 from .node_faults import fault_of
 from .properties import PropertyFailed, evaluate_predicate
 from .shape import MethodShape
-from .state import Envelope, Locals, State, freeze_value
+from .state import Envelope, Locals, State, freeze_value, share_unchanged
 from .steps import DUPLICATE, INTERRUPTED, Cut, Kind, Outcome, Step, StepFailed, Tried
 
 if TYPE_CHECKING:
@@ -50,7 +50,8 @@ class System(Instance):
         self.without = tuple(without)
         self.first = first
         self._running, self._before, self._after = self.new_view(), self.new_view(), self.new_view()
-        self.protocol_steps = [step for m in self.shape.actions for step in self._choices(Kind.ACTION, m)]
+        self.listed_steps = {m.name: list(self._choices(Kind.ACTION, m)) for m in self.shape.actions if not m.draws}
+        """The steps of each action of the protocol that draws no argument."""
         self.nodes: ExternalTransitions | None = None
         interruptions = Interruptions
         if is_external(protocol):
@@ -66,6 +67,23 @@ class System(Instance):
 
     carrier = property(lambda self: self.network_semantics, doc="Deprecated name of `network_semantics`.")
     breakages = property(lambda self: self.fault_semantics, doc="Deprecated name of `fault_semantics`.")
+
+    @cached_property
+    def protocol_steps(self) -> list[Step]:
+        """The steps of the protocol's actions in any state. Raises: `ModelError` if drawn arguments are too many."""
+        steps: list[Step] = []
+        for method in self.shape.actions:
+            steps += list_all_steps(method) if method.draws else self.listed_steps[method.name]
+        return steps
+
+    def protocol_steps_in(self, shared: Locals) -> list[Step]:
+        """Return the steps of the protocol's actions that these values of its fields may enable, in order."""
+        if len(self.listed_steps) == len(self.shape.actions):
+            return self.protocol_steps
+        steps: list[Step] = []
+        for method in self.shape.actions:
+            steps += draw_steps(method, self.shape.fields, shared) if method.draws else self.listed_steps[method.name]
+        return steps
 
     def initial(self) -> Iterator[tuple[Step, Tried]]:
         """Yield the initial states with the steps that produce them. Raise `StepFailed` if one fails."""
@@ -156,7 +174,7 @@ class System(Instance):
         return title not in self.without and title.removesuffix(DUPLICATE) not in self.without
 
     def _taken(self, state: State) -> Iterator[tuple[Step, Tried | StepFailed]]:
-        for step in self.nodes.list_waits() if self.nodes else self.protocol_steps:
+        for step in self.nodes.list_waits() if self.nodes else self.protocol_steps_in(state.shared):
             yield from self._acted(state, step)
         for number, ref in enumerate(self.refs):
             if self.takes_steps(state, ref):
@@ -238,6 +256,7 @@ class System(Instance):
         processes = [freeze_value(view.locals(number)) for number in numbers]
         if shared is not left:
             view.load(state)  # a leftover set would compare equal to its frozenset and escape reloading
+        shared = share_unchanged(state.shared, shared)
         bound = check_changed_fields(step, self.shape.fields, state.shared, shared, self.moves.slack)
         if bound:
             return Cut(bound)

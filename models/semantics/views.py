@@ -11,8 +11,7 @@ from ..language.forwarding import forwarding_guards
 from ..language.hints import expand_aliases
 from ..language.process import ProcessContext, Where
 from ..language.quorums import countable_clusters
-from .cardinality import require_enumerable
-from .domains import IdentityDomain, NamedDomain
+from .domains import IdentityDomain, NamedDomain, require_enumerable
 from .inbox import Inbox
 from .mutable import Converter, freezing, thawing
 from .network import FifoSemantics

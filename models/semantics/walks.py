@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 from itertools import chain
 from random import Random
 
-from .state import State
+from .state import Envelope, State
 from .steps import Outcome, Step, StepFailed
 from .system import System
 
@@ -26,7 +26,7 @@ def candidate_steps(system: System, state: State, network_steps: Iterable[Step])
 
     Each step is followed by its interrupted variants. Some steps may be disabled.
     """
-    yield from system.protocol_steps
+    yield from system.protocol_steps_in(state.shared)
     own = zip(system.refs, state.processes, strict=True)
     moves = (system.moves.actions(system.number(ref), fields, system.inbox(state, ref)) for ref, fields in own)
     actions = (step for enabled in moves for step, _ in enabled)
@@ -36,6 +36,22 @@ def candidate_steps(system: System, state: State, network_steps: Iterable[Step])
             yield from (variant for _, _, (variant, _) in system.interruptions(state, step))
     for fault, kept in zip(system.fault_semantics, state.faults, strict=True):
         yield from (step for step, _ in fault.steps(kept))
+
+
+def delivery_of(system: System, envelope: Envelope) -> Step:
+    """Return the step that delivers an envelope."""
+    return system.moves.delivery_step(system.number(envelope.target), envelope)
+
+
+def list_steps(system: System, state: State) -> Iterator[Step]:
+    """Yield the steps that may be possible in a state, without taking them."""
+    deliveries = (delivery_of(system, envelope) for envelope in system.deliverable(state))
+    return candidate_steps(system, state, deliveries)
+
+
+def shuffle_steps(steps: list[Step], weights: defaultdict[str, int], random: Random) -> list[Step]:
+    """Order steps by weighted sampling without replacement."""
+    return sorted(steps, key=lambda step: random.expovariate(weights[step.name]))
 
 
 def advance(system: System, state: State | None, step: Step) -> Outcome | None:

@@ -9,7 +9,6 @@ from hypothesis import strategies as st
 
 from quorate.checker.workflows.ci.values import KEYS
 from quorate.models.semantics import domains
-from quorate.models.semantics.cardinality import cardinality
 from quorate.traces.stored.document import load_validator
 from quorate.traces.stored.inputs import MAX_NESTING, walk
 
@@ -105,12 +104,12 @@ def containers(inner):
         st.builds(domains.MapDomain, inner, inner),
         st.builds(domains.TupleDomain, st.tuples(inner, inner)),
         st.builds(domains.SequenceDomain, inner, st.integers(0, 3), st.none()),
-    ).filter(lambda domain: cardinality(domain) < 500)
+    ).filter(lambda domain: domain.cardinality < 500)
 
 
 @given(st.recursive(st.integers(-1, 3).map(lambda hi: domains.IntDomain(1, hi, None)), containers, max_leaves=4))
 def test_cardinality_agrees_with_enumeration(domain):
-    assert cardinality(domain) == len(list(domain.values()))
+    assert domain.cardinality == len(list(domain.values()))
 
 
 def damage(draw, text):

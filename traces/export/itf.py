@@ -147,8 +147,8 @@ def _(domain: MapDomain, value: Any) -> Json:
 
 @to_itf.register
 def _(domain: DictDomain, value: Any) -> Json:
-    present = (k for k in domain.keys if value[k] is not None)
-    return _encode_map([to_itf(domain.index, k), to_itf(domain.value, domain.unbox(value[k]))] for k in present)
+    entries = domain.entries(value).items()
+    return _encode_map([to_itf(domain.index, k), to_itf(domain.value, domain.unbox(item))] for k, item in entries)
 
 
 def _encode_integer(value: int) -> Json:

@@ -220,7 +220,7 @@ class DetourSearch:
             envelopes = (envelope for envelope in system.deliverable(state) if envelope.target == process)
             steps += (system.moves.delivery_step(number, envelope) for envelope in envelopes)
         elif recorded["kind"] == Kind.ACTION.value:
-            steps += system.protocol_steps
+            steps += system.protocol_steps_in(state.shared)
         sender = recorded["message"] and recorded["message"]["src"]
 
         def distance(step: Step) -> tuple[bool, bool]:

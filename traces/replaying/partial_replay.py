@@ -14,6 +14,7 @@ from ...models.language import Ref
 from ...models.semantics import Envelope, Kind, Outcome, PropertyFailed, State, Step, StepFailed, System
 from ...models.semantics.domains import Renaming
 from ...models.semantics.recovery import Undecided
+from ...models.semantics.state import Locals
 from ..data import AnyTrace, TraceData
 from ..moments import Moment
 from ..stored.steps import MESSAGE_KINDS, get_step_parameters, list_step_methods, make_message_step
@@ -101,7 +102,7 @@ class PartialReplayer:
         self._results: dict[tuple[int, Step], Moment | None] = {}
         self._states: dict[State, State] = {}
         self._violates: dict[int, bool] = {}
-        self._closest: dict[Step, list[Step]] = {}
+        self._closest: dict[tuple[Step, Locals], list[Step]] = {}
         self.work = 0
 
     def follow(self, trace: AnyTrace, without: Container[int] = ()) -> AnyTrace | None:
@@ -211,21 +212,30 @@ class PartialReplayer:
         if self.system.nodes:  # each attempt would run real code
             return None
         routes = {route for route in planned.sends or () if route[1] in self._refs}
-        for choice in self._list_closest(planned.step):
+        for choice in self._list_closest(before, planned.step):
             moment = self._try_step(before, choice)
             if moment and set(map(_route_of, moment.sent)) == routes:
                 return moment
         return None
 
-    def _list_closest(self, step: Step) -> list[Step]:
-        if step not in self._closest:
-            choices: Iterable[Step] = self.system.protocol_steps
-            if step.process is not None:
-                choices = self.system.moves.actions_of(self.system.number(step.process))
+    def _list_closest(self, before: State, step: Step) -> list[Step]:
+        system = self.system
+        if step.process is None:
+            methods, fields = system.shape.actions, before.shared
+        else:
+            methods = system.shape.shapes[step.process.cluster].actions
+            fields = before.processes[system.number(step.process)]
+        is_drawn = any(method.draws for method in methods if method.name == step.name)
+        key = step, fields if is_drawn else ()
+        if key not in self._closest:
+            if step.process is None:
+                choices: Iterable[Step] = system.protocol_steps_in(fields)
+            else:
+                choices = system.moves.actions_of(system.number(step.process), fields)
             alike = [choice._replace(crash=step.crash) for choice in choices if choice.name == step.name]
             alike.sort(key=lambda choice: _measure_distance(choice.arguments, step.arguments))
-            self._closest[step] = alike[:MAX_OTHER_ARGUMENTS]
-        return self._closest[step]
+            self._closest[key] = alike[:MAX_OTHER_ARGUMENTS]
+        return self._closest[key]
 
     def _try_step(self, before: State | None, step: Step) -> Moment | None:
         """Take a step, or return None. A failing step counts only if its failure is the expected violation."""

@@ -288,7 +288,7 @@ def _(domain: MapDomain, data: Json, at: str) -> Any:
 
 @encode.register
 def _(domain: DictDomain, value: Any) -> Json:
-    present = [(k, encode(domain.value, domain.unbox(value[k]))) for k in domain.keys if value[k] is not None]
+    present = [(k, encode(domain.value, domain.unbox(item))) for k, item in domain.entries(value).items()]
     if isinstance(domain.index, _KEY_DOMAINS):
         return EncodedDict((_encode_key(domain.index, k), item) for k, item in present)
     return EncodedDictPairs([encode(domain.index, k), item] for k, item in present)
@@ -304,7 +304,7 @@ def _(domain: DictDomain, data: Json, at: str) -> Any:
     else:
         pair = TupleDomain((domain.index, domain.value))
         pairs = [decode(pair, p, join_pointer(at, i)) for i, p in enumerate(as_array(data, at))]
-    return Map(dict.fromkeys(domain.keys) | {k: domain.box(item) for k, item in pairs})
+    return domain.store({k: domain.box(item) for k, item in pairs})
 
 
 _KEY_DOMAINS = (IdentityDomain, SymbolDomain, EnumDomain, IntDomain, BoolDomain)

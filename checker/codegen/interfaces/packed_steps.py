@@ -53,6 +53,8 @@ UNSURE = 4
 """The reference engine must decide. The index of the undecided predicate replaces the invariant mask."""
 STATES_AT = 3
 """Bit offset of the mask of violated invariants."""
+SITE_AT = 32
+"""Bit offset, in an `UNSURE` verdict, of the number of the site at which the predicate gave up."""
 
 # Each property needs one bit of a non-negative word.
 MAX_INVARIANTS = 63 - STATES_AT
@@ -264,11 +266,12 @@ def local_move(m: Words, me: Word, move: Word, code: Word) -> Word:
 class FallbackRequired(Exception):
     """The machine code cannot evaluate a state or represent a successor, so the run needs the reference engine.
 
-    `asked` names the property or constraint concerned, if any.
+    `asked` names the property or constraint concerned, if any, and `site` numbers the point at which it gave up.
     """
 
-    def __init__(self, what: str, asked: str = "") -> None:
+    def __init__(self, what: str, asked: str = "", site: int = 0) -> None:
         super().__init__(what)
+        self.site = site
         self.asked = asked
 
 
@@ -399,8 +402,8 @@ def undecided_error(code: CodeText | TableCode, verdict: int) -> FallbackRequire
     """
     if not verdict & UNSURE:
         return FallbackRequired("the machine code could not take a step")
-    asked = (*code.properties, *code.witnesses, *code.bounds)[verdict >> STATES_AT]
-    return FallbackRequired(f"the machine code could not evaluate {asked}", asked)
+    asked = (*code.properties, *code.witnesses, *code.bounds)[verdict % (1 << SITE_AT) >> STATES_AT]
+    return FallbackRequired(f"the machine code could not evaluate {asked}", asked, verdict >> SITE_AT)
 
 
 def names_in(mask: int, names: Sequence[str]) -> list[str]:

@@ -5,9 +5,10 @@ from .domains import RepCache, rep_for_domain
 from .envelopes import EnvelopeBlock, EnvelopeCodec, Payload, PayloadField
 from .errors import NoLayout
 from .faults import ByzantineLayout, CrashLayout, FaultLayout, PartitionLayout
-from .network import BagLayout, BitStore, ChannelLayout, FifoLayout, NetworkLayout, SetLayout, SlotOverflow, SlotStore
+from .network import BagLayout, BitStore, ChannelLayout, FifoLayout, NetworkLayout, SetLayout, SlotStore
 from .pack import BitField, Packing, RecordPosition
 from .reps import ArrayRep, MapRep, OptionalRep, ProductRep, Rep, Scalar, Unit
+from .slots import SlotOverflow, SlotRep
 from .state import RecordLayout, StateLayout
 
 __all__ = [
@@ -39,6 +40,7 @@ __all__ = [
     "Scalar",
     "SetLayout",
     "SlotOverflow",
+    "SlotRep",
     "SlotStore",
     "StateLayout",
     "Unit",

@@ -80,3 +80,7 @@ class BitSet(Rep):
 
     def cell_ranges(self) -> list[CellRange]:
         return bit_ranges(size_of(self.item))
+
+    def comparison_order(self) -> list[int]:
+        # Sets compare as one integer, whose most significant cell is the last.
+        return list(reversed(range(self.cells)))

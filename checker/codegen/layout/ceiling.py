@@ -8,9 +8,9 @@ from collections.abc import Iterable, Iterator, Mapping
 from ....models.language import Byzantine, ModelError, Protocol
 from ....models.language.arithmetic import evaluate_bound, names_in
 from ....models.semantics import Kind, Step, System
-from ....models.semantics.cardinality import cardinality
 from ....models.semantics.choices import choices
-from ....models.semantics.domains import Domain, TupleDomain
+from ....models.semantics.domains import Domain
+from ....models.semantics.draws import select_draws
 from ....models.semantics.resolve import Resolver
 from ....models.semantics.shape import MethodShape, Shape, parameters_of
 from ...core import Ceiling
@@ -65,7 +65,9 @@ def raise_to_ceiling(system: System, ceiling: Ceiling, room: Mapping[str, int]) 
     except ModelError:
         return None
     # Guards may have discarded arguments that the search needs, if they read a parameter in some other way.
-    return wide if has_room and set(system.protocol_steps) <= set(wide.protocol_steps) else None
+    own = system.listed_steps
+    has_steps = all(name in own and set(own[name]) <= set(steps) for name, steps in wide.listed_steps.items())
+    return wide if has_room and has_steps else None
 
 
 def _at_highest(protocol: Protocol, spans: Mapping[str, tuple[int, int]]) -> Protocol:
@@ -83,11 +85,13 @@ def _count_choices(shape: Shape, resolver: Resolver) -> int:
     methods += [
         (process.cls, process.restart) for process in processes if process.restart and process.restart_parameters
     ]
-    # The generated steps of timers are no methods, and their arguments depend on no bound.
-    declared = (parameters_of(cls, name, resolver) for cls, name in methods if hasattr(cls, name))
-    domains: list[Domain] = [
-        TupleDomain(tuple(parameter.domain for parameter in parameters)) for parameters in declared
-    ]
+    drawn = {(shape.classes.get(owner, model), name): sources for owner, name, sources in shape.facts.draws}
+    domains: list[Domain] = []
+    for cls, name in methods:
+        if hasattr(cls, name):  # The generated steps of timers are no methods, and their arguments depend on no bound.
+            method = MethodShape(name, parameters_of(cls, name, resolver))
+            method.draws = select_draws(method.parameters, drawn.get((cls, name), {}))
+            domains.append(method.tried)
     if any(isinstance(fault, Byzantine) for fault in model.faults):
         domains += [resolver.record(cls) for process in processes for cls in process.handlers]
-    return sum(map(cardinality, domains))
+    return sum(domain.cardinality for domain in domains)

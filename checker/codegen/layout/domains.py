@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from typing import Any
+from typing import Any, cast
 
 from ....models.language import Ref
 from ....models.language.arithmetic import evaluate_bound
@@ -28,7 +28,8 @@ from .reps import (
     enumerate_values,
     pad_sequences,
 )
-from .room import LENGTHS, Room
+from .room import LENGTHS, Room, only_slots
+from .slots import SlotRep
 
 
 def rep_for_domain(
@@ -38,6 +39,8 @@ def rep_for_domain(
 
     `searched` has the parameters of the search, if the domain is that of higher ones.
     """
+
+    room = room or Room({})
 
     def every(items: Sequence[d.Domain]) -> tuple[Rep, ...]:
         return tuple(rep_for_domain(item, refs, room, searched) for item in items)
@@ -66,21 +69,48 @@ def rep_for_domain(
         case d.SequenceDomain(item, most):
             return ArrayRep(rep_for_domain(item, refs, room, searched), max(0, most))
         case d.SetDomain(item):
-            member = rep_for_domain(item, refs, room, searched)
-            return _set_rep(domain, room.enlarge("members", member) if room else member)
+            return _set_rep(rep_for_domain(item, refs, room, searched), room)
+        case d.DictDomain(index, item):
+            key, value = every((index, item))
+            return _dict_rep(domain, key, value, room, _at_bounds(index, searched) if searched else index)
         case d.MapDomain(index, item):
             rep = _map_rep(domain, *every((index, item)))
-            if searched and isinstance(index, d.IntDomain) and isinstance(index.rule, str):
-                highest_key = evaluate_bound(index.rule, searched)
-                rep = replace(rep, keys_in_use=max(0, highest_key - index.lo + 1))
-            return _with_spare_keys(domain, rep, room.enlarge("keys", rep.key)) if room else rep
+            return _with_spare_keys(domain, rep, room.enlarge("keys", rep.key))
     raise AssertionError(domain)
 
 
-def _set_rep(domain: d.SetDomain, item: Rep) -> Rep:
-    if item.size is None:
-        raise NoLayout(f"{domain} has no fixed size", "a set is stored as one bit per possible member")
-    return BitSet(item)
+def _set_rep(member: Rep, room: Room) -> Rep:
+    if sparse := room.choose_slots("members", member):
+        need, slots = sparse
+        return SlotRep(room.enlarge("members", member, is_sparse=True), None, slots, need)
+    enlarged = room.enlarge("members", member)
+    if enlarged.size is None:
+        raise NoLayout("a set has too many possible members beyond its type", "each takes a bit during a step")
+    return BitSet(enlarged)
+
+
+def _dict_rep(domain: d.DictDomain, key: Rep, value: Rep, room: Room, index: d.Domain) -> Rep:
+    if sparse := room.choose_slots("keys", key):
+        need, slots = sparse
+        (present,) = value.parts
+        enlarged = room.enlarge("keys", key, is_sparse=True), room.enlarge("values", present, is_sparse=True)
+        return SlotRep(*enlarged, slots, need, index)
+    rep = _with_spare_keys(domain, _map_rep(domain, key, value), room.enlarge("keys", key))
+    return replace(rep, index_domain=index)
+
+
+def _at_bounds(domain: d.Domain, parameters: Mapping[str, int]) -> d.Domain:
+    """Return a domain with the upper ends that it has for other parameters."""
+    match domain:
+        case d.IntDomain(rule=str(rule)):
+            return replace(domain, hi=evaluate_bound(rule, parameters))
+        case d.SequenceDomain(item=item, rule=str(rule)):
+            return replace(domain, item=_at_bounds(item, parameters), most=evaluate_bound(rule, parameters))
+        case d.OptionalDomain() | d.SequenceDomain() | d.SetDomain() | d.MapDomain():
+            return replace(domain, item=_at_bounds(domain.item, parameters))
+        case d.TupleDomain() | d.RecordDomain() | d.UnionDomain():
+            return replace(domain, items=cast(Any, tuple(_at_bounds(item, parameters) for item in domain.items)))
+    return domain
 
 
 def _map_rep(domain: d.MapDomain, key: Rep, value: Rep) -> MapRep:
@@ -97,7 +127,7 @@ def _with_spare_keys(domain: d.MapDomain, rep: MapRep, key: Rep) -> MapRep:
     if key.size is None or key.size > (len(known) + CELL_BITS if has_mask else MAX_SET_BITS) or not rep.value.cells:
         raise NoLayout(f"a Map has too many keys beyond {domain.index}", "each takes room during a step")
     spare = [value for cells in enumerate_values(key) if (value := key.unflatten(cells)) not in known]
-    return MapRep(key, (*rep.keys, *spare), rep.value, len(spare), has_mask, rep.keys_in_use)
+    return MapRep(key, (*rep.keys, *spare), rep.value, len(spare), has_mask)
 
 
 def _ref_rep(numbers: Sequence[int], refs: tuple[Any, ...]) -> Scalar:
@@ -128,6 +158,7 @@ class RepCache:
         searched: Mapping[str, int] | None = None,
     ) -> None:
         self.room = Room(room or {})
+        self._least_room = Room(only_slots(room or {}))
         self._searched = searched
         self._spare = spare + self.room.extra(LENGTHS)
         self._instance = _Instance(instance.program, instance.parameters)
@@ -142,7 +173,7 @@ class RepCache:
 
     def is_enlarged(self, domain: d.Domain) -> bool:
         """Return whether the representation of a domain has room for further set members or map keys."""
-        return self.room.is_used and self.of(domain) != rep_for_domain(domain, self._instance.refs)
+        return self.room.is_used and self.of(domain) != rep_for_domain(domain, self._instance.refs, self._least_room)
 
     def work(self, domain: d.Domain) -> Rep:
         """Return the padded representation used during a step, or raise `NoLayout`."""
@@ -164,12 +195,18 @@ class RepCache:
         return tuple(self._instance.domain(type_).values())
 
     def _has_cells(self, type_: ir.Type) -> bool:
-        """Return whether a type has a fixed size, which requires enumerable set members and map keys."""
+        """Return whether a type has a fixed size, which requires bounded members and keys, and few keys in a map."""
         match type_:
             case ir.Never() | ir.BagT() | ir.ProcessT() | ir.ProtocolT() | ir.SeqT(most=None):
                 return False
             case ir.SetT(item=item) | ir.MapT(key=item):
                 rep = self.of_type(item)
-                if rep is None or rep.size is None:
+                if rep is None or _has_unbounded_int(rep):
+                    return False
+                if type(type_) is ir.MapT and (rep.size is None or rep.size > MAX_SET_BITS):
                     return False
         return all(map(self._has_cells, ir.parts(type_)))
+
+
+def _has_unbounded_int(rep: Rep) -> bool:
+    return (isinstance(rep, Scalar) and rep.size is None) or any(map(_has_unbounded_int, rep.parts))

@@ -16,6 +16,7 @@ from .bitsets import bit_cells, bit_ranges, iter_set_bits, make_bit_set
 from .envelopes import EnvelopeCodec
 from .errors import NoLayout
 from .reps import CellRange
+from .slots import fill_slots, slot_ranges
 
 MAX_BIT_STORE_SIZE = 512
 """Maximum number of possible envelopes for which a message set is stored as a bit set."""
@@ -28,14 +29,6 @@ WIDE_SLOTS, MAX_WIDE_BIT_STORE_SIZE = 256, 8192
 
 POOLED_QUEUES = 4
 """A `PooledFifoLayout` has as many slots as this many separate queues."""
-
-
-class SlotOverflow(Exception):
-    """A state has more in-flight messages than the layout has slots. Retry with more slots."""
-
-    def __init__(self, slots: int) -> None:
-        super().__init__(f"more than {slots} messages are in flight")
-        self.slots = slots
 
 
 @dataclass(frozen=True)
@@ -91,17 +84,6 @@ class BitStore(EnvelopeStore):
         return f"bit set of {self.universe}"
 
 
-def _slot_ranges(envelopes: EnvelopeCodec, slots: int) -> list[CellRange]:
-    return [(0, slots), *[(0, envelopes.most_code)] * slots]
-
-
-def _fill_slots(codes: Sequence[int], slots: int) -> list[int]:
-    """Return the count, the codes and zero padding. Raise `SlotOverflow` if the codes do not fit."""
-    if len(codes) > slots:
-        raise SlotOverflow(slots)
-    return [len(codes), *codes, *[0] * (slots - len(codes))]
-
-
 @dataclass(frozen=True)
 class SlotStore(EnvelopeStore):
     """Length-prefixed sorted array of envelope codes. Unused slots are 0.
@@ -125,10 +107,10 @@ class SlotStore(EnvelopeStore):
         return self.base + 1
 
     def cell_ranges(self) -> list[CellRange]:
-        return _slot_ranges(self.envelopes, self.slots)
+        return slot_ranges([self.envelopes.most_code], self.slots)
 
     def flatten(self, contents: Iterable[Envelope]) -> list[int]:
-        return _fill_slots(sorted(map(self.envelopes.code, contents)), self.slots)
+        return fill_slots(sorted(map(self.envelopes.code, contents)), self.slots)
 
     def unflatten(self, cells: Sequence[int]) -> list[Envelope]:
         return [self.envelopes.envelope(code) for code in cells[1 : 1 + cells[0]]]
@@ -267,14 +249,14 @@ class FifoLayout(NetworkLayout):
         return tuple(ChannelLayout(*pair, self.base + number * (1 + self.slots)) for number, pair in enumerate(ends))
 
     def cell_ranges(self) -> list[CellRange]:
-        return _slot_ranges(self.envelopes, self.slots) * len(self.channels)
+        return slot_ranges([self.envelopes.most_code], self.slots) * len(self.channels)
 
     def flatten(self, contents: Any) -> list[int]:
         queues: dict[tuple[int, int], list[int]] = {(c.source, c.target): [] for c in self.channels}
         for queue in contents:
             block, _ = self.envelopes.parts(queue[0])
             queues[block.source, block.target] = [self.envelopes.code(envelope) for envelope in queue]
-        return [cell for codes in queues.values() for cell in _fill_slots(codes, self.slots)]
+        return [cell for codes in queues.values() for cell in fill_slots(codes, self.slots)]
 
     def unflatten(self, cells: Sequence[int]) -> Any:
         width = 1 + self.slots
@@ -301,7 +283,7 @@ class PooledFifoLayout(NetworkLayout):
 
     def flatten(self, contents: Any) -> list[int]:
         codes = [self.envelopes.code(envelope) for queue in contents for envelope in queue]
-        return _fill_slots(sorted(codes, key=lambda code: code // self.span), self.pool.slots)
+        return fill_slots(sorted(codes, key=lambda code: code // self.span), self.pool.slots)
 
     def unflatten(self, cells: Sequence[int]) -> Any:
         queues = groupby(cells[1 : 1 + cells[0]], lambda code: code // self.span)

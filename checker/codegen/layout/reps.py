@@ -14,6 +14,7 @@ from typing import Any, Literal
 
 from ....models.language import Map
 from ....models.language.enums import enum_members
+from ....models.semantics.domains import Domain, SparseMap, present_entries
 
 CELL_BITS = 63
 """Bits of a bit set per cell. The sign bit is unused."""
@@ -68,6 +69,19 @@ class Rep:
     def cell_ranges(self) -> list[CellRange]:
         """Return the range of each cell."""
         raise NotImplementedError
+
+    def comparison_order(self) -> list[int]:
+        """Return the offsets of the cells in the order in which they decide how `Domain.code` compares two values."""
+        return list(range(self.cells))
+
+
+def _orders_of(items: Sequence[Rep], first: int) -> list[int]:
+    """Return the comparison order of consecutive values that begin at a cell."""
+    order: list[int] = []
+    for item in items:
+        order += [first + cell for cell in item.comparison_order()]
+        first += item.cells
+    return order
 
 
 @lru_cache(256)
@@ -211,6 +225,9 @@ class OptionalRep(Rep):
     def cell_ranges(self) -> list[CellRange]:
         return [(0, 1), *_or_zero(self.item.cell_ranges())]
 
+    def comparison_order(self) -> list[int]:
+        return [0, *_orders_of([self.item], 1)]
+
 
 @dataclass(frozen=True)
 class ProductRep(Rep):
@@ -283,6 +300,9 @@ class ProductRep(Rep):
 
     def cell_ranges(self) -> list[CellRange]:
         return [limits for item in self.items for limits in item.cell_ranges()]
+
+    def comparison_order(self) -> list[int]:
+        return _orders_of(self.items, 0)
 
 
 @dataclass(frozen=True)
@@ -391,6 +411,9 @@ class ArrayRep(Rep):
     def cell_ranges(self) -> list[CellRange]:
         return [(0, self.most), *_or_zero(self.item.cell_ranges()) * self.most]
 
+    def comparison_order(self) -> list[int]:
+        return [0, *_orders_of([self.item] * self.most, 1)]
+
 
 @dataclass(frozen=True)
 class PaddedArrayRep(ArrayRep):
@@ -434,8 +457,8 @@ class MapRep(Rep):
     value: Rep
     spare: int = 0
     has_mask: bool = False
-    keys_in_use: int | None = dataclasses.field(default=None, repr=False)
-    """The number of keys that the Python values of a dict have, if its layout is that of higher bounds."""
+    index_domain: Domain | None = dataclasses.field(default=None, compare=False, repr=False)
+    """For a dict, the domain of the keys of its Python values. The layout may be that of higher bounds."""
 
     @cached_property
     def cells(self) -> int:
@@ -497,12 +520,27 @@ class MapRep(Rep):
         return [cell for cells in result for cell in cells]
 
     def flatten(self, value: Any) -> list[int]:
-        cells = [cell for key in self.stored.keys[: self.keys_in_use] for cell in self.value.flatten(value[key])]
-        return cells + [0] * (self.cells - len(cells))
+        if self.index_domain is None:
+            cells = [cell for key in self.stored.keys for cell in self.value.flatten(value[key])]
+            return cells + [0] * (self.cells - len(cells))
+        cells, width = [0] * self.cells, self.value.cells
+        for key, item in present_entries(value).items():
+            first = self._positions[key] * width
+            cells[first : first + width] = self.value.flatten(item)
+        return cells
+
+    @cached_property
+    def _positions(self) -> Mapping[Any, int]:
+        return {key: position for position, key in enumerate(self.keys)}
 
     def unflatten(self, cells: Sequence[int]) -> Any:
-        pairs = list(zip(self.stored.keys, self._split(cells), strict=True))[: self.keys_in_use]
-        return Map({key: self.value.unflatten(part) for key, part in pairs})
+        pairs = zip(self.stored.keys, self._split(cells), strict=True)
+        if self.index_domain is None:
+            return Map({key: self.value.unflatten(part) for key, part in pairs})
+        return SparseMap(self.index_domain, {key: self.value.unflatten(part) for key, part in pairs if part[0]})
 
     def cell_ranges(self) -> list[CellRange]:
         return self.value.cell_ranges() * self.count + [(0, 0)] * (self.cells - self.stored.cells)
+
+    def comparison_order(self) -> list[int]:
+        return _orders_of([self.value] * self.count, 0)

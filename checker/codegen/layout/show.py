@@ -10,6 +10,7 @@ from .bitsets import BitSet
 from .faults import ByzantineLayout
 from .pack import Packing
 from .reps import ArrayRep, MapRep, OptionalRep, PaddedArrayRep, ProductRep, Rep, Scalar, UnionRep, Unit
+from .slots import SlotRep
 
 
 @dataclass(frozen=True)
@@ -105,6 +106,8 @@ def describe_rep(rep: Rep) -> str:
             return f"at most {most} of {describe_rep(item)}"
         case BitSet(item=item):
             return f"bit set of {item.size}"
+        case SlotRep():
+            return f"{rep.slots} slots of {sum(rep.code.widths)} bits"
         case MapRep(keys=keys, value=value):
             return f"{len(keys)} times {describe_rep(value)}"
     raise AssertionError(rep)

@@ -162,17 +162,21 @@ class StateLayout:
         return [limits for part in parts for limits in part.cell_ranges()]
 
     def flatten(self, state: State) -> list[int]:
-        """Convert a state to cells. Raise `SlotOverflow` if its messages exceed the slots."""
-        processes = zip(self.system.refs, state.processes, strict=True)
+        """Convert a state to cells. Raise `SlotOverflow` if its messages or a collection exceed their slots."""
         return _concatenate(
             (
-                *(self.records[ref.cluster].flatten(fields) for ref, fields in processes),
-                self.records[""].flatten(state.shared),
+                self.flatten_fields(state),
                 self.network.flatten(state.network),
                 *(fault.flatten(kept) for fault, kept in zip(self.faults, state.faults, strict=True)),
                 self.sent.flatten(state.sent) if self.sent else [],
             )
         )
+
+    def flatten_fields(self, state: State) -> list[int]:
+        """Return the first cells of a state, those of its processes and shared fields. Raises: `SlotOverflow`."""
+        processes = zip(self.system.refs, state.processes, strict=True)
+        own = (self.records[ref.cluster].flatten(fields) for ref, fields in processes)
+        return _concatenate((*own, self.records[""].flatten(state.shared)))
 
     def unflatten(self, cells: Sequence[int]) -> State:
         """Rebuild a state from cells."""

@@ -88,7 +88,7 @@ def lower_model(
 
         lines += symmetry_kernels(context, symmetry)
     isolation, more = isolate(context, packing, steps, asked, symmetry) if isolated and not walks else (None, [])
-    lines += more
+    lines += [*more, *context.helper_lines]
     moves = {FIXED_MOVES: len(steps.fixed)} if isinstance(steps, MoveBuilder) else {}
     if isinstance(steps, MoveBuilder) and steps.shuffles:
         moves[SHUFFLED_MOVES] = 1

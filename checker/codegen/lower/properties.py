@@ -16,6 +16,7 @@ from ..interfaces.packed_steps import (
     MAX_INVARIANTS,
     MAX_STEP_INVARIANTS,
     MAX_WITNESSES,
+    SITE_AT,
     STATES_AT,
     UNSURE,
     WITHIN,
@@ -101,10 +102,11 @@ def property_kernels(context: Context, packing: Packing, result: LoweredProperti
         yield from _predicate_kernel(context, f"witness{n}", p.witness or "", (0,)).lines
     bounds = [context.cut(name) - CUT for name in context.system.shape.constraints]
     on_states, on_steps = context.memo, context.memo + 1 + packing.words
+    site = f"m[{context.site}] << {SITE_AT}"
     recall = _recall(invariants, "stale_invariants", on_states, packing.words)
-    yield from _state_verdict(invariants, len(invariants) + len(result.witnesses), bounds, recall, on_states)
+    yield from _state_verdict(invariants, len(invariants) + len(result.witnesses), bounds, recall, on_states, site)
     yield from _outside(bounds)
-    yield from _witness(len(result.on_states), len(result.witnesses))
+    yield from _witness(len(result.on_states), len(result.witnesses), site)
     yield from _ready(context, _recall(laws, "stale_laws", on_steps, packing.words))
     yield from _on_step(result.on_steps, laws, on_steps, result.rules if disk_faults(context) else frozenset())
 
@@ -164,7 +166,7 @@ def _ready(context: Context, recall: Sequence[str]) -> Iterator[str]:
 
 
 def _state_verdict(
-    invariants: Sequence[_Predicate], others: int, bounds: Sequence[int], recall: Sequence[str], memo: int
+    invariants: Sequence[_Predicate], others: int, bounds: Sequence[int], recall: Sequence[str], memo: int, site: str
 ) -> Iterator[str]:
     """Generate `state_verdict(s, m)`, which reports the violated invariants and whether the constraints hold.
 
@@ -179,7 +181,7 @@ def _state_verdict(
     yield f"    inside = {WITHIN}"
     yield "    found = 0"
     for n, invariant in enumerate(invariants):
-        lines = [f"    a = invariant{n}(m)", *_error_returns(n), "    if a == 0:"]
+        lines = [f"    a = invariant{n}(m)", *_error_returns(n, site), "    if a == 0:"]
         lines.append(f"        found |= {1 << STATES_AT + n}")
         if invariant.cells is not None:
             lines.append(f"    m[{memo}] |= a << {n}")
@@ -188,19 +190,19 @@ def _state_verdict(
     for n, bound in enumerate(bounds):
         yield "    if inside != 0:"
         yield f"        a = constraint{n}(m)"
-        yield from (f"    {line}" for line in _error_returns(others + bound))
+        yield from (f"    {line}" for line in _error_returns(others + bound, site))
         yield f"        inside = {WITHIN} if a == {TRUE} else 0"
     yield "    return found | inside"
     yield ""
     yield ""
 
 
-def _error_returns(number: int) -> Iterator[str]:
+def _error_returns(number: int, site: str) -> Iterator[str]:
     """Generate the early returns for a predicate that fails or overflows."""
     yield f"    if a == {FAILED}:"
     yield f"        return found | {ERROR}"
     yield f"    if a == {FALLBACK}:"
-    yield f"        return {UNSURE | number << STATES_AT}"
+    yield f"        return {UNSURE | number << STATES_AT} | {site}"
 
 
 def _outside(bounds: Sequence[int]) -> Iterator[str]:
@@ -215,7 +217,7 @@ def _outside(bounds: Sequence[int]) -> Iterator[str]:
     yield ""
 
 
-def _witness(invariants: int, count: int) -> Iterator[str]:
+def _witness(invariants: int, count: int, site: str) -> Iterator[str]:
     """Generate `witness(s, m, unseen)`, which returns a mask of the unseen witnesses that a state satisfies.
 
     In overflow reports, witnesses are numbered after the invariants.
@@ -229,7 +231,7 @@ def _witness(invariants: int, count: int) -> Iterator[str]:
         yield f"        if a == {FAILED}:"
         yield "            return -1"
         yield f"        if a == {FALLBACK}:"
-        yield f"            return {-(UNSURE | invariants + n << STATES_AT)}"
+        yield f"            return -({UNSURE | invariants + n << STATES_AT} | {site})"
         yield f"        seen |= a * {1 << n}"
     yield "    return seen"
     yield ""

@@ -57,6 +57,7 @@ def lower_recovery(program: ir.Program, system: System) -> RecoveryCode:
     if any(line.startswith("    " * 99) for line in lines):  # Python's parser limits indentation depth.
         raise NotNative(_TOO_DEEP, program.place)
     lines += [*_disconnect(notes), *_dispatch(list(steps.values())), *_entry_point(context, notes)]
+    lines += context.helper_lines
     addresses = context.after, notes, stride, context.probes.samples
     return RecoveryCode("\n".join(lines) + "\n", context.tables, tuple(steps), tuple(context.bounds), *addresses)
 

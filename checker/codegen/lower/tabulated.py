@@ -48,6 +48,7 @@ from .properties import LoweredProperties, _predicate_kernel, collect_properties
 from .queries import reserve_notes
 from .status import CUT, DISABLED, DONE, FAILED, FALLBACK, TRUE
 from .steps.actions import lower_assumptions, lower_fault_condition, lower_history, lower_protocol_action
+from .steps.draws import require_listable
 from .steps.network import outbox_kernels
 from .symmetry.parts import part_kernels
 
@@ -69,6 +70,7 @@ def lower_tables(
         assert isinstance(layout.network, SetLayout)
         layout.network = replace(layout.network, posted=SlotStore(layout.envelopes, network, 0))
         lines += [*_in_state(context, asked, network), *outbox_kernels(context, sent)]
+        lines += context.helper_lines
     except RecursionError:
         raise NotNative(_TOO_DEEP, program.place) from None
     if any(line.startswith("    " * 99) for line in lines):  # Python's parser limits indentation depth.
@@ -92,6 +94,8 @@ def lower_tables(
 def _shared_moves(context: Context) -> Iterator[str]:
     """Generate `shared_move`. The protocol's steps come first. For each partition, healing and its splits follow."""
     w, system, first = Writer(), context.system, 0
+    for method in system.shape.actions:
+        require_listable(method)
     for method, function in zip(system.shape.actions, context.program.actions, strict=True):
         reps = [context.reps.of(p.domain) for p in method.parameters]
         choices = [step.arguments for step in system.protocol_steps if step.name == method.name]

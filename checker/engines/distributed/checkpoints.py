@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from ....models.language import ModelError
-from ...codegen.layout.network import SlotOverflow
+from ...codegen.layout.slots import SlotOverflow
 from . import journal, manifest
 from .files import sync_folder, translate_io_errors
 from .history import SearchHistory

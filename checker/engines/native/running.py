@@ -71,7 +71,7 @@ def run_natively(
         if not walks:  # Their course depends on the code, so it must not depend on when they restart.
             log.generated = lambda: runner.statistics.generated
         optimiser.growth = lambda: runner.statistics.growth
-        with optimiser:
+        with optimiser, log.growing_for_properties():
             return runner, runner.run(), log.warnings
 
     # A rule about quorums may loop over all subsets and rounds, which would dominate the checks in Python.

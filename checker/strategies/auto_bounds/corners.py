@@ -15,8 +15,8 @@ from typing import NamedTuple
 from ....models.language import Byzantine, Fifo, ModelError
 from ....models.language.protocol import explicit_parameters
 from ....models.semantics import System
-from ....models.semantics.cardinality import MAX_VALUES, cardinality
-from ....models.semantics.shape import Shape
+from ....models.semantics.domains import MAX_VALUES
+from ....models.semantics.shape import MethodShape, Shape
 from ...codegen.layout.pack import Packing
 from ...codegen.layout.state import StateLayout
 from ...core import Parameters
@@ -223,10 +223,10 @@ def _count_choices(bounds: Bounds, parameters: Parameters) -> int:
         shape = Shape(type(bounds.protocol)(**parameters))
     except ModelError as error:  # the run reports any other
         return MAX_VALUES if error.code == "input-limit" else 0
-    signatures = [method.parameters for method in (*shape.actions, *shape.initials)]
+    signatures = [method.tried for method in (*shape.actions, *shape.initials)]
     forged = 0
     for process in shape.shapes.values():
-        signatures += [process.restart_parameters, *(action.parameters for action in process.actions)]
+        signatures += [MethodShape("", process.restart_parameters).tried, *(action.tried for action in process.actions)]
         if any(isinstance(fault, Byzantine) for fault in bounds.program.faults):
-            forged += sum(cardinality(handler.message) for handler in process.handlers.values())
-    return forged + sum(prod(cardinality(argument.domain) for argument in signature) for signature in signatures)
+            forged += sum(handler.message.cardinality for handler in process.handlers.values())
+    return forged + sum(prod(argument.cardinality for argument in signature.items) for signature in signatures)

@@ -12,7 +12,6 @@ from ....models.language.parameters import without_derived
 from ....models.language.protocol import try_parameters
 from ....models.semantics import System
 from ....models.semantics import domains as d
-from ....models.semantics.cardinality import cardinality
 from ....models.semantics.node_protocol import BadReply, from_json, parse_reply
 from ....models.semantics.shape import Shape
 from ...engines.external.activity import usage
@@ -86,7 +85,7 @@ def widen_for_straight_walks(protocol: Protocol, free: Sequence[str], *, has_clo
         wider = raise_bounds(protocol, amounts)
         with suppress(ModelError):
             actions = [action for process in System(wider).shape.shapes.values() for action in process.actions]
-            sizes = [cardinality(d.TupleDomain(tuple(part.domain for part in action.parameters))) for action in actions]
+            sizes = [action.arguments.cardinality for action in actions]
             if max(sizes, default=0) <= MAX_ARGUMENTS:
                 return wider
     return protocol

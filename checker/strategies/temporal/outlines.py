@@ -63,6 +63,10 @@ class Outlines:
                 return lambda value: (cls, *(erase(getattr(value, name)) for name, erase in erasers.items()))
             case d.UnionDomain(items=items):
                 return lambda value: parts[items.index(domain.of(value))](value)
+            case d.DictDomain():
+                return lambda value: frozenset(
+                    (parts[0](key), parts[1](item)) for key, item in d.present_entries(value).items()
+                )
             case d.MapDomain():
                 return lambda value: frozenset((parts[0](key), parts[1](item)) for key, item in value.items())
             case d.SequenceDomain() if domain not in self._counters:

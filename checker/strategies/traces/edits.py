@@ -117,7 +117,7 @@ def edit_at_random(trace: Trace, first: int, random: Random) -> Plan | None:
 def _list_rivals(system: System, state: State, step: Step) -> list[Step]:
     """Return the actions and deliveries that the process of a step could take in its place."""
     if step.process is None:
-        return system.protocol_steps
+        return system.protocol_steps_in(state.shared)
     number = system.number(step.process)
     actions = system.moves.actions(number, state.processes[number], system.inbox(state, step.process))
     envelopes = (envelope for envelope in system.deliverable(state) if envelope.target is step.process)

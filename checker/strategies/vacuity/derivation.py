@@ -11,7 +11,7 @@ from ....models.language import Map, Place
 from ....models.language.fields import StorageClass
 from ....models.language.records import is_record_like, record_fields
 from ....models.semantics import State, System
-from ....models.semantics.domains import Domain, EnumDomain, MapDomain
+from ....models.semantics.domains import Domain, EnumDomain, MapDomain, present_entries
 from ....models.semantics.shape import ProcessShape, Shape
 from ... import ir
 from ...ir.callgraph import fields_written, reachable_functions, walk_reachable
@@ -144,7 +144,7 @@ def value_parts(domain: Domain) -> tuple[Domain, ...]:
 def contains_case(value: object, case: Enum) -> bool:
     """Return whether a frozen value is the case, or has it at any depth."""
     if isinstance(value, Map):
-        return any(contains_case(item, case) for item in value.values())
+        return any(contains_case(item, case) for item in present_entries(value).values())
     if isinstance(value, tuple | frozenset):
         return any(contains_case(item, case) for item in value)
     if is_record_like(type(value)):

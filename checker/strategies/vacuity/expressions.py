@@ -66,7 +66,7 @@ class _Writer:
     def _differs(self, source: str, domain: d.Domain, initial: object) -> str:
         if initial is None:
             return f"{source} is not None"
-        if isinstance(domain, d.DictDomain) and isinstance(initial, Map) and set(initial.values()) <= {None}:
+        if isinstance(domain, d.DictDomain) and isinstance(initial, Map) and not d.present_entries(initial):
             return f"len({source}) > 0"
         if isinstance(domain, d.SequenceDomain | d.SetDomain) and not initial:
             return f"len({source}) > 0"

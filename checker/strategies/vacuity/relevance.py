@@ -34,6 +34,8 @@ FLAG_SAMPLES = 60
 
 LONGEST = 3
 """The most items in a drawn sequence or set."""
+MAX_FILLED_KEYS = 64
+"""A drawn dict with more possible keys gets as few as a set."""
 
 CHANGE_RATES = (0.15, 0.5, 1.0)
 """The chance that a sample replaces a field. Few changes keep most properties true, and many reach rare cases."""
@@ -295,6 +297,9 @@ def draw_value(domain: d.Domain, random: Random) -> object:
             return tuple(draw_value(item, random) for _ in range(random.randint(0, min(most, LONGEST))))
         case d.SetDomain(item=item):
             return frozenset(draw_value(item, random) for _ in range(random.randint(0, LONGEST)))
+        case d.DictDomain(index=index, item=d.OptionalDomain(item=item)) if index.cardinality > MAX_FILLED_KEYS:
+            keys = [draw_value(index, random) for _ in range(random.randint(0, LONGEST))]
+            return domain.store({key: draw_value(item, random) for key in keys})
         case d.MapDomain(keys=keys, item=item):
             return Map({key: draw_value(item, random) for key in keys})
         case d.IntDomain(lo=lo, hi=hi):

@@ -5,15 +5,13 @@ Unlike a simulation, a walk evaluates no property and computes only the successo
 
 from __future__ import annotations
 
-from collections import defaultdict
-from collections.abc import Iterator
 from contextlib import suppress
 from itertools import islice
 from random import Random
 
 from ....models.language import ModelError
-from ....models.semantics import Envelope, Outcome, State, Step, System
-from ....models.semantics.walks import advance, candidate_steps, swarm_weights
+from ....models.semantics import Outcome, State, Step, System
+from ....models.semantics.walks import advance, delivery_of, list_steps, shuffle_steps, swarm_weights
 from ....traces import Moment
 from ...ir import Program
 from ..bounds.choices import Bounds
@@ -53,30 +51,15 @@ def take_walk(system: System, initial: Moment, random: Random) -> list[Moment]:
         while prompt and moment is None:
             moment = _try_step(system, state, prompt.pop(0))
         if moment is None:
-            for step in _shuffle(list(list_steps(system, state)), weights, random):
+            for step in shuffle_steps(list(list_steps(system, state)), weights, random):
                 if moment := _try_step(system, state, step):
                     break
         if moment is None:
             break
         moments.append(moment)
         sent = (envelope for envelope in moment.sent if random.random() < rate)
-        prompt += [_delivery(system, envelope) for envelope in sent]
+        prompt += [delivery_of(system, envelope) for envelope in sent]
     return moments
-
-
-def _delivery(system: System, envelope: Envelope) -> Step:
-    return system.moves.delivery_step(system.number(envelope.target), envelope)
-
-
-def list_steps(system: System, state: State) -> Iterator[Step]:
-    """Yield the steps that may be possible in a state, without taking them."""
-    deliveries = (_delivery(system, envelope) for envelope in system.deliverable(state))
-    return candidate_steps(system, state, deliveries)
-
-
-def _shuffle(steps: list[Step], weights: defaultdict[str, int], random: Random) -> list[Step]:
-    """Order steps by weighted sampling without replacement."""
-    return sorted(steps, key=lambda step: random.expovariate(weights[step.name]))
 
 
 def _try_step(system: System, state: State, step: Step) -> Moment | None:

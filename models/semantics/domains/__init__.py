@@ -1,11 +1,13 @@
 """The finite domains of fields, arguments and messages for fixed parameters."""
 
-from .base import Domain, NamedDomain, OutOfDomainError, Renaming
+from .base import MAX_VALUES, Domain, NamedDomain, OutOfDomainError, Renaming, require_enumerable
 from .composites import OptionalDomain, RecordDomain, TupleDomain, UnionDomain
 from .containers import DictDomain, ListDomain, MapDomain, MutableSetDomain, SequenceDomain, SetDomain
 from .scalars import BoolDomain, EnumDomain, IdentityDomain, IntDomain, NoneDomain, SymbolDomain
+from .sparse_map import SparseMap, present_entries
 
 __all__ = [
+    "MAX_VALUES",
     "BoolDomain",
     "DictDomain",
     "Domain",
@@ -23,7 +25,10 @@ __all__ = [
     "Renaming",
     "SequenceDomain",
     "SetDomain",
+    "SparseMap",
     "SymbolDomain",
     "TupleDomain",
     "UnionDomain",
+    "present_entries",
+    "require_enumerable",
 ]

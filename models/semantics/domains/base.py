@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
 
-from ...language import Symbol
+from ...language import ModelError, Symbol
 from ...language.arithmetic import names_in
+
+MAX_VALUES = 10_000_000
+"""The most values of a domain that are ever listed."""
+MAX_REMEMBERED = 8192
 
 Renaming = Mapping[Any, Any]
 """A permutation of identities and symbols. Omitted keys map to themselves.
@@ -68,6 +72,49 @@ class Domain(ABC):
         except OutOfDomainError:
             return False
 
+    @cached_property
+    def check_member(self) -> Callable[[Any], str | None]:
+        """`check` for the members of a collection, most of which the last state had too."""
+        return _Remembered(self.check) if self.parts else self.check
+
+    @cached_property
+    def member_key(self) -> Callable[[Any], Any]:
+        """The same for `key`."""
+        return _Remembered(self.key) if self.parts else self.key
+
+    @cached_property
+    def member_code(self) -> Callable[[Any], Any]:
+        """The same for `code`."""
+        return _Remembered(self.code) if self.parts else self.code
+
+    @cached_property
+    def has_stored(self) -> Callable[[Any], bool]:
+        """The same for `contains`."""
+        return _Remembered(self.contains) if self.parts else self.contains
+
+    def __getstate__(self) -> dict[str, Any]:
+        """Leave out the caches."""
+        return {name: value for name, value in vars(self).items() if not _is_cache(type(self), name)}
+
+    @cached_property
+    def cardinality(self) -> int:
+        """The number of values, capped at `MAX_VALUES + 1`."""
+        return max(0, min(self._count(), MAX_VALUES + 1))
+
+    def _count(self) -> int:
+        """Count the values, if possible without listing them. The count need not be exact above `MAX_VALUES`."""
+        return sum(1 for _ in self.values())
+
+    @cached_property
+    def listed(self) -> tuple[Any, ...]:
+        """All values, for a caller that goes through them many times. Raises: `ModelError` if they are too many."""
+        return tuple(require_enumerable(self, f"the values of a type (each {self})").values())
+
+    @cached_property
+    def extent(self) -> object:
+        """The part of the domain that depends on the parameters. It decides whether two of one type are equal."""
+        return tuple(part.extent for part in self.parts)
+
     def overshoot(self, value: Any) -> int:
         """Return the amount by which a number or a length exceeds the upper end, or 0."""
         return 0
@@ -93,6 +140,34 @@ class Domain(ABC):
     def names(self) -> frozenset[str | type[Symbol]]:
         """The clusters and symbol classes whose members may occur in a value."""
         return frozenset(name for part in self.parts for name in part.names)
+
+
+def _is_cache(cls: type, name: str) -> bool:
+    return isinstance(getattr(cls, name, None), cached_property)
+
+
+class _Remembered:
+    """A function with its latest results, by identity: `Vote(0)` equals `Vote(False)`, but may be wrong."""
+
+    def __init__(self, function: Callable[[Any], Any]) -> None:
+        self._function = function
+        self._results: dict[int, tuple[Any, Any]] = {}
+
+    def __call__(self, value: Any) -> Any:
+        known = self._results.get(id(value))
+        if known is None:
+            if len(self._results) >= MAX_REMEMBERED:
+                self._results.clear()
+            known = self._results[id(value)] = value, self._function(value)  # keeping the value keeps its address
+        return known[1]
+
+
+def require_enumerable(domain: Domain, subject: str, advice: str = "") -> Domain:
+    """Return a domain whose values must all be listed. Raise `ModelError` if it has too many."""
+    if domain.cardinality > MAX_VALUES:
+        what = f"{subject} exceed the limit of {MAX_VALUES:,} possible values"
+        raise ModelError("input-limit", what, instead=f"lower the parameters that bound their types{advice}")
+    return domain
 
 
 def first_exceeded(checks: Iterator[str | None]) -> str | None:

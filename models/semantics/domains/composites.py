@@ -6,6 +6,7 @@ import itertools
 from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cached_property
+from math import prod
 from typing import Any
 
 from ...language.records import record_fields
@@ -24,6 +25,9 @@ class OptionalDomain(Domain):
     def values(self) -> Iterator[Any]:
         yield None
         yield from self.item.values()
+
+    def _count(self) -> int:
+        return 1 + self.item.cardinality
 
     def key(self, value: Any) -> Any:
         return (0,) if value is None else (1, self.item.key(value))
@@ -59,6 +63,9 @@ class TupleDomain(Domain):
     def values(self) -> Iterator[Any]:
         return itertools.product(*(d.values() for d in self.items))
 
+    def _count(self) -> int:
+        return prod(item.cardinality for item in self.items)
+
     def key(self, value: Any) -> Any:
         return tuple(d.key(v) for d, v in zip(self.items, value, strict=True))
 
@@ -93,11 +100,6 @@ class RecordDomain(Domain):
         """The names of the fields, in the order of `items`."""
         return record_fields(self.cls)
 
-    @cached_property
-    def listed(self) -> tuple[Any, ...]:
-        """All values, for a caller that goes through them many times."""
-        return tuple(self.values())
-
     def _parts_of(self, value: Any) -> tuple[Any, ...]:
         return tuple(getattr(value, name) for name in self.field_names)
 
@@ -109,6 +111,9 @@ class RecordDomain(Domain):
     def values(self) -> Iterator[Any]:
         for items in itertools.product(*(d.values() for d in self.items)):
             yield self.cls(*items)
+
+    def _count(self) -> int:
+        return prod(item.cardinality for item in self.items)
 
     def key(self, value: Any) -> Any:
         return tuple(d.key(v) for d, v in zip(self.items, self._parts_of(value), strict=True))
@@ -154,6 +159,9 @@ class UnionDomain(Domain):
     def values(self) -> Iterator[Any]:
         for item in self.items:
             yield from item.values()
+
+    def _count(self) -> int:
+        return sum(item.cardinality for item in self.items)
 
     def key(self, value: Any) -> Any:
         return self._order[type(value)], self.of(value).key(value)

@@ -3,16 +3,20 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any
 
 from ...language import Map
 from ...language.values import MapDefault
-from .base import Domain, OutOfDomainError, Renaming, first_exceeded
+from .base import MAX_VALUES, Domain, OutOfDomainError, Renaming, first_exceeded, require_enumerable
 from .composites import OptionalDomain, TupleDomain
 from .scalars import NoneDomain
+from .sparse_map import SparseMap, present_entries
+
+_MAX_EXPONENT = MAX_VALUES.bit_length()
+"""Any larger exponent gives too many values as well."""
 
 
 @dataclass(frozen=True)
@@ -38,6 +42,16 @@ class SequenceDomain(Domain):
     def values(self) -> Iterator[Any]:
         for length in range(self.most + 1):
             yield from itertools.product(*[tuple(self.item.values())] * length)
+
+    def _count(self) -> int:
+        items = self.item.cardinality
+        if items == 1:
+            return self.most + 1
+        return sum(items**length for length in range(min(self.most, _MAX_EXPONENT) + 1))
+
+    @cached_property
+    def extent(self) -> object:
+        return self.most, self.item.extent
 
     def key(self, value: Any) -> Any:
         return (len(value), *(self.item.key(v) for v in value))
@@ -68,24 +82,22 @@ class SetDomain(Domain):
     def check(self, value: Any) -> str | None:
         if type(value) is not frozenset:
             raise OutOfDomainError(value, self)
-        try:
-            bounds = {self.item.check(v) for v in value} - {None}
-        except OutOfDomainError:
-            # Sort the set so that the reported error is deterministic.
-            return first_exceeded(self.item.check(v) for v in sorted(value, key=repr))
-        return min(filter(None, bounds), default=None)
+        return _check_members(self.item, value)
 
     def values(self) -> Iterator[Any]:
         everything = tuple(self.item.values())
         for size in range(len(everything) + 1):
             yield from map(frozenset, itertools.combinations(everything, size))
 
+    def _count(self) -> int:
+        return int(2 ** min(self.item.cardinality, _MAX_EXPONENT))
+
     def key(self, value: Any) -> Any:
-        return (len(value), *sorted(map(self.item.key, value)))
+        return (len(value), *sorted(map(self.item.member_key, value)))
 
     def code(self, value: Any) -> Any:
         # Descending order makes tuples compare like bit masks, by the highest differing bit.
-        return tuple(sorted(map(self.item.code, value), reverse=True))
+        return tuple(sorted(map(self.item.member_code, value), reverse=True))
 
     def rename(self, value: Any, renaming: Renaming) -> Any:
         return frozenset(self.item.rename(v, renaming) for v in value)
@@ -98,6 +110,16 @@ class SetDomain(Domain):
         return f"a frozenset whose members are each {self.item}"
 
 
+def _check_members(domain: Domain, members: Collection[Any]) -> str | None:
+    """Return the first name among the bounds that the members exceed, whatever their order."""
+    try:
+        bounds = set(map(domain.check_member, members))
+    except OutOfDomainError:
+        # Sort the members so that the reported error is deterministic.
+        return first_exceeded(domain.check(member) for member in sorted(members, key=repr))
+    return min(filter(None, bounds), default=None)
+
+
 @dataclass(frozen=True)
 class MapDomain(Domain):
     """The total maps from one domain to another."""
@@ -107,8 +129,8 @@ class MapDomain(Domain):
 
     @cached_property
     def keys(self) -> tuple[Any, ...]:
-        """The keys, in order."""
-        return tuple(self.index.values())
+        """The keys, in order. Raises: `ModelError` if they are too many."""
+        return require_enumerable(self.index, f"the keys of a dict (each {self.index})").listed
 
     def check(self, value: Any) -> str | None:
         if type(value) is not Map or len(value) != len(self.keys) or any(k not in value for k in self.keys):
@@ -118,6 +140,9 @@ class MapDomain(Domain):
     def values(self) -> Iterator[Any]:
         for items in itertools.product(*[tuple(self.item.values())] * len(self.keys)):
             yield Map(dict(zip(self.keys, items, strict=True)))
+
+    def _count(self) -> int:
+        return int(self.item.cardinality ** min(self.index.cardinality, _MAX_EXPONENT))
 
     def key(self, value: Any) -> Any:
         return tuple(self.item.key(value[k]) for k in self.keys)
@@ -156,7 +181,7 @@ class MutableSetDomain(SetDomain):
 
 @dataclass(frozen=True)
 class DictDomain(MapDomain):
-    """Partial maps, which methods see as a `dict`. States hold a total `Map` with None for each missing key.
+    """Partial maps, which methods see as a `dict`. States hold a `SparseMap`, with None for each missing key.
 
     `item` is therefore optional. If None is itself a value of the dict, each value is `boxed` in a tuple of one.
     """
@@ -183,11 +208,34 @@ class DictDomain(MapDomain):
         """Return the value of a key that is present."""
         return stored[0] if self.boxed else stored
 
+    def store(self, entries: Mapping[Any, Any]) -> SparseMap:
+        """Return the dict with these keys and stored values."""
+        return SparseMap(self.index, entries)
+
+    def entries(self, value: Map[Any, Any]) -> Mapping[Any, Any]:
+        """Return the keys that a dict has, in order, each with its stored value."""
+        return (value if isinstance(value, SparseMap) else self.store(present_entries(value))).ordered
+
     def check(self, value: Any) -> str | None:
-        if type(value) is Map and len(value) > len(self.keys):
-            # As for the members of a set, a key beyond a parameter bound prunes the step.
-            return SetDomain(self.index).check(frozenset(value))
-        return super().check(value)
+        if not isinstance(value, Map):
+            raise OutOfDomainError(value, self)
+        # As for the members of a set, a key beyond a parameter bound prunes the step.
+        if bound := _check_members(self.index, present_entries(value)):
+            return bound
+        return first_exceeded(map(self.item.check_member, self.entries(value).values()))
+
+    def values(self) -> Iterator[Any]:
+        return (self.store(present_entries(total)) for total in super().values())
+
+    def key(self, value: Any) -> Any:
+        return tuple((_negated(self.index.member_key(k)), self.item.key(v)) for k, v in self.entries(value).items())
+
+    def code(self, value: Any) -> Any:
+        return tuple((_negated(self.index.member_key(k)), self.item.code(v)) for k, v in self.entries(value).items())
+
+    def rename(self, value: Any, renaming: Renaming) -> Any:
+        entries = present_entries(value).items()
+        return self.store({self.index.rename(k, renaming): self.item.rename(v, renaming) for k, v in entries})
 
     def complete(self, default: Any) -> Any:
         if isinstance(default, MapDefault):
@@ -196,3 +244,8 @@ class DictDomain(MapDomain):
 
     def __str__(self) -> str:
         return f"a dict whose keys are each {self.index}, and its values {self.value}"
+
+
+def _negated(key: Any) -> Any:
+    """Reverse the order of sort keys. Dicts then compare like total maps: one that has an earlier key is greater."""
+    return tuple(map(_negated, key)) if type(key) is tuple else -key

@@ -78,6 +78,13 @@ class IntDomain(Domain):
     def values(self) -> Iterator[Any]:
         yield from range(self.lo, self.hi + 1)
 
+    def _count(self) -> int:
+        return self.hi - self.lo + 1
+
+    @cached_property
+    def extent(self) -> object:
+        return self.lo, self.hi
+
     def key(self, value: Any) -> Any:
         return value
 
@@ -131,6 +138,10 @@ class IdentityDomain(Domain):
     def values(self) -> Iterator[Any]:
         yield from self.refs
 
+    @cached_property
+    def extent(self) -> object:
+        return self.refs
+
     def key(self, value: Any) -> Any:
         return self._order[value]
 
@@ -159,6 +170,13 @@ class SymbolDomain(Domain):
 
     def values(self) -> Iterator[Any]:
         yield from (self.cls.nth(i) for i in range(self.size))
+
+    def _count(self) -> int:
+        return self.size
+
+    @cached_property
+    def extent(self) -> object:
+        return self.size
 
     def key(self, value: Any) -> Any:
         return value.index

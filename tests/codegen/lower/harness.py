@@ -31,7 +31,7 @@ from quorate.checker.codegen.interfaces.packed_steps import (
     WITHIN,
     names_in,
 )
-from quorate.checker.codegen.layout.network import SlotOverflow
+from quorate.checker.codegen.layout.slots import SlotOverflow
 from quorate.checker.codegen.lower.code import Code, lower_model
 from quorate.checker.codegen.lower.kernel.context import Context
 from quorate.checker.codegen.lower.kernel.sites import SITE

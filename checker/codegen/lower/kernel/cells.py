@@ -56,6 +56,15 @@ UNKNOWN = Term("0 * 1")
 """An opaque operand that prevents constant folding in trial lowering."""
 
 
+class Unchanging(Term):
+    """An expression that reads only temporaries which are assigned once. It needs no snapshot."""
+
+
+def unchanging(cell: Cell) -> Cell:
+    """Mark a cell as `Unchanging`."""
+    return Unchanging(cell.text, cell.kind, cell.parts) if isinstance(cell, Term) else cell
+
+
 def variables_read(*cells: Cell) -> Iterator[str]:
     """Yield the variables that the cells read."""
     for cell in cells:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Hashable, Iterable, Sequence
 from functools import cached_property
 from typing import Any
 
@@ -68,6 +68,8 @@ class Context:
         self.tables: dict[str, tuple[int, ...]] = {}
         self._named: dict[tuple[int, ...], str] = {}
         self._eager: dict[int, bool] = {}
+        self._helpers: dict[Hashable, str] = {}
+        self.helper_lines: list[str] = []
 
     @property
     def after(self) -> int:
@@ -147,6 +149,14 @@ class Context:
             name = self._named[result] = f"TABLE{len(self._named)}"
             self.tables[name] = result
         return self._named[result]
+
+    def helper(self, stem: str, key: Hashable, generate: Callable[[str], Iterable[str]]) -> str:
+        """Return the name of a kernel that others share. The first call with a key adds it to `helper_lines`."""
+        if (stem, key) not in self._helpers:
+            name = self._helpers[stem, key] = f"{stem}_{len(self._helpers)}"
+            lines = list(generate(name))
+            self.helper_lines += [*lines, "", ""]
+        return self._helpers[stem, key]
 
     def lookup(self, values: Sequence[int], index: Cell) -> Cell:
         """Build a table lookup, or arithmetic if the values are a linear function of the index."""

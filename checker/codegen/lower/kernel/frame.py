@@ -39,6 +39,7 @@ class Kernel:
         probed: Step that coverage probes count towards, or "" to emit no probes.
         place: Source location being lowered.
         mutable: Generated variables that are reassigned.
+        unchecked: For each assigned sparse field, the variable that says whether its members need a domain check.
     """
 
     context: Context
@@ -59,6 +60,7 @@ class Kernel:
     probed: str = ""
     place: Place | None = None
     mutable: set[str] = field(default_factory=set)
+    unchecked: dict[str, str] = field(default_factory=dict)
 
     def disabled(self) -> int:
         """Return the status for a guard that fails at this point."""
@@ -153,11 +155,11 @@ class InlineFrame:
         """Lower a condition and return its cell."""
         return self.context.probes.emit(self.writer, self.kernel.probed, expr, bool_cell(self.value(expr)))
 
-    def fall_back_unless(self, test: Cell, what: str, *needs: str, status: int = FALLBACK) -> None:
+    def fall_back_unless(self, test: Cell, what: str, *needs: str, status: int = FALLBACK, slots: int = 0) -> None:
         """Leave the step to the reference engine unless `test` is true, and note the reason and the line."""
         if test == 0 or not isinstance(test, int):
-            site, sites = FallbackSite(what, self.place if self.place.line else None, needs), self.context.sites
-            number = sites.setdefault(site, len(sites) + 1)
+            site = FallbackSite(what, self.place if self.place.line else None, needs, slots)
+            number = self.context.sites.setdefault(site, len(self.context.sites) + 1)
             self.writer.stop_unless(test, status, f"m[{self.context.site}] = {number}")
 
     def inner(self) -> InlineFrame:

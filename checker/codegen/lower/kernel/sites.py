@@ -11,8 +11,12 @@ SITE = "FALLBACK_SITE"
 
 
 class FallbackSite(NamedTuple):
-    """A line of the model at which machine code falls back, with the cause and the `Room` that would avoid it."""
+    """A line of the model at which machine code falls back, with the cause and the `Room` that would avoid it.
+
+    If a collection has overflowed, it had that many `slots`.
+    """
 
     what: str
     place: Place | None = None
     needs: tuple[str, ...] = ()
+    slots: int = 0

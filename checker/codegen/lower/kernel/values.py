@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from ....ir import types as t
@@ -19,7 +19,10 @@ from ...layout.reps import (
     Rep,
     Scalar,
     Unit,
+    size_of,
 )
+from ...layout.room import BUFFERS
+from ...layout.slots import SlotRep
 from .cells import Cell
 
 
@@ -105,13 +108,15 @@ class ConstValue(Value):
 class LazySequence(Value):
     """A lazy sequence: its length, its maximum length and a callback that lowers an item access.
 
-    If `fixed` is set, later assignments cannot change its items.
+    If it is `fixed`, later assignments cannot change its items. If it `is_rolled`, no item past its end may be read, so
+    a loop over it is never unrolled.
     """
 
     length: Cell
     most: int
     get: Callable[[Cell], Value]
     fixed: bool = False
+    is_rolled: bool = False
 
 
 @dataclass(frozen=True)
@@ -150,11 +155,14 @@ class LazyEntries(Value):
 class LazySet(Value):
     """A lazy set whose members have the representation `member`.
 
-    `visit(body, stop)` emits a loop over the members, with `stop` as its break flag.
+    `visit(body, stop)` emits a loop over the members, with `stop` as its break flag. It has at `most` that many, if
+    that is known. Unless it is `fixed`, a step may change it.
     """
 
     member: Rep
     visit: Callable[[Callable[[Value], None], str], None]
+    most: int | None = None
+    fixed: bool = True
 
 
 BOOL_REP = Scalar(0, 1, "bool")
@@ -172,6 +180,9 @@ def bool_cell(value: Value) -> Cell:
     assert isinstance(value, Flat)
     return value.cell
 
+
+MAX_SLOT_INT = 2**61
+"""Largest magnitude of an int in a slot, whose range must fit in a word."""
 
 MAX_INT_RANGE = 2**30
 """Widest int range that is treated as enumerable."""
@@ -246,7 +257,13 @@ def join_reps(a: Rep, b: Rep) -> Rep | None:
             return kept and ArrayRep(kept, max(m, n))
         case BitSet(item=x), BitSet(item=y):
             member = join_reps(x, y)
-            return BitSet(member) if member is not None and is_enumerable(member) else None
+            if member is None:
+                return None
+            return BitSet(member) if is_enumerable(member) else temporary_slots(member, None, size_of(x) + size_of(y))
+        case (SlotRep() as sparse, BitSet(item=x)) | (BitSet(item=x), SlotRep() as sparse):
+            return _join_slots(sparse, temporary_slots(x, None, size_of(x)))
+        case SlotRep(), SlotRep():
+            return _join_slots(a, b)
         case (ArrayRep(), ProductRep(items=items, cls=None)) | (ProductRep(items=items, cls=None), ArrayRep()):
             array: Rep | None = a if isinstance(a, ArrayRep) else b
             for item in items:
@@ -260,6 +277,42 @@ def join_reps(a: Rep, b: Rep) -> Rep | None:
         case StatePointer(), StatePointer():
             return a
     return None
+
+
+MAX_TEMPORARY_SLOTS = 1024
+"""The slots of a temporary collection that could have more members, until it overflows."""
+
+
+def temporary_slots(key: Rep, value: Rep | None, most: int, factor: int = 1) -> SlotRep:
+    """Return a sparse representation for a temporary that has at `most` this many members."""
+    slots = max(1, min(most, factor * MAX_TEMPORARY_SLOTS))
+    return SlotRep(_exact(key), value and _exact(value), slots, BUFFERS)
+
+
+def _exact(rep: Rep) -> Rep:
+    """Replace each estimate by the range that is guaranteed. In a slot, that costs only a few more bits."""
+    match rep:
+        case Scalar(kind="int"):
+            lo, hi = rep.cell_ranges()[0]
+            return Scalar(max(lo, -MAX_SLOT_INT), min(hi, MAX_SLOT_INT))
+        case OptionalRep(item=item):
+            return OptionalRep(_exact(item))
+        case ProductRep(items=items):
+            return rep.of(map(_exact, items))
+        case ArrayRep(item=item, most=most):
+            return ArrayRep(_exact(item), most)
+        case MapRep():
+            return rep.of(_exact(rep.value))
+    return rep
+
+
+def _join_slots(a: SlotRep, b: SlotRep) -> SlotRep | None:
+    longer = a if a.slots >= b.slots else b
+    key = join_reps(a.key, b.key)
+    value = a.value and b.value and join_reps(a.value, b.value)
+    if key is None or (value is None) != (a.value is None and b.value is None):
+        return None
+    return replace(longer, key=_exact(key), value=value and _exact(value))
 
 
 def _join_scalars(a: Scalar, b: Scalar) -> Scalar:
@@ -278,3 +331,24 @@ def _enclosing_range(ranges: Sequence[CellRange]) -> CellRange:
 def _product(items: list[Rep | None], like: ProductRep) -> Rep | None:
     result = tuple(item for item in items if item is not None)
     return like.of(result) if len(result) == len(items) else None
+
+
+def is_subrange(have: Rep, rep: Rep) -> bool:
+    """Return whether every value of `have` is also a value of `rep`."""
+    match have, rep:
+        case Scalar(), Scalar():
+            lo, hi = have.cell_ranges()[0]
+            return lower_bound(rep) <= lo and hi <= upper_bound(rep)
+        case Unit(), (Unit() | OptionalRep()):
+            return True
+        case OptionalRep(item=a), OptionalRep(item=b):
+            return is_subrange(a, b)
+        case ProductRep(items=xs), ProductRep(items=ys) if len(xs) == len(ys):
+            return all(map(is_subrange, xs, ys))
+        case ArrayRep(item=a, most=m), ArrayRep(item=b, most=n):
+            return m <= n and is_subrange(a, b)
+        case MapRep(value=a), MapRep(value=b):
+            return have.has_keys_of(rep) and is_subrange(a, b)
+        case _, OptionalRep(item=b):
+            return is_subrange(have, b)
+    return have == rep

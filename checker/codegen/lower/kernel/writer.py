@@ -111,6 +111,10 @@ class Writer:
         """Emit an assignment, augmented if `op` is given."""
         self.here.items.append(AssignStmt(str(name), cell, op))
 
+    def declare(self, statement: Statement) -> None:
+        """Insert a statement at the start of the kernel."""
+        self.body.items.insert(0, statement)
+
     def fresh(self, prefix: str = "t") -> str:
         """Return an unused variable name."""
         self._count += 1

@@ -2,21 +2,27 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass
+
 from .... import ir
 from ....ir.variables import variable_key
 from ...layout.reps import Rep
+from ...layout.slots import SlotRep, has_slots
 from ..kernel.cells import add, load
-from ..kernel.frame import InlineFrame, MutableLocal
+from ..kernel.frame import InlineFrame, MutableLocal, Variable
 from ..kernel.values import Flat, LazyEntries, ProcessPointer, StatePointer, Value, widen
-from ..operations.access import at_memory, is_large, make_temporary, store_value
+from ..operations.access import allocate_variable, at_memory, is_large, make_temporary, store_value
 from ..operations.coerce import get_item, materialise
-from ..operations.entries import MapVariable, make_entries
+from ..operations.entries import MapVariable, SparseVariable, entries_variable, make_entries
 from ..operations.snapshot import snapshot, snapshot_cell
 from ..operations.types import local_rep, unsized_type_error
+from .field_updates import locate_field, unchecked_flag, update_in_place
 
 
 def lower_assign(f: InlineFrame, s: ir.Assign) -> None:
     """Lower an assignment, evaluating all values before storing any."""
+    if len(s.targets) == 1 and update_in_place(f, s.targets[0], s.values[0]):
+        return
     values = [f.value(value) for value in s.values]
     if len(values) > 1:
         values = [snapshot(f, value) for value in values]
@@ -48,12 +54,25 @@ def bind(f: InlineFrame, pattern: ir.Pattern, value: Value) -> None:
         bind(f, part, get_item(f, value, number))
 
 
+@dataclass
+class _LocalInMemory:
+    """A reassigned local with many slots, which kernels reach by its address."""
+
+    place: Flat
+
+    def read(self) -> Value:
+        return self.place
+
+    def store(self, f: InlineFrame, value: Value) -> None:
+        store_value(f, materialise(f, snapshot(f, materialise(f, value, self.place.rep))), self.place)
+
+
 def _assign_variable(f: InlineFrame, target: ir.ToLocal, value: Value) -> None:
     key = variable_key(target.name, target.type)
     if key not in f.variables:
         f.variables[key] = _new_variable(f, target, value)
     variable = f.variables[target.name] = f.variables[key]
-    if isinstance(variable, MapVariable):
+    if isinstance(variable, MapVariable | SparseVariable | _LocalInMemory):
         variable.store(f, value)
         return
     assert isinstance(variable, MutableLocal)
@@ -64,11 +83,13 @@ def _assign_variable(f: InlineFrame, target: ir.ToLocal, value: Value) -> None:
         f.writer.set(name, cell)
 
 
-def _new_variable(f: InlineFrame, target: ir.ToLocal, value: Value) -> MutableLocal | MapVariable:
+def _new_variable(f: InlineFrame, target: ir.ToLocal, value: Value) -> Variable:
     # A dict display or comprehension has the type of a total map, but may lack keys.
     if isinstance(value, LazyEntries) and type(target.type) is ir.MapT:
-        return MapVariable(f, target.type)
+        return entries_variable(f, target.type)
     rep = _variable_rep(f, target, value)
+    if has_slots(rep) and is_large(rep):
+        return _LocalInMemory(allocate_variable(f, rep))
     names = tuple(f.writer.fresh("x") for _ in range(rep.cells))
     f.kernel.mutable.update(names)
     return MutableLocal(rep, names)
@@ -85,14 +106,12 @@ def _variable_rep(f: InlineFrame, target: ir.ToLocal, value: Value) -> Rep:
 
 
 def _assign_field(f: InlineFrame, target: ir.ToField, value: Value) -> None:
-    owner = f.owner
-    assert isinstance(owner, Flat)
-    cluster = owner.rep.clusters[0] if isinstance(owner.rep, ProcessPointer) else ""
-    offset, rep = f.context.layout.field(cluster, target.name)
-    base = owner.cells[0] if cluster else add(owner.cells[0], f.context.layout.shared)
+    base, offset, rep = locate_field(f, target.name)
     temp = materialise(f, value, widen(rep))
     f.kernel.written.add(target.name)
     f.kernel.touched = True
+    if isinstance(rep, SlotRep):
+        f.writer.set(unchecked_flag(f, target.name), 1)
     if is_large(rep):
         f.kernel.cells |= set(range(offset, offset + rep.cells))
         # The value's cells may alias the field.

@@ -10,6 +10,7 @@ from .... import ir
 from ...layout.bitsets import BitSet
 from ...layout.reps import ArrayRep, Rep, Scalar
 from ...layout.room import BUFFERS
+from ...layout.slots import SlotRep
 from ..errors import NotNative
 from ..kernel.cells import (
     UNKNOWN,
@@ -42,11 +43,14 @@ from ..operations.coerce import get_item, materialise, member_index, narrow_int,
 from ..operations.compare import less_than, short_circuit_and
 from ..operations.entries import make_entries
 from ..operations.loops import emit_loop
-from ..operations.types import enumerable_rep, infer_rep, zero_value
+from ..operations.members import new_slots
+from ..operations.slots import Slots
+from ..operations.types import infer_rep, rep_of, set_rep, sparse_rep, zero_value
 from ..status import FAILED
+from .maps import materialise_map
 from .masks import FilteredSet, try_filter
-from .sequences import as_sequence, unify_reps
-from .sets import member_rep
+from .sequences import as_sequence, max_length, unify_reps
+from .sets import declared_set_rep
 
 
 def bind_scope(f: InlineFrame, pattern: ir.Pattern, value: Value) -> InlineFrame:
@@ -151,7 +155,7 @@ def _unroll(
         return
     whole = f.value(first.iterable)
     if not isinstance(whole, LazySequence | Aggregate) or (
-        isinstance(whole, LazySequence) and whole.most > MAX_GENERATOR_UNROLL
+        isinstance(whole, LazySequence) and (whole.most > MAX_GENERATOR_UNROLL or whole.is_rolled)
     ):
         f.writer.emit("pass")  # Emitting a statement makes the caller fall back to a loop.
         return
@@ -321,11 +325,53 @@ def _body_rep(f: InlineFrame, generators: Sequence[ir.Generator], body: ir.Expr)
 
 
 def _set_of(f: InlineFrame, e: ir.SetOf) -> Value:
-    result = member_rep(f, e.type) or _body_rep(f, e.generators, e.body)
-    if result is None:
-        return ConstValue(frozenset(), e.type)
-    member = enumerable_rep(f, result)
-    return _try_masked_set(f, e, member) or _collect_set(f, e, BitSet(member))
+    if keys := _keys_of_sparse_dict(f, e):
+        return keys
+    rep = declared_set_rep(f, e.type, None)
+    if not isinstance(rep, BitSet):
+        member = rep.key if rep else _body_rep(f, e.generators, e.body)
+        if member is None:
+            return ConstValue(frozenset(), e.type)
+        most = _most_items(f, e.generators)
+        rep = sparse_rep(f.context, member, None, most) if rep else set_rep(f.context, member, most)
+    if isinstance(rep, BitSet):
+        return _try_masked_set(f, e, rep.item) or _collect_set(f, e, rep)
+    result = Slots(f, new_slots(f, rep), materialise)
+    emit_loop_nest(f, e.generators, lambda g: result.put(g.value(e.body)))
+    return result.whole
+
+
+def _keys_of_sparse_dict(f: InlineFrame, e: ir.SetOf) -> LazySet | None:
+    """Recognise `{key for key, item in pairs(whole) if item is not None}`, by which the front end lists a dict."""
+    match e:
+        case ir.SetOf(
+            body=ir.Local(name=name),
+            generators=(
+                ir.Generator(
+                    target=ir.Pattern(items=(key, item)),
+                    iterable=ir.MapPairs(value=pairs),
+                    conditions=(ir.Not(value=ir.Equal(left=ir.Local(name=tested), right=ir.Literal(value=None))),),
+                ),
+            ),
+        ) if (name, tested) == (key.name, item.name) and isinstance(pairs.type, ir.DictT):
+            if isinstance(rep_of(f.context, pairs.type), SlotRep):
+                whole = materialise_map(f, f.value(pairs), pairs.type)
+                return LazySet(whole.rep.parts[0], partial(emit_loop, f, whole), max_length(whole), fixed=False)
+    return None
+
+
+def _most_items(f: InlineFrame, generators: Sequence[ir.Generator]) -> int | None:
+    """Find the most iterations of a loop nest by trial lowering. Return None if that is unknown."""
+    if not generators:
+        return 1
+    inner: list[int | None] = []
+    with f.detached_block():
+        most = max_length(f.value(generators[0].iterable))
+        if generators[1:]:
+            emit_loop_nest(f, generators[:1], lambda g: inner.append(_most_items(g, generators[1:])))
+    if most is None or None in inner:
+        return None
+    return most * max(filter(None, inner), default=1)
 
 
 def _try_masked_set(f: InlineFrame, e: ir.SetOf, item: Rep) -> Value | None:
@@ -359,7 +405,7 @@ def _seq_of(f: InlineFrame, e: ir.SeqOf) -> Value:
     whole = f.value(only.iterable)
     if len(e.generators) == 1 and not only.conditions and not _is_set(whole):
         seq = as_sequence(f, whole)
-        if seq.most and not f.eager and not _may_fail(f, e, seq):
+        if seq.most and not seq.is_rolled and not f.eager and not _may_fail(f, e, seq):
             return LazySequence(seq.length, seq.most, lambda i: _item(f, e, seq, i))
     return _collect_sequence(f, e)
 
@@ -372,7 +418,7 @@ def _may_fail(f: InlineFrame, e: ir.SeqOf, seq: LazySequence) -> bool:
 
 
 def _is_set(value: Value) -> bool:
-    return isinstance(value, LazySet) or (isinstance(value, Flat) and isinstance(value.rep, BitSet))
+    return isinstance(value, LazySet) or (isinstance(value, Flat) and isinstance(value.rep, BitSet | SlotRep))
 
 
 def _item(f: InlineFrame, e: ir.SeqOf, seq: LazySequence, position: Cell) -> Value:

@@ -3,19 +3,23 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 from types import MappingProxyType
 
 from .... import ir
-from ...layout.reps import MapRep
-from ..kernel.cells import bit_or, compare, eq, select
+from ...layout.reps import MapRep, OptionalRep
+from ...layout.slots import SlotRep
+from ..kernel.cells import Cell, bit_or, compare, eq, select
 from ..kernel.frame import InlineFrame, LoweringRule
 from ..kernel.values import NONE_VALUE, Aggregate, Flat, LazyEntries, LazySequence, UniformMap, Value, widen
 from ..operations.access import is_large, make_temporary, select_element
-from ..operations.coerce import existing_key, materialise, new_key, put_entries, spare_bit
-from ..operations.entries import PartialMap, make_entries
-from ..operations.loops import items_of, key_count
+from ..operations.coerce import existing_key, get_item, materialise, new_key, put_entries, spare_bit
+from ..operations.entries import make_entries, store_entries
+from ..operations.loops import emit_loop, items_of, key_count
+from ..operations.members import in_memory, new_slots, read_slot
+from ..operations.slots import Slots
 from ..operations.snapshot import snapshot
-from ..operations.types import unsized_type_error
+from ..operations.types import rep_of, unsized_type_error
 from ..status import FAILED
 from .sequences import unify_reps
 
@@ -44,12 +48,14 @@ def _map_item(f: InlineFrame, e: ir.MapItem) -> Value:
     if isinstance(whole, UniformMap):
         return whole.value
     if isinstance(whole, LazyEntries):
-        stored = PartialMap(f, whole)
+        stored = store_entries(f, whole)
         is_present, position = stored.find(key)
         f.writer.stop_unless(is_present, FAILED)
         return stored.value(position)
     temp = materialise_map(f, whole, e.value.type)
     rep = temp.rep
+    if isinstance(rep, SlotRep):
+        return Slots(f, temp, materialise).get(key)
     assert isinstance(rep, MapRep)
     position = f.writer.let(existing_key(f, temp, key))
     f.writer.stop_unless(compare(0, "<=", position), FAILED)
@@ -62,7 +68,7 @@ def materialise_map(f: InlineFrame, value: Value, type_: ir.Type) -> Flat:
     """Materialise a map as cells."""
     if isinstance(value, Flat):
         return value
-    rep = f.context.reps.of_type(type_)
+    rep = rep_of(f.context, type_) if isinstance(type_, ir.DictT) else f.context.reps.of_type(type_)
     if rep is None:
         raise unsized_type_error(f.context, type_, "this map", f.place)
     return materialise(f, value, rep)
@@ -71,6 +77,10 @@ def materialise_map(f: InlineFrame, value: Value, type_: ir.Type) -> Flat:
 def _map_update(f: InlineFrame, e: ir.MapUpdate) -> Value:
     whole, entries = materialise_map(f, f.value(e.value), e.type), f.value(e.entries)
     rep = whole.rep
+    if isinstance(rep, SlotRep):
+        result = Slots(f, new_slots(f, rep, whole), materialise)
+        update_slots(f, result, entries, e.entries.type)
+        return result.whole
     assert isinstance(rep, MapRep)
     if not isinstance(entries, LazyEntries):
         key_count(f, whole)  # The result would keep a spare key.
@@ -82,6 +92,15 @@ def _map_update(f: InlineFrame, e: ir.MapUpdate) -> Value:
     temp = make_temporary(f, widen(rep), whole)
     put_entries(f, entries, temp)
     return temp
+
+
+def update_slots(f: InlineFrame, whole: Slots, entries: Value, type_: ir.Type) -> None:
+    """Change a sparse dict in place. An entry with None removes its key."""
+    if isinstance(entries, LazyEntries):
+        entries.put(whole.assign)
+        return
+    pairs = _pairs(f, materialise_map(f, entries, type_))
+    emit_loop(f, pairs, lambda pair: whole.assign(get_item(f, pair, 0), get_item(f, pair, 1)))
 
 
 def _update_cells(f: InlineFrame, whole: Flat, rep: MapRep, entries: LazyEntries) -> Flat:
@@ -116,10 +135,13 @@ def _map_values(f: InlineFrame, e: ir.MapValues) -> Value:
     if _is_empty(e.value.type):
         return _NO_ITEMS
     if isinstance(whole, LazyEntries):
-        stored = PartialMap(f, whole)
+        stored = store_entries(f, whole)
         return stored.each(stored.value)
     temp = materialise_map(f, whole, e.value.type)
     rep = temp.rep
+    if isinstance(rep, SlotRep):
+        pairs = _pairs(f, temp)
+        return replace(pairs, get=lambda position: get_item(f, pairs.get(position), 1))
     assert isinstance(rep, MapRep)
     count = key_count(f, temp)
     return LazySequence(count, count, lambda i: select_element(f, temp, 0, rep.value, count, i))
@@ -130,10 +152,23 @@ def _map_pairs(f: InlineFrame, e: ir.MapPairs) -> Value:
     if _is_empty(e.value.type):
         return _NO_ITEMS
     if isinstance(whole, LazyEntries):
-        stored = PartialMap(f, whole)
+        stored = store_entries(f, whole)
         return stored.each(lambda position: Aggregate((stored.key(position), stored.value(position))))
-    temp = materialise_map(f, whole, e.value.type)
+    return _pairs(f, materialise_map(f, whole, e.value.type))
+
+
+def _pairs(f: InlineFrame, temp: Flat) -> LazySequence:
+    """Return the keys and values of a map. A sparse dict leaves out the absent keys, which its readers skip anyway."""
     rep = temp.rep
+    if isinstance(rep, SlotRep):
+        stored = in_memory(f, temp)
+
+        def get(position: Cell) -> Value:
+            key, value = read_slot(f, stored, position)
+            assert value is not None
+            return Aggregate((key, Flat(OptionalRep(value.rep), (1, *value.cells))))
+
+        return LazySequence(f.writer.let(stored.cells[0]), rep.slots, get, is_rolled=True)
     assert isinstance(rep, MapRep)
     keys = items_of(f, temp, rep)
     count = keys.most

@@ -8,6 +8,7 @@ from types import MappingProxyType
 from .... import ir
 from ...layout.bitsets import BitSet
 from ...layout.reps import ArrayRep, ProductRep, Rep
+from ...layout.slots import SlotRep
 from ..errors import NotNative
 from ..kernel.cells import (
     Cell,
@@ -55,7 +56,7 @@ def as_sequence(f: InlineFrame, value: Value) -> LazySequence:
             return as_sequence(f, Aggregate(tuple(split(value))))
         case LazyEntries(list_keys=list_keys):
             return list_keys()
-        case LazySet() | Flat(rep=BitSet()):
+        case LazySet() | Flat(rep=BitSet() | SlotRep()):
             raise NotNative("this operation needs an ordered sequence, not a set", f.place)
     temp = materialise(f, value)
     return items_of(f, temp, temp.rep)
@@ -96,6 +97,8 @@ def length(f: InlineFrame, value: Value) -> Cell:
     match value:
         case Flat(rep=BitSet()):
             return count_bits(value.cells)
+        case Flat(rep=SlotRep()):
+            return value.cells[0]
         case ConstValue(value=tuple() | frozenset() as items):
             return len(items)
         case LazySet():
@@ -107,16 +110,20 @@ def length(f: InlineFrame, value: Value) -> Cell:
 
 def _length(f: InlineFrame, e: ir.Length) -> Value:
     value = f.value(e.value)
-    most = (
-        (value.rep.item.size or 0) if isinstance(value, Flat) and isinstance(value.rep, BitSet) else _max_length(value)
-    )
-    return make_int(length(f, value), 0, most)
+    return make_int(length(f, value), 0, max_length(value))
 
 
-def _max_length(value: Value) -> int | None:
+def max_length(value: Value) -> int | None:
+    """Return the most items that a collection can have, if that is known."""
     match value:
-        case LazySequence(most=most) | Flat(rep=ArrayRep(most=most)):
+        case LazySequence(most=most) | Flat(rep=ArrayRep(most=most) | SlotRep(slots=most)):
             return most
+        case LazySet():
+            return value.most
+        case Flat(rep=BitSet(item=item)):
+            return item.size or 0
+        case ConstValue(value=tuple() | frozenset() as constants):
+            return len(constants)
         case Aggregate(items=items):
             return len(items)
     return None
@@ -269,11 +276,13 @@ def _sorted(f: InlineFrame, e: ir.Sorted) -> Value:
     """Lower `sorted` as a stable insertion sort."""
     source = f.value(e.value)
     if isinstance(source, LazySet | ConstValue) or (
-        isinstance(source, Flat) and not isinstance(source.rep, ArrayRep | BitSet)
+        isinstance(source, Flat) and not isinstance(source.rep, ArrayRep | BitSet | SlotRep)
     ):
         source = materialise(f, source)
     if isinstance(source, Flat) and isinstance(source.rep, BitSet):
         rep: Rep = ArrayRep(source.rep.item, source.rep.item.size or 0)
+    elif isinstance(source, Flat) and isinstance(source.rep, SlotRep):
+        rep = ArrayRep(source.rep.key, source.rep.slots)
     else:
         rep = infer_rep(f, as_sequence(f, source))
     assert isinstance(rep, ArrayRep)

@@ -142,7 +142,7 @@ def _run_every_item(f: InlineFrame, s: ir.For, whole: Value) -> None:
 def _iterable(f: InlineFrame, s: ir.For) -> Value:
     """Snapshot a loop's iterable. Lazy message sets need no copy: sends are deferred to the end of the step."""
     whole = f.value(s.iterable)
-    return whole if isinstance(whole, LazySet) else snapshot(f, whole)
+    return whole if isinstance(whole, LazySet) and whole.fixed else snapshot(f, whole)
 
 
 def _return(f: InlineFrame, s: ir.Return) -> None:

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
-from ...layout.reps import ArrayRep, OptionalRep, ProductRep, Rep
-from ..kernel.cells import Cell, Loads, add, eq, multiply, select
+from ...layout.reps import ArrayRep, OptionalRep, ProductRep, Rep, UnionRep
+from ..kernel.cells import Cell, Loads, Unchanging, add, eq, multiply, select
 from ..kernel.frame import InlineFrame
 from ..kernel.values import Flat
+from ..kernel.writer import RawStmt
 
 MAX_SELECT_CHAIN = 8
 """Maximum items indexed by a chain of conditionals. Longer sequences are spilled to a local array."""
@@ -21,6 +22,16 @@ def is_large(rep: Rep) -> bool:
     return rep.cells > MAX_SCALAR_CELLS
 
 
+def is_one_record(rep: Rep, cells: Iterable[Cell]) -> bool:
+    """Return whether a large value is a union of which few cells need computing, so that it need not be in memory.
+
+    Code for a class that is known at compile time then leaves out the others.
+    """
+    if not isinstance(rep.item if isinstance(rep, OptionalRep) else rep, UnionRep):
+        return False
+    return sum(not isinstance(cell, int | Unchanging) for cell in cells) <= MAX_SCALAR_CELLS
+
+
 def at_memory(rep: Rep, pointer: str, index: Cell) -> Flat:
     """Return the value stored at an address."""
     return Flat(rep, Loads(pointer, index, rep.cells), (pointer, index))
@@ -32,6 +43,14 @@ def allocate(f: InlineFrame, rep: Rep) -> Flat:
         return Flat(rep, tuple(f.writer.fresh("v") for _ in range(rep.cells)))
     pointer = f.writer.fresh("p")
     f.writer.emit(f"{pointer} = cells({rep.cells})")
+    return at_memory(rep, pointer, 0)
+
+
+def allocate_variable(f: InlineFrame, rep: Rep) -> Flat:
+    """Allocate the memory of a variable at the start of the kernel, since any branch may be the first to assign it."""
+    pointer = f.writer.fresh("p")
+    f.writer.declare(RawStmt(f"{pointer} = cells({rep.cells})"))
+    f.kernel.mutable.add(pointer)
     return at_memory(rep, pointer, 0)
 
 

@@ -13,7 +13,7 @@ from ..kernel.values import Flat, LazyEntries, Value, join_reps
 from ..kernel.writer import CodeBlock
 from .access import allocate, assign
 from .coerce import materialise
-from .entries import MapVariable
+from .entries import MapVariable, SparseVariable, entries_variable
 from .types import infer_rep
 
 Branch = tuple[Cell, Callable[[], Value | None]]
@@ -34,7 +34,7 @@ def merge_branches(f: InlineFrame, branches: Sequence[Branch]) -> Value | None:
         f.writer.put(written[0][1])
         return written[0][2]
     if entries := [value for _, _, value in written if isinstance(value, LazyEntries)]:
-        return _merge_entries(f, written, MapVariable(f, entries[0].type))
+        return _merge_entries(f, written, entries_variable(f, entries[0].type))
     if any(value is not None for _, _, value in written):
         return _merge_results(f, written)
     _emit_branches(f, [(test, block) for test, block, _ in written])
@@ -56,7 +56,7 @@ def _emit_branches(f: InlineFrame, written: Sequence[tuple[Cell, CodeBlock]]) ->
 
 
 def _merge_entries(
-    f: InlineFrame, written: Sequence[tuple[Cell, CodeBlock, Value | None]], merged: MapVariable
+    f: InlineFrame, written: Sequence[tuple[Cell, CodeBlock, Value | None]], merged: MapVariable | SparseVariable
 ) -> Value:
     for _, block, value in written:
         if value is not None:

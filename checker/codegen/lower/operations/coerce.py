@@ -8,6 +8,7 @@ from .... import ir
 from ...layout.bitsets import BitSet, bit_cells, bit_ranges
 from ...layout.reps import DEFAULT_INT_LIMIT, ArrayRep, CellRange, MapRep, OptionalRep, ProductRep, Rep, Scalar, Unit
 from ...layout.room import ESTIMATES, LENGTHS
+from ...layout.slots import SlotRep
 from ..errors import NotNative
 from ..kernel.cells import Cell, add, bit, bit_and, bit_and_not, bit_or, compare, eq, logical_and, multiply, select
 from ..kernel.frame import InlineFrame
@@ -21,15 +22,26 @@ from ..kernel.values import (
     LazySet,
     UniformMap,
     Value,
-    lower_bound,
+    is_subrange,
     make_int,
-    upper_bound,
     widen,
 )
-from .access import allocate, array_item, clear, is_large, make_temporary, select_element, split, store_value, unwrap
+from .access import (
+    allocate,
+    array_item,
+    clear,
+    is_large,
+    is_one_record,
+    make_temporary,
+    select_element,
+    split,
+    store_value,
+    unwrap,
+)
 from .bits import add_bit, index_of
 from .loops import emit_loop, key_count
-from .types import constant_rep, enumerable_rep, infer_rep, unsized_error
+from .slots import to_slots
+from .types import constant_rep, infer_rep, unsized_error
 
 MAX_COLLECT_UNROLL = 16
 """Unroll limit when collecting items into a set."""
@@ -45,6 +57,8 @@ def materialise(f: InlineFrame, value: Value, wanted: Rep | None = None) -> Flat
     match value:
         case ConstValue():
             return _coerce_constant(f, value, wanted)
+        case LazySet() | LazyEntries() | UniformMap() if isinstance(wanted, SlotRep):
+            return to_slots(f, value, wanted, materialise)
         case Flat(rep=rep):
             if not _is_same(rep, wanted):
                 return _coerce_cells(f, value, wanted)
@@ -61,6 +75,8 @@ def materialise(f: InlineFrame, value: Value, wanted: Rep | None = None) -> Flat
             return _coerce_entries(f, value, wanted)
         case LazySet() if isinstance(wanted, BitSet):
             return collect_set(f, value, wanted)
+        case LazySet() if isinstance(wanted, OptionalRep):
+            return Flat(wanted, (1, *materialise(f, value, wanted.item).cells))
     raise unsized_error(f)
 
 
@@ -122,7 +138,7 @@ def _coerce_aggregate(f: InlineFrame, items: Sequence[Value], wanted: Rep) -> Fl
 
 def _concatenate(f: InlineFrame, wanted: Rep, parts: Sequence[Flat]) -> Flat:
     """Concatenate the cells of `parts` and pad with zeros."""
-    if not is_large(wanted):
+    if not is_large(wanted) or is_one_record(wanted, (cell for part in parts for cell in part.cells)):
         cells = tuple(cell for part in parts for cell in part.cells)
         return Flat(wanted, (*cells, *(0,) * (wanted.cells - len(cells))))
     temp, at = allocate(f, wanted), 0
@@ -173,8 +189,12 @@ def _coerce_cells(f: InlineFrame, value: Flat, wanted: Rep) -> Flat:
             return _coerce_aggregate(f, split(value), wanted)
         case ArrayRep(), ArrayRep():
             return _coerce_array(f, value, wanted)
-        case BitSet(), BitSet():
+        case ((BitSet() | SlotRep(value=None)), BitSet()):
             return collect_set(f, value, wanted)
+        case ((BitSet() | SlotRep() | MapRep()), SlotRep()):
+            return to_slots(f, value, wanted, materialise)
+        case SlotRep(), _:
+            raise NotNative("this combines dicts that have different keys", f.place)
         case MapRep(value=have) as own, MapRep():
             if not own.has_keys_of(wanted):
                 raise NotNative("this combines maps that have different keys", f.place)
@@ -230,7 +250,7 @@ def _coerce_sequence(f: InlineFrame, seq: LazySequence, wanted: Rep) -> Flat:
 
 def _require_length(f: InlineFrame, length: Cell, wanted: ArrayRep) -> None:
     room = f.context.reps.room
-    needs = LENGTHS, *room.needs("members", wanted), *room.needs("keys", wanted)
+    needs = LENGTHS, *room.needs("members", wanted), *room.needs("keys", wanted), *room.needs("values", wanted)
     f.fall_back_unless(compare(length, "<=", wanted.most), "a sequence is longer than its bound", *needs)
 
 
@@ -330,34 +350,13 @@ def new_member(f: InlineFrame, item: Value, rep: Rep) -> tuple[Cell, Cell]:
     return valid, index
 
 
-def is_subrange(have: Rep, rep: Rep) -> bool:
-    """Return whether every value of `have` is also a value of `rep`."""
-    match have, rep:
-        case Scalar(), Scalar():
-            lo, hi = have.cell_ranges()[0]
-            return lower_bound(rep) <= lo and hi <= upper_bound(rep)
-        case Unit(), (Unit() | OptionalRep()):
-            return True
-        case OptionalRep(item=a), OptionalRep(item=b):
-            return is_subrange(a, b)
-        case ProductRep(items=xs), ProductRep(items=ys) if len(xs) == len(ys):
-            return all(map(is_subrange, xs, ys))
-        case ArrayRep(item=a, most=m), ArrayRep(item=b, most=n):
-            return m <= n and is_subrange(a, b)
-        case MapRep(value=a), MapRep(value=b):
-            return have.has_keys_of(rep) and is_subrange(a, b)
-        case _, OptionalRep(item=b):
-            return is_subrange(have, b)
-    return have == rep
-
-
 def key_position(f: InlineFrame, rep: MapRep, key: Value) -> Cell:
     """Build the position of a key in a map, or -1 if it is absent."""
     valid, index = member_index(f, key, rep.key)
     index = f.writer.let(index)
     if isinstance(index, int):
         return rep.places.get(index, -1) if valid != 0 else -1
-    size = enumerable_rep(f, rep.key).size or 0
+    size = rep.key.size or 0
     position = f.context.lookup([rep.places.get(i, -1) for i in range(size)], index)
     return position if valid == 1 else select(valid, position, -1)
 

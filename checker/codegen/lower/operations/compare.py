@@ -7,13 +7,15 @@ from collections.abc import Callable, Sequence
 from .... import ir
 from ...layout.bitsets import BitSet
 from ...layout.reps import ArrayRep, MapRep, OptionalRep, ProductRep, Rep
+from ...layout.slots import SlotRep
 from ..errors import NotNative
 from ..kernel.cells import Cell, bit_and_not, compare, eq, logical_and, logical_or, select
 from ..kernel.frame import InlineFrame
 from ..kernel.values import Aggregate, ConstValue, Flat, LazyEntries, LazySequence, UniformMap, Value, join_reps, widen
 from .access import array_item, split, unwrap
 from .coerce import materialise
-from .entries import PartialMap
+from .entries import store_entries
+from .slots import Slots, equal_slots
 from .types import constant_items, constant_rep, infer_rep, item_rep
 
 
@@ -31,12 +33,21 @@ def equal(f: InlineFrame, a: Value, b: Value) -> Cell:
         case (LazySequence(most=0), LazySequence(length=length)) | (LazySequence(length=length), LazySequence(most=0)):
             return eq(length, 0)
         case LazyEntries(), LazyEntries() if a.type == b.type:
-            return PartialMap(f, a).equals(PartialMap(f, b))
+            return store_entries(f, a).equals(store_entries(f, b))
     for seq, other in ((a, b), (b, a)):
         if isinstance(seq, LazySequence) and seq.most > MAX_COMPARED_LENGTH:
             return _equal_long_sequence(f, seq, other)
-    x, y = coerce_to_common(f, a, b)
-    return _same_cells(x, y)
+    rep = common_rep(f, a, b)
+    if isinstance(rep, SlotRep):
+        return equal_slots(f, with_slots_like(f, a, rep), with_slots_like(f, b, rep))
+    return _same_cells(materialise(f, a, rep), materialise(f, b, rep))
+
+
+def with_slots_like(f: InlineFrame, value: Value, rep: SlotRep) -> Flat:
+    """Convert a collection to a sparse one, unless it differs from that only in the number of its slots."""
+    if isinstance(value, Flat) and isinstance(value.rep, SlotRep) and value.rep.has_slots_like(rep):
+        return value
+    return materialise(f, value, rep)
 
 
 def _same_cells(x: Flat, y: Flat) -> Cell:
@@ -80,11 +91,12 @@ def _destructure(value: Value, other: Value) -> Value:
 
 def coerce_to_common(f: InlineFrame, a: Value, b: Value) -> tuple[Flat, Flat]:
     """Coerce two values to a common representation."""
-    rep = _common_rep(f, a, b)
+    rep = common_rep(f, a, b)
     return materialise(f, a, rep), materialise(f, b, rep)
 
 
-def _common_rep(f: InlineFrame, a: Value, b: Value) -> Rep:
+def common_rep(f: InlineFrame, a: Value, b: Value) -> Rep:
+    """Return a representation to which both values can be converted."""
     if isinstance(a, LazyEntries | UniformMap) or isinstance(b, LazyEntries | UniformMap):
         return _map(f, b if isinstance(a, LazyEntries | UniformMap) else a)
     if isinstance(a, ConstValue) and isinstance(b, ConstValue):
@@ -123,6 +135,9 @@ def lower_order(f: InlineFrame, op: ir.OrderOp, a: Value, b: Value) -> Cell:
     if op in (ir.OrderOp.GREATER, ir.OrderOp.GREATER_EQUAL):
         a, b = b, a
     x, y = coerce_to_common(f, a, b)
+    if isinstance(x.rep, SlotRep):
+        is_smaller = compare(x.cells[0], "<", y.cells[0]) if op in _STRICT else 1
+        return logical_and(is_smaller, Slots(f, y, materialise).includes(x))
     if isinstance(x.rep, BitSet):
         return _is_subset(x, y, op in _STRICT)
     return less_than(f, x, y, op in _STRICT)

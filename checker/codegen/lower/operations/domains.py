@@ -2,19 +2,24 @@
 
 from __future__ import annotations
 
+import copy
 from collections.abc import Callable, Iterable
+from dataclasses import replace
 from functools import partial
 
 from .....models.semantics import domains as d
 from ...layout.bitsets import BitSet
 from ...layout.reps import ArrayRep, MapRep, OptionalRep, ProductRep, UnionRep
-from ..kernel.cells import Cell, compare, eq, logical_or, minimum, select
+from ...layout.slots import SlotRep, has_slots
+from ..kernel.cells import Cell, call, compare, eq, logical_or, minimum, select
 from ..kernel.frame import InlineFrame
 from ..kernel.values import Flat
+from ..kernel.writer import Writer
 from ..status import FAILED
-from .access import array_item, is_large, select_element, split, unwrap
+from .access import array_item, at_memory, is_large, select_element, split, unwrap
 from .coerce import materialise
 from .loops import emit_loop
+from .members import in_memory, pointer_to, read_slot
 
 
 def check(f: InlineFrame, domain: d.Domain, value: Flat) -> None:
@@ -47,6 +52,8 @@ def check(f: InlineFrame, domain: d.Domain, value: Flat) -> None:
                     domain.most,
                     lambda position: check(f, inner, array_item(f, value, position)),
                 )
+        case ((d.SetDomain() | d.DictDomain()), SlotRep()):
+            _abort_by_rank(f, domain, _Membership(f, domain).of(domain, value))
         case d.SetDomain(), BitSet() if _has_room(f, domain):
             _abort_by_rank(f, domain, _Excess(f, domain).of(domain, value))
         case d.MapDomain(item=inner), MapRep(value=kept, count=count) as rep:
@@ -95,7 +102,7 @@ class _Excess:
                 (lo, hi), most = rep.cell_ranges()[0], f.context.limit(domain.rule, domain.hi)
                 below = self._rank(compare(value.cell, "<", domain.lo) if lo < domain.lo else 0, domain.floor)
                 return self._rank(self._is_above(value.cell, hi, most), domain.bound, below)
-            case d.OptionalDomain(item=inner), OptionalRep():
+            case d.OptionalDomain(item=inner), OptionalRep() if value.cells[0] != 0:
                 return select(compare(value.cells[0], "!=", 0), self.of(inner, unwrap(value)), self.none)
             case d.UnionDomain(items=records), UnionRep():
                 return self._first(map(self.of, map(d.OptionalDomain, reversed(records)), split(value)))
@@ -106,6 +113,8 @@ class _Excess:
                 items = [self.of(inner, array_item(f, value, n)) for n in range(slots)]
                 first = self._first(select(compare(n, "<", length), rank, self.none) for n, rank in enumerate(items))
                 return self._rank(self._is_above(length, slots, most), domain.bound, first)
+            case ((d.SetDomain() | d.DictDomain()), SlotRep()):
+                return self._of_slots(domain, in_memory(f, value))
             case d.SetDomain(item=inner), BitSet() if _has_room(f, domain):
                 least = f.writer.variable(self.none)
                 emit_loop(f, value, lambda one: self._lower(least, self.of(inner, materialise(f, one))))
@@ -115,6 +124,24 @@ class _Excess:
                 items = [self.of(inner, select_element(f, value, 0, kept, count, n)) for n in range(count)]
                 return self._first([keys, *items])
         return self.none
+
+    def _of_slots(self, domain: d.Domain, whole: Flat) -> Cell:
+        """Build the rank of a sparse collection, in a kernel of its own. That of a key comes before that of a value."""
+
+        def generate(name: str) -> Iterable[str]:
+            inner = copy.copy(self)
+            f = inner._f = replace(self._f, kernel=replace(self._f.kernel, writer=Writer()))
+            least, first, position = f.writer.variable(self.none), f.writer.variable(self.none), f.writer.fresh("i")
+            with f.writer.nest(f"for {position} in range(p[0]):"):
+                key, value = read_slot(f, at_memory(whole.rep, "p", 0), position)
+                inner._lower(least, inner.of(domain.parts[0], key))
+                if value is not None:
+                    f.writer.set(first, inner._first([first, inner.of(domain.parts[1].parts[0], value)]))
+            f.writer.emit(f"return {inner._first([least, first])}")
+            return f.writer.text(f"def {name}(p: Words) -> Word:")
+
+        key = type(self), id(domain), domain, whole.rep, tuple(self.names)  # equal domains may differ in their rules
+        return self._f.writer.let(call(self._f.context.helper("excess", key, generate), pointer_to(whole)))
 
     def of_keys(self, domain: d.MapDomain, value: Flat) -> Cell:
         """Build the rank for the keys of a dict that lie outside its domain."""
@@ -230,6 +257,8 @@ def _abort_if(f: InlineFrame, test: Cell, bound: str | None) -> None:
 
 def _needs_check(f: InlineFrame, domain: d.Domain) -> bool:
     """Return whether a well-typed value can lie outside the domain."""
+    if isinstance(domain, d.SetDomain | d.DictDomain) and has_slots(f.context.reps.of(domain)):
+        return True
     if isinstance(domain, d.SetDomain):
         return _has_room(f, domain)
     is_bounded = isinstance(domain, d.IntDomain | d.SequenceDomain | d.IdentityDomain)

@@ -3,19 +3,23 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 
 from .... import ir
 from ...layout.bitsets import bit_cells
 from ...layout.reps import MapRep
+from ...layout.slots import SlotRep
 from ..errors import NotNative
 from ..kernel.cells import Cell, compare, eq, load, logical_and, maximum
 from ..kernel.frame import InlineFrame
 from ..kernel.values import Flat, LazyEntries, LazySequence, PutEntries, Value
-from .access import assign, make_temporary, select_element
+from .access import allocate_variable, assign, make_temporary, select_element
 from .bits import test_bit
 from .coerce import key_position, materialise, put_entries
 from .loops import constant_sequence, key_count
-from .types import local_rep
+from .members import new_slots, read_slot
+from .slots import Slots, equal_slots
+from .types import local_rep, rep_of, sparse_rep
 
 
 def make_entries(
@@ -24,14 +28,100 @@ def make_entries(
     """Return lazy entries. By default, computing them stores them in a temporary map."""
 
     def store() -> Value:
-        return PartialMap(f, entries).entries()
+        return store_entries(f, entries).entries()
 
     def list_keys() -> LazySequence:
-        stored = PartialMap(f, entries)
+        stored = store_entries(f, entries)
         return stored.each(stored.key)
 
     entries = LazyEntries(type_, put, compute or store, list_keys)
     return entries
+
+
+def store_entries(f: InlineFrame, entries: LazyEntries) -> PartialMap | SparseEntries:
+    """Evaluate entries, and keep them in a temporary."""
+    rep = _sparse_rep(f, entries.type)
+    if rep is None:
+        return PartialMap(f, entries)
+    stored = Slots(f, new_slots(f, rep), materialise)
+    entries.put(stored.put)
+    return SparseEntries(f, entries.type, stored)
+
+
+def entries_variable(f: InlineFrame, type_: ir.Type) -> MapVariable | SparseVariable:
+    """Return a variable for entries that several statements or branches assign."""
+    rep = _sparse_rep(f, type_)
+    return MapVariable(f, type_) if rep is None else SparseVariable(f, type_, rep)
+
+
+def _sparse_rep(f: InlineFrame, type_: ir.Type) -> SlotRep | None:
+    """Return the slots for entries whose keys are too many for a table."""
+    if not isinstance(type_, ir.MapT) or isinstance(type_.key, ir.Never):
+        return None
+    keys = rep_of(f.context, ir.DictT.of(type_.key, ir.Bool()))
+    value = local_rep(f.context, type_.value) if isinstance(keys, SlotRep) else None
+    if not isinstance(keys, SlotRep) or value is None:
+        return None
+    return replace(keys, value=sparse_rep(f.context, keys.key, value, 1).value)
+
+
+class SparseEntries:
+    """Entries that are stored in slots, with the methods of a `PartialMap`."""
+
+    def __init__(self, f: InlineFrame, type_: ir.Type, slots: Slots) -> None:
+        self._f = f
+        self._type = type_
+        self._slots = slots
+
+    def entries(self) -> LazyEntries:
+        """Return the entries, which need no further evaluation."""
+        return LazyEntries(self._type, self._put, self.entries, lambda: self.each(self.key))
+
+    def _put(self, entry: Callable[[Value, Value], None]) -> None:
+        position = self._f.writer.fresh("i")
+        with self._f.writer.nest(f"for {position} in range({self._slots.whole.cells[0]}):"):
+            entry(self.key(position), self.value(position))
+
+    def equals(self, other: PartialMap | SparseEntries) -> Cell:
+        """Build a test that a map of the same type has the same entries."""
+        assert isinstance(other, SparseEntries)
+        return equal_slots(self._f, self._slots.whole, other._slots.whole)
+
+    def find(self, key: Value) -> tuple[Cell, Cell]:
+        """Build a test that a key has an entry, and its position if so."""
+        position = self._slots.find(key)
+        return compare(0, "<=", position), self._f.writer.let(maximum(position, 0))
+
+    def key(self, position: Cell) -> Value:
+        """Return the key at a position."""
+        return read_slot(self._f, self._slots.whole, position)[0]
+
+    def value(self, position: Cell) -> Value:
+        """Return the value at a position."""
+        return self._slots.value_at(position)
+
+    def each(self, get: Callable[[Cell], Value]) -> LazySequence:
+        """Return the results of `get` for the positions that have an entry."""
+        return LazySequence(self._f.writer.let(self._slots.whole.cells[0]), self._slots.rep.slots, get, is_rolled=True)
+
+
+class SparseVariable(SparseEntries):
+    """The same with the methods of a `MapVariable`."""
+
+    def __init__(self, f: InlineFrame, type_: ir.Type, rep: SlotRep) -> None:
+        super().__init__(f, type_, Slots(f, allocate_variable(f, rep), materialise))
+
+    def store(self, f: InlineFrame, value: Value) -> None:
+        """Replace the entries by those of a value, which may read the old ones."""
+        if not isinstance(value, LazyEntries):
+            value = _all_entries(f, materialise(f, value, local_rep(f.context, self._type)), self._type)
+        new = Slots(f, new_slots(f, self._slots.rep), materialise)
+        value.put(new.put)
+        assign(f, self._slots.whole, new.whole)
+
+    def read(self) -> LazyEntries:
+        """Return the current entries. Computing them makes a copy that later assignments leave alone."""
+        return make_entries(self._f, self._type, self._put)
 
 
 class PartialMap:
@@ -54,8 +144,9 @@ class PartialMap:
             with self._f.writer.nest(f"if {self.has(position)}:"):
                 entry(self.key(position), self.value(position))
 
-    def equals(self, other: PartialMap) -> Cell:
+    def equals(self, other: PartialMap | SparseEntries) -> Cell:
         """Build a test that a map of the same type has the same entries. The cells of a missing one are zero."""
+        assert isinstance(other, PartialMap)
         pairs = zip((*self._given, *self._table.cells), (*other._given, *other._table.cells), strict=True)
         return logical_and(*(eq(ours, theirs) for ours, theirs in pairs))
 

@@ -8,6 +8,7 @@ from typing import Any
 
 from ...layout.bitsets import BitSet
 from ...layout.reps import CELL_BITS, ArrayRep, MapRep, ProductRep, Rep, Scalar, enumerate_values
+from ...layout.slots import SlotRep
 from ..errors import NotNative
 from ..kernel.cells import Cell, Term, add, bit_and, call, compare, eq, has_bit, logical_not, multiply, sub
 from ..kernel.frame import InlineFrame
@@ -15,6 +16,7 @@ from ..kernel.values import Aggregate, ConstValue, Flat, LazyEntries, LazySequen
 from ..kernel.writer import CodeBlock
 from .access import array_item, select_element, split
 from .bits import from_index
+from .members import list_slots
 
 MAX_UNROLL = 4
 """Default maximum trip count for loop unrolling."""
@@ -47,6 +49,8 @@ def emit_loop(f: InlineFrame, value: Value, body: Body, stop: str = "", unrolled
             _loop_constants(f, items, type_, body, stop, unrolled == 0)
         case Flat(rep=BitSet()):
             _loop_bits(f, value, body, stop, unrolled)
+        case Flat(rep=SlotRep()):
+            _loop_sequence(f, list_slots(f, value), body, stop, unrolled)
         case Flat(rep=rep):
             emit_loop(f, items_of(f, value, rep), body, stop, unrolled)
         case _:
@@ -115,7 +119,7 @@ def _wrap(f: InlineFrame, header: str, block: CodeBlock) -> CodeBlock:
 
 
 def _loop_sequence(f: InlineFrame, seq: LazySequence, body: Body, stop: str, unrolled: int) -> None:
-    if seq.most <= unrolled:
+    if seq.most <= unrolled and not seq.is_rolled:
         for position in range(seq.most):
             present = _in_bounds(position, seq.length)
             _emit_iteration(f, present, stop, partial(_visit, seq, position, body), False)

@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-from ..kernel.cells import Cell, Term, variables_read
+from ..kernel.cells import Cell, Term, Unchanging, variables_read
 from ..kernel.frame import InlineFrame
 from ..kernel.values import Aggregate, Flat, LazyEntries, LazySequence, LazySet, UniformMap, Value
-from .access import is_large, make_temporary
+from .access import is_large, is_one_record, make_temporary
 from .coerce import materialise
 
 
 def snapshot(f: InlineFrame, value: Value) -> Value:
     """Evaluate a value now, so that later assignments do not change it and uses do not recompute it."""
     match value:
-        case Flat(rep=rep) if is_large(rep):
+        case Flat(rep=rep) if is_large(rep) and (value.at or not is_one_record(rep, value.cells)):
             return value if _is_immutable(f, value) else make_temporary(f, rep, value)
         case Flat(rep=rep, at=at):
             kept = at if at and not f.kernel.writes and _is_fixed(f, at[1]) else None
@@ -32,6 +32,8 @@ def snapshot_cell(f: InlineFrame, cell: Cell) -> Cell:
     """Evaluate a cell now rather than at its point of use."""
     if isinstance(cell, str) and cell in f.kernel.mutable:
         return f.writer.copy_to_temp(cell)
+    if isinstance(cell, Unchanging):
+        return cell
     if _is_state_load(cell) and not f.kernel.writes and _is_fixed(f, cell):
         return cell
     return f.writer.let(cell)

@@ -11,7 +11,8 @@ from .....models.semantics import domains as d
 from .... import ir
 from ...layout.bitsets import BitSet
 from ...layout.reps import CELL_BITS, ArrayRep, MapRep, OptionalRep, ProductRep, Rep, Scalar, Unit, pad_sequences
-from ...layout.room import ESTIMATES, LENGTHS
+from ...layout.room import BUFFERS, ESTIMATES, LENGTHS
+from ...layout.slots import SlotRep
 from ..errors import NotNative
 from ..kernel.cells import UNKNOWN
 from ..kernel.context import Context
@@ -27,6 +28,7 @@ from ..kernel.values import (
     Value,
     is_enumerable,
     join_reps,
+    temporary_slots,
     widen,
 )
 
@@ -35,6 +37,9 @@ MAX_CONSTANT = 2**60
 
 DEFAULT_SEQUENCE_CAPACITY = 16
 """Capacity given to a sequence with no declared bound."""
+
+DEFAULT_SET_CAPACITY = 64
+"""The same for a sparse set or dict whose type has no bounds."""
 
 MAX_ESTIMATE_WIDTH = 256
 """Widest field range that contributes to the estimated range of ints in sets."""
@@ -68,9 +73,12 @@ def _compound(context: Context, type_: ir.Type) -> Rep | None:
         case ir.MapT(key=key, value=value) if type(type_) is ir.MapT:
             table, inner = context.reps.of_type(ir.MapT(key, ir.Bool())), rep_of(context, value)
             return table.of(inner) if isinstance(table, MapRep) and inner else None
+        case ir.DictT(key=key, stored=stored):
+            keys, inner = rep_of(context, key), rep_of(context, stored)
+            return keys and inner and sparse_rep(context, keys, inner, None)
         case ir.SetT(item=item):
             inner = rep_of(context, item)
-            return set_of(context, inner) if inner else None
+            return inner and set_rep(context, context.reps.room.enlarge("members", inner), None)
         case ir.TupleT(items=items) | ir.RecordT(items=items):
             result = [rep_of(context, item) for item in items]
             whole = tuple(rep for rep in result if rep is not None)
@@ -78,10 +86,18 @@ def _compound(context: Context, type_: ir.Type) -> Rep | None:
     return None
 
 
-def set_of(context: Context, item: Rep) -> BitSet | None:
-    """Return a bit set of `item`, or None if its values are not enumerable."""
-    result = estimate_ranges(context, context.reps.room.enlarge("members", item))
-    return BitSet(result) if is_enumerable(result) else None
+def set_rep(context: Context, item: Rep, most: int | None) -> BitSet | SlotRep:
+    """Choose the representation of a temporary set, which has at `most` that many members if that is known."""
+    estimated = estimate_ranges(context, item)
+    if is_enumerable(estimated) and context.reps.room.is_dense_temporary(estimated):
+        return BitSet(estimated)
+    return sparse_rep(context, item, None, most)
+
+
+def sparse_rep(context: Context, key: Rep, value: Rep | None, most: int | None) -> SlotRep:
+    """Return the same with slots. One whose size is unknown starts small, since each use clears or copies them all."""
+    factor = 1 + context.reps.room.extra(BUFFERS)
+    return temporary_slots(key, value, DEFAULT_SET_CAPACITY * factor if most is None else most, factor)
 
 
 def estimate_ranges(context: Context, rep: Rep) -> Rep:
@@ -135,9 +151,6 @@ def unsized_type_error(context: Context, type_: ir.Type, subject: str, place: Pl
     what = f"{subject} has no fixed number of bits"
     if _has_plain_int(type_):
         return NotNative(f"{what}, since an int in {ir.describe(type_)} has no Range", place, _GIVE_BOUNDS)
-    if isinstance(type_, ir.SetT):
-        what += f", since {ir.describe(type_)} has too many possible members"
-        return NotNative(what, place, "use a list with AtMost in place of that set")
     return NotNative(f"{what}, because of {ir.describe(type_)}", place)
 
 
@@ -161,19 +174,9 @@ def infer_rep(f: InlineFrame, value: Value) -> Rep:
             return ArrayRep(item_rep(f, value), value.most)
         case LazyEntries(type=type_):
             return _rep_of(f, type_)
-        case LazySet(member=member):
-            return BitSet(enumerable_rep(f, member))
+        case LazySet(member=member, most=most):
+            return set_rep(f.context, member, most)
     raise unsized_error(f)
-
-
-def enumerable_rep(f: InlineFrame, rep: Rep, set_type: ir.Type | None = None) -> Rep:
-    """Return an enumerable representation for set members, or raise `NotNative`."""
-    result = estimate_ranges(f.context, rep)
-    if is_enumerable(result):
-        return result
-    if set_type is not None:
-        raise unsized_type_error(f.context, set_type, "this set", f.place)
-    raise NotNative("the members of this set have too many possible values", f.place, _GIVE_BOUNDS)
 
 
 def constant_rep(f: InlineFrame, value: ConstValue) -> Rep:
@@ -191,7 +194,7 @@ def constant_rep(f: InlineFrame, value: ConstValue) -> Rep:
             return _rep_of_all(f, constant_items(value), value.type)
         case ConstValue(value=frozenset() as members, type=ir.SetT(item=kind)) if members:
             kept = [constant_rep(f, ConstValue(member, kind)) for member in members]
-            return BitSet(enumerable_rep(f, _join_all(f, kept), value.type))
+            return set_rep(f.context, _join_all(f, kept), len(members))
     return _rep_of(f, value.type)
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from dataclasses import dataclass
 
 from .....models.semantics.domains import NamedDomain
@@ -216,7 +216,9 @@ def _check_fields(kernel: Kernel, owner: str, fields: Sequence[NamedDomain], rec
     for field in fields:
         if field.name in kernel.written:
             offset, rep = kernel.context.layout.field(owner, field.name)
-            check(new_frame(kernel, field.name), field.domain, at_memory(rep, "m", add(record, offset)))
+            flag = kernel.unchecked.get(field.name)
+            with kernel.writer.nest(f"if {flag}:") if flag else nullcontext():
+                check(new_frame(kernel, field.name), field.domain, at_memory(rep, "m", add(record, offset)))
     kernel.context.probes.publish(kernel.writer, kernel.probed)
 
 

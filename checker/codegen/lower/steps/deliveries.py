@@ -7,7 +7,6 @@ from contextlib import contextmanager
 from dataclasses import replace
 from itertools import accumulate
 
-from .....models.semantics.cardinality import cardinality
 from .....models.semantics.steps import DUPLICATE
 from .... import ir
 from ....ir.cuts import CutStep
@@ -40,7 +39,7 @@ MAX_FORGED = 2**16
 def forged_payloads(context: Context, kind: int) -> list[int]:
     """Return the fields of each well-typed message of a class as the low bits of a code, in reference-engine order."""
     domain, payload = context.system.shape.messages[kind], context.layout.envelopes.messages[kind]
-    if cardinality(domain) > MAX_FORGED:
+    if domain.cardinality > MAX_FORGED:
         what = f"a Byzantine process can forge more than {MAX_FORGED:,} messages of the class {payload.cls.__name__}"
         raise NotNative(what, context.program.place)
     return [payload.pack(payload.rep.flatten(message)) for message in sorted(domain.values(), key=domain.code)]

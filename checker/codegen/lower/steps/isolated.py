@@ -67,7 +67,8 @@ def isolate(
         or not 0 < len(layout.envelopes.channels) <= MAX_CHANNELS
         or len(context.system.refs) > MAX_PROCESSES
         or layout.sent is not None
-        or context.system.protocol_steps
+        or any(context.system.listed_steps.values())
+        or context.system.shape.draws
         or layout.envelopes.forgers
         or program.fault_conditions
         or any(interrupted.points == MAX_SYNC_POINTS for own in steps.interruptions.values() for interrupted in own)

@@ -5,7 +5,7 @@ numbered in reference-engine order. The actions come first, and are the same in 
 
 With `heard` or Byzantine faults, values come from arguments and lies, and their many alternatives would crowd out the
 other steps. One move then stands for all arguments of an action, or for all forged messages of one sender, receiver and
-class. It tries them in a random order until one changes the state.
+class. It tries them in a random order until one changes the state. So does the move of an action that draws arguments.
 """
 
 from __future__ import annotations
@@ -58,6 +58,7 @@ from .candidates import (
     reserve_candidates,
 )
 from .crashes import declaration
+from .draws import draw_arguments
 from .emitter import argument_rows
 from .outcomes import SharedEpilogue
 from .step import StepBuilder, argument_tuples
@@ -94,10 +95,11 @@ class MoveBuilder(StepBuilder):
 
     def __init__(self, context: Context, packing: Packing, step_invariants: int) -> None:
         self.fixed: list[int] = []
-        self.shuffles = context.system.shape.hears or bool(context.layout.envelopes.forgers)
+        self._groups_arguments = context.system.shape.hears or bool(context.layout.envelopes.forgers)
+        self.shuffles = self._groups_arguments or context.system.shape.draws
         self._packing = packing
         # A step that is disabled in the end may still have variants that a crash interrupts.
-        self._turns = reserve_candidates(context) if self.shuffles and not context.cuts else 0
+        self._turns = reserve_candidates(context) if self._groups_arguments and not context.cuts else 0
         reserve_filter(context)
         self._menu = new_frame(new_kernel(context, writes=True), "open_moves")
         self._next = 0
@@ -258,17 +260,32 @@ class MoveBuilder(StepBuilder):
 
         return self._candidates(count, record, context.lookup([layout.stride(ref.cluster) for ref in refs], me), status)
 
-    def _move_count(self, choices: Sequence[tuple[Any, ...]]) -> int:
-        return 1 if self.shuffles else len(choices)
+    def _move_count(self, method: MethodShape, choices: Sequence[tuple[Any, ...]]) -> int:
+        return 1 if self._groups_arguments or method.draws else len(choices)
 
     @contextmanager
     def _arguments(
-        self, method: MethodShape, choices: Sequence[tuple[Any, ...]], move: Cell, row: Cell = 0
-    ) -> Iterator[list[Cell]]:
-        """Yield the cells of the arguments for an action's move with this index, in a loop if it stands for several."""
+        self,
+        owner: str,
+        method: MethodShape,
+        choices: Sequence[tuple[Any, ...]],
+        move: Cell,
+        record: Cell,
+        row: Cell = 0,
+    ) -> Iterator[tuple[list[Cell], int]]:
+        """Yield the cells of the arguments for an action's move with this index, and the most choices in a state.
+
+        They are in a loop if the move stands for several.
+        """
+        if method.draws:
+            drawn = draw_arguments(self._f, owner, method, record, on_fallback=-1)
+            with self._each_choice(drawn.count) as index:
+                yield drawn.at(index), drawn.most
+            return
         rows = argument_rows(self._context, method.parameters, choices)
-        with self._each_choice(len(rows), row) if len(rows) > self._move_count(choices) else nullcontext(move) as index:
-            yield [self._context.lookup(column, index) for column in zip(*rows, strict=True)]
+        is_grouped = len(rows) > self._move_count(method, choices)
+        with self._each_choice(len(rows), row) if is_grouped else nullcontext(move) as index:
+            yield [self._context.lookup(column, index) for column in zip(*rows, strict=True)], len(rows)
 
     @contextmanager
     def _moves(self, count: int) -> Iterator[Cell]:
@@ -294,25 +311,27 @@ class MoveBuilder(StepBuilder):
     def _protocol_moves(self) -> None:
         context = self._context
         for method, function in zip(context.system.shape.actions, context.program.actions, strict=True):
-            choices = [step.arguments for step in context.system.protocol_steps if step.name == method.name]
-            if choices and self._is_included(method.name):
+            choices = [step.arguments for step in context.system.listed_steps.get(method.name, ())]
+            if (choices or method.draws) and self._is_included(method.name):
                 name, title = f"own_{method.name}", self._title(method.name)
                 self._kernels[name] = lower_protocol_action(context, name, function, self._reps(method))
-                self.fixed += [title] * self._move_count(choices)
-                self.most += len(choices)
-                with self._moves(self._move_count(choices)) as index, self._arguments(method, choices, index) as given:
+                count, record = self._move_count(method, choices), context.after + context.layout.shared
+                self.fixed += [title] * count
+                with self._moves(count) as index, self._arguments("", method, choices, index, record) as (given, most):
                     self._outcome(self._f.writer.variable(call(name, "m", *given)), title, frozenset())
+                self.most += most
 
     def _cluster_moves(self, cluster: str) -> None:
         context, writer = self._context, self._f.writer
         numbers = context.numbers[cluster]
         declared = zip(context.system.shape.shapes[cluster].actions, self._class(cluster).actions, strict=True)
-        actions = [
-            (method, function, choices, self._title(f"{cluster}.{method.name}"))
-            for method, function in declared
-            if numbers and self._is_included(f"{cluster}.{method.name}") and (choices := argument_tuples(method))
-        ]
-        titles = [title for _, _, choices, title in actions for _ in range(self._move_count(choices))]
+        actions = []
+        for method, function in declared:
+            if numbers and self._is_included(f"{cluster}.{method.name}"):
+                choices = [] if method.draws else argument_tuples(method)
+                if choices or method.draws:
+                    actions.append((method, function, choices, self._title(f"{cluster}.{method.name}")))
+        titles = [title for method, _, choices, title in actions for _ in range(self._move_count(method, choices))]
         if not titles:
             return
         # An assumption or a message that is heard may enable an action whose process has not changed.
@@ -328,14 +347,14 @@ class MoveBuilder(StepBuilder):
             with writer.nest(f"if {self._is_up(str(me)) or 1}:"):
                 first = 0
                 for method, function, choices, title in actions:
-                    with writer.nest(f"if {own} < {first + self._move_count(choices)}:"):
+                    with writer.nest(f"if {own} < {first + self._move_count(method, choices)}:"):
                         row = self._action_candidates(cluster, method, function, choices, record, me)
-                        with self._arguments(method, choices, sub(own, first), row) as given:
+                        with self._arguments(cluster, method, choices, sub(own, first), record, row) as (given, most):
                             step = self._action(cluster, method, function)
                             self._take(step, me, given, self.titles[title], record=record)
                         writer.emit("return n")
-                    first += self._move_count(choices)
-                    self.most += len(numbers) * len(choices) * self._entries(step.name)
+                    first += self._move_count(method, choices)
+                    self.most += len(numbers) * most * self._entries(step.name)
 
     def _delivery_moves(self) -> None:
         """Emit a move per channel, slot or message bit, which is offered if there is a message."""

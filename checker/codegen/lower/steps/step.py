@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from typing import Any
 
 from .....models.language import Ref
@@ -11,11 +12,12 @@ from .....models.semantics.shape import MethodShape
 from ....ir.cuts import CutStep
 from ...layout.pack import Packing
 from ...layout.reps import Rep
-from ..kernel.cells import call
+from ..kernel.cells import Cell, call
 from ..kernel.context import Context
 from ..kernel.values import Flat
 from .actions import StepKernel, lower_process_action, lower_protocol_action, specialise_action
 from .deliveries import NetworkSteps
+from .draws import draw_arguments, identify_arguments, require_listable
 from .emitter import argument_rows
 from .faults import ProcessStep
 from .guards import GuardHoister, pure_prefix
@@ -74,21 +76,37 @@ class StepBuilder(NetworkSteps):
 
     def _protocol_actions(self) -> None:
         shape = self._context.system.shape
-        specialise = len(self._context.system.protocol_steps) <= self._specialisations
+        listed = self._context.system.listed_steps
+        specialise = sum(map(len, listed.values())) <= self._specialisations
         for method, function in zip(shape.actions, self._context.program.actions, strict=True):
             if not self._is_included(method.name):
                 continue
-            choices = [s.arguments for s in self._context.system.protocol_steps if s.name == method.name]
+            choices = [step.arguments for step in listed.get(method.name, ())]
             if choices and choices[0] and specialise and self._is_short(method, function, choices[0]):
                 self._specialise(method, function, choices)
-            elif choices:
+            elif choices or method.draws:
                 name = f"own_{method.name}"
                 kernel = self._kernels[name] = lower_protocol_action(self._context, name, function, self._reps(method))
                 changed = self._changed(self._context.layout.shared, kernel)
-                with self._each_row(argument_rows(self._context, method.parameters, choices)) as (position, cells):
+                record = self._context.after + self._context.layout.shared
+                with self._each_argument("", method, choices, record) as (position, cells, most):
                     status = self._f.writer.variable(call(name, "m", *cells))
                     self._outcome(status, self._title(method.name), changed, choice=position)
-                self.most += len(choices)
+                self.most += most
+
+    @contextmanager
+    def _each_argument(
+        self, owner: str, method: MethodShape, choices: Sequence[tuple[Any, ...]], record: Cell
+    ) -> Iterator[tuple[Cell, list[Cell], int]]:
+        """Open a loop over the listed `choices`, or the drawn ones. Yield a label, the cells, and the most turns."""
+        if not method.draws:
+            with self._each_row(argument_rows(self._context, method.parameters, choices)) as (position, cells):
+                yield position, cells, len(choices)
+            return
+        drawn, index = draw_arguments(self._f, owner, method, record, on_fallback=-1), self._f.writer.fresh("i")
+        with self._f.writer.nest(f"for {index} in range({drawn.count}):"):
+            cells = drawn.at(index)
+            yield identify_arguments(self._f, cells) if self._sites else 0, cells, drawn.most
 
     def _is_short(self, method: MethodShape, function: str, choice: tuple[Any, ...]) -> bool:
         """Return whether an action is small enough after constant folding to specialise per argument tuple."""
@@ -129,11 +147,13 @@ class StepBuilder(NetworkSteps):
             if not self._is_included(title):
                 continue
             step = self._action(ref.cluster, method, function)
-            rows = self.arguments[step.name] = argument_rows(self._context, method.parameters, argument_tuples(method))
-            self.most += len(rows) * self._entries(step.name)
-            if rows:
-                with self._each_row(rows) as (position, cells):
+            choices = [] if method.draws else argument_tuples(method)
+            self.arguments[step.name] = argument_rows(self._context, method.parameters, choices)
+            if choices or method.draws:
+                record = self._context.after + self._context.layout.base(number)
+                with self._each_argument(ref.cluster, method, choices, record) as (position, cells, most):
                     self._take(step, number, cells, title, position)
+                self.most += most * self._entries(step.name)
             self._title(title)
         writer.here = before
 
@@ -147,5 +167,6 @@ class StepBuilder(NetworkSteps):
 
 
 def argument_tuples(method: MethodShape) -> list[tuple[Any, ...]]:
-    """Return every argument tuple of a process action, in reference-engine order."""
+    """Return every argument tuple of a process action, in reference-engine order. Raises: `NotNative`."""
+    require_listable(method)
     return list(itertools.product(*(tuple(p.domain.values()) for p in method.parameters)))

@@ -8,7 +8,8 @@ tied members is tried. The smallest image is the representative.
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from functools import partial
 from itertools import combinations
 
 from ....core.symmetry.canonical import Symmetry
@@ -26,10 +27,21 @@ from .messages import (
 )
 from .order import less_kernel
 from .permutation import OrbitPermutation
-from .signatures import build_signature
+from .signatures import build_signatures
 
 MAX_RANK_SORT = 8
 """Largest orbit sorted by rank sort. Larger ones use insertion sort."""
+
+MAX_UNROLLED_SIGNATURE = 16
+"""Longest signature that one nested expression compares."""
+
+_LESS_CELLS = """\
+def {name}(a: Words, b: Words, count: Word) -> Word:
+    for i in range(count):
+        if a[i] != b[i]:
+            return a[i] < b[i]
+    return 0
+"""
 
 NEXT_PERMUTATION_KERNEL = '''
 def canon_next(q: Words, tied: Words, count: Word) -> Word:
@@ -204,45 +216,49 @@ def _emit_image(w: Writer, perm: OrbitPermutation, number: int, is_last: bool) -
 
 def _sort(w: Writer, perm: OrbitPermutation) -> None:
     """Emit code that sorts the members by signature and marks each that ties with its predecessor."""
-    result = [build_signature(perm, member) for member in range(perm.count)]
+    result = build_signatures(w, perm)
     width = len(result[0])
     if width:
         w.emit(f"k = cells({perm.count * width})")
     for member, numbers in enumerate(result):
         for n, text in enumerate(numbers):
             w.emit(f"k[{member * width + n}] = {text}")
+    is_less = partial(_is_less, perm.context, width)
     if perm.count <= MAX_RANK_SORT:
-        _rank_sort(w, perm.count, width)
+        _rank_sort(w, perm.count, is_less)
     else:
-        _insertion_sort(w, perm.count, width)
+        _insertion_sort(w, perm.count, is_less)
     if not perm.orbit.exact:
         _mark_ties(w, perm.count, width)
 
 
-def _rank_sort(w: Writer, count: int, width: int) -> None:
+def _rank_sort(w: Writer, count: int, is_less: Callable[[str, str], str]) -> None:
     """Emit a rank sort, which needs more comparisons than insertion sort but has no branches to mispredict."""
     before: list[list[str]] = [[] for _ in range(count)]
     for one, other in combinations(range(count), 2):
         test = w.fresh("b")
-        w.emit(f"{test} = {_is_less(width, str(other), str(one)) or 0}")
+        w.emit(f"{test} = {is_less(str(other), str(one)) or 0}")
         before[one].append(test)
         before[other].append(f"1 - {test}")
     for member, tests in enumerate(before):
         w.emit(f"q[{' + '.join(tests)}] = {member}")
 
 
-def _insertion_sort(w: Writer, count: int, width: int) -> None:
+def _insertion_sort(w: Writer, count: int, is_less: Callable[[str, str], str]) -> None:
     with w.nest(f"for x in range({count}):"):
         w.emit("y = x")
-        if width:
-            with w.nest(f"while y > 0 and {_is_less(width, 'x', 'q[y - 1]')}:"):
+        if test := is_less("x", "q[y - 1]"):
+            with w.nest(f"while y > 0 and {test}:"):
                 w.emit("q[y] = q[y - 1]")
                 w.emit("y -= 1")
         w.emit("q[y] = x")
 
 
-def _is_less(width: int, one: str, other: str) -> str:
-    """Return an expression that compares two members' signatures."""
+def _is_less(context: Context, width: int, one: str, other: str) -> str:
+    """Return an expression that compares two members' signatures, or "" if those are empty."""
+    if width > MAX_UNROLLED_SIGNATURE:
+        kernel = context.helper("less_cells", (), lambda name: _LESS_CELLS.format(name=name).splitlines())
+        return f"{kernel}(at(k, {_at(one, width, 0)}), at(k, {_at(other, width, 0)}), {width})"
     test = ""
     for n in reversed(range(width)):
         mine, theirs = (f"k[{_at(member, width, n)}]" for member in (one, other))

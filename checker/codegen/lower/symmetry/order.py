@@ -4,38 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ...layout.bitsets import BitSet
 from ...layout.faults import PartitionLayout
 from ...layout.network import BagLayout, BitStore, FifoLayout, SetLayout, SlotStore
-from ...layout.reps import ArrayRep, MapRep, OptionalRep, ProductRep, Rep
 from ..kernel.context import Context
 from ..kernel.writer import Writer
 from .permutation import OrbitPermutation
-
-
-def comparison_order(rep: Rep) -> list[int]:
-    """Return a value's cell offsets in comparison order."""
-    match rep:
-        case BitSet():
-            # Compared as one integer whose most significant cell is last.
-            return list(reversed(range(rep.cells)))
-        case OptionalRep(item=item):
-            return [0, *_each([item], 1)]
-        case ProductRep(items=items):
-            return _each(items, 0)
-        case ArrayRep(item=item, most=most):
-            return [0, *_each([item] * most, 1)]
-        case MapRep(count=count, value=value):
-            return _each([value] * count, 0)
-    return list(range(rep.cells))
-
-
-def _each(items: Sequence[Rep], base: int) -> list[int]:
-    result: list[int] = []
-    for item in items:
-        result += [base + cell for cell in comparison_order(item)]
-        base += item.cells
-    return result
 
 
 def less_kernel(context: Context, perms: Sequence[OrbitPermutation], name: str) -> Iterator[str]:
@@ -67,7 +40,7 @@ def _affected_cells(context: Context, perms: Sequence[OrbitPermutation]) -> Iter
         moves = owner != "" and owner in clusters
         for offset, rep in layout.records[owner].fields.values():
             if moves or any(perm.names(rep) for perm in perms):
-                yield from (base + offset + cell for cell in comparison_order(rep))
+                yield from (base + offset + cell for cell in rep.comparison_order())
 
 
 def _compare_cells(w: Writer, first: int, count: int) -> None:

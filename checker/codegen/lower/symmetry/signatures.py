@@ -5,13 +5,15 @@ The signatures and their order match `checker.core.symmetry.orbits`.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from ...layout.bitsets import BitSet
 from ...layout.reps import MapRep, Rep
+from ...layout.slots import SlotRep
 from ..kernel.cells import Cell, add, bit_and, shift_left, shift_right
-from .order import comparison_order
+from ..kernel.writer import Writer
 from .permutation import OrbitPermutation
+from .slots import slots_signature_kernel
 from .values import CellAddress, groups_of
 
 SIGNATURE_WORD_BITS = 63
@@ -24,11 +26,21 @@ Piece = tuple[int, Cell]
 """A signature fragment: its width and its expression."""
 
 
-def build_signature(perm: OrbitPermutation, member: int) -> list[Cell]:
-    """Build a member's signature in as few integers as possible, with the same layout for every member."""
+def build_signatures(w: Writer, perm: OrbitPermutation) -> list[list[Cell]]:
+    """Build each member's signature in as few integers as possible, with the same layout for every member."""
+    layout, divided = perm.context.layout, {}
+    for number, (offset, rep) in enumerate(layout.records[""].fields.values()):
+        if number in perm.orbit.shared and isinstance(rep, SlotRep):
+            divided[number] = w.fresh("parts")
+            w.emit(f"{divided[number]} = cells({perm.count * rep.cells})")
+            w.emit(f"{slots_signature_kernel(perm, rep)}(at(u, {layout.shared + offset}), {divided[number]})")
+    return [_concatenate(_pieces(perm, member, divided)) for member in range(perm.count)]
+
+
+def _concatenate(pieces: Iterable[Piece]) -> list[Cell]:
     numbers: list[Cell] = []
     room = 0
-    for bits, text in _pieces(perm, member):
+    for bits, text in pieces:
         while bits:
             if not room:
                 numbers.append(0)
@@ -42,7 +54,8 @@ def build_signature(perm: OrbitPermutation, member: int) -> list[Cell]:
     return numbers
 
 
-def _pieces(perm: OrbitPermutation, member: int) -> Iterator[Piece]:
+def _pieces(perm: OrbitPermutation, member: int, divided: Mapping[int, str]) -> Iterator[Piece]:
+    """Yield a signature. `divided` has, for each sparse set by its number, the array with each member's part."""
     layout = perm.context.layout
     if perm.cluster:
         fields = list(layout.records[perm.cluster].fields.values())
@@ -58,11 +71,13 @@ def _pieces(perm: OrbitPermutation, member: int) -> Iterator[Piece]:
             yield from _value_pieces(rep.value, address.moved(member * rep.value.cells))
         elif isinstance(rep, BitSet):
             yield from _set_pieces(perm, rep, address, member)
+        else:
+            yield from _value_pieces(rep, CellAddress(divided[number], member * rep.cells))
 
 
 def _value_pieces(rep: Rep, address: CellAddress) -> Iterator[Piece]:
     ranges = rep.cell_ranges()
-    for cell in comparison_order(rep):
+    for cell in rep.comparison_order():
         lo, hi = ranges[cell]
         if hi > lo:
             yield (hi - lo).bit_length(), add(address[cell], -lo)

@@ -6,12 +6,15 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
+from functools import partial
 
 from ...layout.bitsets import BitSet, bit_cells, make_bit_set
 from ...layout.reps import CELL_BITS, ArrayRep, MapRep, OptionalRep, ProductRep, Rep, Scalar
+from ...layout.slots import SlotRep, has_slots
 from ..kernel.cells import Cell, add, bit_and, bit_or, load, multiply, shift_left, shift_right, udiv
 from ..kernel.writer import Writer
 from .permutation import OrbitPermutation, PermutedIndex, Summand
+from .slots import slots_image_kernel
 
 MAX_SHIFT_GROUPS = 32
 """Maximum number of mask-and-shift groups. Sets with more are permuted bit by bit."""
@@ -27,6 +30,9 @@ class CellAddress:
     def moved(self, cells: Cell) -> CellAddress:
         """Return this address advanced by `cells`."""
         return CellAddress(self.pointer, add(self.base, cells))
+
+    def __str__(self) -> str:
+        return f"at({self.pointer}, {self.base})"
 
     def __getitem__(self, cell: Cell) -> Cell:
         """Build a load at the given offset."""
@@ -54,6 +60,13 @@ def permute(w: Writer, perm: OrbitPermutation, rep: Rep, old: CellAddress, new: 
             _permute_map(w, perm, rep.stored, old, new)
         case BitSet():
             permute_set(w, perm, groups_of(perm, rep), old, new)
+        case SlotRep():
+            image = slots_image_kernel(perm, rep, partial(_permute_array, perm))
+            w.emit(f"{image}({old}, {new}, p)")
+
+
+def _permute_array(perm: OrbitPermutation, w: Writer, rep: Rep, old: str, new: str) -> None:
+    permute(w, perm, rep, CellAddress(old, 0), CellAddress(new, 0))
 
 
 def _permute_items(
@@ -73,8 +86,11 @@ def _permute_map(w: Writer, perm: OrbitPermutation, table: MapRep, old: CellAddr
         if table.order != tuple(range(len(table.keys))):
             row = perm.context.lookup([table.places.get(i, 0) for i in range(table.key.size or 0)], row)
         row = w.let(multiply(row, width))
-        for cell in range(width):
-            w.emit(f"{new.moved(row)[cell]} = {old[position * width + cell]}")
+        if has_slots(table.value):
+            w.emit(f"copy({new.moved(row)}, {old.moved(position * width)}, {width})")
+        else:
+            for cell in range(width):
+                w.emit(f"{new.moved(row)[cell]} = {old[position * width + cell]}")
         permute(w, perm, table.value, old.moved(position * width), new.moved(row))
 
 

@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from dataclasses import replace
 from typing import NamedTuple, TypeVar
 
 from .....models.language import ModelError
 from .....models.language.diagnostics import Code, Diagnostic
-from ....codegen.layout.network import SlotOverflow
-from ....codegen.layout.room import MESSAGES
+from ....codegen.interfaces.packed_steps import FallbackRequired
+from ....codegen.layout.room import MESSAGES, is_for_slots, more_slots, only_slots, without_slots
+from ....codegen.layout.slots import SlotOverflow
 from ....codegen.lower.kernel.sites import FallbackSite
 from ....core import Options
 from ....runtime.meter import note_room
@@ -27,7 +29,7 @@ MAX_LEVEL = 4
 """Highest level of a need, at which a value may exceed its domain by 15."""
 
 MAX_LEVELS = 12
-"""Sum of all levels from which the reference engine takes over. Each costs a compilation."""
+"""Sum of all levels from which the reference engine takes over. Each costs a compilation. Slots have no limit."""
 
 REFERENCE_COST = 5_000
 """Number of states that machine code generates while the reference engine expands one."""
@@ -50,30 +52,38 @@ class Attempt(NamedTuple):
     slots: int
     may_restart: bool
 
+    def with_room(self, room: Mapping[str, int]) -> Attempt:
+        """Return the next attempt."""
+        may_restart = self.may_restart and sum(without_slots(room).values()) < MAX_LEVELS
+        return Attempt(replace(self.options, room=room), self.slots, may_restart)
+
 
 def with_enough_room(options: Options, run: Callable[[Attempt], T], slots: int = SLOTS) -> T:
     """Call `run` until it raises neither `SlotOverflow` nor `NeedsRoom`, with more slots or room each time.
 
-    If the roomier model has no machine code, return to the previous one. A sharded search keeps its layout, on which
-    checkpoints depend.
+    If the roomier model has no machine code, return to the previous one. A sharded search only gets more slots,
+    which its checkpoints record.
     """
     attempt, earlier = Attempt(options, slots, not options.sharded), None
     while True:
-        note_room(dict(attempt.options.room))
+        room = attempt.options.room
+        note_room(without_slots(room))
         try:
             return run(attempt)
-        except SlotOverflow:
-            attempt = attempt._replace(slots=2 * attempt.slots)
+        except SlotOverflow as overflow:
+            if overflow.need:
+                attempt = attempt.with_room(more_slots(room, overflow.need, overflow.slots, overflow.count))
+            else:
+                attempt = attempt._replace(slots=2 * attempt.slots)
         except NeedsRoom as need:
-            options, earlier = replace(attempt.options, room=need.room), attempt.options
-            attempt = Attempt(options, attempt.slots, sum(need.room.values()) < MAX_LEVELS)
+            attempt, earlier = attempt.with_room(need.room), room
         except ModelError as error:
             if error.code not in FALLBACK_CODES:
                 raise
             if earlier is not None:
-                attempt, earlier = Attempt(earlier, attempt.slots, False), None
-            elif attempt.may_restart and options.room:  # that room was found at other bounds
-                return with_enough_room(replace(options, room={}), run, slots)
+                attempt, earlier = attempt.with_room({**earlier, **only_slots(room)})._replace(may_restart=False), None
+            elif attempt.may_restart and without_slots(options.room):  # that room was found at other bounds
+                return with_enough_room(replace(options, room=only_slots(options.room)), run, slots)
             else:
                 raise
 
@@ -100,11 +110,24 @@ class FallbackLog:
             return  # The search ends here, and only the reference engine can describe the error.
         site, room = self._sites[number], self._attempt.options.room
         self._counts[site] += 1
+        if site.needs and is_for_slots(site.needs[0]):  # The reference engine's successor may have no encoding.
+            raise SlotOverflow(site.slots, site.needs[0])
         levels = {need: room.get(need, 0) + 1 for need in site.needs if room.get(need, 0) < MAX_LEVEL}
         if not levels or not self._attempt.may_restart:
             self._unavoidable.add(site)
         elif (self._counts[site] + 10) * REFERENCE_COST > self.generated():
             raise SlotOverflow(self._attempt.slots) if MESSAGES in levels else NeedsRoom({**room, **levels})
+
+    @contextmanager
+    def growing_for_properties(self) -> Iterator[None]:
+        """Ask for more room if a property overflows in the block. The reference engine cannot stand in for one."""
+        try:
+            yield
+        except FallbackRequired as unsure:
+            if unsure.site:
+                self.generated = int
+                self.record(unsure.site)
+            raise
 
     @property
     def warnings(self) -> tuple[Diagnostic, ...]:

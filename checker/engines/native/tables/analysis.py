@@ -12,7 +12,6 @@ from typing import Any
 from .....models.language import Byzantine, Crash, LostDisk, Partition, Ref, RestoredDisk
 from .....models.language.records import is_signed
 from .....models.semantics import Envelope, System
-from .....models.semantics.cardinality import cardinality
 from ....codegen.interfaces.packed_steps import AFTER_CRASH
 from ....codegen.interfaces.table_steps import AFTER_DISK_FAULT, routes_of
 from ....core import Options, Statistics, Symmetry
@@ -257,7 +256,7 @@ class _Listing(_Analysis):
         layout, refs = self._tables.linked.layout, self._system.refs
         for source, target, kind in routes_of(layout):
             domain, codec = self._system.shape.resolver.record(kind), layout.envelopes
-            if cardinality(domain) > cells.MAX_COLUMNS:
+            if domain.cardinality > cells.MAX_COLUMNS:
                 raise _too_many_messages(target, kind)
             is_overheard = is_signed(kind) and kind in self._tables.heard
             for message in domain.values():

@@ -34,7 +34,7 @@ def own_moves(system: System, generated: System, process: int) -> list[Move]:
         for arguments in product(*(tuple(parameter.domain.values()) for parameter in method.parameters))
     ]
     numbers = {choice: number for number, choice in enumerate(choices)}
-    moves = [Move(numbers[step.name, step.arguments], step) for step in system.moves._choices[process]]
+    moves = [Move(numbers[step.name, step.arguments], step) for step in system.moves.actions_of(process)]
     places = {
         (fault.fault, fault.step): number for number, fault in enumerate(fault_moves(generated, ref), len(choices))
     }

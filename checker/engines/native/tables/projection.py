@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence, Set
 
-from .....models.semantics.cardinality import cardinality
 from .....models.semantics.domains import NamedDomain
 from ....core.reduction.dead_messages import Sampling
 
@@ -27,8 +26,8 @@ def projected_cells(fields: Sequence[tuple[NamedDomain, int]], symmetric: Set[ob
     It selects the smallest fields, such as a round and a role, which usually decide what a process will ignore.
     """
     chosen, values = set(), 1
-    for field, _ in sorted(fields, key=lambda entry: cardinality(entry[0].domain)):
-        if not field.domain.names & symmetric and values * cardinality(field.domain) <= most:
+    for field, _ in sorted(fields, key=lambda entry: entry[0].domain.cardinality):
+        if not field.domain.names & symmetric and values * field.domain.cardinality <= most:
             chosen.add(field.name)
-            values *= cardinality(field.domain)
+            values *= field.domain.cardinality
     return [-(field.name in chosen) for field, size in fields for _ in range(size)]

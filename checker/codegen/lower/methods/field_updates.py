@@ -1,0 +1,104 @@
+"""Updates of a sparse field in place, as in `self.mail[m] = 1` or `self.mail = (self.mail - {m}) | {reply}`.
+
+The IR assigns a new collection to the field. That would copy it twice, and check all its members after the step.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from .....models.semantics import domains as d
+from .... import ir
+from ...layout.reps import Rep
+from ...layout.slots import SlotRep
+from ..kernel.cells import Cell, add, logical_and, logical_not
+from ..kernel.frame import InlineFrame
+from ..kernel.values import Aggregate, Flat, LazySet, ProcessPointer, Value
+from ..kernel.writer import AssignStmt
+from ..operations.access import at_memory
+from ..operations.coerce import materialise
+from ..operations.domains import is_member
+from ..operations.slots import Slots
+from ..operations.snapshot import snapshot
+from .maps import update_slots
+
+Update = ir.MapUpdate | ir.SetOperation
+
+
+def locate_field(f: InlineFrame, name: str) -> tuple[Cell, int, Rep]:
+    """Return the address of the record of `self`, and the offset and representation of one of its fields."""
+    owner = f.owner
+    assert isinstance(owner, Flat)
+    cluster = _cluster(f)
+    offset, rep = f.context.layout.field(cluster, name)
+    return owner.cells[0] if cluster else add(owner.cells[0], f.context.layout.shared), offset, rep
+
+
+def _cluster(f: InlineFrame) -> str:
+    assert isinstance(f.owner, Flat)
+    return f.owner.rep.clusters[0] if isinstance(f.owner.rep, ProcessPointer) else ""
+
+
+def unchecked_flag(f: InlineFrame, name: str) -> str:
+    """Return the variable that is set once a sparse field may have a member outside its domain."""
+    flags = f.kernel.unchecked
+    if name not in flags:
+        flags[name] = f.writer.fresh("unchecked")
+        f.writer.declare(AssignStmt(flags[name], 0))
+    return flags[name]
+
+
+def update_in_place(f: InlineFrame, target: ir.Target, value: ir.Expr) -> bool:
+    """Lower an assignment that adds members to a sparse field or removes some. Return False if it is no such one."""
+    updates = _list_updates(target.name, value) if isinstance(target, ir.ToField) and not f.eager else None
+    if not updates:
+        return False
+    base, offset, rep = locate_field(f, target.name)
+    if not isinstance(rep, SlotRep):
+        return False
+    operands = [_lower_operand(f, update) for update in updates]  # all of them read the field as it was
+    f.kernel.read.add((_cluster(f), target.name))
+    f.kernel.written.add(target.name)
+    f.kernel.cells |= set(range(offset, offset + rep.cells))
+    f.kernel.touched = True
+    whole = Slots(f, at_memory(rep, "m", f.writer.let(add(base, offset))), materialise)
+    flag = unchecked_flag(f, target.name)
+    whole.on_put = lambda parts: f.writer.set(flag, logical_not(_is_valid(f, target.name, parts)), "|")
+    for update, operand in zip(updates, operands, strict=True):
+        if isinstance(update, ir.MapUpdate):
+            update_slots(f, whole, operand, update.entries.type)
+        elif update.op is ir.SetOp.UNION:
+            whole.put_all(operand)
+        else:
+            whole.drop_all(operand)
+    return True
+
+
+def _list_updates(name: str, value: ir.Expr) -> list[Update] | None:
+    """Return the operations that lead from a field of `self` to a value, in order."""
+    match value:
+        case ir.ReadField(owner=ir.Self()) if value.name == name:
+            return []
+        case ir.MapUpdate(value=earlier) | ir.SetOperation(op=ir.SetOp.UNION | ir.SetOp.DIFFERENCE, left=earlier):
+            updates = _list_updates(name, earlier)
+            return None if updates is None else [*updates, value]
+    return None
+
+
+def _lower_operand(f: InlineFrame, update: Update) -> Value:
+    operand = update.entries if isinstance(update, ir.MapUpdate) else update.right
+    if isinstance(operand, ir.MakeSet):
+        return snapshot(f, Aggregate(tuple(map(f.value, operand.items))))
+    value = f.value(operand)
+    return snapshot(f, materialise(f, value) if isinstance(value, LazySet) else value)
+
+
+def _is_valid(f: InlineFrame, name: str, parts: Sequence[Flat]) -> Cell:
+    """Build a test that a new member, or a key and its value, lie in the domain of a field."""
+    if not parts:
+        return 0
+    shape, cluster = f.context.system.shape, _cluster(f)
+    fields = shape.shapes[cluster].fields if cluster else shape.fields
+    domain = next(field.domain for field in fields if field.name == name)
+    domains = (domain.index, *domain.item.parts) if isinstance(domain, d.DictDomain) else domain.parts
+    return logical_and(*(is_member(f, own, part) for own, part in zip(domains, parts, strict=True)))
