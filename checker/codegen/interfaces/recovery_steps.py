@@ -38,11 +38,14 @@ class RecoveryCode:
 
     `methods` has their cluster, which is empty for the protocol, and the name of the action or else the number of the
     handled class of message. The status of a pruned step indexes `bounds`.
+
+    `drawn` has the most choices of each method that draws its arguments. It is given the index of one in their place.
     """
 
     text: str
     tables: Mapping[str, tuple[int, ...]]
     methods: tuple[tuple[str, str | int], ...]
+    drawn: Mapping[int, int]
     bounds: tuple[str, ...]
     after: int
     notes: int

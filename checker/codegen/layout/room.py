@@ -50,6 +50,12 @@ def only_slots(levels: Mapping[str, int]) -> dict[str, int]:
     return {need: level for need, level in levels.items() if is_for_slots(need)}
 
 
+def covers(levels: Mapping[str, int], wanted: Mapping[str, int]) -> bool:
+    """Return whether some levels are the `wanted` ones, except that collections may have more slots."""
+    has_slots = all(levels.get(need, 0) >= slots for need, slots in only_slots(wanted).items())
+    return has_slots and without_slots(levels) == without_slots(wanted)
+
+
 def slots_for(count: int) -> int:
     """Return the least of 4, 6, 8, 12, 16, 24 and so on that holds this many members."""
     power = max(MIN_SLOTS, 1 << (count - 1).bit_length())

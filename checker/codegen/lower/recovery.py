@@ -7,9 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from functools import partial
+from typing import NamedTuple
 
 from ....models.language.records import is_signed
 from ....models.semantics import System
+from ....models.semantics.shape import MethodShape
 from ... import ir
 from ...ir.features import heard_class
 from ..interfaces import recovery_steps as note
@@ -17,7 +19,7 @@ from ..interfaces.packed_steps import MAX_SENT
 from ..interfaces.recovery_steps import RecoveryCode
 from ..layout.state import StateLayout
 from .errors import NotNative
-from .kernel.cells import Cell, add, call
+from .kernel.cells import Cell, add, call, compare
 from .kernel.context import Context
 from .kernel.frame import InlineFrame
 from .kernel.probes import Probes
@@ -27,8 +29,9 @@ from .methods.hearing import Query, condition, exact_message
 from .methods.kernels import new_frame, new_kernel, render_kernel
 from .operations.coerce import materialise
 from .operations.compare import equal
-from .status import DISABLED, DONE
+from .status import DISABLED, DONE, FALLBACK
 from .steps.actions import StepKernel, lower_handler, lower_process_action, lower_protocol_action
+from .steps.draws import draw_arguments
 from .steps.network import check_outbox_kernel, each_outbox_message, receipt_stubs
 
 _TOO_DEEP = "its branches are nested too deeply"
@@ -50,7 +53,7 @@ def lower_recovery(program: ir.Program, system: System) -> RecoveryCode:
     context.hearing = partial(_answer, notes)
     try:
         steps = dict(_lower_steps(context))
-        lines = [line for kernel, _ in steps.values() for line in kernel.lines]
+        lines = [line for step in steps.values() for line in step.lines]
         lines += [*check_outbox_kernel(context), *_post(context, notes, stride), *receipt_stubs()]
     except RecursionError:
         raise NotNative(_TOO_DEEP, program.place) from None
@@ -59,11 +62,16 @@ def lower_recovery(program: ir.Program, system: System) -> RecoveryCode:
     lines += [*_disconnect(notes), *_dispatch(list(steps.values())), *_entry_point(context, notes)]
     lines += context.helper_lines
     addresses = context.after, notes, stride, context.probes.samples
-    return RecoveryCode("\n".join(lines) + "\n", context.tables, tuple(steps), tuple(context.bounds), *addresses)
+    drawn = {number: step.choices for number, step in enumerate(steps.values()) if step.choices is not None}
+    return RecoveryCode("\n".join(lines) + "\n", context.tables, tuple(steps), drawn, tuple(context.bounds), *addresses)
 
 
-_Step = tuple[StepKernel, list[Cell]]
-"""A kernel, and its arguments after `m`."""
+class _Step(NamedTuple):
+    """The source of a step, the call that takes it, and the most `choices` if it draws its arguments."""
+
+    lines: list[str]
+    call: Cell
+    choices: int | None = None
 
 
 def _lower_steps(context: Context) -> Iterator[tuple[tuple[str, str | int], _Step]]:
@@ -71,7 +79,7 @@ def _lower_steps(context: Context) -> Iterator[tuple[tuple[str, str | int], _Ste
     for method, function in zip(system.shape.actions, program.actions, strict=True):
         reps = [context.reps.of(parameter.domain) for parameter in method.parameters]
         kernel = lower_protocol_action(context, f"own_{method.name}", function, reps)
-        yield ("", method.name), (kernel, _given(sum(rep.cells for rep in reps)))
+        yield ("", method.name), _call_action(context, kernel, "", method)
     for cluster in filter(context.numbers.get, context.numbers):
         process = next(
             declared for declared in program.processes if declared.type.classes == (context.class_of(cluster),)
@@ -79,12 +87,28 @@ def _lower_steps(context: Context) -> Iterator[tuple[tuple[str, str | int], _Ste
         for method, function in zip(system.shape.shapes[cluster].actions, process.actions, strict=True):
             reps = [context.reps.of(parameter.domain) for parameter in method.parameters]
             kernel = lower_process_action(context, f"act_{cluster}_{method.name}", function, cluster, reps)
-            yield (cluster, method.name), (kernel, [context.after, "me", *_given(sum(rep.cells for rep in reps))])
+            yield (cluster, method.name), _call_action(context, kernel, cluster, method)
         for kind, payload in enumerate(context.layout.envelopes.messages):
             handler = next((declared for declared in process.handlers if declared.message.cls is payload.cls), None)
             if handler is not None:
                 kernel = lower_handler(context, f"on{kind}_{cluster}", cluster, handler, kind)
-                yield (cluster, kind), (kernel, [context.after, "me", "sender", *_given(payload.rep.cells), 0, 0])
+                arguments = context.after, "me", "sender", *_given(payload.rep.cells), 0, 0
+                yield (cluster, kind), _Step(kernel.lines, call(kernel.name, "m", *arguments))
+
+
+def _call_action(context: Context, kernel: StepKernel, cluster: str, method: MethodShape) -> _Step:
+    leading: list[Cell] = [context.after, "me"] if cluster else []
+    if not method.draws:
+        cells = sum(context.reps.of(parameter.domain).cells for parameter in method.parameters)
+        return _Step(kernel.lines, call(kernel.name, "m", *leading, *_given(cells)))
+    name = f"drawing_{kernel.name}"
+    f = new_frame(new_kernel(context, writes=False), name)
+    record = context.after + (0 if cluster else context.layout.shared)
+    drawn = draw_arguments(f, cluster, method, record, on_fallback=FALLBACK)
+    f.writer.stop_unless(compare("index", "<", drawn.count), DISABLED)
+    f.writer.emit(f"return {call(kernel.name, 'm', *leading, *drawn.at('index'))}")
+    lines = f.writer.text(f"def {name}(m: Words, me: Word, index: Word) -> Word:")
+    return _Step([*kernel.lines, *lines], call(name, "m", "me", "given[0]"), drawn.most)
 
 
 def _given(cells: int) -> list[Cell]:
@@ -93,9 +117,9 @@ def _given(cells: int) -> list[Cell]:
 
 def _dispatch(steps: Sequence[_Step]) -> Iterator[str]:
     writer = Writer()
-    for number, (kernel, arguments) in enumerate(steps):
+    for number, step in enumerate(steps):
         with writer.nest(f"if method == {number}:"):
-            writer.emit(f"return {call(kernel.name, 'm', *arguments)}")
+            writer.emit(f"return {step.call}")
     writer.emit(f"return {DISABLED}")
     yield from writer.text("def dispatch(m: Words, me: Word, method: Word, given: Words, sender: Word) -> Word:")
 

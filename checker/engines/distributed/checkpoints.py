@@ -13,7 +13,9 @@ from pathlib import Path
 from typing import NamedTuple
 
 from ....models.language import ModelError
+from ...codegen.layout.room import ALL_DENSE
 from ...codegen.layout.slots import SlotOverflow
+from ..native.base.fallbacks import NeedsRoom
 from . import journal, manifest
 from .files import sync_folder, translate_io_errors
 from .history import SearchHistory
@@ -61,6 +63,7 @@ class Checkpoints:
         self._release = release
         self._stored: Manifest | None = None
         self._may_be_outdated = False
+        self._has_asked_for_room = False
         self._due = 0.0
 
     @classmethod
@@ -109,11 +112,16 @@ class Checkpoints:
     def begin(self, fresh: SearchHistory, initial: Rows) -> SearchHistory:
         """Return the history to continue from: the stored one for the first search, otherwise `fresh`.
 
-        Raises: `SlotOverflow` if the stored search had more message slots; `ModelError`; `ResourceExhausted`.
+        Raises: `SlotOverflow` if the stored search had more message slots, and `NeedsRoom` if its collections had other
+        ones; `ModelError`; `ResourceExhausted`.
         """
         ledger = self._stored.ledger if self._stored else fresh
         if ledger.slots > fresh.slots:
             raise SlotOverflow(fresh.slots)
+        # Before 0.8.0 all collections were dense, so a history without room asks for that.
+        if fresh.room != ledger.room and not self._has_asked_for_room:
+            self._has_asked_for_room = True
+            raise NeedsRoom(ledger.room or {ALL_DENSE: 1})
         if self._stored and self._stored.schema == manifest.SCHEMA_1:
             self._adopt(ledger, fresh.code, initial)
         if ledger.code != fresh.code or ledger.slots != fresh.slots:

@@ -112,7 +112,7 @@ class _Driver:
         self.memory = RegionAllocator(None)
         findings = Findings(go_on=self.options.go_on, known_assertion=self.options.known_assertion)
         self.oracle = ReferenceOracle(self.model, self.options, findings, self.memory)
-        self.ledger = SearchHistory("", self.model.slots)
+        self.ledger = SearchHistory("", self.model.slots, room=self.model.room)
 
     def begin(self, poll: Callable[[], None]) -> None:
         """Load the checkpoint and check the initial states."""

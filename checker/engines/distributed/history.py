@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
@@ -25,11 +26,15 @@ class CompletedLevel(NamedTuple):
 
 @dataclass
 class SearchHistory:
-    """The levels of a search with `slots` message slots. `code` hashes the state layout and initial states."""
+    """The levels of a search with `slots` message slots. `code` hashes the state layout and initial states.
+
+    `room` has the slots of its sparse collections.
+    """
 
     code: str
     slots: int
     levels: list[CompletedLevel] = field(default_factory=list)
+    room: Mapping[str, int] = field(default_factory=dict)
 
     @property
     def depth(self) -> int:
@@ -49,12 +54,14 @@ class SearchHistory:
     def as_data(self) -> dict[str, Any]:
         """Convert to JSON-compatible data. Field names are part of the checkpoint format."""
         levels = [level._asdict() | {"tally": vars(level.tally)} for level in self.levels]
-        return {"code": self.code, "slots": self.slots, "levels": levels}
+        return {"code": self.code, "slots": self.slots, "levels": levels} | ({"room": self.room} if self.room else {})
 
     @classmethod
     def of_data(cls, data: dict[str, Any]) -> SearchHistory:
         """Parse the output of `as_data`."""
-        return cls(data["code"], data["slots"], [_parse_level(**level) for level in data["levels"]])
+        return cls(
+            data["code"], data["slots"], [_parse_level(**level) for level in data["levels"]], data.get("room", {})
+        )
 
 
 def _parse_level(segments: list[list[Any]], tally: dict[str, Any], elapsed: float) -> CompletedLevel:

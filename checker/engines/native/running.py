@@ -16,6 +16,7 @@ from ... import ir
 from ...codegen.dialect import MachineCode
 from ...codegen.interfaces.packed_steps import FAILURE, KIND, FallbackRequired
 from ...codegen.layout.network import WIDE_SLOTS
+from ...codegen.layout.room import only_slots
 from ...codegen.lower.errors import NotNative
 from ...codegen.lower.kernel.sites import SITE
 from ...codegen.lower.packed_code import Code
@@ -127,6 +128,7 @@ def compile_native(
         code=code,
         program=linked,
         slots=slots,
+        room=only_slots(code.packing.layout.reps.room.levels),
         constraints=constraints,
     )
 

@@ -32,7 +32,7 @@ def rules_out_separately(system: RecoverySystem, start: Point, count_step: Calla
 
     It adds to `system.pruned` the bounds that limited them, and calls `count_step` for each state and combination.
     """
-    if system.steps[-1]:  # an action of the protocol reads all processes at once
+    if system.steps.listed[-1]:  # an action of the protocol reads all processes at once
         return 0
     analysis = _LocalStates(system, start, count_step)
     next_test = 0
@@ -102,7 +102,7 @@ class _LocalStates:
             if offered != len(inbox):
                 self._count_step()
             if offered is None:
-                for action in self._system.steps[number]:
+                for action in self._system.steps.possible(number, fields):
                     attempt = self._moves.attempt(action.step, number, fields)
                     if action.is_probe and attempt is not None and attempt != Effect(fields):
                         self._lacks_request = False

@@ -15,7 +15,7 @@ from ..inbox import Inbox
 from ..raised_states import NotExtendable, RaisedStates, StoredBounds
 from ..state import Locals, pad_maps
 from ..system import System
-from .steps import RecoveryStep, list_recovery_steps
+from .steps import RecoverySteps
 
 
 class SilencedSenders:
@@ -30,8 +30,8 @@ class SilencedSenders:
         return self._system if self._protocol is None else System(self._protocol, self._system.without)
 
     @cached_property
-    def _steps(self) -> list[list[RecoveryStep]]:
-        return list_recovery_steps(self._wider, self._goal)
+    def _steps(self) -> RecoverySteps:
+        return RecoverySteps(self._wider, self._goal)
 
     @cached_property
     def _states(self) -> RaisedStates:
@@ -44,9 +44,9 @@ class SilencedSenders:
         with suppress(NotExtendable):
             variants = self._states.extend(cluster, fields)
         receivers: set[int] = set()
-        for action in self._steps[number]:
-            if takes_requests or not action.is_probe:
-                for variant in variants:
+        for variant in variants:
+            for action in self._steps.possible(number, variant):
+                if takes_requests or not action.is_probe:
                     targets = self._wider.moves.list_receivers(action.step, number, variant, inbox)
                     receivers.update(map(self._system.number, targets))
         return receivers

@@ -9,8 +9,9 @@ from ...language import ModelError, Ref
 from ...language.decorators import CostRole, has_cost_role
 from ...language.errors import place_of
 from ...language.recovery import RecoveryGoal, RecoveryRole, recovery_roles, retransmissions_of
-from ..choices import combinations
-from ..shape import MethodShape, parameters_of
+from ..choices import combinations, draw_steps
+from ..shape import MethodShape, ProcessShape, Shape, parameters_of
+from ..state import Locals
 from ..steps import Kind, Step
 from ..system import System
 
@@ -24,15 +25,41 @@ class RecoveryStep(NamedTuple):
     is_retransmission: bool
 
 
-def list_recovery_steps(system: System, goal: RecoveryGoal) -> list[list[RecoveryStep]]:
-    """Return the steps of each process, followed by those of the protocol, except those that the system leaves out.
+class RecoverySteps:
+    """The steps of each *owner*: a process by its number, or the protocol as the last.
+
+    `listed` has them in order, except those that the system leaves out. An action that draws its arguments is there
+    once, without any.
 
     Raises: `ModelError` if the goal has a probe and no action accepts one.
     """
+
+    def __init__(self, system: System, goal: RecoveryGoal) -> None:
+        shape = system.shape
+        self.listed = _list_steps(system, goal)
+        owners: list[ProcessShape | Shape] = [*(shape.shapes[ref.cluster] for ref in system.refs), shape]
+        self._declared = [owner.fields for owner in owners]
+        self._drawing = [{method.name: method for method in owner.actions if method.draws} for owner in owners]
+
+    def possible(self, owner: int, fields: Locals) -> list[RecoveryStep]:
+        """Return the steps that these fields of an owner may enable."""
+        drawing = self._drawing[owner]
+        if not drawing:
+            return self.listed[owner]
+        steps: list[RecoveryStep] = []
+        for listed in self.listed[owner]:
+            if method := drawing.get(listed.step.name):
+                drawn = draw_steps(method, self._declared[owner], fields, listed.step.process)
+                steps += (listed._replace(step=step) for step in drawn)
+            else:
+                steps.append(listed)
+        return steps
+
+
+def _list_steps(system: System, goal: RecoveryGoal) -> list[list[RecoveryStep]]:
     shape = system.shape
     by_process = [list(_classify(shape.classes[ref.cluster], _process_steps(system, ref), goal)) for ref in system.refs]
-    shared = (step for step in system.protocol_steps if not shape.timing or step.name != shape.timing.failure)
-    by_process.append(list(_classify(type(system.protocol), shared, goal)))
+    by_process.append(list(_classify(type(system.protocol), _protocol_steps(system), goal)))
     if goal.probe and not any(step.is_probe for steps in by_process for step in steps):
         raise ModelError(
             "recovery-goal",
@@ -47,12 +74,20 @@ def list_recovery_steps(system: System, goal: RecoveryGoal) -> list[list[Recover
     return [[step for step in steps if system.takes(step.step.title)] for steps in by_process]
 
 
+def _protocol_steps(system: System) -> Iterator[Step]:
+    timing = system.shape.timing
+    for method in system.shape.actions:
+        if not timing or method.name != timing.failure:
+            yield from [Step(Kind.ACTION, method.name)] if method.draws else system.listed_steps[method.name]
+
+
 def _process_steps(system: System, ref: Ref[Any]) -> Iterator[Step]:
-    cls, actions = system.shape.classes[ref.cluster], system.shape.shapes[ref.cluster].actions
-    names = retransmissions_of(cls)  # an unchanged bundled protocol may omit them from its actions
-    resends = [MethodShape(name, parameters_of(cls, name, system.shape.resolver)) for name in names]
-    for method in {action.name: action for action in (*actions, *resends)}.values():
-        for arguments in combinations([parameter.domain for parameter in method.parameters]):
+    cls = system.shape.classes[ref.cluster]
+    methods = {action.name: action for action in system.shape.shapes[ref.cluster].actions}
+    for name in retransmissions_of(cls):  # an unchanged bundled protocol may omit them from its actions
+        methods.setdefault(name, MethodShape(name, parameters_of(cls, name, system.shape.resolver)))
+    for method in methods.values():
+        for arguments in [()] if method.draws else combinations(method.arguments.items):
             yield Step(Kind.ACTION, method.name, ref, arguments)
 
 

@@ -31,7 +31,7 @@ from .interned import Interned
 from .predicates import Down, GoalPredicates, WatchedPredicates
 from .scope import UNRESTRICTED, RecoveryScope
 from .silenced import SilencedSenders
-from .steps import RecoveryStep, list_recovery_steps
+from .steps import RecoveryStep, RecoverySteps
 
 Node = tuple[int, ...]
 """The local state of each process, followed by the shared fields."""
@@ -120,11 +120,11 @@ class RecoverySystem:
         self.system.moves.slack = slack
         self.system.moves.spares_ghosts = _has_ghost_with_literal_range(self.system)
         self.goal = goal
-        self.steps = list_recovery_steps(self.system, goal)
+        self.steps = RecoverySteps(self.system, goal)
         origin, stored = origin or self.system, scope.bounds.stored if scope.bounds else None
         self.states = RaisedStates(origin, self.system, stored)
         self.silenced = SilencedSenders(self.system, goal, wider, stored)
-        self.down_fields = DownFields(self.system, origin, has_protocol_steps=bool(self.steps[-1]))
+        self.down_fields = DownFields(self.system, origin, has_protocol_steps=bool(self.steps.listed[-1]))
         self.predicates = GoalPredicates(self.system, goal, self.down_fields)
         network = type(protocol).network
         self.is_ordered = isinstance(network, Fifo)
@@ -314,7 +314,7 @@ class RecoverySystem:
     def _attempt_actions(self, local: int) -> list[tuple[RecoveryStep, Attempt]]:
         """Return the actions of a local state that some inbox may enable."""
         number, fields, status, _ = self.locals.value[local]
-        steps = (step for step in self.steps[number] if not (step.is_probe and status in _BUSY))
+        steps = (step for step in self.steps.possible(number, fields) if not (step.is_probe and status in _BUSY))
         tried = ((step, self.system.moves.attempt(step.step, number, fields)) for step in steps)
         if status in _ABSENT:
             return []
@@ -394,7 +394,7 @@ class RecoverySystem:
         return Cut(FAILED_STEP)
 
     def _try_requests(self, number: int, fields: Locals, hearing: Hearing) -> bool:
-        probes = (step.step for step in self.steps[number] if step.is_probe)
+        probes = (step.step for step in self.steps.possible(number, fields) if step.is_probe)
         effects = (self.system.moves.execute(step, number, fields, inbox=hearing.inbox) for step in probes)
         return any(
             effect.sent or self.changes(number, fields, effect) if isinstance(effect, Effect) else effect is not None
@@ -402,7 +402,8 @@ class RecoverySystem:
         )
 
     def _protocol_actions(self, node: Node) -> Actions:
-        moves = ((step, self._run_protocol_action(node, step)) for step in self.steps[self._shared])
+        steps = self.steps.possible(self._shared, self.locals.value[node[-1]].fields)
+        moves = ((step, self._run_protocol_action(node, step)) for step in steps)
         return [(step, move) for step, move in moves if move is not None]
 
     def _run_protocol_action(self, node: Node, action: RecoveryStep) -> Move | Cut | None:

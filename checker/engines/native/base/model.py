@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import itertools
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import TypeVar
 
@@ -36,12 +36,13 @@ class NativeModel(Problem):
     """A problem with its generated code and linked program.
 
     The reference semantics is not thread-safe, so hold `lock` while using it. `slots` is the number of message slots
-    for a network that declares no capacity.
+    for a network that declares no capacity, and `room` has those of the sparse collections.
     """
 
     code: ModelCode
     program: NativeProgram
     slots: int = 0
+    room: Mapping[str, int] = field(default_factory=dict)
     constraints: tuple[str, ...] = ()
     on_fallback: Callable[[State, bool], None] = lambda state, fails: None
     """Called when the reference engine has expanded a state for the machine code, and told whether a step failed."""

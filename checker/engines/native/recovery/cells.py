@@ -66,7 +66,7 @@ IS_FULL, NEEDS_REFERENCE, IS_ABORTED = 1, 2, 3
 BASE, MOVES, MOVE_COUNT, BLANK, GHOSTS, KEPT = range(6)
 OWNER_CELLS = 6
 
-# A move is an action with its arguments. POSITION is its index in `RecoverySystem.steps`.
+# A move is an action with its arguments. POSITION is its index in `Moves.listed`.
 METHOD, ROLES, ARGUMENTS, POSITION = range(4)
 MOVE_CELLS = 4
 TIMER, PROBE, RETRANSMISSION = 1, 2, 4

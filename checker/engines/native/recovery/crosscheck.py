@@ -2,30 +2,35 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+
 from .....models.semantics import Outcome, Step
 from .....models.semantics.inbox import Inbox, audible
 from .....models.semantics.local_transitions import Done, Effect
 from .....models.semantics.recovery.steps import RecoveryStep
 from .....models.semantics.recovery.system import Point, RecoverySystem
+from .....models.semantics.state import Locals
 from ....core import SelfCheckFailed
 from . import cells
 from .encoding import Encoding
+from .moves import Moves
 from .workspace import Workspace
 
 
 class CrossCheck:
     """Repetitions of single steps and of whole dives in CPython."""
 
-    def __init__(self, system: RecoverySystem, workspace: Workspace, encoding: Encoding) -> None:
-        self._system, self._workspace, self._encoding = system, workspace, encoding
+    def __init__(self, system: RecoverySystem, workspace: Workspace, encoding: Encoding, moves: Moves) -> None:
+        self._system, self._workspace, self._encoding, self._moves = system, workspace, encoding, moves
 
-    def _action(self, move: int) -> tuple[int, RecoveryStep]:
-        """Return the owner and the action of a move."""
+    def _action(self, move: int, fields_of: Callable[[int], Locals]) -> tuple[int, RecoveryStep]:
+        """Return the owner and the action of a move, given the fields of each owner."""
         c = self._workspace.c
-        for owner, steps in enumerate(self._system.steps):
+        for owner, own in enumerate(self._moves.listed):
             first = c[c[cells.OWNERS] + owner * cells.OWNER_CELLS + cells.MOVES]
-            if first <= move < first + cells.MOVE_CELLS * len(steps):
-                return owner, steps[c[move + cells.POSITION]]
+            is_own = first <= move < first + cells.MOVE_CELLS * len(own)
+            if is_own and (action := self._moves.action(own[c[move + cells.POSITION]], fields_of(owner))):
+                return owner, action
         raise SelfCheckFailed("the machine code of recovery took an unknown step")
 
     def compare_step(self, address: int, record: int, step: int, effect: int, *, hears_requests: bool) -> None:
@@ -43,7 +48,7 @@ class CrossCheck:
         system, encoding = self._system.system, self._encoding
         owner = encoding.owner(record)
         if step > 0:
-            label = self._action(step)[1].step
+            label = self._action(step, lambda _: encoding.fields(record))[1].step
         else:
             label = system.moves.delivery_step(owner, encoding.pending(~step).envelope)
         if label.process is None:
@@ -68,7 +73,8 @@ class CrossCheck:
             raise self._reject(start, "does not reach the goal")
 
     def _take_action(self, point: Point, move: int) -> Point | None:
-        taken = self._system.action(point[0], *self._action(move))
+        node, states = point[0], self._system.locals.value
+        taken = self._system.action(node, *self._action(move, lambda owner: states[node[owner]].fields))
         return taken and self._system.apply(*point, taken)
 
     def _deliver(self, point: Point, word: int) -> Point | None:

@@ -15,7 +15,9 @@ from .....models.semantics.recovery.hearing import Pending
 from .....models.semantics.recovery.system import Local, Point, RecoverySystem, Status
 from .....models.semantics.state import Locals
 from ....codegen.interfaces import recovery_steps as note
-from ....codegen.layout.state import StateLayout
+from ....codegen.layout.reps import Rep
+from ....codegen.layout.slots import SlotOverflow
+from ....codegen.layout.state import RecordLayout, StateLayout
 from . import cells
 from .kernels import network
 from .workspace import Workspace
@@ -25,6 +27,13 @@ _STATUSES = tuple(Status)
 
 class NotEncodable(Exception):
     """A value has no cells, so only the reference engine can search from its state."""
+
+
+def _flatten(layout: RecordLayout | Rep, value: Any) -> list[int]:
+    try:
+        return layout.flatten(value)
+    except SlotOverflow:
+        raise NotEncodable from None
 
 
 class Encoding:
@@ -75,7 +84,7 @@ class Encoding:
         """Intern the fields of an owner. Raises: `NotEncodable`."""
         if not all(field.domain.contains(value) for field, value in zip(self.declarations[owner], fields, strict=True)):
             raise NotEncodable
-        key = [owner << cells.TAG_BITS | cells.RECORD, *self.layouts[owner].flatten(fields)]
+        key = [owner << cells.TAG_BITS | cells.RECORD, *_flatten(self.layouts[owner], fields)]
         return self._workspace.intern(self._workspace.known, key)
 
     def owner(self, entry: int) -> int:
@@ -95,7 +104,10 @@ class Encoding:
             kind = self._kinds.get(type(message))
             if kind is None or not self._system.system.shape.messages[kind].contains(message):
                 raise NotEncodable
-            key = [kind << cells.TAG_BITS | cells.CONTENT, *self._layout.envelopes.messages[kind].rep.flatten(message)]
+            key = [
+                kind << cells.TAG_BITS | cells.CONTENT,
+                *_flatten(self._layout.envelopes.messages[kind].rep, message),
+            ]
             self._content_entries[message] = self._workspace.intern(self._workspace.known, key)
         return self._content_entries[message]
 

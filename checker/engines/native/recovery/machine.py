@@ -17,6 +17,7 @@ from . import cells
 from .crosscheck import CrossCheck
 from .encoding import Encoding, NotEncodable
 from .kernels import dives, searches
+from .moves import Moves
 from .permutations import Permutations
 from .tables import describe_system
 from .workspace import CompiledSteps, Workspace
@@ -54,10 +55,11 @@ class Machine:
         self.system, self._compiled, self._options = system, compiled, options
         self.workspace = workspace = Workspace(compiled, options.limits.memory, self._answer)
         self.encoding = Encoding(system, compiled.layout, workspace)
-        describe_system(system, compiled, workspace, self.encoding)
-        self._crosscheck = CrossCheck(system, workspace, self.encoding)
+        moves = Moves(system, compiled)
+        describe_system(system, compiled, workspace, self.encoding, moves)
+        self._crosscheck = CrossCheck(system, workspace, self.encoding, moves)
         self._permutations = Permutations(system.system, asymmetric, workspace, self.encoding)
-        self._reads = [list(self._encode_reads(owner)) for owner in range(len(system.steps))]
+        self._reads = [list(self._encode_reads(owner)) for owner in range(len(self.encoding.layouts))]
         self._notes = workspace.scratch.cells[compiled.code.notes :]
         self._dives = self._next_replay = self._charged = 0
         self.on_replay: Callable[[Point], None] = lambda start: None

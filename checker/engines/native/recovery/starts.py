@@ -39,7 +39,7 @@ class StartStates:
         self.machine, self.reader = machine, reader
         self._system, self._list_choices = system, list_choices
         self._reads_network = machine.system.keeps_messages or machine.system.goal.forwarded is not None
-        self._records: list[dict[Hashable, int]] = [{} for _ in machine.system.steps]
+        self._records: list[dict[Hashable, int]] = [{} for _ in machine.encoding.layouts]
         self._absent: dict[Hashable, tuple[int, int]] = {}
         self._packets: dict[Hashable, int] = {}
 

@@ -6,7 +6,6 @@ from collections.abc import Iterator
 
 from .....models.language import MessageSet, Place
 from .....models.language.records import is_signed
-from .....models.semantics.recovery.steps import RecoveryStep
 from .....models.semantics.recovery.system import RecoverySystem
 from ....codegen.interfaces import recovery_steps as note
 from ....codegen.interfaces.packed_steps import LOCAL_CUT, MAX_SENT
@@ -14,6 +13,7 @@ from ....codegen.lower.errors import NotNative
 from . import cells
 from .encoding import Encoding
 from .kernels.moves import MAX_LOG
+from .moves import Moves, find_method
 from .workspace import CompiledSteps, Workspace
 
 MAX_MOVES = 2**15
@@ -22,12 +22,14 @@ MAX_MOVES = 2**15
 MAX_RECORD_CELLS = 2**12
 
 
-def describe_system(system: RecoverySystem, compiled: CompiledSteps, workspace: Workspace, encoding: Encoding) -> None:
+def describe_system(
+    system: RecoverySystem, compiled: CompiledSteps, workspace: Workspace, encoding: Encoding, moves: Moves
+) -> None:
     """Fill the control cells of a new workspace. Raises: the model error `NotNative`; `NotEncodable`."""
     c, code, goal = workspace.c, compiled.code, system.goal
     payloads = compiled.layout.envelopes.messages
     widest = max(code.stride, *(layout.cells for layout in encoding.layouts))
-    most_moves = max(map(len, system.steps))
+    most_moves = max(map(len, moves.listed))
     if widest > MAX_RECORD_CELLS or most_moves > MAX_MOVES:
         raise NotNative("a process has too many fields or arguments at the raised bounds", Place("", 0))
     assert cells.PRUNED + LOCAL_CUT + len(code.bounds) < cells.FIRST_ENTRY
@@ -65,7 +67,7 @@ def describe_system(system: RecoverySystem, compiled: CompiledSteps, workspace: 
     classes = [cell for payload in payloads for cell in (payload.rep.cells, is_signed(payload.cls))]
     settings[cells.CLASSES] = workspace.store(classes)
     settings[cells.HANDLERS] = workspace.store(list(_list_handlers(system, compiled)))
-    settings[cells.OWNERS] = workspace.store(list(_list_owners(system, compiled, workspace, encoding)))
+    settings[cells.OWNERS] = workspace.store(list(_list_owners(system, compiled, workspace, encoding, moves)))
     settings[cells.GROUP] = encoding.list_of([])
     for cell, value in settings.items():
         c[cell] = int(value)
@@ -82,37 +84,22 @@ def _list_handlers(system: RecoverySystem, compiled: CompiledSteps) -> Iterator[
             elif not system.system.takes(f"{ref.cluster}.{handler.name}"):
                 yield cells.LEFT_OUT
             else:
-                yield 2 * _find_method(compiled, ref.cluster, kind) + (keeps_all or handler.keeps)
+                yield 2 * find_method(compiled, ref.cluster, kind) + (keeps_all or handler.keeps)
 
 
 def _list_owners(
-    system: RecoverySystem, compiled: CompiledSteps, workspace: Workspace, encoding: Encoding
+    system: RecoverySystem, compiled: CompiledSteps, workspace: Workspace, encoding: Encoding, moves: Moves
 ) -> Iterator[int]:
     shape, layout = system.system.shape, compiled.layout
     bases = [*layout.process_base, layout.shared]
     blanks = [*(shape.shapes[ref.cluster].initial for ref in system.system.refs), shape.initial]
-    for owner, steps in enumerate(system.steps):
-        moves: list[int] = []
-        for position, step in enumerate(steps):
-            roles = cells.TIMER * step.is_timer | cells.PROBE * step.is_probe
-            roles |= cells.RETRANSMISSION * step.is_retransmission
-            method = _find_method(compiled, step.step.process.cluster if step.step.process else "", step.step.name)
-            moves += method, roles, workspace.store(_flatten_arguments(compiled, step)), position
+    for owner, own in enumerate(moves.listed):
+        rows: list[int] = []
+        for position, (action, method, given) in enumerate(own):
+            roles = cells.TIMER * action.is_timer | cells.PROBE * action.is_probe
+            roles |= cells.RETRANSMISSION * action.is_retransmission
+            rows += method, roles, workspace.store(given), position
         ghosts = workspace.store(encoding.list_ghost_cells(owner))
-        yield from (bases[owner], workspace.store(moves), len(steps), encoding.lift(owner, blanks[owner]), ghosts)
+        yield from (bases[owner], workspace.store(rows), len(own), encoding.lift(owner, blanks[owner]), ghosts)
         kept = encoding.list_kept_cells(owner)
         yield workspace.store(kept) if any(kept) else 0
-
-
-def _find_method(compiled: CompiledSteps, cluster: str, method: str | int) -> int:
-    if (cluster, method) not in compiled.code.methods:
-        raise NotNative(f"{cluster}.{method} is not compiled", Place("", 0))
-    return compiled.code.methods.index((cluster, method))
-
-
-def _flatten_arguments(compiled: CompiledSteps, action: RecoveryStep) -> list[int]:
-    shape, step = compiled.layout.system.shape, action.step
-    methods = shape.shapes[step.process.cluster].actions if step.process else shape.actions
-    parameters = next(method.parameters for method in methods if method.name == step.name)
-    pairs = zip(parameters, step.arguments, strict=True)
-    return [cell for parameter, value in pairs for cell in compiled.layout.reps.of(parameter.domain).flatten(value)]

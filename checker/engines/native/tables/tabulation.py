@@ -10,6 +10,7 @@ from .....models.semantics import System
 from .... import ir
 from ....codegen.dialect import Build
 from ....codegen.interfaces.packed_steps import TableCode
+from ....codegen.layout.room import covers
 from ....codegen.layout.state import StateLayout
 from ....codegen.reuse import lowered
 from ....codegen.tiering import BackgroundOptimiser, Upgrade, code_cache, load_code
@@ -18,6 +19,7 @@ from ....core.reduction.dead_messages import Mispredicted, Sampling
 from ....ir.features import heard_classes
 from ....ir.instance import Instance
 from ....ir.routes import find_routes
+from ..base.fallbacks import Attempt, with_enough_room
 from .linking import MODEL_EXPORTS, KernelSource, Linked, features_of, kernel_source
 from .local_tables import LocalTables
 from .model import TableModel
@@ -40,7 +42,11 @@ def tabulate(
 
     Raises: the errors of `analyse_processes`; `ModelError` if the model cannot be compiled.
     """
-    return _analyse(program, problem, _link(program, problem, options), options, budget, sampling)
+
+    def run(attempt: Attempt) -> LocalTables:
+        return _analyse(program, problem, _link(program, problem, attempt.options), options, budget, sampling)
+
+    return with_enough_room(options, run)
 
 
 def compile_tables(program: ir.Program, problem: Problem, options: Options) -> tuple[TableModel, BackgroundOptimiser]:
@@ -50,7 +56,7 @@ def compile_tables(program: ir.Program, problem: Problem, options: Options) -> t
     """
     tables = problem.reduction and problem.reduction.analysis
     known = tables.linked if isinstance(tables, LocalTables) else None
-    is_current = isinstance(known, _Loaded) and (known.recipe, known.room) == (_recipe(problem), options.room)
+    is_current = isinstance(known, _Loaded) and known.recipe == _recipe(problem) and covers(known.room, options.room)
     linked = known if isinstance(known, _Loaded) and is_current else _link(program, problem, options)
     if not isinstance(tables, LocalTables) or not _fits(tables, linked, problem):
         sampling = tables.sampling if isinstance(tables, LocalTables) and tables.sampled else None
@@ -130,7 +136,8 @@ def _link(program: ir.Program, problem: Problem, options: Options) -> _Loaded:
 
     with gc_disabled():
         code, system, bounds = lowered(program, problem.system, options, _recipe(problem), lower)
-        linked = _Loaded(code, _layout(system, program), recipe=_recipe(problem), room=options.room)
+        layout = _layout(system, program)
+        linked = _Loaded(code, layout, recipe=_recipe(problem), room=layout.reps.room.levels)
         for source, use in (
             (KernelSource(code.text, {}, {**code.tables, **bounds}, frozenset(MODEL_EXPORTS)), linked.use_model),
             (kernel_source(None, features_of(system)), linked.use_kernels),
