@@ -28,9 +28,10 @@ from quorate.models.semantics.steps import INTERRUPTED
 
 from ..codegen.lower.harness import LoweringHarness, RoomyHarness, load, random_domain_value
 from ..programs import compile_once
+from ..support.sparse import all_sparse
 from ..symbolic.successors import enumerate_models
 
-ENGINES = ("native", "machine code", "ceiling", "z3", "z3 unbounded")
+ENGINES = ("native", "machine code", "ceiling", "sparse", "z3", "z3 unbounded")
 STATES = 8
 SYMBOLIC_STATES = 4
 SOLVER_RESOURCES = 200_000
@@ -74,7 +75,8 @@ def compare(source, folder, engines=("native", "z3")):
     program = result.run("front end", compile_once, module.Model)
     sample = program and result.run("reference", Sample, module.Model(), program, result.counts)
     for engine in engines if sample else ():
-        checks = {"z3": sample.check_z3, "z3 unbounded": sample.check_unbounded, "ceiling": sample.check_ceiling}
+        checks = {"z3": sample.check_z3, "z3 unbounded": sample.check_unbounded}
+        checks |= {"ceiling": sample.check_ceiling, "sparse": sample.check_sparse}
         result.run(engine, checks.get(engine, sample.check_native), engine)
     del sys.modules[module.__name__]
     Path(module.__file__).unlink()
@@ -144,6 +146,14 @@ class Sample:
         ceiling = Ceiling(self.program, [lower.parameters, higher.parameters])
         for sample in (self, Sample(lower, self.program, Counter())):
             sample._check_kernels(engine, RoomyHarness(sample.protocol, ceiling))
+
+    def check_sparse(self, engine):
+        """Store every set and dict in slots, at the bounds of the model and below a ceiling."""
+        with all_sparse(estimates=False):
+            own = Sample(self.protocol, self.program, Counter())
+            own.counts = self.counts
+            own._check_kernels(engine, RoomyHarness(self.protocol))
+            own.check_ceiling(engine)
 
     def _check_kernels(self, engine, native):
         for state, steps in self.steps.items():

@@ -31,6 +31,7 @@ from quorate.checker.codegen.interfaces.packed_steps import (
     WITHIN,
     names_in,
 )
+from quorate.checker.codegen.layout.room import more_slots
 from quorate.checker.codegen.layout.slots import SlotOverflow
 from quorate.checker.codegen.lower.code import Code, lower_model
 from quorate.checker.codegen.lower.kernel.context import Context
@@ -41,6 +42,7 @@ from quorate.checker.engines.native.base.fallbacks import SLOTS, Attempt, Fallba
 from quorate.models.language import Map, Protocol
 from quorate.models.semantics import Cut, Outcome, PropertyEvaluator, State, Step, StepFailed, System
 from quorate.models.semantics import domains as d
+from quorate.models.semantics.domains import present_entries
 from quorate.models.semantics.properties import PropertyFailed, witnesses
 
 from ...programs import compile_once
@@ -255,18 +257,36 @@ class RoomyHarness(LoweringHarness):
         lower = partial(lower_model, self.program, evaluator=self.evaluator, slots=slots)
         return shared_code(self.program, self.system, self._options(), "harness", slots, lower)
 
+    def fits(self, state: State) -> bool:
+        while True:
+            try:
+                self.words(state)
+                return True
+            except SlotOverflow as overflow:
+                if not self._grow(overflow):
+                    return False
+
     def entries(self, state: State) -> list[Entry] | None:
         while (found := super().entries(state)) is None:
             site = max(0, self._scratch[self.code.constants[SITE]])
             try:
                 FallbackLog(self.code.sites, Attempt(self._options(), SLOTS, True)).record(site)
                 break
-            except SlotOverflow:
-                break
+            except SlotOverflow as overflow:
+                if not self._grow(overflow):
+                    break
             except NeedsRoom as need:
-                self.room = need.room
-                self._load(self._lower(SLOTS, False), False)
+                self._use(need.room)
         return found
+
+    def _grow(self, overflow: SlotOverflow) -> bool:
+        if overflow.need:
+            self._use(more_slots(self.room, overflow.need, overflow.slots, overflow.count))
+        return bool(overflow.need)
+
+    def _use(self, room: Mapping[str, int]) -> None:
+        self.room = room
+        self._load(self._lower(SLOTS, False), False)
 
 
 def _parts(state: State) -> list[Any]:
@@ -290,6 +310,8 @@ def random_domain_value(domain: d.Domain, rng: Random) -> Any:
             return tuple(random_domain_value(item, rng) for _ in range(rng.randint(0, most)))
         case d.SetDomain(item=item):
             return frozenset(random_domain_value(item, rng) for _ in range(rng.choice((0, 1, 2, 3, 9))))
+        case d.DictDomain(item=item, keys=keys):
+            return domain.store(present_entries(Map({key: random_domain_value(item, rng) for key in keys})))
         case d.MapDomain(item=item, keys=keys):
             return Map({key: random_domain_value(item, rng) for key in keys})
         case d.IntDomain(lo=lo, hi=hi):

@@ -40,6 +40,7 @@ from quorate.traces import Replay
 
 from ...native.interned.forcing import tuned
 from ...reduction.sampling import poor_samples
+from ...support.sparse import all_sparse
 from ..differential import MismatchError
 from .claims import modes as claims
 from .command import command
@@ -70,6 +71,24 @@ def exactly(case, bounds, engine="reference"):
 
 def symmetry(case, bounds, engine="reference"):
     return _check(case, bounds, engine, symmetry=True).verdict.value
+
+
+def same_orbits(case, bounds):
+    """Require that machine code merges exactly the states that the reference engine merges."""
+    native, reference = (_check(case, bounds, engine, symmetry=True) for engine in ("native", "reference"))
+    if native.exhaustive and reference.exhaustive and native.distinct_states != reference.distinct_states:
+        raise MismatchError("the orbits differ", f"{native.distinct_states}, not {reference.distinct_states}")
+    return native.verdict.value
+
+
+def sparse(mode, case, bounds):
+    """Run a mode with every set and dict in slots. For half of the models those have to grow."""
+    with all_sparse(estimates=len(case.source) % 2 == 0):
+        return mode(case, bounds)
+
+
+def _has_collections(case):
+    return "set[" in case.source or "dict[" in case.source
 
 
 def unbounded(case, bounds, engine="reference"):
@@ -413,6 +432,15 @@ MODES = {
     "recovery-native": (native_recovery, _has_goals),
     "native-automatic-recovery": (automatic_recovery, lambda case: _has_goals(case) and _stays_small(case)),
     "native-walks": (walks, _always),
+    "sparse": (partial(sparse, partial(exactly, engine="native")), _has_collections),
+    "sparse-symmetry": (partial(sparse, same_orbits), lambda case: _has_collections(case) and _has_groups(case)),
+    "sparse-unbounded": (
+        partial(sparse, partial(unbounded, engine="native")),
+        lambda case: _has_collections(case) and _has_messages(case),
+    ),
+    "sparse-ceiling": (partial(sparse, ceiling), lambda case: _has_collections(case) and bool(case.numbers)),
+    "sparse-recovery": (partial(sparse, native_recovery), lambda case: _has_collections(case) and _has_goals(case)),
+    "sparse-walks": (partial(sparse, walks), _has_collections),
     "limits": (limit_case.exactly, _has_limit),
     "limits-native": (partial(limit_case.exactly, engine="native"), _has_limit),
     "limits-automatic": (limit_case.automatic, _has_limit),
