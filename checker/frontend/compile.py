@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
+from functools import partial
 from types import FunctionType, MappingProxyType
 from typing import Any
 
@@ -35,6 +36,7 @@ from .checks.flags import check_flags
 from .checks.ghosts import check_ghosts
 from .checks.guard_rule import check_guard_rule, list_doubtful_iterables
 from .checks.guards import check_guards
+from .checks.hidden_failures import keep_symmetry
 from .checks.identities import symmetric_names
 from .checks.nesting import too_deep
 from .checks.placement import check_guards_before_sync, check_placement
@@ -59,6 +61,7 @@ from .declarations.symbols import SymbolTable, defining_class, find_method
 from .declarations.types import Annotations, origin_of
 from .errors import ModelErrors, make_error
 from .expressions.convert import convert
+from .fillings import record_fillings
 from .forwarding import add_forwarding
 from .iteration_order.analysis import check_order_free
 from .iteration_order.probing import can_probe, probe_skipped_items
@@ -108,6 +111,7 @@ def lower_protocol(cls: type[Protocol]) -> tuple[ir.Program, FunctionCompiler]:
     compiler.check_aliases(program.assigns_items)
     collector.check_records()
     compiler.errors += collector.errors
+    program = record_fillings(program, compiler)
     return program.replaced(widened_ref=annotations.widened_ref), compiler
 
 
@@ -141,15 +145,18 @@ def _check(program: ir.Program, compiler: FunctionCompiler) -> ir.Program:
 def _probe(program: ir.Program, compiler: FunctionCompiler) -> ir.Program:
     """Let the iterations that could skip a failure evaluate every item."""
     skips = find_hiding_skips(program)
-    unordered = [skip.iterable for skip, must in skips if must or can_probe(skip.iterable, compiler.sources)]
+    skipping = [skip.iterable for skip, must in skips if must or can_probe(skip.iterable, compiler.sources)]
+    of_members, notices = keep_symmetry(program, skipping, partial(can_probe, sources=compiler.sources))
+    skipping += of_members
+    program = program.replaced(notices=(*program.notices, *notices))
     if hearing := list(list_doubtful_iterables(program)):
         # If that settles the doubts, the guards need not be tried with fewer messages, which is much slower.
-        probed, refusals = probe_skipped_items(program, [*unordered, *hearing], compiler.sources)
+        probed, refusals = probe_skipped_items(program, [*skipping, *hearing], compiler.sources)
         probed, errors = check_guard_rule(probed)
         if not (refusals or errors or probed.doubtful_guards):
             return probed
-    if unordered:
-        program, refusals = probe_skipped_items(program, unordered, compiler.sources)
+    if skipping:
+        program, refusals = probe_skipped_items(program, skipping, compiler.sources)
         compiler.errors += refusals
     return program
 

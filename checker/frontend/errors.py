@@ -244,7 +244,7 @@ ERROR_TEMPLATES: Mapping[str, ErrorTemplate] = MappingProxyType(
             "assign the result to a local variable first",
         ),
         "effect-in-passing": ErrorTemplate(
-            "{helper} {does}, and is called inside a comprehension",
+            "{helper} {does}, and is called for each item of a collection",
             "it is unspecified which items are evaluated, and in which order",
             "call a helper without side effects, or write a for loop",
         ),
@@ -545,6 +545,17 @@ def make_error(code: str, place: Place, **details: str) -> ModelError:
 def unsupported(place: Place, construct: str, reason: str, advice: str) -> ModelError:
     """Return the error for a construct that cannot be translated exactly."""
     return make_error("outside-subset", place, construct=construct, reason=reason, advice=advice)
+
+
+def unknown_keys(place: Place, problem: str) -> ModelError:
+    """Return the error for an `every(...)` whose keys no type gives."""
+    return ModelError(
+        "unknown-call",
+        f"cannot tell which keys every(...) has: {problem}",
+        place=place,
+        because="it takes them from the declared type of a field, parameter, result or variable",
+        instead="declare it, as in votes: Map[Node, bool] = every(False), or name the keys: Map({k: 0 for k in ...})",
+    )
 
 
 class ModelErrors(ModelError):

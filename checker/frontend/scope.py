@@ -6,7 +6,7 @@ import ast
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from types import FunctionType
-from typing import Protocol, TypeVar
+from typing import NamedTuple, Protocol, TypeVar
 
 from ...models.language import ModelError, Place
 from .. import ir
@@ -56,6 +56,14 @@ class CompilationUnit:
     returns: ir.Type | None
 
 
+class NotedFilling(NamedTuple):
+    """An expression with `every(...)`, the type that CPython needs for it, and that of its first `ir.Domain`."""
+
+    place: Place
+    type: ir.Type
+    keys: ir.Type
+
+
 @dataclass
 class Notes:
     """Facts collected while translating functions, for the checks of the whole program."""
@@ -75,6 +83,7 @@ class Notes:
     outlasts: dict[str, tuple[ir.ReadField, ir.ReadField]] = field(default_factory=dict)
     """The functions that stand for `outlasts(...)`, with its arguments."""
     has_class_arguments: bool = False
+    fillings: list[NotedFilling] = field(default_factory=list)
 
 
 class CompilerContext(Protocol):

@@ -60,4 +60,5 @@ def find_facts(program: Program) -> ModelFacts:
         is_without_retransmissions=program.uncompiled is not None,
         limits=program.limits,
         timing=program.timing,
+        fillings=program.fillings,
     )

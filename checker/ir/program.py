@@ -9,6 +9,7 @@ from ...models.language import Bag, Fifo, MessageSet, Place, Process, Protocol
 from ...models.language.decorators import REFINEMENT_PREFIX
 from ...models.language.faults import Fault
 from ...models.language.fields import StorageClass
+from ...models.language.filling import Filling
 from ...models.language.orders import Reordering
 from ...models.semantics.facts import Limit
 from ...models.semantics.timers.timing import Timing
@@ -125,6 +126,13 @@ class Asymmetry(Node):
     hides_failure: bool = False
     """Whether the order decides only if a step fails, and never what it computes."""
 
+    @property
+    def remedy(self) -> str:
+        """The clause that tells how to keep the symmetry, or "" if the model does tell the members apart."""
+        if not self.hides_failure:
+            return ""
+        return "; to keep it, test the index, key or divisor first, or evaluate every item, as in all([...])"
+
 
 class Uncompiled(Node):
     """The first error in a model's retransmissions, which only the reference engine can then run."""
@@ -175,7 +183,7 @@ class Program(Node):
     assigns_items: bool = False
     """Whether the source contains `x[key] = value`."""
     loops: frozenset[FunctionType] = frozenset()
-    """The Python functions that contain a `while` loop or one of the `reorderings`."""
+    """The Python functions that contain a `while` loop, or one of the `reorderings` or `fillings`."""
     reorderings: tuple[Reordering, ...] = ()
     """The source of the iterations that evaluate every item, although they can end early."""
     doubtful_guards: tuple[tuple[str, Place], ...] = ()
@@ -186,6 +194,8 @@ class Program(Node):
     """The values of parameters for which the uses of `heard` have been checked."""
     timing: Timing | None = None
     """The timers, which the other parts of the program already implement."""
+    fillings: tuple[Filling, ...] = ()
+    """The expressions in which `every(...)` takes its keys from the expected type."""
 
     def fault_condition(self, fault: int, process: type[Process]) -> str | None:
         """Return the function that says whether the fault with this index can strike a process of this exact class."""

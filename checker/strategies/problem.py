@@ -165,7 +165,10 @@ def _symmetry_warnings(program: Program, group: Symmetry) -> list[Diagnostic]:
     """Return a warning for each type that symmetry reduction has to skip."""
     warnings = [
         Diagnostic(
-            f"symmetry over {off.name} is off: {off.why}, at {off.place}", Code.SYMMETRY_OFF, off.name, off.place
+            f"symmetry over {off.name} is off: {off.why}, at {off.place}{off.remedy}",
+            Code.SYMMETRY_OFF,
+            off.name,
+            off.place,
         )
         for off in program.notices
     ]

@@ -1,6 +1,7 @@
 """Make the loops of a model's functions mean on CPython what they mean in the other engines.
 
 A `while` loop has a limit on its iterations, which keeps every step finite. A marked iteration tries every order.
+An `every(...)`, which is a loop over keys there, gets those keys.
 """
 
 from __future__ import annotations
@@ -14,31 +15,38 @@ from weakref import WeakKeyDictionary
 
 from . import orders
 from .errors import ModelError, Place
+from .filling import Filling, FillingWrapper
 from .parsing import parse_python
 from .rewriting import rewrite
 from .sources import REWRITTEN
 
 MAX_ITERATIONS = 100
 
-_prepared: WeakKeyDictionary[FunctionType, dict[Place, int]] = WeakKeyDictionary()
-"""The functions that have been recompiled, each with the levels of the marked iterations in its file."""
+_prepared: WeakKeyDictionary[FunctionType, tuple[dict[Place, int], frozenset[Place]]] = WeakKeyDictionary()
+"""The recompiled functions, each with the levels of the marked iterations and the fillings in its file."""
 
 
-def prepare_loops(function: FunctionType, reorderings: Iterable[orders.Reordering]) -> None:
+def prepare_loops(
+    function: FunctionType, reorderings: Iterable[orders.Reordering], fillings: Iterable[Filling] = ()
+) -> None:
     """Recompile a function with those changes. The front end still sees the source."""
-    levels = dict(_prepared.get(function, {}))  # another model may share the function
+    function = getattr(function, "__func__", function)  # the front end knows a class method as a bound one
+    earlier_levels, filled = _prepared.get(function, ({}, frozenset()))  # another model may share the function
+    levels = dict(earlier_levels)
+    filled |= {filling.place for filling in fillings if filling.place.file == function.__code__.co_filename}
     for reordering in reorderings:
         if reordering.place.file == function.__code__.co_filename:
             levels[reordering.place] = max(reordering.level, levels.get(reordering.place, 0))
-    if _prepared.get(function) == levels:
+    if _prepared.get(function) == (levels, filled):
         return
-    _prepared[function] = levels
+    _prepared[function] = levels, filled
     written: list[ast.FunctionDef] = []
 
     def edit(definition: ast.FunctionDef) -> bool:
         written.append(copy.deepcopy(definition))
         definition.body = copy.deepcopy(definition.body)  # it may be that of an earlier `written`
         iterables = {orders.find_iterable(definition, place): level for place, level in levels.items()}
+        FillingWrapper(filled).visit(definition)
         _Reordering(iterables).visit(definition)
         _Counting(function.__code__.co_filename).visit(definition)
         return True

@@ -1,4 +1,4 @@
-"""Run code with each item of a set or dict first, so that no order of the items can hide a failure.
+"""Run code with each item of a set, dict or cluster first, so that no order of the items can hide a failure.
 
 The front end marks the iterations that may stop before an item that fails, and has shown that nothing else depends on
 their order. The other engines evaluate every item of such an iteration.

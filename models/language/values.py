@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import dataclasses
+import inspect
 from collections.abc import ItemsView, Iterable, Iterator, Mapping, ValuesView
 from typing import Any, ClassVar, Generic, TypeVar, cast, final, overload
 
@@ -126,7 +128,9 @@ class Map(Mapping[K, V]):
         return Map({**self._items, **other})
 
     def __eq__(self, other: object) -> bool:
-        return isinstance(other, Map) and self._items == other._items
+        if not isinstance(other, Map):
+            return other == self if isinstance(other, MapDefault) else False
+        return self._items == other._items
 
     def __hash__(self) -> int:
         if self._hash is None:
@@ -147,9 +151,46 @@ class MapDefault:
     def __repr__(self) -> str:
         return f"every({self.value!r})"
 
+    def __eq__(self, other: object) -> bool:
+        # In code that is not compiled, nothing gives it keys. It would differ from every map, without a sign.
+        if isinstance(other, Map | dict) and find_running_model() is not None:
+            raise ModelError(
+                "unknown-call",
+                "every(...) has no keys in code that is not compiled, such as a recovery goal",
+                instead="test the values: all(value == ... for value in table.values())",
+            )
+        return self is other
+
+    __hash__ = object.__hash__
+
+
+def has_every(value: object) -> bool:
+    """Return whether a constant is an `every(...)`, or a tuple or record with one inside."""
+    parts: Iterable[object] = ()
+    if isinstance(value, tuple):
+        parts = value
+    elif dataclasses.is_dataclass(value) and not isinstance(value, type):
+        parts = (getattr(value, field.name) for field in dataclasses.fields(value))
+    return isinstance(value, MapDefault) or any(map(has_every, parts))
+
+
+def find_running_model() -> Any:
+    """Return the process or protocol that the innermost running step or property was given, or None.
+
+    A plain function has no other way to the bounds of the search that calls it.
+    """
+    frame = inspect.currentframe()
+    while frame is not None:
+        code = frame.f_code
+        first = frame.f_locals.get(code.co_varnames[0]) if code.co_argcount else None
+        if hasattr(type(first), "_filled_domain") or "_filled_domain" in getattr(first, "__dict__", ()):
+            return first
+        frame = frame.f_back
+    return None
+
 
 def every(value: V) -> Map[Any, V]:
-    """Return a map that has `value` for every key of a field: `volatile(every(1))`, or `self.next = every(1)`."""
+    """Return a map that has `value` for every key of the expected type: `volatile(every(1))`, `Poll(every(False))`."""
     return cast(Map[Any, V], MapDefault(value))
 
 

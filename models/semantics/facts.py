@@ -13,6 +13,7 @@ from typing import Any, NamedTuple
 from weakref import WeakKeyDictionary
 
 from ..language import ModelError, Place, Protocol
+from ..language.filling import Filling
 from ..language.orders import Reordering
 from .draws import Draws
 from .lineage import before_network_change
@@ -54,7 +55,7 @@ class ModelFacts(NamedTuple):
     assigns_items: bool = False
     """Whether the code contains `x[key] = value`, so that a step needs its own copy of each `Map`."""
     loops: frozenset[FunctionType] = frozenset()
-    """The functions that contain a `while` loop or one of the `reorderings`."""
+    """The functions that contain a `while` loop, or one of the `reorderings` or `fillings`."""
     reorderings: tuple[Reordering, ...] = ()
     """The iterations that must try each item first."""
     doubtful_steps: frozenset[str] = frozenset()
@@ -69,6 +70,8 @@ class ModelFacts(NamedTuple):
     """The reason why the model must not run, such as a guard that more messages could make false."""
     limits: tuple[Limit, ...] = ()
     timing: Timing | None = None
+    fillings: tuple[Filling, ...] = ()
+    """The expressions in which `every(...)` takes its keys from the expected type."""
 
     def check(self, parameters: Mapping[str, Any]) -> None:
         """Raise `ModelError` if the model must not run with these parameters."""

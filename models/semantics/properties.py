@@ -9,7 +9,7 @@ from collections.abc import Callable
 from itertools import pairwise
 from typing import Any, NamedTuple
 
-from ..language import Has, ModelError, Protocol
+from ..language import Has, ModelError, Place, Protocol
 from ..language.decorators import MethodRole, is_design_rule, method_role, methods_with_role
 from ..language.errors import place_of
 from ..language.hints import annotated_names, type_hints
@@ -29,6 +29,10 @@ class InterfaceMembers(NamedTuple):
     """Run-time value of `Has[I]`: the processes that implement the interface."""
 
     members: tuple[Any, ...]
+
+    def _filled_domain(self, place: Place) -> Any:
+        """Stand in for the protocol, for an `every(...)` in the property."""
+        return self.members[0]._filled_domain(place)
 
 
 class Property:

@@ -228,7 +228,7 @@ class Shape:
             what = f"the timers of {cls.__name__} need a compiled model"
             raise facts.refusal or ModelError("timer-place", what, place=place_of(cls), because=facts.error)
         for function in facts.loops:
-            prepare_loops(function, facts.reorderings)
+            prepare_loops(function, facts.reorderings, facts.fillings)
         self._build_converters(facts.assigns_items)
 
     @property

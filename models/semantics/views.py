@@ -12,6 +12,7 @@ from ..language.hints import expand_aliases
 from ..language.process import ProcessContext, Where
 from ..language.quorums import countable_clusters
 from .domains import IdentityDomain, NamedDomain, require_enumerable
+from .filled_domains import FilledDomains
 from .inbox import Inbox
 from .mutable import Converter, freezing, thawing
 from .network import FifoSemantics
@@ -57,6 +58,7 @@ class View:
         self._domains: dict[object, tuple[Any, ...]] = {}
         self._names = tuple(f.name for f in shape.fields)
         self._countable = countable_clusters(shape.classes)
+        self._filled_domain = FilledDomains(shape).find
         self.processes = [self._process(i) for i in range(len(shape.refs))]
         self._process_names = [tuple(f.name for f in shape.shapes[r.cluster].fields) for r in shape.refs]
         self._lent: State | None = None
@@ -83,6 +85,7 @@ class View:
         process._seat.lost_writes, process._seat.can_lose_writes = disk.lost_writes, disk.can_lose_writes
         process._seat.forward = self._forward
         vars(process)["_fill_map"] = partial(_fill_map, self._shape.shapes[ref.cluster].fields)
+        vars(process)["_filled_domain"] = self._filled_domain
         if self._inbox:
             process._seat.hear = partial(self._hear_shown, ref)
         return process
@@ -114,6 +117,7 @@ class View:
         vars(protocol)["_sent"] = _LazyEnvelopes(self._history)
         protocol._held = self._held
         vars(protocol)["_fill_map"] = partial(_fill_map, self._shape.fields)
+        vars(protocol)["_filled_domain"] = self._filled_domain
         return protocol
 
     def _history(self) -> frozenset[Envelope]:

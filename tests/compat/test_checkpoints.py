@@ -203,6 +203,14 @@ def test_a_model_whose_meaning_differs_in_another_release_is_computed_again(new,
     assert verdict == "violated" or not any("another release" in each for each in again["warnings"])
 
 
+def test_a_search_that_another_release_ran_with_less_symmetry_is_computed_again(fickle, monkeypatch):
+    fickle("< 2)", "< 2 + 0 * rank(self.id))")
+    assert write_checkpoint(monkeypatch, "another", "--symmetry") == 0
+    fickle("< 2 + 0 * rank(self.id))", "< 2)")
+    fickle("return all(", "return any(3 // (3 - c.count) > 3 for c in self.counters) or all(")
+    assert assert_computed_again("--symmetry")["distinct_states"] == 6
+
+
 def test_another_layout_in_another_release_is_computed_again(fickle, monkeypatch):
     write_checkpoint(monkeypatch, "another")
     monkeypatch.setattr(checkpoint_identity, "ENCODING_VERSION", -1)

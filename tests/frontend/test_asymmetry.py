@@ -1,4 +1,4 @@
-"""Symmetry is off where an early exit can skip a failure, or where a wrong annotation hides a ranked cluster."""
+"""Symmetry hides no failure that an exit can skip, and is off where a wrong annotation hides a ranked cluster."""
 
 import textwrap
 
@@ -10,6 +10,7 @@ from quorate.checker.frontend import compile_model
 from quorate.models.language import ModelError
 
 from ..codegen.lower.harness import load
+from ..tiers import thin
 
 HEADER = """\
 from __future__ import annotations
@@ -80,17 +81,68 @@ def disks(folder, step="pass", invariant="return True"):
 
 
 @pytest.mark.parametrize("name", SKIPPING_STEPS)
-def test_step_that_can_skip_a_failure_is_asymmetric(name, tmp_path):
-    assert compile_model(disks(tmp_path, SKIPPING_STEPS[name])).asymmetric == {"disks"}
+def test_step_that_can_skip_a_failure_evaluates_every_item_and_stays_symmetric(name, tmp_path):
+    program = compile_model(disks(tmp_path, SKIPPING_STEPS[name]))
+    assert program.reorderings
+    assert not program.asymmetric
+
+
+def result_of(model, **options):
+    try:
+        return "violated" if check(model(), exactly=True, **options).violations else "holds"
+    except ModelFailed:
+        return "fails"
+
+
+@thin("*-guard", "*-all", sample=3)
+@pytest.mark.parametrize("name", SKIPPING_STEPS)
+@pytest.mark.parametrize("engine", ["reference", "native"])
+def test_symmetry_loses_no_failure_of_the_unreduced_search(name, engine, tmp_path, monkeypatch):
+    reduced = result_of(disks(tmp_path, SKIPPING_STEPS[name]), engine=engine, symmetry=True)
+    monkeypatch.setattr("quorate.checker.frontend.compile.keep_symmetry", lambda *arguments: ([], []))
+    assert reduced == result_of(disks(tmp_path, SKIPPING_STEPS[name] + "\npass"), engine="reference", symmetry=False)
+
+
+@pytest.mark.parametrize(
+    "test",
+    [
+        "all(d.blocks[0] <= e.blocks[0] for d in self.disks for e in self.disks)",
+        "any(all(d.blocks[0] <= e.blocks[0] for e in self.disks) for d in self.disks)",
+        "any(d.up and e.blocks[0] for d in self.disks for e in self.disks if d.id != e.id)",
+        "all(d.id == e.id or d.peers_up[e.id] > 0 for d in self.disks for e in self.disks)",
+        "any(d.blocks[0] for d in [e for e in self.disks if e.size is None])",
+    ],
+)
+def test_nested_or_filtered_members_stay_symmetric_if_any_can_lead(test, tmp_path):
+    program = compile_model(disks(tmp_path, f"self.done = {test}"))
+    assert program.reorderings
+    assert not program.asymmetric
+
+
+@pytest.mark.parametrize("engine", ["reference", "native"])
+def test_pair_that_no_order_reaches_does_not_fail(engine, tmp_path):
+    model = disks(tmp_path, "self.done = any(d.id == e.id or e.blocks[0] for d in self.disks for e in self.disks)")
+    result = check(model(), engine=engine, exactly=True, symmetry=True)
+    assert not result.violations
+    (warning,) = (warning for warning in result.warnings if warning.code == "symmetry-off")
+    assert "all([...])" in warning
+
+
+def test_member_that_is_never_the_first_does_not_fail(tmp_path):
+    model = disks(tmp_path, "self.done = any(rank(d.id) == 0 or d.blocks[0] for d in self.disks)")
+    assert not compile_model(model).reorderings
+    assert result_of(model, engine="reference", symmetry=True) == "holds"
 
 
 @pytest.mark.parametrize("name", SAFE_STEPS)
 def test_step_that_cannot_skip_a_failure_stays_symmetric(name, tmp_path):
-    assert not compile_model(disks(tmp_path, SAFE_STEPS[name])).asymmetric
+    program = compile_model(disks(tmp_path, SAFE_STEPS[name]))
+    assert not program.reorderings
+    assert not program.asymmetric
 
 
 @pytest.mark.parametrize(
-    ("invariant", "is_symmetric"),
+    ("invariant", "may_skip"),
     [
         ("return any(d.blocks[0] for d in self.disks)", False),
         ("return all(d.blocks[0] for d in self.disks) or self.done", False),
@@ -100,8 +152,10 @@ def test_step_that_cannot_skip_a_failure_stays_symmetric(name, tmp_path):
         ("for d in self.disks:\n  if d.blocks[0]:\n    return True\nreturn False", False),
     ],
 )
-def test_invariant_may_skip_a_failure_only_when_it_is_violated(invariant, is_symmetric, tmp_path):
-    assert (not compile_model(disks(tmp_path, invariant=invariant)).asymmetric) == is_symmetric
+def test_invariant_may_skip_a_failure_only_when_it_is_violated(invariant, may_skip, tmp_path):
+    program = compile_model(disks(tmp_path, invariant=invariant))
+    assert (not program.reorderings) == may_skip
+    assert not program.asymmetric
 
 
 MEMBERS = "{d.id for d in self.disks}"
@@ -127,7 +181,7 @@ def test_assertion_after_a_guard_is_found_with_symmetry(tmp_path):
 
 
 def test_step_that_fails_only_in_an_image_fails_the_self_check(tmp_path, monkeypatch):
-    monkeypatch.setattr("quorate.checker.frontend.checks.symmetry.find_skips", lambda program, **options: [])
+    monkeypatch.setattr("quorate.checker.frontend.checks.hidden_failures.find_skips", lambda program, **options: [])
     with pytest.raises(NotSymmetric):
         check(disks(tmp_path, GUARD_THEN_ASSERTION)(), engine="reference", symmetry=True)
 

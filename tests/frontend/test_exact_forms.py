@@ -22,7 +22,7 @@ def read_cases(topic):
     return dict(zip(parts[::2], parts[1::2], strict=True))
 
 
-TOPICS = ("accumulation", "equality", "evaluation", "links")
+TOPICS = ("accumulation", "effectful_operands", "equality", "evaluation", "links", "own_entries", "uniform_maps")
 CASES = {name: case for topic in TOPICS for name, case in read_cases(topic).items()}
 
 

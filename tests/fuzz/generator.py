@@ -331,6 +331,24 @@ class Generator(EverydayRules, IdiomRules):
         )
         return f"{self.new_local(scope, type_)}{annotation} = {value}"
 
+    def declare_uniform(self, scope):
+        """Declare a variable with an `every(...)` in its value."""
+        key, item = self.pick_type("K"), self.pick_type()
+        head = self.pick(("map", "map", "mdict"))
+        table = (head, key, item)
+        spelled = f"{'Map' if head == 'map' else 'dict'}[{annotate(key, 'Small')}, {annotate(item)}]"
+        type_, annotation, source = self.pick(
+            [
+                (table, spelled, "every(<T>)"),
+                (("pair", INT, table), f"tuple[int, {spelled}]", "(<int>, every(<T>))"),
+                (("list", table), f"list[{spelled}]", "[every(<T>), every(<T>)]"),
+                (("opt", table), f"{spelled} | None", "every(<T>) if <test> else None"),
+                (("map", BOOL, table), f"Map[bool, {spelled}]", "every(every(<T>))"),
+            ]
+        )
+        value = self.fill(scope, source, T=item)
+        return f"{self.new_local(scope, type_)}: {annotation} = {value}"
+
     def target(self, scope, accepts=bool):
         """Return an assignable name and its type."""
         names = [(name, type_) for name, type_ in scope.names.items() if name.isidentifier() and accepts(type_)]

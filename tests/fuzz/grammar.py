@@ -91,6 +91,8 @@ T    .5   max(<iter[T]>, key=<@key[T,O]>, default=<T>)
 T    .5   min(<T>, <T>, key=<@key[T,O]>)
 O    1    max(<O>, <O>)
 O    1    min(<O>, <O>, <O>)
+O    .5   min(<O>, <@present[O]>)
+O    .5   max(<@call[O]>, <O>)
 O    .5   max(<each[O]>)
 O    1    max(<each[O]>, default=<O>)
 O    1    min(<each[O]>, default=<O>)
@@ -199,6 +201,7 @@ bool  3   (<bool> or <bool>)
 bool  4   (<T> == <T>)
 bool  2   (<T> != <T>)
 bool  1   (<opt[T]> == <T>)
+bool  .3  (<map[K,T]> == every(<T>))
 bool  .5  (<sized[T]> == <sized[T]>)
 bool  .3  (<view[T]> != <view[T]>)
 bool  2   (<opt[T]> is None)
@@ -355,6 +358,7 @@ view[pair[K,T]]  12  <map[K,T]>.items()
 stmt  6   <@declare>
 stmt  6   <@assign>
 stmt  6   <@update>
+stmt  1.5 <@declare_uniform>
 stmt  3   <@alias>
 stmt  2   <@unpack>
 stmt  4   <@branch>

@@ -1,8 +1,8 @@
 """Fuzz the rule on iteration order: `python -m tests.fuzz.orders --help`.
 
-The generator writes steps with guards, failures and early exits in iterations over a set or dict. Each one that the
-front end accepts then runs in CPython with every order of the items. If one order fails, the step must fail in every
-engine. Otherwise all orders and all engines must have the same outcome.
+The generator writes steps with guards, failures and early exits in iterations over a set or dict, and with entries that
+may be an iteration's own. Each one that the front end accepts then runs in CPython with every order of the items. If
+one order fails, the step must fail in every engine. Otherwise all orders and all engines must have the same outcome.
 """
 
 import argparse
@@ -33,6 +33,7 @@ from quorate.models.language import *
 Small = Annotated[int, Range(0, 2)]
 class Node(Process):
     flag: bool = durable(False)
+    marks: set[tuple[Small, Small]] = durable(set())
     maybe: Small | None = durable(None)
     log: Annotated[tuple[Small, ...], AtMost(2)] = durable(())
     items: frozenset[Small] = durable(frozenset())
@@ -43,6 +44,11 @@ class Node(Process):
     def checked(self, x: int) -> int:
         assert x != 2
         return x
+    def post(self, key: tuple[int, int]) -> None:
+        require(key not in self.marks)
+        self.marks.add(key)
+    def swapped(self, key: tuple[int, int]) -> tuple[int, int]:
+        return key[1], key[0]
 """
 FOOTER = """\
 class Model(Protocol):
@@ -116,6 +122,22 @@ stmt 1 if <bool>:|    self.flag = True|    break
 stmt .5 for w in self.table:|    require(self.log[w] > <int>)
 stmt .5 for w in range(2):|    if <int> > w:|        return
 stmt 2 if <bool>:|<block>
+key 6 (x, 0)
+key 2 (x, 1)
+key 1 (0, x)
+key 1 (x, x)
+key 1 (x // 2, 0)
+key 1 self.swapped(<key>)
+key 1 (<key> if <bool> else <key>)
+own 2 self.post(<key>)
+own 1 require(<key> in self.marks)
+own 1 self.marks.remove(<key>)
+own 2 if <key> in self.marks:|    self.marks.discard(<key>)|else:|    self.marks.add(<key>)
+own 1 key = <key>|self.post(key)
+own 1 key = <key>|if <bool>:|    key = <key>|self.post(key)
+own 2 <own>|<own>
+own 1 <own>|<stmt>
+step 2 <items>:|<entries>
 step 3 <items>:|<block>
 step 2 require(<whole>)
 step 1 assert <whole>
@@ -128,14 +150,16 @@ STEPS_PER_MODEL = 20
 ITERATES_TWICE = re.compile(r"(?s)(self\.(?:items|table))\b(?![\[]|\.get).*\1\b(?![\[]|\.get)|permutations")
 
 
-def expand(random, kind, depth=0):
+def expand(random, kind, depth=0, rows=ROWS):
     if kind == "block":
-        return indent("\n".join(expand(random, "stmt", depth) for _ in range(random.randint(1, 3))), "    ")
-    rows = [row for row in ROWS if row[0] == kind]
+        return indent("\n".join(expand(random, "stmt", depth, rows) for _ in range(random.randint(1, 3))), "    ")
+    if kind == "entries":
+        return indent(expand(random, "own", depth, rows), "    ")
+    fitting = [row for row in rows if row[0] == kind]
     if depth > 3:
-        rows = [row for row in rows if f"<{kind}>" not in row[2] and "<block>" not in row[2]]
-    ((_, _, source),) = random.choices(rows, [float(row[1]) for row in rows])
-    return re.sub(r"<(\w+)>", lambda hole: expand(random, hole[1], depth + 1), source.replace("|", "\n"))
+        fitting = [row for row in fitting if f"<{kind}>" not in row[2] and "<block>" not in row[2]]
+    ((_, _, source),) = random.choices(fitting, [float(row[1]) for row in fitting])
+    return re.sub(r"<(\w+)>", lambda hole: expand(random, hole[1], depth + 1, rows), source.replace("|", "\n"))
 
 
 def as_action(name, body):
@@ -157,14 +181,14 @@ class OrderedSet(frozenset):
 
 def outcome(module, name, fields):
     node = module.Node.__new__(module.Node)
-    vars(node).update(fields)
+    vars(node).update(fields, marks=set(fields["marks"]))
     try:
         getattr(node, name)()
     except Disabled:
         return "disabled"
     except Exception:
         return "failed"
-    return node.flag
+    return node.flag, frozenset(node.marks)
 
 
 def outcomes(module, name, fields):
@@ -177,6 +201,7 @@ def draw_fields(random):
     members, keys = (random.sample(range(3), random.randint(1, 3)) for _ in range(2))
     return {
         "flag": random.random() < 0.5,
+        "marks": frozenset(key for key in itertools.product(range(3), repeat=2) if random.random() < 0.3),
         "maybe": random.choice([None, 0, 2]),
         "log": tuple(random.choices(range(3), k=random.randrange(3))),
         "items": frozenset(members),
@@ -213,7 +238,7 @@ def compare_engines(bodies, folder, random, states=8):
                 # Two iterations over one collection are given separate orders.
                 assert "failed" in expected or ITERATES_TWICE.search(body), f"{body}\nfails with {fields}"
             else:
-                found = tried.state.processes[0][0] if isinstance(tried, Outcome) else "disabled"
+                found = tuple(tried.state.processes[0][:2]) if isinstance(tried, Outcome) else "disabled"
                 assert expected == {found}, f"{body}\ngives {found} with {fields}"
         native.check(state)
     EnginePair(checked.Model()).agree(drawn[:4])

@@ -3,6 +3,7 @@
 from collections import Counter
 from random import Random
 
+from .member_orders import try_step
 from .orders import classify, try_model
 
 DEPENDENT = [
@@ -65,3 +66,8 @@ def test_engines_agree_with_every_order_of_random_steps(tmp_path):
     assert not [source for source, result in steps if result == "accepted result"]
     counts = Counter(result for _, result in steps)
     assert min(counts["accepted nothing"], counts["accepted failure"]) >= 12
+
+
+def test_symmetric_cluster_fails_exactly_if_some_order_of_its_members_does(tmp_path):
+    counts = Counter(try_step(seed, tmp_path) for seed in range(40))
+    assert counts["order decides a failure"] >= 10

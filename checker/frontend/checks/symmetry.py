@@ -7,12 +7,12 @@ The search merges states that differ by a permutation of a cluster or symbol cla
 tells its members apart. A needless record costs up to n! times the states, and the result names its line. A missing
 one merges states that behave differently, which hides bugs. So a value counts as a member of every cluster that it may
 come from. At run time, `Symmetry.check` compares sampled states with one of their images.
+`hidden_failures` adds the uses whose order decides only whether a step fails.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator
-from functools import cache
 
 from ....models.language import ModelError
 from ... import ir
@@ -27,24 +27,9 @@ from .identities import possible_names, symmetric_names
 def record_asymmetries(program: ir.Program) -> ir.Program:
     """Return the program with the first symmetry-breaking use of each cluster and symbol class recorded."""
     first: dict[str, ir.Asymmetry] = {}
-    for notice in _find_asymmetries(program):
+    for notice in _find_distinctions(program):
         first.setdefault(notice.name, notice)
     return program.replaced(notices=tuple(first.values()))
-
-
-def _find_asymmetries(program: ir.Program) -> Iterator[ir.Asymmetry]:
-    yield from _find_distinctions(program)
-    analyses: dict[str, OrderAnalysis] = {}
-    for skip in find_skips(program):
-        inference = analyse_function(program, skip.function, analyses).inference
-        why = f"their order may decide whether line {skip.failure.place.line} fails"
-        for source in inference.ordering(skip.iterable).sources:
-            names = inference.names(source)
-            if isinstance(source.type, ir.BagT):  # values come in the order of their keys
-                names |= {name for key in _key_types(program, source) for name in symmetric_names(program, key)}
-            yield from (
-                asymmetry.replaced(hides_failure=True) for asymmetry in _notices(skip.iterable.place, names, why)
-            )
 
 
 def _find_distinctions(program: ir.Program) -> Iterator[ir.Asymmetry]:
@@ -74,7 +59,6 @@ def find_hiding_skips(program: ir.Program) -> Iterator[tuple[Skip, bool]]:
     The others hide it only in some states. But the engines have different orders, and would disagree about which.
     """
     analyses: dict[str, OrderAnalysis] = {}
-    distinguished = cache(lambda: {asymmetry.name for asymmetry in _find_distinctions(program)})
     iterations: dict[int, int] = {}
     for skip in find_skips(program, trusts_parameters=True):
         analysis = analyse_function(program, skip.function, analyses)
@@ -85,19 +69,19 @@ def find_hiding_skips(program: ir.Program) -> Iterator[tuple[Skip, bool]]:
             # Two iterations would need different orders in one state.
             is_second = iterations.setdefault(id(skip.failure), id(source)) != id(source)
             name = _ordering_members(program, source)
-            yield skip, is_second or not name or name in distinguished()
+            yield skip, is_second or not name or name in program.asymmetric
 
 
 def _ordering_members(program: ir.Program, source: ir.Expr) -> str:
     """Return the one cluster or symbol class whose members are the items of a set or the keys of a map, or ""."""
-    keys = _key_types(program, source) if isinstance(source.type, ir.BagT) else ir.parts(source.type)[:1]
+    keys = find_key_types(program, source) if isinstance(source.type, ir.BagT) else ir.parts(source.type)[:1]
     names = {name for key in keys for name in symmetric_names(program, key)}
     if len(names) == 1 and all(isinstance(key, ir.RefT | ir.SymbolT) for key in keys):
         return names.pop()
     return ""
 
 
-def _key_types(program: ir.Program, view: ir.Expr) -> list[ir.Type]:
+def find_key_types(program: ir.Program, view: ir.Expr) -> list[ir.Type]:
     """Return the key type of the map behind a view, or of every map if it is unknown."""
     nodes = ir.walk(*program.functions.values()) if isinstance(view, ir.Local | ir.Call) else ir.walk(view)
     return [ir.parts(node.value.type)[0] for node in nodes if isinstance(node, ir.MapValues | ir.MapPairs)]

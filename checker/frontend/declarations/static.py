@@ -11,17 +11,18 @@ from functools import lru_cache
 from types import MappingProxyType, ModuleType, SimpleNamespace
 from typing import Any, Final
 
-from ....models.language import Map, Process, Protocol, only
+from ....models.language import Map, Process, Protocol, every, only
 from ....models.language.enums import enum_members
 from ....models.language.parameters import parameter_type
 from ....models.language.records import is_record_like
+from ....models.language.values import MapDefault
 from ... import ir
 from .. import build
 from ..aliasing.objects import PLAIN, declared, field_hints
 from ..aliasing.operations import check_stored
 from ..aliasing.origins import Operation
 from ..build import BUILTIN_PREFIX
-from ..errors import suggest_name
+from ..errors import suggest_name, unknown_keys
 from ..expressions.convert import literal
 from ..scope import LocalScope
 from ..statements.variables import ClassArgument
@@ -49,6 +50,11 @@ def resolve_static(scope: LocalScope, node: ast.expr) -> object:
         if isinstance(base, ModuleType | type):
             return getattr(base, node.attr, MISSING)
     return MISSING
+
+
+def mentions_every(scope: LocalScope, node: ast.expr) -> bool:
+    """Return whether an expression has a call of `every`, and so cannot be translated without an expected type."""
+    return any(isinstance(part, ast.Call) and resolve_static(scope, part.func) is every for part in ast.walk(node))
 
 
 def evaluate_type(scope: LocalScope, node: ast.expr) -> ir.Type | None:
@@ -141,6 +147,8 @@ def lower_constant(scope: LocalScope, node: ast.expr, value: object) -> ir.Expr:
         return scope.mark(members, "an Enum class")
     if isinstance(value, str):
         raise unsupported_error(scope, node, "this string")
+    if isinstance(value, MapDefault):
+        raise unknown_keys(scope.place(node), "it is inside a constant collection")
     if isinstance(value, _MUTABLE):
         raise scope.error("mutable-global", node, name=name, type=type(value).__name__)
     if value is MISSING:

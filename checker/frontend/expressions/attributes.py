@@ -20,7 +20,7 @@ from ....models.language.timers import RunningTimer
 from ... import ir
 from ..aliasing.origins import Operation
 from ..declarations.inheritance import is_super, resolve_super
-from ..declarations.static import MISSING, lower_global, resolve_static, unsupported_error
+from ..declarations.static import MISSING, resolve_static, unsupported_error
 from ..declarations.symbols import find_method, is_builtin, is_property
 from ..errors import make_error, suggest_name
 from ..scope import LocalScope
@@ -29,6 +29,7 @@ from .compare import check_order, check_positions
 from .convert import convert, enum_table
 from .evaluation import may_fail
 from .ordered import as_tuple
+from .uniform import lower_named_constant
 from .unions import common_field
 
 
@@ -38,7 +39,7 @@ def lower_attribute(scope: LocalScope, node: ast.Attribute, hint: ir.Type | None
         return _super_property(scope, node)
     value = resolve_static(scope, node)
     if value is not MISSING:
-        return lower_global(scope, node, value, hint)
+        return lower_named_constant(scope, node, value, hint)
     base = resolve_static(scope, node.value)
     if isinstance(base, type):
         known = list(base.__members__) if issubclass(base, Enum) else [n for n in dir(base) if not n.startswith("_")]
@@ -266,7 +267,7 @@ def _lower_class_constant(
     scope: LocalScope, node: ast.Attribute, owner: ir.Expr, classes: tuple[type, ...], name: str
 ) -> ir.Expr:
     """Translate a read of a class attribute through a process, protocol or record."""
-    values = [lower_global(scope, node, getattr(cls, name), None) for cls in classes]
+    values = [lower_named_constant(scope, node, getattr(cls, name), None) for cls in classes]
     if len(classes) == 1 and not any(isinstance(part, ir.Call) or may_fail((part,)) for part in ir.walk(owner)):
         return values[0]
     joined, place = ir.unite(*(constant.type for constant in values)), scope.place(node)

@@ -11,7 +11,7 @@ from collections import Counter
 from collections.abc import Callable
 from types import MappingProxyType
 
-from ....models.language import Map, Process, has_lost_writes, heard, is_down, is_faulty, only, present, rank
+from ....models.language import Map, Process, every, has_lost_writes, heard, is_down, is_faulty, only, present, rank
 from ....models.language.aliases import resolve_keywords
 from ....models.language.records import is_named_tuple
 from ....models.language.specifications.markers import copy_field, pair_outcome
@@ -45,6 +45,7 @@ from .ordered import needs_key, order_key
 from .selections import combinations, free_clauses, permutations
 from .sorting import lower_sorted
 from .truth import truth
+from .uniform import lower_every
 from .unions import lower_isinstance
 
 Builtin = Callable[[LocalScope, ast.Call, ir.Type | None], ir.Expr]
@@ -491,6 +492,7 @@ BUILTINS: MappingProxyType[object, Builtin] = MappingProxyType(
         int: _int,
         isinstance: _isinstance,
         Map: _map,
+        every: lower_every,
         rank: _rank,
         is_down: lower_is_down,
         is_faulty: lower_is_faulty,

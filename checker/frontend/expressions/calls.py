@@ -12,9 +12,10 @@ from enum import Enum
 from types import FunctionType, MethodType
 from typing import NewType, cast
 
-from ....models.language import Byzantine, Fifo, Process, Protocol, Sent, Symbol, every, require, sync
+from ....models.language import Byzantine, Fifo, Process, Protocol, Sent, Symbol, require, sync
 from ....models.language.aliases import resolve_keywords
 from ....models.language.records import is_named_tuple, is_record_like
+from ....models.language.values import has_every
 from ... import ir
 from ...ir.printer import show_expr
 from .. import build
@@ -30,7 +31,7 @@ from ..declarations.static import (
 )
 from ..declarations.symbols import defining_class, find_method, is_builtin, is_property
 from ..declarations.types import is_finite
-from ..errors import suggest_name
+from ..errors import suggest_name, unknown_keys
 from ..rewriting.closures import call_closure, closure_signature
 from ..scope import LocalScope, Signature
 from ..statements.variables import ClassArgument, Closure
@@ -40,6 +41,7 @@ from .builtins import BUILTINS, lower_replace
 from .collections import lower_collection_method
 from .evaluation import may_fail
 from .ordered import as_tuple, member_with_value
+from .uniform import lower_uniform_default
 
 _ONLY_STATEMENTS = {
     "send": "sending does not return a value",
@@ -93,7 +95,6 @@ _CALL_ADVICE: dict[object, str] = {
     itertools.chain.from_iterable: _FLATTEN,
     functools.reduce: "use sum, min, max, any, all or frozenset().union(*sets), or write a for loop",
     type: "use isinstance or match",
-    every: "assign it to a whole field, as in self.next = every(0), or name the keys: Map({k: 0 for k in ...})",
     **dict.fromkeys((set.union, frozenset.union), "call it on a set: frozenset().union(*sets)"),
     **dict.fromkeys((set.intersection, frozenset.intersection), "call it on a set: everything.intersection(*sets)"),
 }
@@ -154,8 +155,12 @@ def _construct(scope: LocalScope, node: ast.Call, cls: type) -> ir.Expr:
                 defaults[field.name] = build.call(field.default_factory.__name__, node)
             elif field.default is not dataclasses.MISSING:
                 defaults[field.name] = field.default
+    node = resolve_keywords(cls, node)
+    for name in type_.names[len(node.args) :]:
+        if has_every(defaults.get(name)) and all(keyword.arg != name for keyword in node.keywords):
+            defaults[name] = lower_uniform_default(scope, node, type_, name, defaults[name])
     signature = Signature(cls.__name__, type_.names, type_.items, defaults)
-    return ir.MakeRecord(scope.place(node), type_, bind_arguments(scope, resolve_keywords(cls, node), signature))
+    return ir.MakeRecord(scope.place(node), type_, bind_arguments(scope, node, signature))
 
 
 def _plain_call(scope: LocalScope, node: ast.Call, target: FunctionType) -> ir.Expr:
@@ -203,6 +208,10 @@ def _lower_argument(
     type_ = dict(zip(signature.names, signature.types, strict=True))[name]
     named = ast.copy_location(ast.Name(f"the default of {name}"), node)
     default = signature.defaults.get(name)
+    if given is None and isinstance(default, ir.Expr):
+        return default
+    if given is None and has_every(default):
+        raise unknown_keys(scope.place(node), f"it is the default of the parameter {name}")
     given = given or (default if isinstance(default, ast.expr) else None)
     cls = default if given is None else resolve_static(scope, given)
     if signature.accepts_subclasses and type_ is None and isinstance(cls, type) and not issubclass(cls, Enum):

@@ -5,7 +5,7 @@ from __future__ import annotations
 import ast
 
 from ... import ir
-from ..declarations.static import resolve_static, unsupported_error
+from ..declarations.static import mentions_every, resolve_static, unsupported_error
 from ..errors import unsupported
 from ..scope import LocalScope
 from . import dicts
@@ -36,7 +36,8 @@ def _lower_pair(scope: LocalScope, node: ast.Compare, left: ast.expr, op: ast.cm
     one, other = resolve_static(scope, left), resolve_static(scope, right)
     if isinstance(one, type) and isinstance(other, type):  # a class that was passed to a helper
         return ir.Literal(scope.place(node), ir.Bool(), (one is other) == isinstance(op, ast.Is | ast.Eq))
-    first = scope.expr(left)
+    takes_keys = mentions_every(scope, left) and not mentions_every(scope, right)
+    first = scope.expr(left, scope.trial().expr(right).type if takes_keys else None)
     second = scope.expr(right, first.type)
     if isinstance(op, ast.Is | ast.IsNot) and not _is_identity_equality(first, second):
         raise unsupported_error(scope, node, "`is` on this type")

@@ -12,7 +12,7 @@ from ....models.language.records import is_named_tuple
 from ... import ir
 from .. import build
 from ..aliasing.origins import Operation
-from ..declarations.static import unsupported_error
+from ..declarations.static import mentions_every, unsupported_error
 from ..scope import LocalScope
 from ..statements.variables import UNBOUND, Ambiguous
 from . import dicts
@@ -174,7 +174,10 @@ def seq_comprehension(scope: LocalScope, node: Body, hint: ir.Type | None) -> ir
 def map_comprehension(scope: LocalScope, node: ast.DictComp, hint: ir.Type | None) -> ir.Expr:
     """Translate `{key: value for ...}`."""
     inner, generators = lower_clauses(scope, node.generators)
-    key, value = inner.expr(node.key), inner.expr(node.value, ir.map_item(hint) if isinstance(hint, ir.DictT) else None)
+    wanted = None
+    if isinstance(hint, ir.DictT) or (isinstance(hint, ir.MapT) and mentions_every(inner, node.value)):
+        wanted = ir.map_item(hint)
+    key, value = inner.expr(node.key), inner.expr(node.value, wanted)
     if isinstance(hint, ir.MapT):
         key, value = apply_hint(key, hint.key), apply_hint(value, ir.map_item(hint))
     return ir.MapOf(scope.place(node), ir.MapT(key.type, value.type), key, value, generators)

@@ -8,7 +8,7 @@ from types import MappingProxyType
 from typing import Any
 
 from ... import ir
-from ..declarations.static import lower_global, resolve_static, unsupported_error
+from ..declarations.static import lower_global, mentions_every, resolve_static, unsupported_error
 from ..scope import LocalScope
 from ..statements.variables import ClassArgument, read_variable
 from .attributes import lower_attribute, lower_subscript
@@ -16,6 +16,7 @@ from .calls import lower_call
 from .compare import lower_compare
 from .comprehensions import lower_display, make_map, map_comprehension, seq_comprehension, set_comprehension
 from .operators import lower_binary, lower_boolean, lower_conditional, lower_unary
+from .uniform import lower_named_constant
 from .unions import narrow_class
 
 _UNSUPPORTED_CONSTANTS: MappingProxyType[type, str] = MappingProxyType(
@@ -47,6 +48,8 @@ def lower(scope: LocalScope, node: ast.expr, hint: ir.Type | None) -> ir.Expr:
     translate = TRANSLATORS.get(type(node))
     if translate is None:
         raise unsupported_error(scope, node, _UNSUPPORTED.get(type(node), type(node).__name__))
+    if isinstance(hint, ir.OptionalT) and not isinstance(node, ast.IfExp) and mentions_every(scope, node):
+        hint = hint.item  # a display passes on only the parts of a collection's type
     value = translate(scope, node, hint)
     if type(node) in _DISPLAYS:
         scope.mark(value, _DISPLAYS[type(node)])
@@ -62,7 +65,7 @@ def _constant(scope: LocalScope, node: ast.Constant, hint: ir.Type | None) -> ir
 def _name(scope: LocalScope, node: ast.Name, hint: ir.Type | None) -> ir.Expr:
     type_ = scope.locals.get(node.id)
     if type_ is None or isinstance(type_, ClassArgument):
-        return lower_global(scope, node, resolve_static(scope, node), hint)
+        return lower_named_constant(scope, node, resolve_static(scope, node), hint)
     if node.id == scope.self_name:
         return ir.Self(scope.place(node), type_)
     return read_variable(scope, node)

@@ -7,13 +7,12 @@ from dataclasses import dataclass, replace
 from typing import NamedTuple
 
 from ... import ir
-from .updates import COMMUTATIVE, extreme_arguments, is_same, shape, split_start, strip
+from .entries import Change, Path, describe_path, list_changes, split_access
+from .keys import Contents, KeyAnalysis
+from .updates import COMMUTATIVE, HasEffects, extreme_arguments, is_same, read_target, shape, split_start, strip
 
 Key = tuple[type, str]
 """An assignment target: its kind (field or local) and its name."""
-
-Slot = tuple[int, ...]
-"""A path of indices into nested tuples or records. The empty path is the whole value."""
 
 _NO_NAMES: frozenset[str] = frozenset()
 
@@ -25,8 +24,8 @@ class LoopState:
     Attributes:
         keys: Targets that outlive an iteration.
         plain: Targets that are only ever set to one constant.
-        keyed: Maps and sets in which each iteration updates only its own entries, with the slot that is unique.
-        unique: Locals that differ in every iteration.
+        keyed: Targets in which each iteration updates only its own entries, with what is known about those.
+        unique: What the locals hold of the loop's item.
         selves: Aliases of `self`.
         has_effects: Tests whether an expression has side effects.
         mixed: Other targets that are updated with several operators or from several starts, which need not commute.
@@ -34,13 +33,13 @@ class LoopState:
 
     keys: frozenset[Key]
     plain: frozenset[Key]
-    keyed: Mapping[Key, Slot]
-    unique: frozenset[str]
+    keyed: Mapping[Key, tuple[Contents, ...]]
+    unique: KeyAnalysis
     selves: frozenset[str]
     has_effects: Callable[[ir.Expr], bool]
     mixed: frozenset[Key] = frozenset()
 
-    def for_callee(self, unique: frozenset[str]) -> LoopState:
+    def for_callee(self, unique: KeyAnalysis) -> LoopState:
         """Return the state as seen from a helper, which has its own locals."""
         return replace(
             self, keys=frozenset(k for k in self.keys if k[0] is ir.ToField), unique=unique, selves=_NO_NAMES
@@ -48,11 +47,11 @@ class LoopState:
 
 
 class LoopWrite(NamedTuple):
-    """An assignment to loop-carried state, with the locals that are `unique` to each iteration."""
+    """An assignment to loop-carried state, with what the locals around it hold of the loop's item."""
 
     target: ir.Target
     value: ir.Expr
-    unique: frozenset[str]
+    unique: KeyAnalysis
 
 
 def target_key(target: ir.Target) -> Key:
@@ -80,29 +79,6 @@ def _key(node: ir.Node) -> Key | None:
     return None
 
 
-def is_unique(index: ir.Node, unique: frozenset[str]) -> bool:
-    """Return whether a value is unique to an iteration: the loop variable or its identity."""
-    match index:
-        case ir.Local(name=name) | ir.Identity(owner=ir.Local(name=name)):
-            return name in unique
-        case ir.Widen(value=value):
-            return is_unique(value, unique)
-    return False
-
-
-def find_unique_slot(index: ir.Node, unique: frozenset[str]) -> Slot | None:
-    """Return the path to a component that is unique to an iteration.
-
-    The position matters: `(a, b)` in one iteration may equal `(b, a)` in another.
-    """
-    if is_unique(index, unique):
-        return ()
-    items = index.items if isinstance(index, ir.MakeTuple | ir.MakeRecord) else ()
-    return next(
-        ((n, *slot) for n, item in enumerate(items) if (slot := find_unique_slot(item, unique)) is not None), None
-    )
-
-
 def reads_loop_state(node: ir.Node, carried: LoopState) -> bool:
     """Return whether a node reads state that other iterations may have changed."""
     match node:
@@ -111,10 +87,19 @@ def reads_loop_state(node: ir.Node, carried: LoopState) -> bool:
             return any(kind is ir.ToField for kind, _ in carried.keys)
         case ir.ReadField(owner=ir.Local(name=owner), name=name) if owner in carried.selves:
             return (ir.ToField, name) in carried.keys or _key(node) in carried.keys
-        case ir.Contains(item=index, collection=value) | ir.MapItem(value=value, key=index):
-            if (_key(value), find_unique_slot(index, carried.unique)) in carried.keyed.items():
-                return reads_loop_state(index, carried)
+        case ir.Contains() | ir.MapItem() | ir.RecordItem():
+            root, path = split_access(node)
+            if _is_own_entry(_key(root), path, carried):
+                return any(reads_loop_state(index, carried) for index in (*_list_keys(path), *value_children(root)))
     return _key(node) in carried.keys or any(reads_loop_state(child, carried) for child in value_children(node))
+
+
+def _is_own_entry(key: Key | None, path: Path, carried: LoopState) -> bool:
+    """Return whether no other iteration changes an entry, nor anything inside or around it."""
+    if key is None or key not in carried.keyed:
+        return False
+    entry = describe_path(path, carried.unique)
+    return all(carried.unique.are_apart(entry, changed) for changed in carried.keyed[key])
 
 
 def value_children(node: ir.Node) -> Iterator[ir.Node]:
@@ -124,14 +109,14 @@ def value_children(node: ir.Node) -> Iterator[ir.Node]:
 
 
 def build_loop_state(
-    writes: Sequence[LoopWrite], unique: frozenset[str], selves: frozenset[str], has_effects: Callable[[ir.Expr], bool]
+    writes: Sequence[LoopWrite], unique: KeyAnalysis, selves: frozenset[str], has_effects: Callable[[ir.Expr], bool]
 ) -> LoopState:
     """Classify the targets that a loop assigns."""
     by_key: dict[Key, list[LoopWrite]] = {}
     for write in writes:
         by_key.setdefault(target_key(write.target), []).append(write)
     plain = frozenset(key for key, group in by_key.items() if _is_one_constant([w.value for w in group]))
-    keyed = {key: slot for key, group in by_key.items() if (slot := _find_common_slot(group)) is not None}
+    keyed = {key: entries for key, group in by_key.items() if (entries := _find_own_entries(group, has_effects))}
     carried = LoopState(frozenset(by_key), plain, keyed, unique, selves, has_effects)
     mixed = frozenset(
         key
@@ -175,7 +160,7 @@ def _find_operators(value: ir.Expr, carried: LoopState) -> Iterator[object]:
             yield from _find_operators(inner, carried)
         case ir.MapUpdate(entries=ir.MakeMap(keys=keys, values=values)):
             for index, item in zip(keys, values, strict=True):
-                slot = None if reads_loop_state(item, carried) else find_unique_slot(index, carried.unique)
+                slot = None if reads_loop_state(item, carried) else carried.unique.locate_item(index)
                 yield from (
                     (("within", operator) for operator in _find_operators(item, carried)) if slot is None else [slot]
                 )
@@ -194,23 +179,35 @@ def _is_one_constant(values: Sequence[ir.Expr]) -> bool:
     return len(constants) == len(values) and len(set(constants)) == 1
 
 
-def _find_common_slot(writes: Sequence[LoopWrite]) -> Slot | None:
-    """Return the slot at which every updated entry is unique to its iteration, if there is one."""
-    slots = {slot for write in writes for slot in _find_unique_slots(write)}
-    return slots.pop() if len(slots) == 1 else None
+def _list_changes(target: ir.Target, value: ir.Expr, has_effects: HasEffects) -> Iterator[Change]:
+    return list_changes(read_target(target), value, has_effects)
 
 
-def _find_unique_slots(write: LoopWrite) -> list[Slot | None]:
-    match write.value:
-        case ir.MapUpdate(value=old, entries=ir.MakeMap(keys=items)):
-            pass
-        case ir.SetOperation(op=op, left=old, right=ir.MakeSet(items=items)) if op is not ir.SetOp.INTERSECTION:
-            pass
-        case _:
-            return [None]
-    if _key(old) != target_key(write.target):
-        return [None]
-    return [find_unique_slot(item, write.unique) for item in items]
+def _find_own_entries(writes: Sequence[LoopWrite], has_effects: HasEffects) -> tuple[Contents, ...] | None:
+    """Return the entries that these assignments change, or None if two iterations may change the same one."""
+    entries = tuple(
+        describe_path(change.path, write.unique)
+        for write in writes
+        for change in _list_changes(write.target, write.value, has_effects)
+    )
+    if all(writes[0].unique.are_apart(one, other) for one in entries for other in entries):
+        return entries
+    return None
+
+
+def changes_own_entries(target: ir.Target, value: ir.Expr, carried: LoopState) -> bool:
+    """Return whether `target = value` changes only entries of its iteration, and depends on no other iteration."""
+    if target_key(target) not in carried.keyed:
+        return False
+    for change in _list_changes(target, value, carried.has_effects):
+        inputs = [*_list_keys(change.path), *change.inputs]
+        if any(reads_loop_state(node, carried) for node in inputs):
+            return False
+    return True
+
+
+def _list_keys(path: Path) -> list[ir.Expr]:
+    return [step for step in path if isinstance(step, ir.Expr)]
 
 
 def accumulates(target: ir.Target, value: ir.Expr, carried: LoopState) -> bool:
@@ -276,5 +273,5 @@ def _is_independent_entry(
 
     if reads_loop_state(index, carried):
         return False
-    is_own = find_unique_slot(index, carried.unique) is not None and not reads_loop_state(value, carried)
+    is_own = carried.unique.locate_item(index) is not None and not reads_loop_state(value, carried)
     return is_own or isinstance(strip(value), ir.Literal) or _is_accumulation(value, is_item, carried)

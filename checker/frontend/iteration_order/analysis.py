@@ -217,7 +217,7 @@ class OrderAnalysis:
         """Report possible duplicate keys, for which the last value wins."""
         for number, generator in enumerate(node.generators):
             rebound = {name for later in node.generators[number + 1 :] for name in pattern_names(later.target)}
-            if _varies(node.value) and not has_distinct_keys(node.key, generator, rebound):
+            if _varies(node.value) and not has_distinct_keys(self.program, node.key, generator, rebound):
                 for source in self.inference.ordering(generator.iterable).sources:
                     self.report(node.place, source, "give each item a distinct key")
 

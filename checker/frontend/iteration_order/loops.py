@@ -16,12 +16,12 @@ from .accumulate import (
     LoopWrite,
     accumulates,
     build_loop_state,
-    find_unique_slot,
-    is_unique,
+    changes_own_entries,
     reads_loop_state,
     target_key,
     value_children,
 )
+from .keys import KeyAnalysis
 from .processes import ProcessAccesses
 from .updates import drop_mirrors, rewrite_updates
 
@@ -61,8 +61,11 @@ def find_order_hazards(
     """
     loop = drop_mirrors(program, loop)
     nodes = _nodes(program, loop.body)
-    unique = frozenset(_unique_locals(loop)) - assigned_locals(nodes)
-    processes = ProcessAccesses(program, function, loop, unique)
+    distinct = _find_distinct_targets(program, loop)
+    own_names = frozenset(target.name for target in distinct) - assigned_locals(nodes)
+    processes = ProcessAccesses(program, function, loop, own_names)
+    item = KeyAnalysis.of_item(program.functions, distinct)
+    unique = item.without({*known, *pattern_names(loop.target)} - item.locals.keys()).inside(loop.body)
     calls = [node for node in nodes if isinstance(node, ir.Call)]
     helpers = [(call.place, inside) for call in calls for inside in _callee_bodies(program, call, unique, processes)]
     writes = [w for w in _writes(nodes, unique) if isinstance(w.target, ir.ToField) or w.target.name in known]
@@ -89,19 +92,19 @@ def find_order_hazards(
         yield from ((place, "send a single message, because a FIFO queue preserves order") for place in queued)
 
 
-CalleeBody = tuple[list[ir.Node], frozenset[str]]
-"""The nodes of a function, and its locals that are unique to each iteration."""
+CalleeBody = tuple[list[ir.Node], KeyAnalysis]
+"""The nodes of a function, and what its locals hold of the loop's item."""
 
 
 def _callee_bodies(
-    program: ir.Program, call: ir.Call, unique: frozenset[str], processes: ProcessAccesses
+    program: ir.Program, call: ir.Call, unique: KeyAnalysis, processes: ProcessAccesses
 ) -> Iterator[CalleeBody]:
     """Yield the body of each function that a call may reach, except the methods that `processes` accounts for."""
     for function in map(program.functions.__getitem__, call.functions):
         if processes.are_assigned and isinstance(function.owner, ir.ProcessT):
             continue
-        nodes, pairs = _nodes(program, function.body), zip(function.parameters, call.arguments, strict=False)
-        own = frozenset(p.name for p, a in pairs if is_unique(a, unique)) - assigned_locals(nodes)
+        nodes = _nodes(program, function.body)
+        own = unique.in_callee(call, function)
         yield nodes, own
         for node in nodes:
             if isinstance(node, ir.Call):
@@ -123,7 +126,7 @@ def assigned_locals(nodes: Iterable[ir.Node]) -> frozenset[str]:
     return frozenset(assigned)
 
 
-def _writes(nodes: Iterable[ir.Node], unique: frozenset[str]) -> Iterator[LoopWrite]:
+def _writes(nodes: Iterable[ir.Node], unique: KeyAnalysis) -> Iterator[LoopWrite]:
     for node in nodes:
         if isinstance(node, ir.Assign):
             yield from (LoopWrite(target, value, unique) for target, value in _pairs(node))
@@ -133,32 +136,41 @@ def _pairs(node: ir.Assign) -> Iterator[tuple[ir.Target, ir.Expr]]:
     return zip(node.targets, node.values, strict=True)
 
 
-def _unique_locals(loop: ir.For | ir.Generator) -> Iterator[str]:
-    """Yield the locals that have a different value in every iteration."""
+def _find_distinct_targets(program: ir.Program, loop: ir.For | ir.Generator) -> list[ir.Pattern]:
+    """Return the parts of a loop's target that each have a different value in every iteration."""
     match loop.iterable:
-        case ir.SeqOf(body=ir.Local(name=name), generators=[only]) if name in _unique_locals(only):
-            yield loop.target.name
+        case ir.SeqOf(body=body, generators=[only]) if not _lists_pairs(loop) and has_distinct_keys(
+            program, body, only, frozenset()
+        ):
+            return [loop.target]
         case ir.Widen(value=source) | ir.ToSeq(value=source):
-            yield from _unique_locals(loop.replaced(iterable=source))
+            return _find_distinct_targets(program, loop.replaced(iterable=source))
         case ir.Zip(items=items) if all(isinstance(item, ir.Processes | ir.Domain) for item in items):
-            yield from (item.name for item in loop.target.items)
-        case ir.Processes() | ir.Domain():
-            yield loop.target.name
-        case _ if key := current_key(loop):
-            yield key
+            return list(loop.target.items)
+        case ir.Processes() | ir.Domain() | ir.Expr(type=ir.SetT() | ir.MapT()):
+            return [loop.target]
+    return list(loop.target.items[:1]) if _lists_pairs(loop) else []
+
+
+def _lists_pairs(loop: ir.For | ir.Generator) -> bool:
+    """Return whether a loop is over the `items()` of a map or dict."""
+    match loop.iterable:
+        case ir.MapPairs() | ir.SeqOf(body=ir.MakeTuple(items=[ir.Local(name="key$"), _])):
+            return True
+    return False
 
 
 def current_key(loop: ir.For | ir.Generator) -> str:
     """Return the variable with the current member of a set or key of a map, or an empty string."""
-    match loop.iterable:
-        case ir.MapPairs() | ir.SeqOf(body=ir.MakeTuple(items=[ir.Local(name="key$"), _])):
-            return loop.target.items[0].name if loop.target.items else ""
+    if _lists_pairs(loop):
+        return loop.target.items[0].name if loop.target.items else ""
     return loop.target.name if isinstance(loop.iterable.type, ir.SetT | ir.MapT) else ""
 
 
-def has_distinct_keys(key: ir.Expr, generator: ir.Generator, rebound: Set[str]) -> bool:
+def has_distinct_keys(program: ir.Program, key: ir.Expr, generator: ir.Generator, rebound: Set[str]) -> bool:
     """Return whether each iteration produces a different key. Names in `rebound` are shadowed by later clauses."""
-    return find_unique_slot(key, frozenset(_unique_locals(generator)) - rebound) is not None
+    item = KeyAnalysis.of_item(program.functions, _find_distinct_targets(program, generator))
+    return item.without(rebound).locate_item(key) is not None
 
 
 def _find_conflicts(nodes: Iterable[ir.Node], carried: LoopState) -> Iterator[ir.Place]:
@@ -175,6 +187,8 @@ def _find_conflicts(nodes: Iterable[ir.Node], carried: LoopState) -> Iterator[ir
 
 def _assigns_safely(target: ir.Target, value: ir.Expr, carried: LoopState) -> bool:
     key = target_key(target)
+    if changes_own_entries(target, value, carried):
+        return True
     if key in carried.keys:
         return key in carried.plain or (key not in carried.mixed and accumulates(target, value, carried))
     return not reads_loop_state(value, carried)
@@ -187,10 +201,10 @@ def _find_leaked_targets(nodes: Iterable[ir.Node], known: set[str]) -> Iterator[
             yield node.target.place
 
 
-def _find_ordered_sends(nodes: Iterable[ir.Node], unique: frozenset[str]) -> Iterator[ir.Place]:
+def _find_ordered_sends(nodes: Iterable[ir.Node], unique: KeyAnalysis) -> Iterator[ir.Place]:
     """Yield the sends that several iterations may direct to the same FIFO queue."""
     for node in nodes:
-        if isinstance(node, ir.Broadcast) or (isinstance(node, ir.Send) and not is_unique(node.to, unique)):
+        if isinstance(node, ir.Broadcast) or (isinstance(node, ir.Send) and not unique.is_item(node.to)):
             yield node.place
 
 

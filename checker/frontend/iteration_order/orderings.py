@@ -13,11 +13,13 @@ class Ordering:
     """The sources of a sequence's order, other than the state.
 
     `sources` are the collections whose iteration order affects it. If the sequence has exactly one item per member of
-    some clusters or symbol classes, in member order, `members` names them; otherwise it is None.
+    some clusters or symbol classes, in member order, `members` names them; otherwise it is None. It `is_per_member` if
+    it has at most one item for each, as after a filter.
     """
 
     sources: tuple[ir.Expr, ...] = ()
     members: frozenset[str] | None = None
+    is_per_member: bool = False
 
     @property
     def is_arbitrary(self) -> bool:
@@ -40,7 +42,8 @@ def merge_orderings(listings: Iterable[Ordering]) -> Ordering:
     every = list(listings)
     sources = {source.place: source for ordering in every for source in ordering.sources}
     members = {ordering.members for ordering in every}
-    return Ordering(tuple(sources.values()), members.pop() if len(members) == 1 else None)
+    is_per_member = all(ordering.is_per_member for ordering in every)
+    return Ordering(tuple(sources.values()), members.pop() if len(members) == 1 else None, is_per_member)
 
 
 @dataclass
@@ -84,7 +87,7 @@ class OrderingInference:
                 one_each = not ir.parts(expr.type.item)  # several records or subsets name the same member
                 if not names:
                     return Ordering()
-                return Ordering((expr,), names if one_each else None)
+                return Ordering((expr,), names if one_each else None, one_each)
             case ir.Local(name=name):
                 return self.locals.get(name, Ordering())
             case ir.Call(functions=functions):
@@ -97,7 +100,9 @@ class OrderingInference:
                 )
             case ir.Zip(items=items):
                 return merge_orderings(map(self.ordering, items))
-        return replace(merge_orderings(map(self.ordering, _parts(expr))), members=None)
+            case ir.SeqOf(generators=[ir.Generator(iterable=value)]) | ir.ToSeq(value=value) | ir.Reversed(value=value):
+                return replace(self.ordering(value), members=None)
+        return Ordering(merge_orderings(map(self.ordering, _parts(expr))).sources)
 
     def names(self, collection: ir.Expr) -> frozenset[str]:
         """Return the clusters and symbol classes whose members occur in a collection."""
@@ -112,7 +117,7 @@ def _parts(expr: ir.Expr) -> Sequence[ir.Expr]:
     match expr:
         case ir.SeqOf(generators=generators):
             return [generator.iterable for generator in generators]
-        case ir.Enumerate(value=value) | ir.ToSeq(value=value) | ir.Reversed(value=value) | ir.Slice(value=value):
+        case ir.Enumerate(value=value) | ir.Slice(value=value):
             return [value]
     return []
 

@@ -21,7 +21,7 @@ def probe_skipped_items(
     marked = set(map(id, iterables))
     reorderings: dict[Reordering, None] = {}
     loops, errors = set(program.loops), []
-    for iterable, inside in _list_iterations(program, marked):
+    for iterable, inside in list_iterations(program, marked):
         level = len(marked & {id(node) for node in walk_reachable(program, *inside)})
         function = _find_owner(iterable.place, sources)
         if function is None:
@@ -40,7 +40,7 @@ def can_probe(iterable: ir.Expr, sources: SourceIndex) -> bool:
     return _find_owner(iterable.place, sources) is not None
 
 
-def _list_iterations(program: ir.Program, marked: Collection[int]) -> Iterator[tuple[ir.Expr, Sequence[ir.Node]]]:
+def list_iterations(program: ir.Program, marked: Collection[int]) -> Iterator[tuple[ir.Expr, Sequence[ir.Node]]]:
     """Yield each marked iterable with the code that runs for its items."""
     for node in ir.walk(*program.functions.values()):
         if isinstance(node, ir.For) and id(node.iterable) in marked:

@@ -15,7 +15,6 @@ from typing import NamedTuple
 
 from ... import ir
 from ...ir.callgraph import reachable_functions
-from .accumulate import is_unique
 from .updates import shape
 
 _PRIVATE = "private"
@@ -115,7 +114,7 @@ def _is_own(value: ir.Expr, unique: frozenset[str]) -> bool:
             return _SELF in unique
         case ir.ProcessAt(ref=inner) | ir.Widen(value=inner) | ir.Identity(owner=inner):
             return _is_own(inner, unique)
-    return is_unique(value, unique)
+    return isinstance(value, ir.Local) and value.name in unique
 
 
 def _with_copies(body: Sequence[ir.Stmt], unique: frozenset[str]) -> frozenset[str]:

@@ -63,6 +63,11 @@ def find_failures(program: ir.Program, function: ir.Function, signs: Signs | Non
     return _SkipAnalysis(program, signs, trusts_maps=signs is None).failures(function)
 
 
+def fails_for_one_variable(program: ir.Program, function: str, test: ir.Expr, one: str, other: str) -> bool:
+    """Return whether each part of a test that may fail is always evaluated, and reads only one of two variables."""
+    return _SkipAnalysis(program).fails_for_one_variable(function, test, one, other)
+
+
 class _SkipAnalysis:
     """A traversal whose methods return the operations that may fail."""
 
@@ -93,6 +98,16 @@ class _SkipAnalysis:
         """Return all operations of a function that may fail."""
         self._current = function.name
         return self._block(function.body, (), None)
+
+    def fails_for_one_variable(self, function: str, test: ir.Expr, one: str, other: str) -> bool:
+        """See the function of this name."""
+        self._current = function
+
+        def count_without(*variables: str) -> Counter[int]:
+            return Counter(map(id, self._settled([test], frozenset(variables), ())))
+
+        settled = count_without(one) + count_without(other) - count_without(one, other)
+        return Counter(map(id, self._expr(test, ()))) <= settled
 
     def _block(self, body: Sequence[ir.Stmt], facts: Facts, fatal: Fatal) -> list[ir.Node]:
         failures: list[ir.Node] = []

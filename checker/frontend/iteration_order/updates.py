@@ -208,11 +208,15 @@ def _changes(stmt: ir.Assign, cell: ir.Expr) -> bool:
 def _as_update(stmt: ir.Stmt) -> _Update | None:
     if not isinstance(stmt, ir.Assign) or len(stmt.targets) != 1:
         return None
-    (target,), place = stmt.targets, stmt.place
-    root: ir.Expr = ir.Local(place, target.type, target.name)
-    if isinstance(target, ir.ToField):
-        root = ir.ReadField(place, target.type, target.process or ir.Self(place, ir.Never()), target.name)
+    root = read_target(stmt.targets[0]).replaced(place=stmt.place)
     return _innermost(_Update(root, stmt.values[0], lambda new: stmt.replaced(values=(new,))))
+
+
+def read_target(target: ir.Target) -> ir.Expr:
+    """Return the expression for the value that an assignment replaces."""
+    if isinstance(target, ir.ToLocal):
+        return ir.Local(target.place, target.type, target.name)
+    return ir.ReadField(target.place, target.type, target.process or ir.Self(target.place, ir.Never()), target.name)
 
 
 def _innermost(update: _Update) -> _Update:

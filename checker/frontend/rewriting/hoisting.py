@@ -9,7 +9,8 @@ import ast
 import copy
 from collections.abc import Iterator, Sequence
 
-from ....models.language import require
+from ....models.language import every, require
+from ... import ir
 from .. import build
 from ..aliasing.links import follow_links
 from ..declarations.static import MISSING, resolve_static, unsupported_error
@@ -17,14 +18,21 @@ from ..expressions.evaluation import read_names
 from ..scope import LocalScope
 from ..statements.in_place import is_mutator
 
-_DEFERRED = (ast.Lambda, ast.GeneratorExp, ast.ListComp, ast.SetComp, ast.DictComp)
+_CHANGES = ("pop", "setdefault")
+_COMPREHENSIONS = (ast.GeneratorExp, ast.ListComp, ast.SetComp, ast.DictComp)
+
+
+class GuardAssignment(ast.NamedExpr):
+    """A generated `:=` of a call that changes no field. Fields can be read after it as well as before."""
 
 
 def has_assignment(scope: LocalScope, node: ast.AST | None) -> bool:
-    """Return whether an expression assigns a variable or changes a collection, outside comprehensions."""
-    if node is None or isinstance(node, _DEFERRED):
+    """Return whether an expression assigns a variable or changes a collection, other than for each of some items."""
+    if node is None or isinstance(node, ast.Lambda):
         return False
-    if isinstance(node, ast.NamedExpr) or _method(scope, node) in ("pop", "setdefault"):
+    if isinstance(node, _COMPREHENSIONS):
+        return has_assignment(scope, node.generators[0].iter)
+    if isinstance(node, ast.NamedExpr) or _method(scope, node) in _CHANGES:
         return True
     return any(has_assignment(scope, child) for child in ast.iter_child_nodes(node))
 
@@ -69,6 +77,7 @@ class Hoister:
         self._scope = scope
         self._force = force
         self._rebound = {node.target.id for node in ast.walk(statement) if isinstance(node, ast.NamedExpr)}
+        self._keeps_fields = not force and _assigns_only_guards(statement)
         self.prelude: list[ast.stmt] = []
         self.kept: list[tuple[ast.expr, int, int]] = []
 
@@ -107,6 +116,20 @@ class Hoister:
     def _needs(self, node: ast.AST | None) -> bool:
         return has_assignment(self._scope, node)
 
+    def _is_kept_field(self, node: ast.expr) -> bool:
+        """Return whether an expression is a field that the prelude leaves alone. A copy would hide an accumulation."""
+        match node:
+            case ast.Attribute(value=ast.Name(id=owner)) if self._keeps_fields and owner == self._scope.self_name:
+                return isinstance(self._scope.trial().expr(node), ir.ReadField)
+        return False
+
+    def _is_constant_map(self, node: ast.expr) -> bool:
+        """Return whether an expression is like `every(0)`. In a temporary, it would have no expected type."""
+        match node:
+            case ast.Call(func=func, args=[item]) if resolve_static(self._scope, func) is every:
+                return isinstance(item, ast.Constant) or _is_empty(item) or self._is_constant_map(item)
+        return False
+
     def _saved(self, node: ast.expr) -> ast.expr:
         """Return an expression that keeps the present value of `node`, whatever the prelude does later."""
         match node:
@@ -115,6 +138,10 @@ class Hoister:
             case ast.Name(id=name) if name not in self._rebound:
                 return node
             case ast.Attribute() if resolve_static(self._scope, node) is not MISSING:
+                return node
+            case ast.Attribute() if self._is_kept_field(node):
+                return node
+            case ast.Call() if self._is_constant_map(node):
                 return node
             case ast.Slice():
                 bounds = (bound and self._saved(bound) for bound in (node.lower, node.upper, node.step))
@@ -174,14 +201,16 @@ class Hoister:
             details = {"wanted": "a key and a default", "actual": f"{len(call.args)} arguments"}
             raise self._scope.error("wrong-arguments", node, function=ast.unparse(node.func), **details)
         owner, (key, default, *_) = call.func.value, [*call.args, build.at(ast.Constant(None), node)]
-        calls = (inner for part in (key, default) for inner in ast.walk(part) if isinstance(inner, ast.Call))
-        if not all(map(_is_empty, calls)) or self._has_effects(key, default):  # a call may consume an iterator
+        evaluated = build.at(ast.Constant(None), node) if self._is_constant_map(default) else default
+        calls = (inner for part in (key, evaluated) for inner in ast.walk(part) if isinstance(inner, ast.Call))
+        if not all(map(_is_empty, calls)) or self._has_effects(key, evaluated):  # a call may consume an iterator
             key, default = self._after(owner, [key, default], True)
         elif save or self._depends_on(key, owner):
             (key,) = self._after(owner, [key], True)
         item = build.subscript(owner, key, node)
         missing = build.compare(key, ast.NotIn(), owner, node)
-        self.prelude.append(build.at(build.Evaluate(default), default))
+        if not self._is_constant_map(default):
+            self.prelude.append(build.at(build.Evaluate(default), default))
         self.prelude.append(build.at(ast.If(missing, [build.assign(item, default, node)], []), node))
         return item
 
@@ -232,18 +261,31 @@ class Hoister:
         return build.name(result, node)
 
     def _operation(self, node: ast.expr) -> ast.expr:
-        operands = list(_operands(node))
+        operands = list(list_operands(node))
         replaced = dict(zip(map(id, operands), self._in_order(operands), strict=True))
         return copy.deepcopy(node, replaced)
+
+
+def _assigns_only_guards(statement: ast.stmt) -> bool:
+    """Return whether each part that may have to move out of a statement is a `GuardAssignment`."""
+    for node in ast.walk(statement):
+        if type(node) is ast.NamedExpr or (isinstance(node, ast.Attribute) and node.attr in _CHANGES):
+            return False
+    return True
 
 
 def _is_empty(node: ast.AST) -> bool:
     return isinstance(node, ast.Call) and ast.unparse(node) in ("set()", "list()", "dict()", "frozenset()")
 
 
-def _operands(node: ast.expr) -> Iterator[ast.expr]:
-    """Yield the operands of an expression in the order of their evaluation."""
+def list_operands(node: ast.expr) -> Iterator[ast.expr]:
+    """Yield the operands of an expression in the order of their evaluation, except those that it evaluates per item."""
+    if isinstance(node, _COMPREHENSIONS):
+        yield node.generators[0].iter
+        return
     match node:
+        case ast.Lambda():
+            pass
         case ast.Call(func=func, args=arguments, keywords=keywords):
             if isinstance(func, ast.Attribute):
                 yield func.value

@@ -24,6 +24,7 @@ from ..expressions.selections import free_loop
 from ..iteration_order.loops import find_exits
 from ..iteration_order.orderings import is_unordered, walk_statements
 from ..rewriting.closures import define_function, lambda_definition
+from ..rewriting.effectful_operands import name_effectful_operands
 from ..rewriting.generators import inline_generator
 from ..rewriting.hoisting import Hoister, has_assignment, split_condition
 from ..rewriting.patterns import rewrite_cases, rewrite_unpacking, split_subject
@@ -163,6 +164,9 @@ def _lower_simple(scope: LocalScope, node: ast.stmt, is_saved: bool) -> Block:
     elif not is_saved and scope.has_effects(*(part for part in ir.walk(*lowered) if isinstance(part, ir.Call))):
         scope.narrowed, scope.locals = before.narrowed, before.locals
         return _lower_hoisted(scope, node, True)
+    if not isinstance(node, _NOT_HOISTED) and (named := name_effectful_operands(scope, node, lowered)):
+        scope.narrowed, scope.locals = before.narrowed, before.locals
+        return lower_statement(scope, named)
     if redirected := redirect_change(before, node, lowered) or inline_helper(before, node, lowered):
         scope.narrowed, scope.locals = before.narrowed, before.locals
         return lower_block(scope, redirected)

@@ -40,7 +40,7 @@ def lost_symmetry(compiled: CompiledProblem) -> Iterator[DisabledOptimisation]:
     everything = symmetry_of(system)
     for notice in program.notices:
         if notice.name in (*everything.names, *everything.dropped):  # a single process has no symmetry to lose
-            yield DisabledOptimisation("symmetry", f"off for {notice.name}: {notice.why}", notice.place)
+            yield DisabledOptimisation("symmetry", f"off for {notice.name}: {notice.why}{notice.remedy}", notice.place)
     for name in symmetry_of(system, program.asymmetric).dropped:
         place = next((cluster.place for cluster in program.clusters if cluster.name == name), None)
         yield DisabledOptimisation(

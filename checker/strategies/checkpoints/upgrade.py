@@ -44,6 +44,10 @@ def judge_stored(program: Program, current: Mapping[str, str], stored: Manifest)
         trusted = same_text and ENCODING_VERSION == 1 and os.environ.get(TRUST_VARIABLE) == "1"
         if same_text and not may_be_outdated:
             identity["model"] = current["model"]
+    if may_be_outdated and program.reorderings and _has_more_symmetry(current, identity):
+        # Earlier releases turned symmetry off for the iterations that now evaluate every item.
+        identity["symmetry"] = current["symmetry"]
+        trusted = False
     if identity.get("messages") == "any" and not stored.bounded:  # this search uses symmetry with or without the flag
         identity["symmetry"] = current["symmetry"]
         if stored.release != installed_release() and any(notice.hides_failure for notice in program.notices):
@@ -53,6 +57,11 @@ def judge_stored(program: Program, current: Mapping[str, str], stored: Manifest)
     if not may_be_outdated or identity == current:
         return StoredSearch(identity, trusted, may_be_outdated)
     return StoredSearch(_with_current_meaning(program, identity, current), False, True)
+
+
+def _has_more_symmetry(current: Mapping[str, str], old: Mapping[str, str]) -> bool:
+    before, now = (set(identity.get("symmetry", "").split(", ")) - {""} for identity in (old, current))
+    return before < now
 
 
 def _with_current_meaning(program: Program, old: Mapping[str, str], current: Mapping[str, str]) -> dict[str, str]:

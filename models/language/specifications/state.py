@@ -13,9 +13,10 @@ from typing import Annotated, Any, NamedTuple
 
 from ..arithmetic import names_in
 from ..domains import AtMost, Bound, Range
+from ..hints import type_hints
 from ..process import Process
 from ..records import is_record_like, record_fields
-from ..values import Map, MapDefault, Ref
+from ..values import Map, MapDefault, Ref, has_every
 from .scope import GeneratedScope, evaluate_hints
 
 _MUTABLE = (list, set, dict, Map)
@@ -80,7 +81,11 @@ class Specification:
             display = "{" + ", ".join(entries) + "}"
             return f"{self.scope.name_of(Map)}({display})" if isinstance(value, Map) else display
         if is_record_like(type(value)):
-            parts = [self.write_value(getattr(value, name), None, model) for name in record_fields(type(value))]
+            # Only `every` needs the annotations, which may name a class that is defined later.
+            hints = type_hints(type(value), include_extras=True) if has_every(value) else {}
+            parts = [
+                self.write_value(getattr(value, name), hints.get(name), model) for name in record_fields(type(value))
+            ]
             return f"{self.scope.name_of(self.replaced.get(type(value), type(value)))}({', '.join(parts)})"
         if isinstance(value, tuple | list | set | frozenset):
             return self._write_collection(value, item_hint, model)

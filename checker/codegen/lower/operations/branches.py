@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from contextlib import AbstractContextManager
 
-from ...layout.reps import Rep
+from ...layout.reps import OptionalRep, Rep, Unit
 from ..errors import NotNative
 from ..kernel.cells import Cell, select
 from ..kernel.frame import InlineFrame
-from ..kernel.values import Flat, LazyEntries, Value, join_reps
+from ..kernel.values import ConstValue, Flat, LazyEntries, Value, join_reps
 from ..kernel.writer import CodeBlock
 from .access import allocate, assign
 from .coerce import materialise
@@ -33,12 +33,19 @@ def merge_branches(f: InlineFrame, branches: Sequence[Branch]) -> Value | None:
     if len(written) == 1:
         f.writer.put(written[0][1])
         return written[0][2]
-    if entries := [value for _, _, value in written if isinstance(value, LazyEntries)]:
+    entries = [value for _, _, value in written if isinstance(value, LazyEntries)]
+    if entries and not any(_may_be_none(value) for _, _, value in written):
         return _merge_entries(f, written, entries_variable(f, entries[0].type))
     if any(value is not None for _, _, value in written):
         return _merge_results(f, written)
     _emit_branches(f, [(test, block) for test, block, _ in written])
     return None
+
+
+def _may_be_none(value: Value | None) -> bool:
+    if isinstance(value, ConstValue):
+        return value.value is None
+    return isinstance(value, Flat) and isinstance(value.rep, OptionalRep | Unit)
 
 
 def _emit_branches(f: InlineFrame, written: Sequence[tuple[Cell, CodeBlock]]) -> None:

@@ -69,7 +69,7 @@ def materialise(f: InlineFrame, value: Value, wanted: Rep | None = None) -> Flat
             return _coerce_sequence(f, value, wanted)
         case UniformMap(value=one) if isinstance(wanted, MapRep):
             return _build_map(f, wanted, wanted.count, lambda position: one)
-        case UniformMap() if isinstance(wanted, OptionalRep):
+        case UniformMap() | LazyEntries() if isinstance(wanted, OptionalRep):
             return Flat(wanted, (1, *materialise(f, value, wanted.item).cells))
         case LazyEntries() if isinstance(wanted, MapRep):
             return _coerce_entries(f, value, wanted)

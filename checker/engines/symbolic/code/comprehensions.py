@@ -257,7 +257,20 @@ def _seq_of(f: SymbolicFrame, e: ir.SeqOf) -> Value:
     return sequence
 
 
+def _is_uniform_over_integers(f: SymbolicFrame, e: ir.MapOf) -> bool:
+    """Return whether a map has one value for all of an unbounded range, as the translation of `every(...)` does."""
+    match e.generators, e.key:
+        case [ir.Generator(iterable=ir.Domain(), conditions=[], target=target)], ir.Local(name=name):
+            reads_key = any(isinstance(node, ir.Local) and node.name == name for node in ir.walk(e.value))
+            is_range = isinstance(target.type, t.Int) and f.context.is_unbounded(target.type)
+            return name == target.name and is_range and not reads_key
+    return False
+
+
 def _map_of(f: SymbolicFrame, e: ir.MapOf) -> Value:
+    if _is_uniform_over_integers(f, e):
+        value = f.value(e.value)
+        return v.SymTotalMap(lambda key: value, key_set(f.context, e.generators[0].target.type))
     bindings = [(frame, element) for frame, element in _bind_generators(f, e.generators)]
     if any(element.variables for _, element in bindings):
         return _total_map(f, e)
