@@ -59,6 +59,8 @@ class MapDeclaration(FieldDeclaration):
             try:
                 return instance.__dict__[self.name]
             except (AttributeError, KeyError):
+                if hasattr(instance, "_copy_field") and not getattr(instance, FIELD_WATCHER, None):
+                    return instance._copy_field(self.name)  # see `semantics.lazy_copies`
                 return super().__get__(instance, owner)
 
         def __set__(self, instance: object, value: object) -> None:

@@ -75,7 +75,9 @@ def freezing(domain: d.Domain) -> Conversion:
             return lambda value: cls.__members__.get(value, value) if isinstance(value, str) else value
         case d.ListDomain():
             return lambda value: tuple(map(parts[0], value)) if isinstance(value, list | tuple) else value
-        case d.SetDomain() if isinstance(domain, d.MutableSetDomain) or parts[0] is not _unchanged:
+        case d.MutableSetDomain() if parts[0] is _unchanged:  # a copy keeps the hashes of the members
+            return lambda value: frozenset(value) if isinstance(value, set) else value
+        case d.SetDomain() if parts[0] is not _unchanged:
             return lambda value: frozenset(map(parts[0], value)) if isinstance(value, set | frozenset) else value
         case d.DictDomain():
             return lambda value: _freeze_dict(domain, parts, value) if isinstance(value, dict) else value
@@ -143,6 +145,11 @@ class Converter:
         self.thaw: Callable[[Locals], Locals] = thawing(whole, maps)
         self.freeze: Callable[[Locals], Locals] = freezing(whole)
         self.is_needed = self.thaw is not _unchanged or self.freeze is not _unchanged
+
+    def of_field(self, position: int) -> tuple[Conversion, Conversion]:
+        """Return the functions that thaw and freeze one field."""
+        fields, maps = self._arguments
+        return thawing(fields[position].domain, maps), freezing(fields[position].domain)
 
     def __reduce__(self) -> tuple[Any, ...]:
         return type(self), self._arguments  # workers send traces, and closures cannot be pickled

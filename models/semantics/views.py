@@ -14,6 +14,7 @@ from ..language.quorums import countable_clusters
 from .domains import IdentityDomain, NamedDomain, require_enumerable
 from .filled_domains import FilledDomains
 from .inbox import Inbox
+from .lazy_copies import LazyCopies
 from .mutable import Converter, freezing, thawing
 from .network import FifoSemantics
 from .shape import Shape
@@ -65,6 +66,7 @@ class View:
         self._loaded: list[Locals | None] = [None] * len(shape.refs)
         self._processes_loaded: tuple[Locals, ...] | None = None
         self.protocol = self._protocol()
+        self._copies = LazyCopies(self.protocol, shape.fields, self._converter)
         self.timers = add_timers(shape.timing, self.protocol, self.processes) if shape.timing else []
 
     def _thawed(self, envelopes: frozenset[Envelope]) -> frozenset[Envelope]:
@@ -143,10 +145,13 @@ class View:
 
     def load(self, state: State) -> Protocol:
         """Load a state and return the protocol object."""
-        self._lent = None
         self.load_shared(state)
+        self._load_processes(state)
+        return self.protocol
+
+    def _load_processes(self, state: State) -> None:
         if state.processes is self._processes_loaded:
-            return self.protocol
+            return
         self._processes_loaded = None
         loaded = self._loaded
         for number, fields in enumerate(state.processes):
@@ -156,7 +161,6 @@ class View:
                 if self.timers:
                     self._show_timers(number)
         self._processes_loaded = state.processes
-        return self.protocol
 
     def _show_timers(self, number: int) -> None:
         for timer in self.timers[number]:
@@ -165,7 +169,11 @@ class View:
 
     def lend_protocol(self, state: State) -> Protocol:
         """Return the protocol object for a step that may modify it, reloading the state only if necessary."""
-        if self._lent is not state or self._converter.is_needed or self.shared() != state.shared:
+        if self._converter.is_needed:
+            self._load_processes(state)
+            self._copies.lend(state.shared)
+            self._shown = self._lent = state
+        elif self._lent is not state or self.shared() != state.shared:
             self.load(state)
             self._lent = state
         return self.protocol
@@ -175,11 +183,11 @@ class View:
         self.load_shared(state)
         for number, fields in enumerate(state.processes):
             self.lend(number, fields)
-        self._lent = None
         return self.protocol
 
     def load_shared(self, state: State) -> Protocol:
         """Load only the protocol's own fields."""
+        self._lent = None
         if self._names:
             _assign(self.protocol, self._names, self._converter, state.shared)
         self._shown = state
@@ -197,6 +205,8 @@ class View:
 
     def shared(self) -> Locals:
         """Return the current values of the protocol's fields."""
+        if self._lent is not None and self._converter.is_needed:
+            return self._copies.collect()
         return _read(self.protocol, self._names, self._converter)
 
     def locals(self, number: int) -> Locals:
