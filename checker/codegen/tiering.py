@@ -43,8 +43,11 @@ Optimising takes about half as long and saves a third of the rest of the run, so
 EARLY_GROWTH, EARLY_SHARE = 1.25, 0.25
 """A search whose levels grow by this factor has most of its work ahead, so it waits for only this part of the delay."""
 
-WANTED_SECONDS = 0.3
-"""CPU time after which a run asks the next one with the same code to optimise it at once."""
+WANTED_SECONDS = 0.75
+"""CPU time for each 1,000 lines after which a run asks the next one with the same code to optimise it at once.
+
+Two such runs finish the optimisation. Shorter ones would pay for it again and again, and never gain from it.
+"""
 
 Upgrade = tuple[Build, Callable[[MachineCode], object]]
 """A build that runs as baseline code, and the function that switches to its optimised code."""
@@ -157,7 +160,8 @@ class BackgroundOptimiser(threading.Thread):
         due, builds = time.process_time(), [build for build, _ in self._upgrades]
         is_wanted = self._is_repeatable and any(build.is_wanted_optimised() for build in builds)
         delays = [0 if is_wanted else DELAY_SECONDS * build.lines / 1000 for build in builds]
-        if self._is_repeatable and not self._ends_by(due + min(WANTED_SECONDS, delays[0])):
+        long_enough = min(WANTED_SECONDS * builds[0].lines / 1000, delays[0])
+        if self._is_repeatable and not self._ends_by(due + long_enough):
             for build in builds:
                 build.want_optimised()
         for (build, on_ready), delay in zip(self._upgrades, delays, strict=True):

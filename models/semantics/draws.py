@@ -19,7 +19,7 @@ from . import domains as d
 from .domains import present_entries
 from .state import Locals
 
-MAX_TRIED = 64
+MAX_TRIED = 16
 """The number of values up to which all are tried. Machine code is then faster with constant arguments."""
 
 

@@ -44,5 +44,5 @@ def _repeats(system: System, step: Step, state: State) -> bool:
 def _is_unbounded(system: System) -> bool:
     match type(system.protocol).network:
         case Bag(copies=None, capacity=None) | Fifo(capacity=None):
-            return True
+            return bool(system.refs)
     return False

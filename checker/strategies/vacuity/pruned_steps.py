@@ -12,6 +12,7 @@ from ....models.semantics import Cut, Outcome, State, Step, System
 from ...core import ANY, SearchResult
 from ...core.results.vacuity import describe_idle
 from ..problem import CompiledProblem
+from .walks import REVIEW_STEPS, WalkAllowance
 
 MAX_ATTEMPTS = 4_000
 """The number of steps to try in search of the pruned ones."""
@@ -49,9 +50,9 @@ def _find_pruned(system: System, steps: Collection[str], bounds: Collection[str]
 
 
 def attempts_on_walks(system: System) -> Iterator[tuple[State | None, Step, object]]:
-    """Yield each state of endless walks with every step from it and its outcome. The walks favour no kind of step."""
-    random = Random(0)
-    while True:
+    """Yield each state of some walks with every step from it and its outcome. The walks favour no kind of step."""
+    random, allowance = Random(0), WalkAllowance(2 * REVIEW_STEPS)
+    while not allowance.is_used_up:
         state: State | None = None
         for _ in range(WALK_STEPS):
             successors: dict[str, list[State]] = {}
@@ -59,6 +60,7 @@ def attempts_on_walks(system: System) -> Iterator[tuple[State | None, Step, obje
                 yield state, step, tried
                 if isinstance(tried, Outcome) and tried.state != state and system.within(tried.state):
                     successors.setdefault(step.title, []).append(tried.state)
+            allowance.spend(len(system.protocol_steps_in(state.shared)) if state else 0, state)
             if not successors:
                 break
             state = random.choice(random.choice(list(successors.values())))

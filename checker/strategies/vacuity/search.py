@@ -26,13 +26,16 @@ from ...ir import Program
 from .derivation import Assignments, DerivedWitness, Slot, derive_witnesses
 from .expressions import never_any
 from .relevance import Relevance
-from .walks import list_initial_moments, take_walk, widen
+from .walks import REVIEW_STEPS, WalkAllowance, list_initial_moments, take_walk, widen
 
 FIRST_WALKS = 4
 """The walks at the given bounds, and then at wider ones, before the properties are sampled."""
 
 MORE_WALKS = 60
 """The further walks for witnesses that a property needs. They usually spare a second search."""
+
+WITNESS_STEPS = 5 * REVIEW_STEPS
+"""The allowance of all those walks, which costs about as much as that search."""
 
 Seek = Callable[[NeverInvariant], SearchResult]
 """Repeat the searches of the check with this invariant alone."""
@@ -80,6 +83,7 @@ class WitnessSearch:
         self._program = program
         self._given = system
         self._random = Random(0)
+        self._allowance = WalkAllowance(WITNESS_STEPS)
         self._properties = {declared.name: declared for declared in program.properties}
         self._witnesses: dict[str, list[DerivedWitness]] = {}
         for declared in (*program.invariants, *program.step_invariants):
@@ -105,7 +109,7 @@ class WitnessSearch:
         self._sample()
         self._retake(samples)  # They depend on the threads, so they must not affect the sampling of the properties.
         for system in islice(cycle(systems), MORE_WALKS):
-            if not self._open():
+            if not self._open() or self._allowance.is_used_up:
                 break
             self._walk(system)
         is_decided = seek is not None and self._search(seek)
@@ -120,7 +124,7 @@ class WitnessSearch:
             initial = list_initial_moments(system)
             if not initial:
                 return
-            for moment in take_walk(system, self._random.choice(initial), self._random):
+            for moment in take_walk(system, self._random.choice(initial), self._random, self._allowance):
                 assert moment.state is not None
                 self._observe(system, moment.state)
                 if not moment.step.is_crash:  # some step invariants do not apply to a crash

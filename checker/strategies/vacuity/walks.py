@@ -5,12 +5,14 @@ Unlike a simulation, a walk evaluates no property and computes only the successo
 
 from __future__ import annotations
 
+import math
 from contextlib import suppress
 from itertools import islice
 from random import Random
 
 from ....models.language import ModelError
 from ....models.semantics import Outcome, State, Step, System
+from ....models.semantics.domains import SparseMap
 from ....models.semantics.walks import advance, delivery_of, list_steps, shuffle_steps, swarm_weights
 from ....traces import Moment
 from ...ir import Program
@@ -20,8 +22,34 @@ WALK_STEPS = 40
 
 MAX_INITIAL_STATES = 100
 
+REVIEW_STEPS = 8_000
+"""The `WalkAllowance` of one review. The models of processes need a quarter of that."""
+
 DELIVERY_RATES = (0.6, 0.85, 0.95)
 """The chance that a new message is delivered promptly. Each walk has its own."""
+
+
+class WalkAllowance:
+    """The work that some walks may do, counted in steps that are tried, whether they are enabled or not.
+
+    A step that is taken also costs the members of the protocol's sets and dicts. A model in the global style tries
+    dozens of steps for each one that it takes, so that a fixed number of walks would outlast its search.
+    """
+
+    def __init__(self, steps: float = math.inf) -> None:
+        self._left = steps
+
+    @property
+    def is_used_up(self) -> bool:
+        """Whether no further walk may start."""
+        return self._left <= 0
+
+    def spend(self, tried: int, reached: State | None = None) -> None:
+        """Count some steps, and the state that the last one has led to."""
+        self._left -= tried
+        for value in reached.shared if reached else ():
+            if isinstance(value, SparseMap | frozenset):
+                self._left -= len(value.present if isinstance(value, SparseMap) else value)
 
 
 def widen(program: Program, system: System) -> System | None:
@@ -40,8 +68,9 @@ def list_initial_moments(system: System, most: int = MAX_INITIAL_STATES) -> list
     return [Moment(step, (), tried.state) for step, tried in attempts if isinstance(tried, Outcome)]
 
 
-def take_walk(system: System, initial: Moment, random: Random) -> list[Moment]:
-    """Return a random execution. Steps that fail or break a constraint are not taken."""
+def take_walk(system: System, initial: Moment, random: Random, allowance: WalkAllowance | None = None) -> list[Moment]:
+    """Return a random execution, and charge the `allowance`. Steps that fail or break a constraint are not taken."""
+    allowance = allowance or WalkAllowance()
     weights = swarm_weights(random, 5)
     rate = random.choice(DELIVERY_RATES)
     moments = [initial]
@@ -49,10 +78,10 @@ def take_walk(system: System, initial: Moment, random: Random) -> list[Moment]:
     while len(moments) <= WALK_STEPS and (state := moments[-1].state):
         moment = None
         while prompt and moment is None:
-            moment = _try_step(system, state, prompt.pop(0))
+            moment = _try_step(system, state, prompt.pop(0), allowance)
         if moment is None:
             for step in shuffle_steps(list(list_steps(system, state)), weights, random):
-                if moment := _try_step(system, state, step):
+                if moment := _try_step(system, state, step, allowance):
                     break
         if moment is None:
             break
@@ -62,6 +91,7 @@ def take_walk(system: System, initial: Moment, random: Random) -> list[Moment]:
     return moments
 
 
-def _try_step(system: System, state: State, step: Step) -> Moment | None:
+def _try_step(system: System, state: State, step: Step, allowance: WalkAllowance) -> Moment | None:
     outcome = advance(system, state, step) if system.takes(step.title) else None
+    allowance.spend(1, outcome.state if outcome else None)
     return Moment.of(step, outcome) if outcome and system.within(outcome.state) else None

@@ -60,6 +60,17 @@ class Unchanging(Term):
     """An expression that reads only temporaries which are assigned once. It needs no snapshot."""
 
 
+class Argument(str):
+    """A parameter of a kernel that is never assigned."""
+
+    __slots__ = ()
+
+
+def are_arguments(cells: Iterable[Cell]) -> bool:
+    """Return whether some cells have the same values throughout a kernel."""
+    return all(isinstance(cell, int | Argument) for cell in cells)
+
+
 def unchanging(cell: Cell) -> Cell:
     """Mark a cell as `Unchanging`."""
     return Unchanging(cell.text, cell.kind, cell.parts) if isinstance(cell, Term) else cell

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass
 
-from .cells import Cell, Term
+from .cells import Cell, Term, are_arguments
 
 
 @dataclass(frozen=True)
@@ -100,6 +100,8 @@ class Writer:
         self._names = names
         self._read_only = read_only
         self.body = self.here = CodeBlock()
+        self._prologue = CodeBlock()
+        self._computed: dict[Hashable, list[Cell]] = {}
         self._count = 0
         self._possible: dict[str, int] = {}
 
@@ -114,6 +116,16 @@ class Writer:
     def declare(self, statement: Statement) -> None:
         """Insert a statement at the start of the kernel."""
         self.body.items.insert(0, statement)
+
+    def compute_once(self, name: Hashable, cells: Sequence[Cell], build: Callable[[], Iterable[Cell]]) -> list[Cell]:
+        """Build a named function of some cells. For arguments that happens once, at the start of the kernel."""
+        if not are_arguments(cells):
+            return list(build())
+        key = name, tuple(cells)
+        if key not in self._computed:
+            with self.into(self._prologue):
+                self._computed[key] = [self.let(cell) for cell in build()]
+        return self._computed[key]
 
     def fresh(self, prefix: str = "t") -> str:
         """Return an unused variable name."""
@@ -188,4 +200,6 @@ class Writer:
     def text(self, header: str) -> Iterable[str]:
         """Yield the kernel's source lines."""
         yield header
+        if self._prologue.items:
+            yield from ("    " + line for line in self._prologue.lines())
         yield from ("    " + line for line in self.body.lines())

@@ -101,4 +101,10 @@ def _is_valid(f: InlineFrame, name: str, parts: Sequence[Flat]) -> Cell:
     fields = shape.shapes[cluster].fields if cluster else shape.fields
     domain = next(field.domain for field in fields if field.name == name)
     domains = (domain.index, *domain.item.parts) if isinstance(domain, d.DictDomain) else domain.parts
-    return logical_and(*(is_member(f, own, part) for own, part in zip(domains, parts, strict=True)))
+    return logical_and(*(_is_in(f, own, part) for own, part in zip(domains, parts, strict=True)))
+
+
+def _is_in(f: InlineFrame, domain: d.Domain, part: Flat) -> Cell:
+    # Equal domains may have different bounds below a ceiling.
+    (test,) = f.writer.compute_once((id(domain), part.rep), part.cells, lambda: [is_member(f, domain, part)])
+    return test

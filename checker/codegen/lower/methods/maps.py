@@ -13,7 +13,7 @@ from ..kernel.cells import Cell, bit_or, compare, eq, select
 from ..kernel.frame import InlineFrame, LoweringRule
 from ..kernel.values import NONE_VALUE, Aggregate, Flat, LazyEntries, LazySequence, UniformMap, Value, widen
 from ..operations.access import is_large, make_temporary, select_element
-from ..operations.coerce import existing_key, get_item, materialise, new_key, put_entries, spare_bit
+from ..operations.coerce import existing_key, get_item, has_every_key, materialise, new_key, put_entries, spare_bit
 from ..operations.entries import make_entries, store_entries
 from ..operations.loops import emit_loop, items_of, key_count
 from ..operations.members import in_memory, new_slots, read_slot
@@ -58,7 +58,8 @@ def _map_item(f: InlineFrame, e: ir.MapItem) -> Value:
         return Slots(f, temp, materialise).get(key)
     assert isinstance(rep, MapRep)
     position = f.writer.let(existing_key(f, temp, key))
-    f.writer.stop_unless(compare(0, "<=", position), FAILED)
+    if not has_every_key(rep, key):
+        f.writer.stop_unless(compare(0, "<=", position), FAILED)
     return select_element(
         f, temp, 0, rep.value, len(rep.keys), max(position, 0) if isinstance(position, int) else position
     )

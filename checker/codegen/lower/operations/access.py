@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from ...layout.reps import ArrayRep, OptionalRep, ProductRep, Rep, UnionRep
-from ..kernel.cells import Cell, Loads, Unchanging, add, eq, multiply, select
+from ..kernel.cells import Argument, Cell, Loads, Unchanging, add, eq, multiply, select
 from ..kernel.frame import InlineFrame
 from ..kernel.values import Flat
 from ..kernel.writer import RawStmt
@@ -29,7 +29,7 @@ def is_one_record(rep: Rep, cells: Iterable[Cell]) -> bool:
     """
     if not isinstance(rep.item if isinstance(rep, OptionalRep) else rep, UnionRep):
         return False
-    return sum(not isinstance(cell, int | Unchanging) for cell in cells) <= MAX_SCALAR_CELLS
+    return sum(not isinstance(cell, int | Unchanging | Argument) for cell in cells) <= MAX_SCALAR_CELLS
 
 
 def at_memory(rep: Rep, pointer: str, index: Cell) -> Flat:

@@ -361,11 +361,18 @@ def key_position(f: InlineFrame, rep: MapRep, key: Value) -> Cell:
     return position if valid == 1 else select(valid, position, -1)
 
 
+def has_every_key(rep: MapRep, key: Value) -> bool:
+    """Return whether a map is known to have a key, from the representation of that."""
+    is_total = not rep.spare and len(rep.places) == rep.key.size
+    return is_total and isinstance(key, Flat) and is_subrange(key.rep, rep.key)
+
+
 def new_key(f: InlineFrame, rep: MapRep, key: Value) -> Cell:
     """Like `key_position`, for a key that is assigned and so must have a position."""
     position = f.writer.let(key_position(f, rep, key))
-    needs = f.context.reps.room.needs("keys", rep.key)
-    f.fall_back_unless(compare(0, "<=", position), "a key of a map is outside its range", *needs)
+    if not has_every_key(rep, key):
+        needs = f.context.reps.room.needs("keys", rep.key)
+        f.fall_back_unless(compare(0, "<=", position), "a key of a map is outside its range", *needs)
     return position
 
 

@@ -54,8 +54,11 @@ class Slots:
         return fits(have, rep, converted.cells), converted
 
     def _key_words(self, key: Flat) -> list[Cell]:
+        return complemented(self.rep.code, self._pack_key(key)[: len(self.rep.code.key_masks)])
+
+    def _pack_key(self, key: Flat) -> list[Cell]:
         code = self.rep.code
-        return complemented(code, pack_member(code, key.cells)[: len(code.key_masks)])
+        return self._f.writer.compute_once(code, key.cells, lambda: pack_member(code, key.cells))
 
     def find(self, key: Value) -> Cell:
         """Build the position of a key, which is negative if it is absent."""
@@ -88,7 +91,8 @@ class Slots:
         if value is not None and self.rep.value is not None:
             parts.append(self._require(value, self.rep.value, "values"))
         cells = [cell for part in parts for cell in part.cells]
-        self._put(complemented(self.rep.code, pack_member(self.rep.code, cells)))
+        of_value = pack_member(self.rep.code, cells, range(self.rep.key.cells, len(cells)))
+        self._put(complemented(self.rep.code, list(map(bit_or, self._pack_key(parts[0]), of_value))))
         self.on_put(parts)
 
     def _require(self, value: Value, rep: Rep, role: str) -> Flat:

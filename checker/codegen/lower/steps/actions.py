@@ -12,7 +12,7 @@ from ....ir.cuts import CutStep
 from ...interfaces.table_steps import POINT_MASK
 from ...layout.reps import Rep, Scalar
 from ..errors import NotNative
-from ..kernel.cells import Cell, add, call, compare
+from ..kernel.cells import Argument, Cell, add, call, compare
 from ..kernel.context import Context
 from ..kernel.frame import Kernel
 from ..kernel.values import Flat, ProcessPointer, StatePointer, bool_cell, make_int
@@ -190,7 +190,7 @@ def _arguments(reps: Sequence[Rep], prefix: str = "a") -> tuple[list[Flat], list
     values: list[Flat] = []
     names: list[str] = []
     for rep in reps:
-        mine = [f"{prefix}{len(names) + n}" for n in range(rep.cells)]
+        mine = [Argument(f"{prefix}{len(names) + n}") for n in range(rep.cells)]
         names += mine
         values.append(Flat(rep, tuple(mine)))
     return values, names

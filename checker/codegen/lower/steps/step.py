@@ -31,6 +31,9 @@ FEW_SPECIALISATIONS = 32
 MAX_SPECIALISED_LINES = 200
 """Maximum length of a specialised kernel. Longer ones compile slowly and are barely faster than a generic one."""
 
+MAX_SPECIALISED_CHARACTERS = 20_000
+"""Maximum length of all the specialised kernels of one action. They take a tenth of a second to compile."""
+
 
 class StepBuilder(NetworkSteps):
     """Generator of `step(s, m, out, tags)` and its helper kernels.
@@ -82,7 +85,7 @@ class StepBuilder(NetworkSteps):
             if not self._is_included(method.name):
                 continue
             choices = [step.arguments for step in listed.get(method.name, ())]
-            if choices and choices[0] and specialise and self._is_short(method, function, choices[0]):
+            if choices and choices[0] and specialise and self._is_short(method, function, choices):
                 self._specialise(method, function, choices)
             elif choices or method.draws:
                 name = f"own_{method.name}"
@@ -108,10 +111,11 @@ class StepBuilder(NetworkSteps):
             cells = drawn.at(index)
             yield identify_arguments(self._f, cells) if self._sites else 0, cells, drawn.most
 
-    def _is_short(self, method: MethodShape, function: str, choice: tuple[Any, ...]) -> bool:
+    def _is_short(self, method: MethodShape, function: str, choices: Sequence[tuple[Any, ...]]) -> bool:
         """Return whether an action is small enough after constant folding to specialise per argument tuple."""
-        kernel = specialise_action(self._context, f"own_{method.name}", function, self._constants(method, choice))
-        return len(kernel.lines) <= MAX_SPECIALISED_LINES
+        kernel = specialise_action(self._context, f"own_{method.name}", function, self._constants(method, choices[0]))
+        characters = len(choices) * sum(map(len, kernel.lines))
+        return len(kernel.lines) <= MAX_SPECIALISED_LINES and characters <= MAX_SPECIALISED_CHARACTERS
 
     def _constants(self, method: MethodShape, choice: tuple[Any, ...]) -> list[Flat]:
         return [Flat(rep, tuple(rep.flatten(v))) for rep, v in zip(self._reps(method), choice, strict=True)]

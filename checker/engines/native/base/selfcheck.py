@@ -42,6 +42,12 @@ _EVERY = 2
 _RESERVE = 256
 """The states, one from each of the first levels, in which `finish` tries the steps that were never taken."""
 
+_ALLOWANCE, _LEVEL_ALLOWANCE = 40_000, 1_000
+"""The work for the states that no probe asks for, and its increase with each level.
+
+A unit is one word of one successor. With a few words in a state, the limits above end the comparisons first.
+"""
+
 _REMEMBERED = 128
 _MAX_IMAGES = 120
 """Number of tied orders of an orbit above which the reference engine canonicalises a state too slowly."""
@@ -58,7 +64,7 @@ class SelfCheck:
     def __init__(self, model: NativeModel, memory: RegionAllocator, store: SharedStore | None = None) -> None:
         self._model = model
         self._store = store
-        self._levels = 0
+        self._levels = self._sampled_work = 0
         self._left = _FIRST
         self._checker = _Comparison(model, memory)
         self._probes: set[int] = set()
@@ -105,7 +111,8 @@ class SelfCheck:
         missing -= _exhausted_titles(model.system)
         if not missing:
             return
-        for words in self._reserve:
+        last = self._checker.work + _ALLOWANCE
+        for words in itertools.takewhile(lambda _: self._checker.work < last, self._reserve):
             state = model.code.decode(words)
             for title in missing.intersection(_candidate_titles(model.system, state, missing)):
                 self._checker.compare_steps(state, words, title)
@@ -114,7 +121,11 @@ class SelfCheck:
         """Cross-check a sample of a level. `words_of` reads a packed state from a work item."""
         self._levels += 1
         self.reserve([words_of(level[0], level[0].start)])
-        self.compare(words_of(*chosen) for chosen in self._chosen(level))
+        for chosen in self._chosen(level):
+            if self._sampled_work < _ALLOWANCE + _LEVEL_ALLOWANCE * self._levels:
+                before = self._checker.work
+                self.compare([words_of(*chosen)])
+                self._sampled_work += self._checker.work - before
 
     def compare(self, states: Iterable[list[int]], *, with_symmetry: bool = True) -> None:
         """Cross-check each state and, `with_symmetry`, that renaming its processes changes no behaviour."""
@@ -146,6 +157,10 @@ def _exhausted_titles(system: System) -> set[str]:
 
 def _candidate_titles(system: System, state: State, wanted: set[str]) -> Iterator[str]:
     """Yield at least the `wanted` titles of the steps from a state. For processes, that needs no successor."""
+    if not system.refs:  # The other actions of the protocol need not run.
+        steps = (step for step in system.protocol_steps_in(state.shared) if step.title in wanted)
+        yield from (step.title for step in steps if system.run_protocol_step(state, step) is not None)
+        return
     is_local = not (system.shape.hears or system.shape.syncs or system.faulty(state))
     if not is_local or not all(title.partition(".")[0] in system.shape.classes for title in wanted):
         yield from (step.title for step, _ in system.attempts(state))
@@ -162,6 +177,7 @@ class _Comparison:
     def __init__(self, model: NativeModel, memory: RegionAllocator) -> None:
         self._model = model
         self._code = model.code
+        self.work = 0
         self._state = memory.take(self._code.words, "desks")
         self._scratch = memory.take(self._code.scratch + 1, "desks")
         self._entries = memory.take(self._code.out * self._code.words + 1, "desks")
@@ -187,6 +203,7 @@ class _Comparison:
         """Compare the number of steps from a state, and the results of those with this title (by default all)."""
         attempts = self._attempts(before)
         charge_state(self._model.system, len(attempts))
+        self.work += len(attempts) * self._code.words
         self._tags.write(0, [-1] * min(len(attempts), self._code.out + 1))
         count = self._on(words, self._model.program.step, self._entries, self._tags)
         if count >= 0:
