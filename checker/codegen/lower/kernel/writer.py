@@ -119,7 +119,7 @@ class Writer:
 
     def compute_once(self, name: Hashable, cells: Sequence[Cell], build: Callable[[], Iterable[Cell]]) -> list[Cell]:
         """Build a named function of some cells. For arguments that happens once, at the start of the kernel."""
-        if not are_arguments(cells):
+        if not are_arguments(cells) or all(isinstance(cell, int) for cell in cells):
             return list(build())
         key = name, tuple(cells)
         if key not in self._computed:

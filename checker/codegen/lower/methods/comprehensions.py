@@ -32,6 +32,7 @@ from ..kernel.values import (
     LazySequence,
     LazySet,
     Value,
+    bool_cell,
     join_reps,
     make_bool,
     make_int,
@@ -403,11 +404,32 @@ def _collect_set(f: InlineFrame, e: ir.SetOf, rep: BitSet) -> Value:
 def _seq_of(f: InlineFrame, e: ir.SeqOf) -> Value:
     only = e.generators[0]
     whole = f.value(only.iterable)
+    if len(e.generators) == 1 and isinstance(whole, LazySequence) and whole.is_rolled:
+        return _seq_of_slots(f, e, whole)
     if len(e.generators) == 1 and not only.conditions and not _is_set(whole):
         seq = as_sequence(f, whole)
         if seq.most and not seq.is_rolled and not f.eager and not _may_fail(f, e, seq):
             return LazySequence(seq.length, seq.most, lambda i: _item(f, e, seq, i))
     return _collect_sequence(f, e)
+
+
+def _seq_of_slots(f: InlineFrame, e: ir.SeqOf, slots: LazySequence) -> Value:
+    """Lower a comprehension over a sparse dict. `items()` and `values()` are such ones, and need no buffer."""
+    (only,) = e.generators
+    with f.detached_block():
+        inner = bind_scope(f, only.target, slots.get(UNKNOWN))
+        keeps_all = all(bool_cell(inner.value(condition)) == 1 for condition in only.conditions)
+    targets = {node.name for node in ir.walk(only.target) if isinstance(node, ir.Pattern)}
+    if not (keeps_all and _only_rearranges(targets, e.body, *only.conditions)) or _may_fail(f, e, slots):
+        return _collect_sequence(f, e)
+    return LazySequence(slots.length, slots.most, lambda i: _item(f, e, slots, i), slots.fixed, is_rolled=True)
+
+
+def _only_rearranges(targets: set[str], *parts: ir.Expr) -> bool:
+    """Return whether some expressions read nothing but the targets of a clause."""
+    plain = ir.MakeTuple, ir.TupleItem, ir.Unwrap, ir.Widen, ir.Literal, ir.Equal, ir.Not
+    expressions = (node for node in ir.walk(*parts) if isinstance(node, ir.Expr))
+    return all(node.name in targets if isinstance(node, ir.Local) else isinstance(node, plain) for node in expressions)
 
 
 def _may_fail(f: InlineFrame, e: ir.SeqOf, seq: LazySequence) -> bool:

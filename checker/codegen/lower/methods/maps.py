@@ -162,14 +162,14 @@ def _pairs(f: InlineFrame, temp: Flat) -> LazySequence:
     """Return the keys and values of a map. A sparse dict leaves out the absent keys, which its readers skip anyway."""
     rep = temp.rep
     if isinstance(rep, SlotRep):
-        stored = in_memory(f, temp)
+        stored = in_memory(f, materialise(f, snapshot(f, temp)))
 
         def get(position: Cell) -> Value:
             key, value = read_slot(f, stored, position)
             assert value is not None
             return Aggregate((key, Flat(OptionalRep(value.rep), (1, *value.cells))))
 
-        return LazySequence(f.writer.let(stored.cells[0]), rep.slots, get, is_rolled=True)
+        return LazySequence(f.writer.let(stored.cells[0]), rep.slots, get, fixed=True, is_rolled=True)
     assert isinstance(rep, MapRep)
     keys = items_of(f, temp, rep)
     count = keys.most

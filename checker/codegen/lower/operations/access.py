@@ -87,6 +87,8 @@ def store_value(f: InlineFrame, value: Flat, where: Flat, first: Cell = 0) -> No
 def clear(f: InlineFrame, where: Flat, first: Cell, end: Cell) -> None:
     """Zero a range of cells of a value in memory."""
     assert where.at is not None
+    if first == end:
+        return
     pointer, index = where.at
     number = f.writer.fresh("i")
     with f.writer.nest(f"for {number} in range({first}, {end}):"):

@@ -63,7 +63,14 @@ class Slots:
     def find(self, key: Value) -> Cell:
         """Build the position of a key, which is negative if it is absent."""
         is_valid, converted = self._fit(key, self.rep.key)
-        return self._f.writer.let(select(is_valid, self._find(self._key_words(converted)), -1))
+        writer, words = self._f.writer, self._key_words(converted)
+        assert self.whole.at is not None
+        if self.whole.at[0] == "m" and isinstance(self.whole.at[1], int) and not self._f.kernel.touched:
+            # The field is as it was at the start of the step. A guard and its update mostly ask for the same key.
+            (position,) = writer.compute_once(self.whole.at, converted.cells, lambda: [self._find(words)])
+        else:
+            position = self._find(words)
+        return writer.let(select(is_valid, position, -1))
 
     def _find(self, words: Sequence[Cell]) -> Cell:
         return call(find_kernel(self._f.context, self.rep.code), self._pointer, *words)
