@@ -1,6 +1,7 @@
 """Compare quorate with TLC, stateright and SPIN on identical state machines.
 
-    python -m benchmarks.peers [--tlc JAR] [--runs N] [--threads 1 2] [--only NAME] [--quick] [--whole] [--out FILE]
+    python -m benchmarks.peers [--tlc JAR] [--specs FOLDER] [--runs N] [--threads 1 2] [--only NAME] [--quick] [--whole]
+                               [--out FILE]
 
 Run it from the repository root. Prints the table and writes FILE.json and FILE.md. Unavailable tools are listed as
 missing. Exits with 1 if a run fails, a state count is wrong or a property is violated. See benchmarks/README.md for the
@@ -24,7 +25,7 @@ from .quorate_cli import Quorate
 from .spin import Spin
 from .stateright import Stateright
 from .table import Record, markdown, records
-from .tlc import Tlc
+from .tlc import NO_SPECS, Tlc
 from .tool import PeerTool
 
 
@@ -32,6 +33,7 @@ def parse_arguments() -> argparse.Namespace:
     """Parse the command line."""
     parser = argparse.ArgumentParser(description=(__doc__ or "").split("\n")[0])
     parser.add_argument("--tlc", metavar="JAR", type=Path, help="tla2tools.jar")
+    parser.add_argument("--specs", metavar="FOLDER", type=Path, help="has clones of the published specifications")
     parser.add_argument("--engine", default="native", help="quorate's engine; reference has one thread")
     parser.add_argument("--threads", type=int, nargs="+", default=[1, 2], metavar="N")
     parser.add_argument("--runs", type=int, default=1, metavar="N", help="report the median of N runs")
@@ -50,24 +52,39 @@ def create_tools(args: argparse.Namespace, build: Path) -> list[PeerTool]:
         folder.mkdir(parents=True, exist_ok=True)
     return [
         Quorate(args.engine, folders["quorate"]),
-        Tlc(args.tlc and args.tlc.resolve(), folders["tlc"]),
+        Tlc(args.tlc and args.tlc.resolve(), folders["tlc"], specs=args.specs and args.specs.resolve()),
         Stateright(folders["stateright"]),
         Spin(folders["spin"]),
     ]
 
 
 def select(only: Sequence[str] | None, all_tools: Sequence[PeerTool]) -> tuple[list[PeerCase], list[PeerTool]]:
-    """Return the cases and tools selected by `only`. Each list defaults to all."""
+    """Return the cases and tools selected by `only`. Each list defaults to all.
+
+    Raises: `SystemExit` if a name selects nothing.
+    """
     names = only or []
+    for name in names:
+        if not any(tool.name == name for tool in all_tools) and not any(case.name.startswith(name) for case in CASES):
+            raise SystemExit(f"--only {name} selects nothing. The cases are: {'; '.join(case.name for case in CASES)}")
     some_tools = [tool for tool in all_tools if tool.name in names]
     some_cases = [case for case in CASES if any(case.name.startswith(name) for name in names)]
     return some_cases or list(CASES), some_tools or list(all_tools)
+
+
+def skip_published(table: Sequence[PeerRow]) -> None:
+    """Skip the published cases for every tool, since there is nothing to compare with."""
+    for row in table:
+        if row.case.original is not None:
+            row.missing = NO_SPECS
 
 
 def measure(args: argparse.Namespace, build: Path) -> list[PeerRow]:
     """Run the selected benchmarks and return the rows."""
     cases, tools = select(args.only, create_tools(args, build))
     table = list(plan_rows(cases, tools, args.threads, SizePolicy(args.quick, args.whole)))
+    if args.specs is None and any(tool.name == "tlc" for tool in tools):
+        skip_published(table)
     run_rows(table, args.runs, lambda line: print(line, file=sys.stderr, flush=True))
     return table
 

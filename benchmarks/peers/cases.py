@@ -23,6 +23,20 @@ class ProblemSize:
 
 
 @dataclass(frozen=True)
+class Original:
+    """A published TLA+ specification, which stays outside this repository.
+
+    `file` is its path from the folder of clones, and `wrapper` is our module in `benchmarks/tlc` that extends it.
+    `constants` has the name of the TLA+ constant for each parameter of our model.
+    """
+
+    file: str
+    wrapper: str
+    constants: Mapping[str, str]
+    needs_community_modules: bool = False
+
+
+@dataclass(frozen=True)
 class PeerCase:
     """A model and its sizes. Every tool runs `full`; a smoke test runs `quick`, or skips a case without one.
 
@@ -38,6 +52,8 @@ class PeerCase:
     slow: tuple[str, ...] = ()
     any_messages: bool = False
     """Whether the network is unbounded. The tools then cover the same behaviours with different reductions."""
+    original: Original | None = None
+    """The specification that TLC runs, if `model` is a file in `benchmarks/cases/published`."""
 
 
 def paxos(acceptors: int, values: int, ballots: int, distinct: int) -> ProblemSize:
@@ -57,6 +73,58 @@ def raft_with_any_messages(distinct: int, reduced: int, **parameters: int) -> Pr
     return ProblemSize({k: v for k, v in bounds.items() if k not in ("messages", "duplicates")}, distinct, reduced)
 
 
+def published(
+    model: str, original: Original, full: ProblemSize, quick: ProblemSize | None, name: str | None = None
+) -> PeerCase:
+    """Return the case of a published specification. Each is published with symmetry."""
+    return PeerCase(f"published/{name or model}", model, full, quick, symmetry=True, original=original)
+
+
+def size(distinct: int, **parameters: int) -> ProblemSize:
+    """Return a size with these parameters."""
+    return ProblemSize(parameters, distinct)
+
+
+WAL_CONSTANTS = {"writers": "proposers", "keepers": "acceptors", "terms": "max_term", "entries": "max_entries"}
+WAL_KEEPERS = Original("neon/safekeeper/spec/ProposerAcceptorStatic.tla", "WalKeepers", WAL_CONSTANTS)
+WAL_RECONFIG = Original(
+    "neon/safekeeper/spec/ProposerAcceptorReconfig.tla",
+    "WalReconfig",
+    {**WAL_CONSTANTS, "generations": "max_generation"},
+)
+KAFKA = Original(
+    "raft-tlaplus/specifications/pull-raft/KRaft.tla",
+    "KafkaRaft",
+    {"servers": "Server", "values": "Value", "elections": "MaxElections"},
+)
+ETCD = Original(
+    "raft/tla/etcdraft.tla",
+    "EtcdBounded",
+    {
+        "servers": "Server",
+        "founders": "InitServer",
+        "terms": "MaxTermLimit",
+        "requests": "RequestLimit",
+        "changes": "ReconfigurationLimit",
+        "entries": "LogLimit",
+        "messages": "MessageLimit",
+    },
+    needs_community_modules=True,
+)
+ZEN = Original(
+    "elasticsearch-formal-models/ZenWithTerms/tla/ZenWithTerms.tla",
+    "ZenBounded",
+    {
+        "nodes": "Nodes",
+        "values": "Values",
+        "terms": "TermLimit",
+        "versions": "VersionLimit",
+        "first_versions": "InitialVersionLimit",
+        "messages": "MessageLimit",
+    },
+)
+
+ONE_ELECTION = size(1_759, servers=3, values=1, elections=1)
 RAFT_SMALL = raft(24_946)
 RAFT_MIDDLE = raft(935_843, crashes=1, entries=2, requests=2)
 RAFT_LARGE = raft(38_568_533, crashes=1, entries=2, requests=2, messages=3)
@@ -108,5 +176,36 @@ CASES = (
         quick=raft_with_any_messages(39, 9, servers=2, terms=1),
         symmetry=True,
         any_messages=True,
+    ),
+    published(
+        "wal_keepers",
+        WAL_KEEPERS,
+        full=size(178_475, writers=3, keepers=3, terms=2, entries=2),
+        quick=size(10_396, writers=2, keepers=3, terms=2, entries=1),
+    ),
+    published(
+        "wal_reconfig",
+        WAL_RECONFIG,
+        full=size(601_120, writers=2, keepers=2, terms=3, entries=1, generations=2),
+        quick=size(47_232, writers=2, keepers=2, terms=2, entries=1, generations=2),
+    ),
+    published(
+        "pull_raft",
+        KAFKA,
+        full=size(682_339, servers=2, values=1, elections=4),
+        quick=ONE_ELECTION,
+    ),
+    published("pull_raft", KAFKA, full=ONE_ELECTION, quick=None, name="one_election_pull_raft"),
+    published(
+        "etcd_raft",
+        ETCD,
+        full=size(271_550, servers=2, founders=2, terms=2, requests=1, changes=0, entries=3, messages=3),
+        quick=size(5_678, servers=2, founders=1, terms=2, requests=1, changes=1, entries=2, messages=1),
+    ),
+    published(
+        "zen",
+        ZEN,
+        full=size(351_379, nodes=2, values=2, terms=2, versions=2, first_versions=0, messages=10),
+        quick=size(3_517, nodes=2, values=2, terms=1, versions=1, first_versions=0, messages=15),
     ),
 )

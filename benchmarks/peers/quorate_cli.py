@@ -10,6 +10,13 @@ from pathlib import Path
 from .cases import PeerCase, ProblemSize
 from .tool import PeerReport
 
+PUBLISHED = Path(__file__).resolve().parent.parent / "cases" / "published"
+
+
+def model_of(case: PeerCase) -> str:
+    """Return the name of a case's bundled model, or the path of its file."""
+    return case.model if case.original is None else str(PUBLISHED / f"{case.model}.py")
+
 
 class Quorate:
     """quorate without its compilation cache. The reference engine is single-threaded."""
@@ -29,7 +36,7 @@ class Quorate:
         symmetry = ["--symmetry"] if case.symmetry else []
         engine = [] if case.any_messages else ["--engine", self.engine]  # naming one would bound the messages
         options = [*engine, *native, *symmetry, "--format", "json", "--progress", "off"]
-        return [sys.executable, "-m", "quorate.checker", "check", case.model, *parameters, *options]
+        return [sys.executable, "-m", "quorate.checker", "check", model_of(case), *parameters, *options]
 
     def read(self, output: str) -> PeerReport:
         result = json.loads(output)

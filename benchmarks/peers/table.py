@@ -8,6 +8,7 @@ from typing import Any
 
 from .cases import PeerCase
 from .measure import PeerRow, PeerRun
+from .process import MeasuredProcess
 
 Record = dict[str, Any]
 
@@ -24,13 +25,15 @@ COLUMNS = (
     "search s",
     "memory MiB",
     "bytes/state",
+    "CPU, times quorate's",
+    "memory, times quorate's",
     "quorate's speed, same threads",
     "quorate's speed, best threads",
 )
 
 
 def records(table: Sequence[PeerRow]) -> list[Record]:
-    """Return a record for each row, with its wall time as a multiple of quorate's on as many threads.
+    """Return a record for each row, with its times and memory as multiples of quorate's on as many threads.
 
     The fastest row of each tool and case also has its multiple of quorate's fastest, which is the speed-up to quote.
     """
@@ -71,7 +74,12 @@ def _record(row: PeerRow, ours: PeerRow | None) -> Record:
         return record | {"missing": row.missing}
     if row.failed is not None:
         return record | {"failed": row.failed}
-    return record | _statistics(row) | {"quorate_ratio": _ratio(row, ours), "differs": row.differs}
+    ratios = {
+        "quorate_ratio": _ratio(row, ours),
+        "quorate_cpu_ratio": _ratio(row, ours, lambda process: process.cpu),
+        "quorate_memory_ratio": _ratio(row, ours, lambda process: process.memory),
+    }
+    return record | _statistics(row) | ratios | {"differs": row.differs}
 
 
 def _statistics(row: PeerRow) -> Record:
@@ -100,11 +108,13 @@ def _rate(row: PeerRow) -> float:
     return statistics.median(run.report.distinct / run.process.seconds for run in row.runs)
 
 
-def _ratio(row: PeerRow, ours: PeerRow | None) -> float | None:
+def _ratio(
+    row: PeerRow, ours: PeerRow | None, of: Callable[[MeasuredProcess], float] = lambda process: process.seconds
+) -> float | None:
     if ours is None or ours is row or ours.differs or row.differs:
         return None
     pairs = zip(row.runs, ours.runs, strict=False)
-    return statistics.median(theirs.process.seconds / own.process.seconds for theirs, own in pairs)
+    return statistics.median(of(theirs.process) / of(own.process) for theirs, own in pairs)
 
 
 def markdown(found: Sequence[Record]) -> str:
@@ -130,6 +140,8 @@ def _cells(record: Record) -> list[str]:
         _number(record["search_seconds"], 2),
         _number(record["memory_bytes"] / 2**20),
         _number(record["bytes_per_state"], 1),
+        "" if record["quorate_cpu_ratio"] is None else _format_ratio(record["quorate_cpu_ratio"]),
+        "" if record["quorate_memory_ratio"] is None else _format_ratio(record["quorate_memory_ratio"]),
         "" if record["quorate_ratio"] is None else f"{_format_ratio(record['quorate_ratio'])} times as fast",
         _describe_best(record),
     ]
