@@ -40,6 +40,7 @@ class Kernel:
         place: Source location being lowered.
         mutable: Generated variables that are reassigned.
         unchecked: For each assigned sparse field, the variable that says whether its members need a domain check.
+        enumerated: How many times the current expression is lowered, once for each member of the sets around it.
     """
 
     context: Context
@@ -61,6 +62,7 @@ class Kernel:
     place: Place | None = None
     mutable: set[str] = field(default_factory=set)
     unchecked: dict[str, str] = field(default_factory=dict)
+    enumerated: int = 1
 
     def disabled(self) -> int:
         """Return the status for a guard that fails at this point."""

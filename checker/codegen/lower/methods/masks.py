@@ -18,6 +18,9 @@ from ..kernel.values import Flat
 MAX_MASK_BITS = 512
 """Maximum size of a bit set whose members are enumerated at compile time."""
 
+MAX_NESTED_MEMBERS = 8192
+"""The same for the product of sizes, if a condition enumerates a set itself. The outer one then becomes a loop."""
+
 MAX_DYNAMIC_CONDITIONS = 8
 """Maximum number of distinct conditions left to evaluate at run time."""
 
@@ -96,8 +99,17 @@ def try_filter(f: InlineFrame, whole: Flat, condition: Callable[[Flat], Cell]) -
     rep = whole.rep
     assert isinstance(rep, BitSet)
     size = rep.item.size or 0
-    if size > MAX_MASK_BITS:
+    outer = f.kernel.enumerated
+    if size > MAX_MASK_BITS or outer * size > MAX_NESTED_MEMBERS:
         return None
+    f.kernel.enumerated *= size
+    try:
+        return _filter_each(f, whole, rep, condition)
+    finally:
+        f.kernel.enumerated = outer
+
+
+def _filter_each(f: InlineFrame, whole: Flat, rep: BitSet, condition: Callable[[Flat], Cell]) -> FilteredSet | None:
     cells = [f.writer.let(cell) for cell in whole.cells]
     possible = [f.writer.possible(cell) for cell in cells]
     tests: list[Cell] = []
