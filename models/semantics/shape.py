@@ -239,7 +239,8 @@ class Shape:
     @cached_property
     def draws(self) -> bool:
         """Whether an action of the protocol or of a process draws an argument."""
-        return any(action.draws for owner in (self, *self.shapes.values()) for action in owner.actions)
+        of_processes = (action for process in self.shapes.values() for action in process.actions)
+        return any(action.draws for action in (*self.actions, *of_processes))
 
     def _add_timer_steps(self, timing: Timing) -> None:
         for bound in (timing.clocks.drift, timing.clocks.faulty):

@@ -27,6 +27,7 @@ TRACES = {
     "lock": "check lock.py -p crashes=1 --engine reference",
     "induction": "prove lock.py --invariant exclusive -p crashes=0 --jobs 1",
     "renamed-field": "check mutant:raft-steps-down-with-free-vote --engine reference",
+    "parcels": "check parcels.py --exactly -p most=1",
     "lasso": "check door.py --exactly --engine reference",
     "stuck": "check mutant:two-phase-commit-blocks --engine reference",
     "faults": "check notary.py --engine reference",
@@ -58,6 +59,7 @@ CHECKPOINTS = {
     "paxos": "check paxos -p ballots=1 --exactly --symmetry",
     "lease": "check raft.lease -p terms=1",
     "timed": "check lease_lock --exactly",
+    "parcels": "check parcels.py --exactly",
 }
 # On the command line, a depth limit would bound the network.
 UNBOUNDED = {"raft-any": Raft(servers=2, terms=1), "lease": LeaseRaft(terms=1)}

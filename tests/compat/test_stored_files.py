@@ -27,6 +27,7 @@ def test_a_stored_trace_replays_and_exports(file, work):
     shutil.copy(file, "old.json")
     recorded = json.loads(file.read_text())
     models = {"Lock": "--model lock.py", "Door": "--model door.py", "Notaries": "--model notary.py"}
+    models["Parcels"] = "--model parcels.py"
     model = models.get(recorded["model"]["class"], "")
     [replayed] = json.loads(run(f"replay old.json {model} --format json").stdout)["traces"]
     assert replayed["outcome"] == "reproduced"

@@ -79,8 +79,8 @@ def list_guards(stuck: Stuck, stall: Stall, *, has_refusals: bool) -> Iterator[R
     furthest: dict[tuple[str, bool], _Blocked] = {}
     enabled, waiting, reset = set[str](), set[str](), []
     absent = {*stuck.down, *system.system.faulty(system.decode(node))}
-    for number, steps in enumerate(system.steps):
-        for action in steps:
+    for number, local in enumerate(node):
+        for action in system.steps.possible(number, system.locals.value[local].fields):
             if action.step.process in absent:
                 continue
             blocked = _find_failed_guard(system, node, action.step)

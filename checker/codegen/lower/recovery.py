@@ -105,7 +105,7 @@ def _call_action(context: Context, kernel: StepKernel, cluster: str, method: Met
     f = new_frame(new_kernel(context, writes=False), name)
     record = context.after + (0 if cluster else context.layout.shared)
     drawn = draw_arguments(f, cluster, method, record, on_fallback=FALLBACK)
-    f.writer.stop_unless(compare("index", "<", drawn.count), DISABLED)
+    f.writer.stop_unless(compare("index", "<", drawn.length), DISABLED)
     f.writer.emit(f"return {call(kernel.name, 'm', *leading, *drawn.at('index'))}")
     lines = f.writer.text(f"def {name}(m: Words, me: Word, index: Word) -> Word:")
     return _Step([*kernel.lines, *lines], call(name, "m", "me", "given[0]"), drawn.most)

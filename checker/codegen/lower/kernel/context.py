@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Callable, Hashable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from functools import cached_property
 from typing import Any
 
@@ -68,7 +68,7 @@ class Context:
         self.tables: dict[str, tuple[int, ...]] = {}
         self._named: dict[tuple[int, ...], str] = {}
         self._eager: dict[int, bool] = {}
-        self._helpers: dict[Hashable, str] = {}
+        self._helpers: dict[object, str] = {}
         self.helper_lines: list[str] = []
 
     @property
@@ -150,7 +150,7 @@ class Context:
             self.tables[name] = result
         return self._named[result]
 
-    def helper(self, stem: str, key: Hashable, generate: Callable[[str], Iterable[str]]) -> str:
+    def helper(self, stem: str, key: object, generate: Callable[[str], Iterable[str]]) -> str:
         """Return the name of a kernel that others share. The first call with a key adds it to `helper_lines`."""
         if (stem, key) not in self._helpers:
             name = self._helpers[stem, key] = f"{stem}_{len(self._helpers)}"

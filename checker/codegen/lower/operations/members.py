@@ -146,7 +146,7 @@ def read_slot(f: InlineFrame, whole: Flat, position: Cell) -> tuple[Flat, Flat |
     rep = slot_rep(whole)
     words = [f.writer.let(word) for word in complemented(rep.code, slot_words(f, whole, position))]
     cells = unpack_member(rep.code, words)
-    value = rep.value and Flat(rep.value, tuple(cells[rep.key.cells :]))
+    value = None if rep.value is None else Flat(rep.value, tuple(cells[rep.key.cells :]))
     return Flat(rep.key, tuple(cells[: rep.key.cells])), value
 
 

@@ -34,12 +34,12 @@ Visit = Callable[[Flat], None]
 
 
 class DrawnArguments(NamedTuple):
-    """The `count` choices of an action in one state, which are at `most` that many in any.
+    """The `length` choices of an action in one state, which are at `most` that many in any.
 
     `at` builds the cells of the arguments with an index, in the order of the reference engine.
     """
 
-    count: Cell
+    length: Cell
     most: int
     at: Callable[[Cell], list[Cell]]
 

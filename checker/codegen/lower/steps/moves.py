@@ -279,7 +279,7 @@ class MoveBuilder(StepBuilder):
         """
         if method.draws:
             drawn = draw_arguments(self._f, owner, method, record, on_fallback=-1)
-            with self._each_choice(drawn.count) as index:
+            with self._each_choice(drawn.length) as index:
                 yield drawn.at(index), drawn.most
             return
         rows = argument_rows(self._context, method.parameters, choices)

@@ -107,7 +107,7 @@ class StepBuilder(NetworkSteps):
                 yield position, cells, len(choices)
             return
         drawn, index = draw_arguments(self._f, owner, method, record, on_fallback=-1), self._f.writer.fresh("i")
-        with self._f.writer.nest(f"for {index} in range({drawn.count}):"):
+        with self._f.writer.nest(f"for {index} in range({drawn.length}):"):
             cells = drawn.at(index)
             yield identify_arguments(self._f, cells) if self._sites else 0, cells, drawn.most
 
