@@ -11,8 +11,10 @@ import click
 from ...models.language import Protocol
 from ...models.semantics import System
 from ...traces.display.model_values import format_bounds, pluralise
+from ..codegen.layout.ceiling import CeilingSystem
 from ..codegen.layout.pack import Packing
 from ..codegen.layout.show import FieldSummary, LayoutSummary, SectionSummary, summarise_layout
+from ..codegen.layout.slot_estimates import estimate_slots
 from ..codegen.layout.state import StateLayout
 from ..frontend import compile_model
 from ..loading.model import ModelSpec
@@ -35,7 +37,9 @@ def command(spec: ModelSpec, style: str) -> None:
     without a capacity starts with 16 message slots and grows as needed.
     """
     protocol = spec.protocol()
-    layout = summarise_layout(Packing(StateLayout(System(protocol), compile_model(protocol))))
+    system, program = System(protocol), compile_model(protocol)
+    sized = CeilingSystem(system, estimate_slots(program, system, {}), {}, ())
+    layout = summarise_layout(Packing(StateLayout(sized, program)))
     data = _data(str(spec), protocol, layout)
     print_stdout(json.dumps(data, indent=2) if style == "json" else _text(str(spec), protocol, layout))
 

@@ -22,7 +22,7 @@ from .state import StateLayout
 MAX_ATTEMPTS = 2_500
 """The steps that all walks together may try."""
 
-MAX_WALKS = 24
+MAX_WALKS = 12
 MAX_WALK_STEPS = 250
 MAX_INITIAL_STATES = 8
 

@@ -51,7 +51,7 @@ def _find_pruned(system: System, steps: Collection[str], bounds: Collection[str]
 
 def attempts_on_walks(system: System) -> Iterator[tuple[State | None, Step, object]]:
     """Yield each state of some walks with every step from it and its outcome. The walks favour no kind of step."""
-    random, allowance = Random(0), WalkAllowance(2 * REVIEW_STEPS)
+    random, allowance = Random(0), WalkAllowance(4 * REVIEW_STEPS)
     while not allowance.is_used_up:
         state: State | None = None
         for _ in range(WALK_STEPS):

@@ -34,7 +34,7 @@ FIRST_WALKS = 4
 MORE_WALKS = 60
 """The further walks for witnesses that a property needs. They usually spare a second search."""
 
-WITNESS_STEPS = 5 * REVIEW_STEPS
+WITNESS_STEPS = 10 * REVIEW_STEPS
 """The allowance of all those walks, which costs about as much as that search."""
 
 Seek = Callable[[NeverInvariant], SearchResult]

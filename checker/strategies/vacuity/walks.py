@@ -22,8 +22,11 @@ WALK_STEPS = 40
 
 MAX_INITIAL_STATES = 100
 
-REVIEW_STEPS = 8_000
-"""The `WalkAllowance` of one review. The models of processes need a quarter of that."""
+REVIEW_STEPS = 4_000
+"""The least `WalkAllowance` of one review. The models of processes need about half of that."""
+
+STATES_PER_STEP = 500
+"""A search earns its review one more step for so many generated states, which adds a few percent to its time."""
 
 DELIVERY_RATES = (0.6, 0.85, 0.95)
 """The chance that a new message is delivered promptly. Each walk has its own."""

@@ -10,6 +10,7 @@ from typing import Any, Protocol
 from .....models.language import Place
 from .... import ir
 from ...layout.reps import Rep
+from ...layout.slots import SlotRep
 from ..status import DISABLED, DISABLED_LATE, FALLBACK
 from .cells import Cell
 from .context import Context
@@ -40,6 +41,7 @@ class Kernel:
         place: Source location being lowered.
         mutable: Generated variables that are reassigned.
         unchecked: For each assigned sparse field, the variable that says whether its members need a domain check.
+        decoded: The slot that each key was decoded from. Copying it to another collection need not encode it.
         enumerated: How many times the current expression is lowered, once for each member of the sets around it.
     """
 
@@ -62,6 +64,7 @@ class Kernel:
     place: Place | None = None
     mutable: set[str] = field(default_factory=set)
     unchecked: dict[str, str] = field(default_factory=dict)
+    decoded: dict[tuple[Cell, ...], tuple[SlotRep, list[Cell]]] = field(default_factory=dict)
     enumerated: int = 1
 
     def disabled(self) -> int:

@@ -49,6 +49,20 @@ def pack_member(code: MemberCode, cells: Sequence[Cell], part: range | None = No
     return words
 
 
+def pack_key(f: InlineFrame, rep: SlotRep, key: Flat) -> list[Cell]:
+    """Build the words of a slot with only a key, without the complement."""
+    code = rep.code
+    source, words = f.kernel.decoded.get(tuple(key.cells), (None, []))
+    if source is None or source.key != rep.key:
+        return f.writer.compute_once(code, key.cells, lambda: pack_member(code, key.cells))
+    moved: list[Cell] = [0] * code.words
+    for number, mask in enumerate(source.code.key_masks):
+        # A key begins at the highest bit of a word, and the values of two dicts may differ in width.
+        wider = code.widths[number] - source.code.widths[number]
+        moved[number] = shift_left(shift_right(bit_and(words[number], mask), max(0, -wider)), max(0, wider))
+    return moved
+
+
 def unpack_member(code: MemberCode, words: Sequence[Cell], present: Collection[int] = ()) -> list[Cell]:
     """Build the cells of a slot from its words, without the complement. The flags in `present` are known to be set.
 
@@ -146,6 +160,7 @@ def read_slot(f: InlineFrame, whole: Flat, position: Cell) -> tuple[Flat, Flat |
     rep = slot_rep(whole)
     words = [f.writer.let(word) for word in complemented(rep.code, slot_words(f, whole, position))]
     cells = unpack_member(rep.code, words)
+    f.kernel.decoded[tuple(cells[: rep.key.cells])] = rep, words
     value = None if rep.value is None else Flat(rep.value, tuple(cells[rep.key.cells :]))
     return Flat(rep.key, tuple(cells[: rep.key.cells])), value
 

@@ -18,6 +18,7 @@ from .members import (
     fits,
     in_memory,
     new_slots,
+    pack_key,
     pack_member,
     pointer_to,
     read_slot,
@@ -54,11 +55,7 @@ class Slots:
         return fits(have, rep, converted.cells), converted
 
     def _key_words(self, key: Flat) -> list[Cell]:
-        return complemented(self.rep.code, self._pack_key(key)[: len(self.rep.code.key_masks)])
-
-    def _pack_key(self, key: Flat) -> list[Cell]:
-        code = self.rep.code
-        return self._f.writer.compute_once(code, key.cells, lambda: pack_member(code, key.cells))
+        return complemented(self.rep.code, pack_key(self._f, self.rep, key)[: len(self.rep.code.key_masks)])
 
     def find(self, key: Value) -> Cell:
         """Build the position of a key, which is negative if it is absent."""
@@ -99,7 +96,7 @@ class Slots:
             parts.append(self._require(value, self.rep.value, "values"))
         cells = [cell for part in parts for cell in part.cells]
         of_value = pack_member(self.rep.code, cells, range(self.rep.key.cells, len(cells)))
-        self._put(complemented(self.rep.code, list(map(bit_or, self._pack_key(parts[0]), of_value))))
+        self._put(complemented(self.rep.code, list(map(bit_or, pack_key(self._f, self.rep, parts[0]), of_value))))
         self.on_put(parts)
 
     def _require(self, value: Value, rep: Rep, role: str) -> Flat:
