@@ -199,7 +199,7 @@ CASES = (
     published(
         "etcd_raft",
         ETCD,
-        full=size(271_550, servers=2, founders=2, terms=2, requests=1, changes=0, entries=3, messages=3),
+        full=size(253_316, servers=3, founders=2, terms=2, requests=1, changes=1, entries=3, messages=1),
         quick=size(5_678, servers=2, founders=1, terms=2, requests=1, changes=1, entries=2, messages=1),
     ),
     published(

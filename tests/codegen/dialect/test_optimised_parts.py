@@ -110,6 +110,20 @@ def test_a_repeated_run_optimises_without_a_delay(build, monkeypatch):
     assert optimised_during_a_run(build, Options()) == [EXPECTED]
 
 
+def test_a_run_that_is_short_for_its_code_asks_for_no_optimisation(build, monkeypatch):
+    waits = []
+    monkeypatch.setattr(tiering, "DELAY_SECONDS", 3)
+    monkeypatch.setattr(tiering, "WANTED_SECONDS", 0.75)
+    monkeypatch.setattr(tiering.time, "process_time", lambda: 0)
+    monkeypatch.setattr(tiering.BackgroundOptimiser, "_ends_by", lambda self, due: waits.append(due) or due > 3)
+    for lines, is_wanted in ((20_000, False), (2_000, True)):  # each run lasts three seconds
+        code = build()
+        code.lines = lines
+        tiering.BackgroundOptimiser([(code, lambda machine: None)], Options()).run()
+        assert code.is_wanted_optimised() is is_wanted
+    assert waits[0] == 15
+
+
 def test_a_chain_of_short_functions_is_not_copied_into_every_caller():
     levels = (f"def f{n}(x: Word) -> Word:\n    return f{n + 1}(x) + f{n + 1}(x + 1)\n" for n in range(30))
     text = "".join(levels) + "def f30(x: Word) -> Word:\n    return x\n"
