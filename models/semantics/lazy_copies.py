@@ -20,10 +20,10 @@ class LazyCopies:
     """The fields of a protocol object during a step. The object lacks those that the step has not used."""
 
     def __init__(self, protocol: Protocol, fields: Sequence[NamedDomain], converter: Converter) -> None:
-        self._own = vars(protocol)
-        self._own["_copy_field"] = self._copy
+        self._protocol = protocol
+        self._converter = converter
+        vars(protocol)["_copy_field"] = self._copy
         self._positions = {field.name: position for position, field in enumerate(fields)}
-        self._conversions = {name: converter.of_field(position) for name, position in self._positions.items()}
         declared = {name: getattr_static(type(protocol), name, None) for name in self._positions}
         self._lazy = [name for name in declared if isinstance(declared[name], MapDeclaration)]
         self._eager = [name for name in declared if name not in self._lazy]
@@ -32,17 +32,18 @@ class LazyCopies:
     def lend(self, stored: Locals) -> None:
         """Begin a step from these values."""
         self._stored = stored
+        own = vars(self._protocol)
         for name in self._lazy:
-            self._own.pop(name, None)
+            own.pop(name, None)
         for name in self._eager:
             self._copy(name)
 
     def _copy(self, name: str) -> Any:
-        thaw, _ = self._conversions[name]
-        value = self._own[name] = thaw(self._stored[self._positions[name]])
+        thaw, _ = self._converter.by_field[name]
+        value = vars(self._protocol)[name] = thaw(self._stored[self._positions[name]])
         return value
 
     def collect(self) -> Locals:
         """Return the values that the step has left."""
-        pairs = zip(self._conversions.items(), self._stored, strict=True)
-        return tuple([freeze(self._own[name]) if name in self._own else old for (name, (_, freeze)), old in pairs])
+        own, pairs = vars(self._protocol), zip(self._converter.by_field.items(), self._stored, strict=True)
+        return tuple([freeze(own[name]) if name in own else old for (name, (_, freeze)), old in pairs])

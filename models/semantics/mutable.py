@@ -7,6 +7,7 @@ between states, processes or messages. A value of the wrong type is left as it i
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
+from functools import cached_property
 from typing import Any, ClassVar
 
 from ..language import Map
@@ -146,10 +147,11 @@ class Converter:
         self.freeze: Callable[[Locals], Locals] = freezing(whole)
         self.is_needed = self.thaw is not _unchanged or self.freeze is not _unchanged
 
-    def of_field(self, position: int) -> tuple[Conversion, Conversion]:
-        """Return the functions that thaw and freeze one field."""
+    @cached_property
+    def by_field(self) -> dict[str, tuple[Conversion, Conversion]]:
+        """The functions that thaw and freeze each field on its own."""
         fields, maps = self._arguments
-        return thawing(fields[position].domain, maps), freezing(fields[position].domain)
+        return {field.name: (thawing(field.domain, maps), freezing(field.domain)) for field in fields}
 
     def __reduce__(self) -> tuple[Any, ...]:
         return type(self), self._arguments  # workers send traces, and closures cannot be pickled

@@ -76,8 +76,11 @@ GROWS = """reached: set[frozenset[{item}]] = {start}
 
 
 @pytest.mark.parametrize("start", ["{frozenset()}", "set()"])
-def test_a_set_of_plain_ints_asks_for_a_range(build, start):
-    assert "Range" in refusal(build(GROWS.format(item="int", start=start))).instead
+def test_a_set_of_plain_ints_needs_no_range(build, start):
+    plain = build(GROWS.format(item="int", start=start))
+    expected = check(plain, exactly=True, engine="reference")
+    result = check(plain, exactly=True, engine="native")
+    assert (result.verdict, result.distinct_states) == (expected.verdict, expected.distinct_states)
     advised = build(GROWS.format(item="Position", start="{frozenset()}"))
     assert check(advised, exactly=True, engine="native").violation.length == 2
 

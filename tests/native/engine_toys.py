@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
+from types import MappingProxyType
 from typing import Any, ClassVar, cast
 
 from quorate.checker.codegen.interfaces.packed_steps import FIXED_MOVES, ModelCode, PortableCode
@@ -93,7 +94,8 @@ class NetworklessSystem:
     """A system that is its own protocol and has no network."""
 
     network = None
-    protocol_steps = ()
+    listed_steps = MappingProxyType({})
+    refs = ()
 
     @property
     def protocol(self) -> object:

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from quorate.checker import Limits, Scale, Verdict, check, replay, simulate
+from quorate.checker import Limits, Scale, Verdict, check, check_for, replay, simulate
 from quorate.checker.codegen import reuse
 from quorate.checker.strategies.recovery import machine_code
 from quorate.models.language.diagnostics import Code
@@ -118,3 +118,13 @@ def test_states_spill_to_disk(tmp_path, monkeypatch):
     result = natively(protocol, scale=Scale(disk=tmp_path))
     assert counts(result) == counts(natively(protocol))
     assert spilled(result)
+
+
+def test_the_default_check_passes_a_trace_between_its_workers():
+    (violation,) = check_for(Pile(size=3, limit=2)).violations
+    assert (violation.name, violation.trace.length) == ("is_low", 3)
+
+
+@pytest.mark.parametrize("protocol", [Mailbox(), Pile(size=3, limit=9)], ids=["dict", "set"])
+def test_a_bound_on_the_size_is_not_called_vacuous(protocol):
+    assert not [warning for warning in natively(protocol).warnings if warning.code is Code.VACUOUS_PROPERTY]

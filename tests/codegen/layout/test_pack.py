@@ -160,12 +160,11 @@ class Large(Protocol):
 @pytest.mark.parametrize(
     ("fits", "too_large", "what"),
     [
-        ({"members_": 2048}, {"members_": 2049}, r"\bsome\b.* 4098\b"),
         ({"least": 2**62 - 1}, {"least": 2**62}, rf"\bnumber\b.* {2**62}\b"),
         ({"length": 65000}, {"length": 66000}, r"\bitems\b.* 66001\b"),
         ({"length": 65000}, {"length": 65000, "top": 3}, r"\bstate\b.* 130\d{3}\b"),
     ],
-    ids=["a set", "an int", "a sequence", "all together"],
+    ids=["an int", "a sequence", "all together"],
 )
 def test_exceeding_a_size_limit_is_rejected(fits: dict[str, Any], too_large: dict[str, Any], what: str) -> None:
     packing_of(Large(**fits))
@@ -173,6 +172,11 @@ def test_exceeding_a_size_limit_is_rejected(fits: dict[str, Any], too_large: dic
         packing_of(Large(**too_large))
     assert refused.value.code == "no-layout"
     assert "--engine reference" in refused.value.instead
+
+
+def test_a_set_has_no_size_limit() -> None:
+    few, many = (packing_of(Large(members_=members)).bits for members in (2049, 2**40))
+    assert (few, many - few) == (packing_of(Large()).bits - 2 + 3 + 4 * 13, 4 * 29)
 
 
 class Fixed(Protocol):

@@ -139,14 +139,15 @@ def test_a_set_has_63_bits_in_a_cell(bits: list[int]) -> None:
     assert cells == [sum(1 << b - at for b in bits if at <= b < at + 63) for at in (0, 63, 126)]
 
 
-@pytest.mark.parametrize(
-    "domain",
-    [d.SetDomain(d.SetDomain(d.IntDomain(0, 4096, None))), d.MapDomain(d.IntDomain(0, 4096, None), d.BoolDomain())],
-    ids=["a set of sets", "a map"],
-)
-def test_domain_too_large_to_enumerate_is_rejected(domain: d.Domain) -> None:
+def test_domain_too_large_to_enumerate_is_rejected() -> None:
     with pytest.raises(NoLayout, match="--engine reference"):
-        rep_for_domain(domain, REFS)
+        rep_for_domain(d.MapDomain(d.IntDomain(0, 4096, None), d.BoolDomain()), REFS)
+
+
+def test_a_set_of_large_sets_has_cells() -> None:
+    rep = rep_for_domain(d.SetDomain(d.SetDomain(d.IntDomain(0, 4096, None))), REFS)
+    value = frozenset({frozenset(), frozenset({0, 4096})})
+    assert rep.unflatten(rep.flatten(value)) == value
 
 
 def test_unbounded_int_has_a_cell_but_no_index() -> None:

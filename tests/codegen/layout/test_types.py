@@ -91,8 +91,10 @@ def test_set_of_sent_envelopes_round_trips() -> None:
 
 
 def test_map_with_too_many_keys_is_rejected() -> None:
+    instance, type_ = instance_of(RAFT), ir.MapT(ir.Int(0, 5000), ir.Bool())
+    assert RepCache(instance).of_type(type_) is None  # it is also the type of the entries of a large dict
     with pytest.raises(NoLayout, match=r"(?s)Map.* 4096\b"):
-        RepCache(instance_of(RAFT)).of_type(ir.MapT(ir.Int(0, 5000), ir.Bool()))
+        RepCache(instance).of(instance.domain(type_))
 
 
 def test_reference_flattens_to_its_process_number() -> None:

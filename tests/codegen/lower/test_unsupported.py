@@ -9,7 +9,7 @@ import pytest
 from quorate.checker import Result, check, simulate
 from quorate.models.language import ModelError, Protocol
 
-from .harness import HEAD, LoweringHarness, load
+from .harness import HEAD, LoweringHarness, check_lowering, load
 
 MODEL = """
 Signed = Annotated[int, Range(-4, 5)]
@@ -37,9 +37,6 @@ UNSUPPORTED = {
     "step": "self.out = sum(range(self.a, self.b, self.path[0]))",
     "repeated": "self.out = len((0, 1) * self.great)",
     "literal": "self.out = self.a * 2305843009213693952",
-    "keys": "self.out = len({self.a: 1, self.b: 2})",
-    "set": "self.out = len(frozenset((n, m, k, self.great) for n in self.path for m in self.path for k in self.path))",
-    "compared": "self.out = int([{self.a} for n in range(self.great)] == [{self.a + 8000000}])",
     "local": "rows = ();|for n in self.path:;|    rows = (*rows, Map({n: n}));|self.out = len(rows)",
 }
 
@@ -54,6 +51,23 @@ def test_unsupported_construct_reports_its_line(why: str, tmp_path: Path) -> Non
     assert caught.value.place is not None
     first = text[: text.index(lines)].count("\n") + 1
     assert first <= caught.value.place.line <= first + lines.count("\n")
+
+
+SPARSE = {
+    "keys": "self.out = len({self.a: 1, self.b: 2})",
+    "set": "self.out = len(frozenset((n, m, k, self.great) for n in self.path for m in self.path for k in self.path))",
+    "compared": "self.out = int([{self.a} for n in range(self.great)] == [{self.a + 8000000}])",
+}
+
+
+@pytest.mark.parametrize("why", SPARSE)
+def test_a_temporary_over_a_large_type_is_lowered(why: str, tmp_path: Path) -> None:
+    text = HEAD + MODEL.replace("PROBE", SPARSE[why]).replace("durable(())", "durable((1, -2))")
+    harness = check_lowering(
+        load(tmp_path, text.replace("great: Great = durable(0)", "great: Great = durable(2)")).Drawn()
+    )
+    assert harness.compared
+    assert not harness.asked
 
 
 OVERFLOWING_MODEL = """
