@@ -22,6 +22,9 @@ from .state import Locals
 MAX_TRIED = 16
 """The number of values up to which all are tried. Machine code is then faster with constant arguments."""
 
+PROCESS_FACTOR = 16
+"""The factor on that number for a process, whose listed steps are tried once for each local state and remembered."""
+
 
 class Each(Enum):
     """The steps of a path that lead to many values."""
@@ -46,12 +49,13 @@ Draws = Mapping[str, tuple[Source, ...]]
 """The sources of each drawn parameter of a method, by its name."""
 
 
-def select_draws(parameters: Sequence[d.NamedDomain], possible: Draws) -> Draws:
+def select_draws(parameters: Sequence[d.NamedDomain], possible: Draws, *, of_process: bool) -> Draws:
     """Return the draws that pay for these parameters."""
+    most = MAX_TRIED * (PROCESS_FACTOR if of_process else 1)
     return {
         parameter.name: possible[parameter.name]
         for parameter in parameters
-        if parameter.name in possible and (_has_sets(parameter.domain) or parameter.domain.cardinality > MAX_TRIED)
+        if parameter.name in possible and (_has_sets(parameter.domain) or parameter.domain.cardinality > most)
     }
 
 

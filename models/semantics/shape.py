@@ -215,7 +215,7 @@ class Shape:
         for owner, name, possible in facts.draws:
             for action in self.shapes[owner].actions if owner else self.actions:
                 if action.name == name:
-                    action.draws = select_draws(action.parameters, possible)
+                    action.draws = select_draws(action.parameters, possible, of_process=bool(owner))
         self.initials = tuple(
             MethodShape(n, parameters_of(cls, n, self.resolver)) for n in methods_with_role(cls, MethodRole.INITIAL)
         )

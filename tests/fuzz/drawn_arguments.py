@@ -153,7 +153,7 @@ def compare(seed, folder):
         compile_once(model)
     except ModelError:
         return "rejected"
-    with patch.object(shape, "select_draws", lambda parameters, possible: {}):
+    with patch.object(shape, "select_draws", lambda parameters, possible, of_process: {}):
         oracle = System(model())
         assert not oracle.shape.draws
     with all_sparse(estimates=False):

@@ -90,7 +90,7 @@ def _count_choices(shape: Shape, resolver: Resolver) -> int:
     for cls, name in methods:
         if hasattr(cls, name):  # The generated steps of timers are no methods, and their arguments depend on no bound.
             method = MethodShape(name, parameters_of(cls, name, resolver))
-            method.draws = select_draws(method.parameters, drawn.get((cls, name), {}))
+            method.draws = select_draws(method.parameters, drawn.get((cls, name), {}), of_process=cls is not model)
             domains.append(method.tried)
     if any(isinstance(fault, Byzantine) for fault in model.faults):
         domains += [resolver.record(cls) for process in processes for cls in process.handlers]
