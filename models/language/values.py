@@ -152,16 +152,23 @@ class MapDefault:
         return f"every({self.value!r})"
 
     def __eq__(self, other: object) -> bool:
-        # In code that is not compiled, nothing gives it keys. It would differ from every map, without a sign.
-        if isinstance(other, Map | dict) and find_running_model() is not None:
-            raise ModelError(
-                "unknown-call",
-                "every(...) has no keys in code that is not compiled, such as a recovery goal",
-                instead="test the values: all(value == ... for value in table.values())",
-            )
+        if isinstance(other, Map | dict):
+            _refuse_in_a_running_model()
         return self is other
 
-    __hash__ = object.__hash__
+    def __hash__(self) -> int:
+        _refuse_in_a_running_model()
+        return id(self)
+
+
+def _refuse_in_a_running_model() -> None:
+    """In code that is not compiled, nothing gives `every(...)` its keys. It would silently differ from every map."""
+    if find_running_model() is not None:
+        raise ModelError(
+            "unknown-call",
+            "every(...) has no keys in code that is not compiled, such as a recovery goal",
+            instead="test the values: all(value == ... for value in table.values())",
+        )
 
 
 def has_every(value: object) -> bool:

@@ -10,6 +10,7 @@ from .inputs.spellings import PROGRAMS, NeverBound
 from .record import HERE
 
 RECORDED = dict(line.split(" ", 1) for line in (HERE / "releases/052101df/corpus.txt").read_text().splitlines())
+RECORDED["OverPairs"] = "holds:196:505 holds:105:271"  # that release turned symmetry off, and had 196 states twice
 
 
 @pytest.mark.parametrize("name", PROGRAMS)

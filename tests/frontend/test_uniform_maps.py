@@ -34,6 +34,8 @@ class Model(Protocol):
     invariants = (is_unanimous,)
     def is_reset(self) -> bool:
         return all(node.poll == Poll(every(False)) for node in self.nodes)
+    def is_in_a_set(self) -> bool:
+        return all(node.poll in {Poll(every(False))} for node in self.nodes)
 class Switch(Protocol):
     top: int = 1
     poll: Poll = shared(fresh(False))
@@ -80,9 +82,10 @@ def test_proof_lifts_the_bound_on_the_keys(tmp_path):
     assert proof
 
 
-def test_comparison_in_code_that_is_not_compiled_is_an_error(tmp_path):
+@pytest.mark.parametrize("method", ["is_reset", "is_in_a_set"])
+def test_comparison_in_code_that_is_not_compiled_is_an_error(method, tmp_path):
     system = System(load(tmp_path, POLLS).Model())
     ((_, start),) = system.initial()
     with pytest.raises(ModelError) as raised:
-        system.new_view().load(start.state).is_reset()
+        getattr(system.new_view().load(start.state), method)()
     assert raised.value.code == "unknown-call"

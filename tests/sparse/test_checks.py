@@ -128,3 +128,8 @@ def test_the_default_check_passes_a_trace_between_its_workers():
 @pytest.mark.parametrize("protocol", [Mailbox(), Pile(size=3, limit=9)], ids=["dict", "set"])
 def test_a_bound_on_the_size_is_not_called_vacuous(protocol):
     assert not [warning for warning in natively(protocol).warnings if warning.code is Code.VACUOUS_PROPERTY]
+
+
+def test_a_stall_with_drawn_arguments_is_explained():
+    (violation,) = natively(Office(jams=True), properties=["empties_inboxes"], recovery=True).violations
+    assert "self.written < self.notes is false" in violation.trace.export("text")

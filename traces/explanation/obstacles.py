@@ -30,6 +30,9 @@ from .why.statements import BoundStep
 MAX_GUARDS = 5
 MAX_REFUSALS = 3
 
+MAX_LISTED = 4096
+"""The choices of an action up to which all are tried, so that a guard on an empty collection is found too."""
+
 
 class _Blocked(NamedTuple):
     """A step whose guard fails, with the number of `senders` that it has heard on the way."""
@@ -80,7 +83,7 @@ def list_guards(stuck: Stuck, stall: Stall, *, has_refusals: bool) -> Iterator[R
     enabled, waiting, reset = set[str](), set[str](), []
     absent = {*stuck.down, *system.system.faulty(system.decode(node))}
     for number, local in enumerate(node):
-        for action in system.steps.possible(number, system.locals.value[local].fields):
+        for action in system.steps.possible(number, system.locals.value[local].fields, listed_up_to=MAX_LISTED):
             if action.step.process in absent:
                 continue
             blocked = _find_failed_guard(system, node, action.step)

@@ -9,7 +9,7 @@ from ...language import ModelError, Ref
 from ...language.decorators import CostRole, has_cost_role
 from ...language.errors import place_of
 from ...language.recovery import RecoveryGoal, RecoveryRole, recovery_roles, retransmissions_of
-from ..choices import combinations, draw_steps
+from ..choices import combinations, draw_steps, list_all_steps
 from ..shape import MethodShape, ProcessShape, Shape, parameters_of
 from ..state import Locals
 from ..steps import Kind, Step
@@ -41,15 +41,19 @@ class RecoverySteps:
         self._declared = [owner.fields for owner in owners]
         self._drawing = [{method.name: method for method in owner.actions if method.draws} for owner in owners]
 
-    def possible(self, owner: int, fields: Locals) -> list[RecoveryStep]:
-        """Return the steps that these fields of an owner may enable."""
+    def possible(self, owner: int, fields: Locals, *, listed_up_to: int = 0) -> list[RecoveryStep]:
+        """Return the steps that these fields of an owner may enable, and all of an action with this few choices."""
         drawing = self._drawing[owner]
         if not drawing:
             return self.listed[owner]
         steps: list[RecoveryStep] = []
         for listed in self.listed[owner]:
             if method := drawing.get(listed.step.name):
-                drawn = draw_steps(method, self._declared[owner], fields, listed.step.process)
+                process = listed.step.process
+                if method.arguments.cardinality <= listed_up_to:
+                    drawn = list_all_steps(method, process)
+                else:
+                    drawn = draw_steps(method, self._declared[owner], fields, process)
                 steps += (listed._replace(step=step) for step in drawn)
             else:
                 steps.append(listed)

@@ -31,8 +31,8 @@ FEW_SPECIALISATIONS = 32
 MAX_SPECIALISED_LINES = 200
 """Maximum length of a specialised kernel. Longer ones compile slowly and are barely faster than a generic one."""
 
-MAX_SPECIALISED_CHARACTERS = 20_000
-"""Maximum length of all the specialised kernels of one action. They take a tenth of a second to compile."""
+MAX_KERNEL_CHARACTERS, MAX_ACTION_CHARACTERS = 1_500, 8_000
+"""The same for the long lines of large messages: either each kernel is this short, or all those of an action are."""
 
 
 class StepBuilder(NetworkSteps):
@@ -114,8 +114,8 @@ class StepBuilder(NetworkSteps):
     def _is_short(self, method: MethodShape, function: str, choices: Sequence[tuple[Any, ...]]) -> bool:
         """Return whether an action is small enough after constant folding to specialise per argument tuple."""
         kernel = specialise_action(self._context, f"own_{method.name}", function, self._constants(method, choices[0]))
-        characters = len(choices) * sum(map(len, kernel.lines))
-        return len(kernel.lines) <= MAX_SPECIALISED_LINES and characters <= MAX_SPECIALISED_CHARACTERS
+        most = max(MAX_KERNEL_CHARACTERS, MAX_ACTION_CHARACTERS // len(choices))
+        return len(kernel.lines) <= MAX_SPECIALISED_LINES and sum(map(len, kernel.lines)) <= most
 
     def _constants(self, method: MethodShape, choice: tuple[Any, ...]) -> list[Flat]:
         return [Flat(rep, tuple(rep.flatten(v))) for rep, v in zip(self._reps(method), choice, strict=True)]
