@@ -126,12 +126,13 @@ class Restless(Protocol):
 
 
 class Wide(Protocol):
-    seen: frozenset[tuple[Reading, Reading, Reading, Reading, Reading]] = shared(frozenset())  # Wide
+    seen: frozenset[Reading] = shared(frozenset())
+    total: Annotated[int, Range(0, 2**70)] = shared(0)  # Wide
     highest: int = 7
 
     @action
     def see(self, a: Reading) -> None:
-        self.seen |= {(a, a, a, a, a)}
+        self.seen |= {a}
 
     @invariant
     def small(self) -> bool:

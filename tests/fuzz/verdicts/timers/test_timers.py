@@ -3,7 +3,7 @@
 from collections import Counter
 
 import pytest
-from hypothesis import given, strategies
+from hypothesis import example, given, strategies
 
 from quorate.models.semantics.temporal import TemporalSpecification
 from quorate.models.semantics.timers import source
@@ -50,6 +50,7 @@ def test_steps_match_the_solver(tmp_path):
     counts = Counter()
 
     @examples(40)
+    @example(8)  # few seeds have impossible runs, and the drawn ones change with the constants in the source
     @given(strategies.integers(0, 2**32))
     def run(seed):
         counts.update(compare_runs(TimedCase(generate_steps(seed), tmp_path), seed, runs=4))
