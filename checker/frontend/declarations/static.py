@@ -266,7 +266,7 @@ UNSUPPORTED: MappingProxyType[str, tuple[str, str]] = MappingProxyType(
             "Python computes only the items that are used",
             "write a list comprehension, or pass it directly to a function such as any or sum",
         ),
-        "an assignment at the end of a chained comparison": ("", "split the comparison with and"),
+        "a side effect at the end of a chained comparison": ("", "split the comparison with and"),
         "a generator before an operand with a side effect": ("", "write tuple(...) around the generator"),
         "an augmented assignment to a slice": ("", "write x[i:j] = x[i:j] + ..."),
         "changing this value in place": (

@@ -255,7 +255,7 @@ class Hoister:
                 branches = values if isinstance(op, ast.And) else values[::-1]
                 return self._expression(build.at(ast.IfExp(first, *branches), node))
             case ast.Compare(comparators=[_, *later]) if any(map(self._needs, later)):
-                raise unsupported_error(self._scope, node, "an assignment at the end of a chained comparison")
+                raise unsupported_error(self._scope, node, "a side effect at the end of a chained comparison")
             case _:
                 return self._operation(node)
         return build.name(result, node)
