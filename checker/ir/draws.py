@@ -107,11 +107,14 @@ def find_draws(program: Program, action: str) -> Draws:
 
 def _needed_sources(program: Program, function: Function, name: str, compared: list[Source]) -> tuple[Source, ...]:
     """Leave out the sources that decide nothing, such as that of `m not in self.done`."""
-    excluded: list[Source] = []
+    needed, excluded = compared, list[Source]()
     for source in compared:
-        if _Run(program, [*excluded, source]).is_disabled(function, name):
+        run = _Run(program, [*excluded, source])
+        # Without the source, the run may take another branch, and assume something about further ones.
+        if run.is_disabled(function, name) and run.compared.keys() <= set(needed):
             excluded.append(source)
-    return tuple(source for source in compared if source not in excluded)
+            needed = list(run.compared)
+    return tuple(needed)
 
 
 @dataclass
