@@ -42,7 +42,7 @@ Contents = tuple[Copy | Tag, ...]
 
 @dataclass(frozen=True)
 class KeyAnalysis:
-    """What the locals of a loop body or a helper hold of the loop's item, which consists of `parts`."""
+    """Tracks which `parts` of the loop variable each local of a loop body or a helper contains."""
 
     functions: Mapping[str, ir.Function]
     parts: tuple[Slot, ...]
