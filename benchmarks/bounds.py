@@ -48,9 +48,10 @@ from quorate.checker.frontend import compile_model
 from quorate.checker.loading.bundled import everything
 from quorate.checker.runtime.pool import map_unordered, run_forked
 from quorate.checker.strategies.auto_bounds.driver import AutomaticCheck
-from quorate.checker.strategies.bounds.choices import Bounds
+from quorate.checker.strategies.bounds.facts import Bounds
 from quorate.checker.strategies.query import SearchQuery
-from quorate.checker.strategies.scheduler import Scheduler, Work, is_violation
+from quorate.checker.strategies.scheduler import Scheduler
+from quorate.checker.strategies.schedules import Work, is_violation
 from quorate.models.language import Process, Protocol
 from quorate.models.mutants import MUTANTS
 from quorate.models.mutants.mutant import Mutant

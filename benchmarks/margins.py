@@ -40,9 +40,10 @@ from quorate.checker.runtime.pool import map_unordered, run_forked
 from quorate.checker.strategies.auto_bounds.budget import SEARCHES_SECONDS, total_cost
 from quorate.checker.strategies.auto_bounds.driver import AutomaticCheck
 from quorate.checker.strategies.auto_bounds.table import WALKS
-from quorate.checker.strategies.bounds.choices import Bounds
+from quorate.checker.strategies.bounds.facts import Bounds
 from quorate.checker.strategies.query import SearchQuery
-from quorate.checker.strategies.scheduler import Scheduler, Work
+from quorate.checker.strategies.scheduler import Scheduler
+from quorate.checker.strategies.schedules import Work
 from quorate.models.language import Protocol
 
 from .bounds import (
@@ -93,7 +94,7 @@ def run_some(
         if is_wanted(run):
             outcomes.extend(check.perform(run, end) if is_needed(run) else [skipped])
             yield outcomes[-1]
-        elif isinstance(run, Search) and run.is_initial and not run.is_trial:
+        elif isinstance(run, Search) and run.is_initial and not run.is_unbounded_attempt:
             # The later walks get what the searches leave, so assume that they leave nothing.
             yield replace(skipped, cost=Cost(SEARCHES_SECONDS))
         else:
@@ -115,7 +116,7 @@ def find_violating(case: BoundsCase, outcomes: Sequence[Outcome]) -> Outcome | N
 
 def find_by_search(case: BoundsCase, protocol: Protocol) -> str | None:
     """Return the purpose of the search that finds a bug, or None if it is deep."""
-    outcomes = run_some(case, protocol, 0, lambda run: isinstance(run, Search) and run.kind is not SearchKind.OVERTIME)
+    outcomes = run_some(case, protocol, 0, lambda run: isinstance(run, Search) and run.kind is not SearchKind.EXTENDED)
     found = find_violating(case, outcomes)
     return found.run.purpose if found else None
 

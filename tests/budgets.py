@@ -14,7 +14,7 @@ from quorate.checker.pipeline.diagnosis import explosion
 from quorate.checker.pipeline.recovery import is_checked_by_default
 from quorate.checker.runtime.deadline import Deadline
 from quorate.checker.strategies import scheduler
-from quorate.checker.strategies.auto_bounds import driver, raising, required
+from quorate.checker.strategies.auto_bounds import driver, higher_bounds, raising, required
 from quorate.checker.strategies.auto_bounds.long_walks import LongWalks
 from quorate.checker.strategies.external import counterexamples
 from quorate.checker.strategies.traces import shrinking
@@ -92,7 +92,7 @@ def stop_after(until_decided, monkeypatch):
                 for _ in range(0 if is_timed else searches - 1):
                     outcome = yield series.send(outcome)
 
-        monkeypatch.setattr(driver, "search_by_cost", search_by_cost)
+        monkeypatch.setattr(higher_bounds, "search_by_cost", search_by_cost)
 
     return set_limit
 

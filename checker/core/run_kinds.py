@@ -2,7 +2,40 @@
 
 from __future__ import annotations
 
-from enum import Enum, auto
+from enum import Enum, StrEnum, auto
+
+
+class Purpose(StrEnum):
+    """The reason for a run. The value is its label in `check -v`, and has no other meaning."""
+
+    INITIAL = "initial bounds"
+    EXTENDED = "overtime"
+    """The declared bounds again, with the extended budget."""
+    LOWER_BOUNDS = "lower bounds"
+    NETWORK_COMPARISON = "comparison of networks"
+    NEAREST = "nearest bounds"
+    LEADER_CHANGE = "change of leader"
+    """A result prefers this search even if it had to lower another bound."""
+    TOGETHER = "bounds together"
+    ALONE = "one bound at a time"
+    NEXT_SIZES = "next sizes"
+    ROUNDS_AND_ITEMS = "rounds and items"
+    FIVE_VOTERS = "five voters"
+    SIZES_BETWEEN = "sizes between"
+    HIGHER_BOUNDS = "higher bounds"
+
+    WIDER_BOUNDS = "wider bounds"
+    HIGH_BOUNDS = "high bounds"
+    NEW_VALUES = "new values"
+    LONG_WALKS = "long walks"
+    BY_ROUNDS = "by rounds"
+    GRADUAL_ROUNDS = "gradual rounds"
+    HANDOVER = "handover"
+    HARM = "harm of a broken rule"
+    CHANGED_CODE = "changed code"
+    LOWEST_BOUNDS = "lowest bounds"
+    RANDOM_BOUNDS = "random bounds"
+    ON_CLUSTER = "cluster"
 
 
 class SearchKind(Enum):
@@ -10,10 +43,10 @@ class SearchKind(Enum):
 
     INITIAL = auto()
     """It has the declared bounds."""
-    OVERTIME = auto()
-    """It repeats an initial search that ran out of work."""
-    AFTER_TRIALS = auto()
-    """It has the declared bounds on the protocol's own network, after the trials have decided them."""
+    EXTENDED = auto()
+    """It repeats an initial search that ran out of work, with the extended budget."""
+    AFTER_UNBOUNDED_ATTEMPTS = auto()
+    """It has the declared bounds on the protocol's own network, after the unbounded attempts have decided them."""
     NEAREST = auto()
     """It has the declared bounds, with one of them a step higher."""
     LEADING = auto()
@@ -28,8 +61,11 @@ class SearchNetwork(Enum):
     OWN = auto()
     """The one that the protocol declares."""
     UNBOUNDED = auto()
-    TRIAL = auto()
-    """The unbounded one, where the protocol's own may be cheaper, and so keeps its allowance whatever this costs."""
+    UNBOUNDED_ATTEMPT = auto()
+    """The unbounded one, for a protocol whose own network may be cheaper or necessary, such as a `Fifo`.
+
+    The own network then gets searches too. They keep their allowances, whatever the attempt has cost.
+    """
 
 
 class WalkKind(Enum):
@@ -43,8 +79,8 @@ class WalkKind(Enum):
 
     Their bounds must be covered by that search, so that its verdict is the same with or without them.
     """
-    BESIDE_OVERTIME = auto()
-    """They keep pace with a search in overtime."""
+    PACED = auto()
+    """They keep pace with a search that has the extended budget."""
     ON_CLUSTER = auto()
 
 
@@ -58,11 +94,22 @@ class WalkEngine(Enum):
     """They try the bounds that native walks had to lower."""
 
 
-class Payer(Enum):
-    """The budget from which the cost of a run is taken."""
+class BudgetAccount(Enum):
+    """The budget that is charged for a run."""
 
     CHECK = auto()
     CHECK_IF_FINISHED = auto()
-    """Otherwise the run leaves its allowance to the search on the protocol's own network."""
-    TRIALS = auto()
-    NOBODY = auto()
+    """An unfinished run is free, and so leaves its allowance to the search on the protocol's own network."""
+    UNBOUNDED_ATTEMPTS = auto()
+    NONE = auto()
+    """The run has a limit of its own, and the later runs get no less because of it."""
+
+
+class FallbackCause(Enum):
+    """The reason that a search on the unbounded network has to be repeated on a lower level."""
+
+    NOT_APPLICABLE = auto()
+    """The model or a spurious counterexample rules this level out. More work would not help."""
+    TOO_MANY_STATES = auto()
+    SLOW_ANALYSIS = auto()
+    """The analysis of the processes used up the allowance before the search began."""

@@ -9,7 +9,7 @@ from ..core import ModelFailed, SearchResult, WalkOptions
 from ..runtime.deadline import Deadline
 from ..strategies.auto_bounds.driver import AutomaticCheck, search_with_automatic_bounds
 from ..strategies.auto_bounds.long_walks import LongWalks
-from ..strategies.bounds.choices import Bounds
+from ..strategies.bounds.facts import Bounds
 from ..strategies.problem import CompiledProblem
 from ..strategies.query import SearchQuery
 from ..strategies.scheduler import Scheduler

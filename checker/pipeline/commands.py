@@ -49,7 +49,7 @@ OPTIONS: Mapping[str, str] = {
 LONGER_SECONDS = 60.0
 
 TOO_LARGE_SECONDS = 900.0
-"""The time to suggest for bounds that a default check could not finish, perhaps after minutes of overtime."""
+"""The time to suggest for bounds that a default check could not finish, perhaps even with its extended budget."""
 
 
 class Commands(NamedTuple):

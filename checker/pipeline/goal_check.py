@@ -18,7 +18,7 @@ from ..core.stages import EXPLAINING, SHRINKING, stage
 from ..frontend import compile_model
 from ..runtime.deadline import Deadline
 from ..runtime.resources import memory_used
-from ..strategies.bounds.choices import Bounds
+from ..strategies.bounds.facts import Bounds
 from ..strategies.problem import CompiledProblem, build_problem
 from ..strategies.query import SearchQuery
 from ..strategies.recovery.bounds import recovery_bounds
@@ -26,7 +26,8 @@ from ..strategies.recovery.runs import GoalRunner
 from ..strategies.recovery.schedule import RecoverySchedule
 from ..strategies.recovery.search import StuckSearch, describe_stuck, is_answer
 from ..strategies.recovery.undecided import is_undecided
-from ..strategies.scheduler import Schedule, Scheduler, Work, is_violation
+from ..strategies.scheduler import Scheduler
+from ..strategies.schedules import Schedule, Work, is_violation
 from ..strategies.traces.shrinking import shrink_result
 from ..strategies.vacuity.confirmation import confirm_precondition
 from .budget import explicit_seconds, share_seconds

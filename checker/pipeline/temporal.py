@@ -10,7 +10,7 @@ from ...models.semantics.temporal import TemporalSpecification, mentions_tempora
 from .. import ir
 from ..core import Limits, Options, Parameters, Progress, SearchResult, TracePrefix
 from ..frontend import compile_model
-from ..strategies.bounds.choices import Bounds
+from ..strategies.bounds.facts import Bounds
 from ..strategies.problem import build_problem
 from .budget import temporal_budget
 from .plan import Plan

@@ -24,21 +24,21 @@ CAPACITY_FACTOR = 3
 CHEAP_SEARCH = 100_000
 """The generated states up to which that search is repeated with a higher capacity, at fixed bounds."""
 
-FIRST_TRIAL_SECONDS = 15.0
-SECOND_TRIAL_SECONDS = 120.0
+FIRST_ATTEMPT_SECONDS = 15.0
+SECOND_ATTEMPT_SECONDS = 120.0
 """The nominal seconds for a level that may cost more than the protocol's own network, before and after trying that."""
 
 TRACING_FACTOR = 4
 """The multiple of its allowance that such a level may take, once it has a violation and looks for the trace."""
 
-TRIAL_TIME_SHARE = 0.25
+ATTEMPT_TIME_SHARE = 0.25
 """The part of a time limit that it may take."""
 
 OWN_STATES = 10_000_000
-"""The generated states after which the protocol's own network gives way to the second trial."""
+"""The generated states after which the protocol's own network gives way to the second unbounded attempt."""
 
-SHARDED_TRIAL_STATES = 20_000_000
-"""The generated states for the only trial of a sharded search, which has no meter and only one checkpoint."""
+SHARDED_ATTEMPT_STATES = 20_000_000
+"""The generated states for the only attempt of a sharded search, which has no meter and only one checkpoint."""
 
 Run = Callable[[CompiledProblem, Options, str], SearchResult]
 """A search, which also receives the reason for using the protocol's own network."""
@@ -56,19 +56,19 @@ def check_unbounded_with_fallback(
     if known_reason or not has_messages(compiled.program):
         return replace(run(compiled, options, known_reason), bounded=known_reason)
     descent = _Descent(compiled, run, options, native)
-    if (result := descent.search_unbounded(FIRST_TRIAL_SECONDS)) is not None:
+    if (result := descent.search_unbounded(FIRST_ATTEMPT_SECONDS)) is not None:
         return result
     if descent.is_unfinished and not options.sharded:
         own = descent.search_own(OWN_STATES)
         if own.exhaustive or own.violations or own.interrupted or own.generated_states <= OWN_STATES:
             return own
-        if (result := descent.search_unbounded(SECOND_TRIAL_SECONDS)) is not None:
+        if (result := descent.search_unbounded(SECOND_ATTEMPT_SECONDS)) is not None:
             return result
     return descent.search_own(options.limits.generated)
 
 
 class _Descent:
-    """The level that a search has got to. It `is_unfinished` if the last trial ran out of work."""
+    """The level that a search has got to. It `is_unfinished` if the last attempt ran out of work."""
 
     def __init__(self, compiled: CompiledProblem, run: Run, options: Options, native: bool) -> None:
         self._compiled = compiled
@@ -81,15 +81,15 @@ class _Descent:
         self.is_unfinished = False
 
     def search_unbounded(self, seconds: float) -> SearchResult | None:
-        """Return the result of the first level that decides, or None. A trial takes up to so many nominal seconds."""
+        """Return the result of the first level that decides, or None. An attempt takes up to these nominal seconds."""
         options = self._options
         self.is_unfinished = False
-        is_trial = self._consumption is not None or has_queues(self._compiled.problem.system.protocol)
+        is_unbounded_attempt = self._consumption is not None or has_queues(self._compiled.problem.system.protocol)
         try:
             result = check_unbounded(
                 self._compiled,
                 lambda problem, given: self._run(problem, given, ""),
-                _limit_trial(options, seconds) if is_trial else options,
+                _limit_attempt(options, seconds) if is_unbounded_attempt else options,
                 native=self._native,
                 consumption=self._consumption,
             )
@@ -109,16 +109,16 @@ class _Descent:
         except NotReducible as cause:
             self._reason = str(cause)
             return None
-        if is_trial and self._has_given_up(result):
-            self._reason = self._reason or TOO_MANY_STATES
+        if is_unbounded_attempt and self._has_given_up(result):
+            self._reason = self._reason or TOO_MANY_STATES.reason
             self.is_unfinished = True
             return None
         return result
 
     def _has_given_up(self, result: SearchResult) -> bool:
-        """Return whether a trial ended at a limit that the protocol's own network may stay within."""
+        """Return whether an unbounded attempt ended at a limit that the protocol's own network may stay within."""
         if self._options.sharded:  # the user's own limits leave a checkpoint to resume
-            return result.stop_reason is StopReason.STATES and result.generated_states > SHARDED_TRIAL_STATES
+            return result.stop_reason is StopReason.STATES and result.generated_states > SHARDED_ATTEMPT_STATES
         if result.violations and not self._options.go_on:
             return False
         return not result.exhaustive and result.stop_reason in (StopReason.STATES, StopReason.MEMORY)
@@ -157,13 +157,13 @@ class _Descent:
         return result
 
 
-def _limit_trial(options: Options, seconds: float) -> Options:
+def _limit_attempt(options: Options, seconds: float) -> Options:
     """Return the options for a level that must leave the protocol's own network its time."""
     limits = options.limits
     if options.sharded:
-        return replace(options, limits=replace(limits, generated=SHARDED_TRIAL_STATES))
+        return replace(options, limits=replace(limits, generated=SHARDED_ATTEMPT_STATES))
     if limits.deadline is not None:
-        seconds = min(seconds, TRIAL_TIME_SHARE * limits.deadline.remaining)
+        seconds = min(seconds, ATTEMPT_TIME_SHARE * limits.deadline.remaining)
     if limits.work is not None and not options.is_target:
         seconds = min(seconds, limits.work - work_done())
     limits = replace(limits, work=work_done() + seconds, tracing=work_done() + TRACING_FACTOR * seconds)

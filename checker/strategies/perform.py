@@ -29,21 +29,21 @@ from ..core import (
     verify_and_explain,
 )
 from ..core.run_kinds import SearchKind, WalkEngine
-from ..core.runs import SLOW_ANALYSIS, TOO_MANY_STATES, Outcome, Run, Search, Walks
+from ..core.runs import SLOW_ANALYSIS, TOO_MANY_STATES, NetworkFallback, Outcome, Run, Search, Walks
 from ..engines.native.walks.linking import WALK_KERNELS
 from ..engines.native.walks.simulation import NativeWalker
 from ..engines.reference import Walker
 from ..ir.features import constant_invariants
 from ..runtime.deadline import Deadline
 from ..runtime.meter import measuring
-from .bounds.choices import Bounds
+from .bounds.facts import Bounds
 from .bounds.failures import Dismissal, FailureJudge, replay_on_declared_clusters
 from .bounds.remainders import list_remainders
 from .exhaustive import Engine, explore, run_on_engine
-from .network_levels import FIRST_TRIAL_SECONDS, TRACING_FACTOR
+from .network_levels import FIRST_ATTEMPT_SECONDS, TRACING_FACTOR
 from .problem import CompiledProblem
 from .query import SearchQuery
-from .scheduler import is_violation
+from .schedules import is_violation
 from .unbounded_network import SpuriousTrace, UnconfirmedTrace, check_unbounded, with_room
 
 MOVES_PER_STATE = 8
@@ -60,9 +60,9 @@ def perform(query: SearchQuery, run: Run, end: float) -> Outcome:
         return Outcome(run, share=0.0, is_skipped=True)
     is_metered = math.isfinite(run.allowance)
     limits = replace(query.options.limits, work=run.allowance if is_metered else None)
-    is_trial = isinstance(run, Search) and run.is_trial
-    if is_trial and is_metered:
-        limits = replace(limits, tracing=TRACING_FACTOR * FIRST_TRIAL_SECONDS + run.allowance)
+    is_unbounded_attempt = isinstance(run, Search) and run.is_unbounded_attempt
+    if is_unbounded_attempt and is_metered:
+        limits = replace(limits, tracing=TRACING_FACTOR * FIRST_ATTEMPT_SECONDS + run.allowance)
     query = replace(query, options=replace(query.options, limits=limits, is_metered=is_metered))
     state_limit = query.options.state_limit
     with measuring() as cost:
@@ -70,22 +70,22 @@ def perform(query: SearchQuery, run: Run, end: float) -> Outcome:
             outcome = _search_within_state_limit(query, run, end, state_limit)
         else:
             outcome = _check_what_is_supported(query, run, end)
-    return replace(_forgive(query, outcome) if is_trial else outcome, cost=cost)
+    return replace(_fall_back_at_limit(query, outcome) if is_unbounded_attempt else outcome, cost=cost)
 
 
-def _forgive(query: SearchQuery, trial: Outcome) -> Outcome:
-    """Turn the end of a trial at a limit into a fallback, since the protocol's own network may stay within it."""
-    run = trial.run
-    result = trial.result
+def _fall_back_at_limit(query: SearchQuery, attempt: Outcome) -> Outcome:
+    """Turn an unbounded attempt that reached a limit into a fallback. The own network may stay within that limit."""
+    run = attempt.run
+    result = attempt.result
     if result is None or result.violations or result.stop_reason not in (StopReason.STATES, StopReason.MEMORY):
-        return trial
-    if trial.is_untraced and not (isinstance(run, Search) and run.is_initial):
+        return attempt
+    if attempt.is_untraced and not (isinstance(run, Search) and run.is_initial):
         what = f"a property fails on the unbounded network{query.describe_changes(run.parameters)}"
         text = f"{what}, but its trace is too deep to try on the protocol's own network"
         run = replace(run, shortfall=Diagnostic(text, Code.SKIPPED_BOUNDS, detail="deep-trace"))
-    if trial.is_untraced or trial.unfinished:
-        return Outcome(run, bounded=TOO_MANY_STATES)
-    return trial
+    if attempt.is_untraced or attempt.unfinished:
+        return Outcome(run, fallback=TOO_MANY_STATES)
+    return attempt
 
 
 def _search_within_state_limit(query: SearchQuery, run: Search, end: float, limit: int) -> Outcome:
@@ -119,7 +119,7 @@ def _check_what_is_supported(query: SearchQuery, run: Run, end: float) -> Outcom
     unrefuted = Outcome(run)
     for rest in list_remainders(query, run, outcome):
         other = _check_what_is_supported(rest.query, rest.run, end)
-        if other.bounded and isinstance(rest.run, Search):
+        if other.fallback and isinstance(rest.run, Search):
             bounded = replace(rest.run.on_own_network(), capacity=other.needs)
             suspect = other
             other = _check_what_is_supported(rest.query, bounded, end)
@@ -148,13 +148,13 @@ def _attempt(query: SearchQuery, run: Run, end: float) -> Outcome | Dismissal:
     except UnconfirmedTrace as stopped:
         return Outcome(run, stopped.result, is_untraced=True)
     except NotReducible as reason:
-        return Outcome(run, bounded=str(reason))
+        return Outcome(run, fallback=NetworkFallback(str(reason)))
     except _NeedsReference:
         return Outcome(run, lacks_native=True)
     except ModelError as error:
         return _judge(query).dismiss_or_raise(error, run)
     if _is_stopped_in_analysis(query, run, result):
-        return Outcome(run, bounded=SLOW_ANALYSIS)
+        return Outcome(run, fallback=SLOW_ANALYSIS)
     if result.violations and (dismissal := _judge(query).dismiss_all(result.violations, run)):
         return dismissal
     if isinstance(run, Search) and run.stands_for is not None and result.violations:
@@ -174,7 +174,7 @@ def _is_stopped_in_analysis(query: SearchQuery, run: Run, result: SearchResult) 
 
 
 def _is_brief(run: Run) -> bool:
-    return not isinstance(run, Search) or (run.limit > 0 and run.kind is not SearchKind.OVERTIME)
+    return not isinstance(run, Search) or (run.limit > 0 and run.kind is not SearchKind.EXTENDED)
 
 
 def _confirm_on_declared_clusters(query: SearchQuery, run: Search, result: SearchResult) -> Outcome:

@@ -20,12 +20,15 @@ from ..engines.native.walks.linking import WALK_KERNELS
 from ..engines.native.walks.simulation import NativeWalker
 from ..engines.reference import Walker
 from ..runtime.deadline import Deadline
-from .bounds.choices import Bounds
+from .bounds import adjust
+from .bounds.facts import Bounds
 from .bounds.failures import Dismissal, FailureJudge
+from .bounds.frontier import build_scope
 from .exhaustive import Engine, run_on_engine
 from .problem import CompiledProblem
 from .query import SearchQuery
-from .scheduler import Schedule, Scheduler, Work
+from .scheduler import Scheduler
+from .schedules import Schedule, Work, perform_run
 
 WIDER_BOUNDS_COUNT = 3
 """Number of wider bounds to simulate after the initial ones. Each costs a compilation."""
@@ -47,21 +50,22 @@ def run_simulation(query: SearchQuery, engine: Engine, walks: WalkOptions, *, wi
         yield Outcome(run, invalid=dismissal.warning) if dismissal else Outcome(run, result)
 
     if not wider:
-        return _walk(query, engine, walks, query.problem_at(bounds.given))
+        return _walk(query, engine, walks, query.problem_at(bounds.declared))
     # Each run has all threads and its own time limit, so they take turns in this process.
     log = Scheduler(0).finish(Work(_divide_walks(bounds, walks), perform, budget=Deadline.after(math.inf)))
     if not log.results:
         raise KeyboardInterrupt
-    return decide(_merge(query, walks, log.results), (), log, bounds.scope())
+    return decide(_merge(query, walks, log.results), (), log, build_scope(bounds))
 
 
 def _divide_walks(bounds: Bounds, walks: WalkOptions) -> Schedule:
     """Divide the walks equally among the initial bounds and wider ones."""
-    wider = [bounds.given, *islice(bounds.widenings(Random(walks.seed)), WIDER_BOUNDS_COUNT)]
+    wider = [bounds.declared, *islice(adjust.widenings(bounds, Random(walks.seed)), WIDER_BOUNDS_COUNT)]
     share = -(-walks.walks // len(wider))
     for number, parameters in enumerate(wider):
         if (count := min(share, walks.walks - number * share)) > 0:
-            yield Walks(parameters, "simulation", is_required=False, count=count, seed=walks.seed, steps=walks.steps)
+            run = Walks(parameters, "simulation", is_required=False, count=count, seed=walks.seed, steps=walks.steps)
+            yield from perform_run(run)
 
 
 def _walk(query: SearchQuery, engine: Engine, walks: WalkOptions, problem: CompiledProblem) -> SearchResult:

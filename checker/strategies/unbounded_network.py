@@ -35,7 +35,7 @@ from ..core import (
 from ..core.reduction.consumption import Consumption
 from ..core.reduction.dead_messages import LocalAnalysis, LocalStateLimit, Mispredicted, Sampling, SecondCopy
 from ..core.results.verdict import restate
-from ..core.runs import Outcome, Run
+from ..core.runs import NetworkFallback, Outcome, Run
 from ..engines.native.running import FALLBACK_CODES
 from ..ir import Program
 from ..ir.features import hearing_functions
@@ -95,7 +95,9 @@ class SpuriousTrace(NotReducible):
     def outcome(self, run: Run) -> Outcome:
         """Return the outcome of the search that found it."""
         run = replace(run, parameters=self.protocol.parameters)  # it may have more crashes than the search counted
-        outcome = Outcome(run, self.real, bounded=str(self), unconfirmed=self.unconfirmed, needs=self.needs)
+        outcome = Outcome(
+            run, self.real, fallback=NetworkFallback(str(self)), unconfirmed=self.unconfirmed, needs=self.needs
+        )
         return replace(outcome, consumption=self.consumption)
 
 

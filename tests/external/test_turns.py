@@ -12,6 +12,7 @@ from quorate.checker.engines.external.walker import Walker
 from quorate.checker.strategies import scheduler
 from quorate.checker.strategies.external import check as amounts
 from quorate.checker.strategies.external.jobs import Selection
+from quorate.checker.strategies.schedules import Work, perform_run
 from quorate.models.language import (
     Cluster,
     External,
@@ -39,10 +40,10 @@ def test_a_job_with_long_turns_gets_fewer(monkeypatch):
         yield Outcome(run)
 
     def schedule():
-        yield [scheduler.alone(Run({}, purpose)) for purpose in seconds]
+        yield [perform_run(Run({}, purpose)) for purpose in seconds]
 
     with scheduler.Scheduler(0) as turns:
-        turns.finish(scheduler.Work(schedule(), perform, lambda report: False))
+        turns.finish(Work(schedule(), perform, lambda report: False))
     assert used == {"slow": 100, "quick": 100}
 
 

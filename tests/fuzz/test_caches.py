@@ -100,7 +100,7 @@ def summarise(outcome):
     """Return what a run did, without its time and memory."""
     result = outcome.result
     if result is None:
-        return outcome.run, outcome.invalid, outcome.bounded, outcome.cost
+        return outcome.run, outcome.invalid, outcome.fallback, outcome.cost
     counts = result.engine, result.generated_states, result.distinct_states, result.actions
     return outcome.run, counts, [each.name for each in result.violations], outcome.cost
 

@@ -4,6 +4,8 @@ from textwrap import indent
 
 import pytest
 
+from quorate.checker.strategies.bounds.frontier import build_scope
+
 from ..codegen.lower.harness import load
 from ..strategies.plans import bounds_of
 
@@ -111,7 +113,7 @@ def bounds(folder, act="pass", fill="node.left = self.limit", receive="pass"):
     ids=str,
 )
 def test_a_budget_that_steps_use_up_is_raised(parts, tmp_path):
-    assert "limit" in bounds(tmp_path, **parts).order
+    assert "limit" in bounds(tmp_path, **parts).raisable
 
 
 @pytest.mark.parametrize(
@@ -136,4 +138,4 @@ def test_a_budget_that_steps_use_up_is_raised(parts, tmp_path):
     ids=str,
 )
 def test_a_limit_that_steps_refill_is_a_constant(parts, tmp_path):
-    assert bounds(tmp_path, **parts).scope().reasons["limit"] == "a limit that the steps enforce"
+    assert build_scope(bounds(tmp_path, **parts)).reasons["limit"] == "a limit that the steps enforce"

@@ -4,6 +4,8 @@ from textwrap import indent
 
 import pytest
 
+from quorate.checker.strategies.bounds.frontier import build_scope
+
 from ..codegen.lower.harness import load
 from ..strategies.plans import bounds_of
 
@@ -124,7 +126,7 @@ NUMBERING = "for index, node in enumerate(self.nodes):\n    node.number = index"
     ids=str,
 )
 def test_a_constant_that_meets_a_position_fixes_that_cluster(parts, tmp_path):
-    reasons = bounds(tmp_path, **parts).scope().reasons
+    reasons = build_scope(bounds(tmp_path, **parts)).reasons
     assert "compares the position of one of them with the constant limit" in reasons["nodes"]
     assert "clients" not in reasons
 
@@ -151,6 +153,6 @@ def test_a_constant_beside_a_position_fixes_no_cluster(parts, tmp_path):
 
 
 def test_the_reason_names_the_line_and_the_constant(tmp_path):
-    reasons = bounds(tmp_path, "require(len(self.voters) >= self.twice)").scope().reasons
+    reasons = build_scope(bounds(tmp_path, "require(len(self.voters) >= self.twice)")).reasons
     assert reasons["nodes"].endswith(".py:31 compares a count of them with the constant limit")
     assert reasons["limit"] == "a constant"

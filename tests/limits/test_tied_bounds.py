@@ -10,7 +10,8 @@ from hypothesis import strategies as st
 from quorate.checker import check, check_for, prove, replay
 from quorate.checker.frontend import compile_model
 from quorate.checker.pipeline.proving.search import ViolationSearch
-from quorate.checker.strategies.bounds.choices import Bounds
+from quorate.checker.strategies.bounds import adjust
+from quorate.checker.strategies.bounds.facts import Bounds
 from quorate.checker.strategies.external.bounds import raise_bounds
 from quorate.checker.strategies.vacuity.confirmation import _raise_bounds as raise_message_bounds
 from quorate.models.language import Protocol, fits
@@ -98,7 +99,7 @@ def test_the_increase_is_the_least_of_all_that_fit(rules, raisable):
 def test_only_a_bound_of_the_search_rises_for_another(edits, name, changed, build):
     model = build(TICKETS, *edits)
     bounds = Bounds.of(compile_model(model), model())
-    assert bounds.increase(bounds.given, name) == {**bounds.given, **changed}
+    assert adjust.increase(bounds, bounds.declared, name) == {**bounds.declared, **changed}
 
 
 def test_a_default_check_finds_a_bug_far_above_a_tied_bound(build):
@@ -119,7 +120,12 @@ def test_the_source_of_a_derived_bound_rises_with_its_tie(build):
     source = "stamps: int = 2", 'sheets: int = 2\n    stamps: int = derived("2 * sheets")'
     model = build(TICKETS, source, (TIE, "self.tickets == self.sheets"))
     bounds = Bounds.of(compile_model(model), model())
-    assert bounds.increase(bounds.given, "tickets") == {**bounds.given, "tickets": 3, "sheets": 3, "stamps": 6}
+    assert adjust.increase(bounds, bounds.declared, "tickets") == {
+        **bounds.declared,
+        "tickets": 3,
+        "sheets": 3,
+        "stamps": 6,
+    }
 
 
 def test_a_capacity_and_several_clusters_rise_with_their_ties(build):
@@ -128,9 +134,9 @@ def test_a_capacity_and_several_clusters_rise_with_their_ties(build):
     tie = "len(self.clerks) == len(self.guards) <= self.tickets and self.room <= self.stamps"
     model = build(TICKETS, network, (TIE, tie))
     bounds = Bounds.of(compile_model(model), model())
-    assert bounds.add_capacity(bounds.given) == {**bounds.given, "room": 6, "stamps": 6}
+    assert adjust.add_capacity(bounds, bounds.declared) == {**bounds.declared, "room": 6, "stamps": 6}
     sizes = {"clerks": 3, "guards": 3}
-    assert bounds.with_sizes(bounds.given, sizes) == {**bounds.given, **sizes, "tickets": 3}
+    assert adjust.with_sizes(bounds, bounds.declared, sizes) == {**bounds.declared, **sizes, "tickets": 3}
 
 
 def test_the_bounds_on_messages_rise_together_to_confirm_a_witness(build):

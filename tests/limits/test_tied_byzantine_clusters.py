@@ -4,6 +4,7 @@ import pytest
 
 from quorate.checker import check_for
 from quorate.checker.core.runs import Search, Walks
+from quorate.checker.strategies.bounds import adjust
 from quorate.models.language.memo import unchanging_models
 
 from ..strategies.plans import bounds_of, plan
@@ -86,7 +87,7 @@ def _remember_as_a_check_does():
 def test_the_cluster_grows_with_the_least_increase_of_its_tied_bound(faulty, edits, seats, build):
     protocol = build(COUNCIL, *faulty, *edits)()
     bounds = bounds_of(protocol)
-    grown = bounds.increase(bounds.given, "voters")
+    grown = adjust.increase(bounds, bounds.declared, "voters")
     assert (grown["voters"], grown["f"], grown["seats"]) == (7, 2, seats)
     assert any(isinstance(run, Walks) and run.parameters["f"] == 2 for run in plan(protocol).runs)
 
@@ -111,8 +112,8 @@ def test_a_bound_that_the_cluster_holds_back_rises_once_it_has_grown(tie, build)
 )
 def test_a_tie_alone_does_not_claim_a_size_in_between(faulty, edits, is_unclaimed, build):
     bounds = bounds_of(build(COUNCIL, *faulty, *edits)())
-    padded = bounds.pad(bounds.given, "voters", 5)
-    assert (padded["voters"], bounds.byzantine["voters"].is_unclaimed(bounds.given, padded)) == (5, is_unclaimed)
+    padded = adjust.pad(bounds, bounds.declared, "voters", 5)
+    assert (padded["voters"], bounds.byzantine["voters"].is_unclaimed(bounds.declared, padded)) == (5, is_unclaimed)
 
 
 @pytest.mark.slow

@@ -7,13 +7,14 @@ from types import SimpleNamespace
 from quorate.checker.core import Options, Stop, StopReason
 from quorate.checker.core.runs import Outcome, Walks
 from quorate.checker.frontend import compile_model
-from quorate.checker.strategies.auto_bounds import driver, required
+from quorate.checker.strategies.auto_bounds import driver, higher_bounds, required
 from quorate.checker.strategies.auto_bounds.budget import within
 from quorate.checker.strategies.auto_bounds.long_walks import LongWalks
-from quorate.checker.strategies.bounds.choices import Bounds
+from quorate.checker.strategies.bounds.facts import Bounds
 from quorate.checker.strategies.perform import perform
 from quorate.checker.strategies.query import SearchQuery
-from quorate.checker.strategies.scheduler import Scheduler, Work
+from quorate.checker.strategies.scheduler import Scheduler
+from quorate.checker.strategies.schedules import Work
 
 from ..budgets import nothing
 
@@ -93,7 +94,7 @@ def keep_only(monkeypatch, keep, *, walks_far=False):
 
     monkeypatch.setattr(driver, "plan_required", kept)
     monkeypatch.setattr(driver, "raise_bounds", nothing)
-    monkeypatch.setattr(driver, "search_by_cost", nothing)
+    monkeypatch.setattr(higher_bounds, "search_by_cost", nothing)
     if not walks_far:
         monkeypatch.setattr(LongWalks, "plan_exploration", lambda *_: [])
         monkeypatch.setattr(LongWalks, "pursue", nothing)

@@ -15,17 +15,16 @@ import pytest
 from quorate.checker import Limits, ModelFailed, Result, Verdict, check, check_for, simulate
 from quorate.checker.core import NotSymmetric, Statistics
 from quorate.checker.core.run_kinds import SearchKind
-from quorate.checker.core.runs import Outcome, Search, Walks
-from quorate.checker.strategies.auto_bounds import driver
+from quorate.checker.core.runs import Frontier, Outcome, Search, Walks
+from quorate.checker.strategies.auto_bounds import driver, higher_bounds
 from quorate.checker.strategies.auto_bounds.required import Required
-from quorate.checker.strategies.bounds.choices import Bounds, Frontier
 from quorate.checker.strategies.perform import perform
 from quorate.models.classic.peterson import Peterson
 from quorate.models.language import Protocol
 
 from ..budgets import nothing
 from .models import Climb, Counting, Dividing, Endless, Forgetful, Ladders, Masked, Shaky, Strict
-from .plans import NO_MEMORY, bounds_of, ended, intercept, keep_only, query_of, runs_of
+from .plans import NO_MEMORY, bounds_of, ended, intercept, keep_only, runs_of
 
 AMPLE_SECONDS = 600.0
 """A budget that no test uses up."""
@@ -200,8 +199,8 @@ def test_only_other_cluster_sizes_are_searched_if_no_bound_can_add_a_state(monke
     initial = Search(protocol.parameters, "initial", kind=SearchKind.INITIAL)
     higher = Search({**protocol.parameters, "crashes": 1}, "higher")
     resized = Search({**protocol.parameters, "voters": 1}, "resized")
-    monkeypatch.setattr(Bounds, "frontier", lambda *_: Frontier({}, ()))
-    monkeypatch.setattr(driver, "search_by_cost", nothing)
-    automatic = driver.AutomaticCheck(query_of(protocol), bounds_of(protocol), 0)
-    series = automatic._search_above(ended(initial), Required((), (), [[higher], [resized]]))
+    monkeypatch.setattr(higher_bounds, "find_frontier", lambda *_: Frontier({}, ()))
+    monkeypatch.setattr(higher_bounds, "search_by_cost", nothing)
+    required = Required((), (), [[higher], [resized]])
+    series = higher_bounds.search_higher_bounds(bounds_of(protocol), ended(initial), required, is_timed=False)
     assert [run.purpose for run in runs_of(series, ended)] == ["resized"]

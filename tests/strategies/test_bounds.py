@@ -14,7 +14,9 @@ from quorate.checker.frontend import compile_model
 from quorate.checker.ir.roles import ParameterRole, classify_parameters
 from quorate.checker.runtime.meter import Cost
 from quorate.checker.strategies.auto_bounds.raising import CHEAP_SECONDS, TINY_SEARCH, raise_bounds
-from quorate.checker.strategies.bounds.choices import Bounds
+from quorate.checker.strategies.bounds import adjust
+from quorate.checker.strategies.bounds.facts import Bounds
+from quorate.checker.strategies.bounds.frontier import build_scope
 from quorate.models.language import Protocol
 from quorate.models.paxos.flexible_paxos import FlexiblePaxos
 from quorate.models.raft import Raft
@@ -49,47 +51,49 @@ def test_protocol_constants_are_fixed_but_not_a_cluster_that_they_do_not_count()
 def test_untolerated_faults_are_not_raised() -> None:
     bounds = make_bounds(Replaceable())
     assert bounds.roles["losses"] is ParameterRole.HARM
-    assert bounds.order == ("crashes", "voters")
-    assert bounds.widen()["losses"] == 0
+    assert bounds.raisable == ("crashes", "voters")
+    assert adjust.widen(bounds)["losses"] == 0
 
 
 def test_derived_parameters_follow_the_cluster_size() -> None:
     bounds = make_bounds(FlexiblePaxos())
-    assert bounds.given["quorum_one"] == 2
-    raised = bounds.increase(bounds.given, "acceptors")
+    assert bounds.declared["quorum_one"] == 2
+    raised = adjust.increase(bounds, bounds.declared, "acceptors")
     assert (raised["acceptors"], raised["quorum_one"], raised["quorum_two"]) == (3, 3, 1)
 
 
 def test_raising_to_invalid_bounds_changes_nothing() -> None:
     bounds = make_bounds(Quorums(voters=3))
-    assert bounds.increase(bounds.given, "voters") == bounds.given
-    assert bounds.increase(bounds.given, "crashes") == {**bounds.given, "crashes": 1}
+    assert adjust.increase(bounds, bounds.declared, "voters") == bounds.declared
+    assert adjust.increase(bounds, bounds.declared, "crashes") == {**bounds.declared, "crashes": 1}
 
 
 def test_wider_bounds_never_decrease_and_sampling_is_seeded() -> None:
     bounds = make_bounds(Raft())
-    samples = [bounds.sample(Random(seed)) for seed in range(20)]
-    assert bounds.widen()["crashes"] == 1
+    samples = [adjust.sample(bounds, Random(seed)) for seed in range(20)]
+    assert adjust.widen(bounds)["crashes"] == 1
     assert all(
-        parameters[name] >= bounds.given[name] for parameters in (bounds.widen(), *samples) for name in bounds.given
+        parameters[name] >= bounds.declared[name]
+        for parameters in (adjust.widen(bounds), *samples)
+        for name in bounds.declared
     )
-    assert samples == [bounds.sample(Random(seed)) for seed in range(20)]
+    assert samples == [adjust.sample(bounds, Random(seed)) for seed in range(20)]
     assert len({tuple(parameters.values()) for parameters in samples}) > 10
 
 
 def test_widening_order_is_wide_then_even_then_wider() -> None:
     bounds = make_bounds(Raft(servers=3))
-    wide, even, wider = islice(bounds.widenings(Random(0)), 3)
+    wide, even, wider = islice(adjust.widenings(bounds, Random(0)), 3)
     assert [parameters["servers"] for parameters in (wide, even, wider)] == [3, 4, 3]
     assert [parameters["crashes"] for parameters in (wide, even, wider)] == [1, 1, 2]
-    assert [parameters["terms"] - bounds.given["terms"] for parameters in (wide, even, wider)] == [1, 0, 2]
+    assert [parameters["terms"] - bounds.declared["terms"] for parameters in (wide, even, wider)] == [1, 0, 2]
     # a broadcast needs capacity for the extra server
-    assert even["messages"] > 2 * bounds.given["messages"]
+    assert even["messages"] > 2 * bounds.declared["messages"]
 
 
 def test_even_widening_is_skipped_without_clusters() -> None:
     bounds = make_bounds(Climb())
-    assert [parameters["height"] for parameters in islice(bounds.widenings(Random(0)), 2)] == [3, 4]
+    assert [parameters["height"] for parameters in islice(adjust.widenings(bounds, Random(0)), 2)] == [3, 4]
 
 
 def raised(protocol, answer, seconds=2.0):
@@ -144,7 +148,7 @@ def test_only_the_users_time_buys_an_even_cluster_and_only_once() -> None:
 
 
 def test_a_larger_cluster_covers_no_smaller_one() -> None:
-    only_pruning = make_bounds(Forgetful(voters=2)).scope().only_pruning
+    only_pruning = build_scope(make_bounds(Forgetful(voters=2))).only_pruning
     assert covers({"crashes": 1, "voters": 2}, {"crashes": 0, "voters": 2}, only_pruning)
     assert not covers({"crashes": 1, "voters": 3}, {"crashes": 0, "voters": 2}, only_pruning)
     assert not covers({"crashes": 0, "voters": 2}, {"crashes": 1, "voters": 2}, only_pruning)

@@ -18,10 +18,11 @@ from quorate.checker.engines.native.base import cancellation
 from quorate.checker.reporting import brief, result_json
 from quorate.checker.runtime.meter import Cost
 from quorate.checker.strategies import perform as performing
-from quorate.checker.strategies.auto_bounds import budget, driver, initial, overtime
-from quorate.checker.strategies.auto_bounds.budget import Part, single, usual_allowance, within
+from quorate.checker.strategies.auto_bounds import budget, driver, extended_budget, initial
+from quorate.checker.strategies.auto_bounds.budget import Part, usual_allowance, within
 from quorate.checker.strategies.perform import perform
-from quorate.checker.strategies.scheduler import Scheduler, Work
+from quorate.checker.strategies.scheduler import Scheduler
+from quorate.checker.strategies.schedules import Work, perform_run
 from quorate.models.language import (
     AtMost,
     Cluster,
@@ -126,7 +127,7 @@ def test_series_get_fixed_shares_and_pass_on_what_they_leave():
         yield LARGE
 
     def schedule():
-        yield [Part(1, twice()), Part(3, single(LARGE))]
+        yield [Part(1, twice()), Part(3, perform_run(LARGE))]
         yield LARGE
 
     assert allowances(schedule(), 12, lambda run: Cost(2)) == [3, 1, 9, 6]
@@ -157,9 +158,9 @@ def small_budget(monkeypatch):
     keep_only(monkeypatch, lambda run: isinstance(run, Walks) and run.purpose == "wider bounds")
     monkeypatch.setattr(driver, "LOWEST_TURNS", range(1, 2))
     monkeypatch.setattr(driver, "LOWER_SECONDS", 1.0)
-    for module in (initial, overtime):
+    for module in (initial, extended_budget):
         monkeypatch.setattr(module, "INITIAL_SECONDS", 0.03)
-    monkeypatch.setattr(overtime, "OVERTIME_SECONDS", 0.6)
+    monkeypatch.setattr(extended_budget, "EXTENDED_SECONDS", 0.6)
 
 
 @pytest.mark.usefixtures("small_budget")

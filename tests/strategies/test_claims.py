@@ -15,6 +15,7 @@ from quorate.checker.core.runs import Search
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir.features import constant_invariants
 from quorate.checker.reporting import brief, result_json, text
+from quorate.checker.strategies.bounds.frontier import build_scope
 from quorate.models.language import (
     Bag,
     Cluster,
@@ -130,12 +131,12 @@ class Keyed(Guarded):
     ],
 )
 def test_a_higher_value_covers_a_lower_one_only_if_it_only_prunes(model, only_prunes):
-    only_pruning = bounds_of(model()).scope().only_pruning
+    only_pruning = build_scope(bounds_of(model())).only_pruning
     assert ("jobs" in only_pruning, "room" in only_pruning) == (True, only_prunes)
 
 
 def test_a_guard_covers_no_lower_value_in_a_search_for_deadlocks():
-    assert set(replace(bounds_of(Guarded()), deadlock=True).scope().only_pruning) == {"jobs"}
+    assert set(build_scope(replace(bounds_of(Guarded()), deadlock=True)).only_pruning) == {"jobs"}
 
 
 @thin(sample=1)

@@ -10,6 +10,8 @@ import pytest
 from quorate.checker import check, check_for
 from quorate.checker.pipeline import automatic
 from quorate.checker.pipeline.reviews.hints import list_hints
+from quorate.checker.strategies.bounds import adjust
+from quorate.checker.strategies.bounds.frontier import build_scope
 from quorate.checker.strategies.vacuity import histories
 from quorate.invariants import ClientHistory, RecordedClient, linearizable, read_your_writes
 from quorate.models.language import Cluster, action, cluster, durable, fits, invariant, require
@@ -64,8 +66,8 @@ class Private(Store):
 
 def test_only_a_lone_client_is_raised():
     lone, pair, private = (bounds_of(model()) for model in (Store, TwoRoles, Private))
-    assert (lone.widen()["clients"], private.widen()["clients"], pair.clusters) == (3, 1, [])
-    assert ("clients" in lone.scope().reasons, "clients" in pair.scope().reasons) == (False, True)
+    assert (adjust.widen(lone)["clients"], adjust.widen(private)["clients"], pair.clusters) == (3, 1, [])
+    assert ("clients" in build_scope(lone).reasons, "clients" in build_scope(pair).reasons) == (False, True)
 
 
 @pytest.mark.parametrize(("declared", "found", "hints"), [(1, 1, 0), (1, 3, 0), (2, 3, 0), (2, 4, 1), (3, 2, 1)])

@@ -10,12 +10,11 @@ import pytest
 from quorate.checker import check_for, replay
 from quorate.checker.core import ModelFailed
 from quorate.checker.core.focus import Focus, WalkStyle
-from quorate.checker.core.run_kinds import SearchNetwork
+from quorate.checker.core.run_kinds import Purpose, SearchNetwork
 from quorate.checker.core.runs import Search
 from quorate.checker.engines.native import running
 from quorate.checker.strategies.auto_bounds.combinations import predict_states, search_affordable
 from quorate.checker.strategies.auto_bounds.series import Known, follow
-from quorate.checker.strategies.auto_bounds.table import DEEP, FIVE
 from quorate.models.language import (
     AtMost,
     Bag,
@@ -94,7 +93,7 @@ class FifthVoter(Realm):
 @thin(sample=1)
 @pytest.mark.parametrize(("model", "wanted"), [(ThreeOfEach, {"reigns": 3, "lines": 3}), (FifthVoter, {"barons": 5})])
 def test_a_search_finds_a_bug_that_needs_a_combination(monkeypatch, model, wanted):
-    keep_only(monkeypatch, lambda run: run.purpose in (DEEP, FIVE))
+    keep_only(monkeypatch, lambda run: run.purpose in (Purpose.ROUNDS_AND_ITEMS, Purpose.FIVE_VOTERS))
     result = check_for(model())
     assert result.verdict == "violated"
     assert wanted.items() <= result.parameters.items()
@@ -124,7 +123,7 @@ def test_a_violation_on_a_shrunk_cluster_counts_only_if_it_replays_on_the_declar
     assert replay(found.violation.trace.export("json"), Announced).outcome is Replay.REPRODUCED
     spared = check_for(NeedsTwoHeralds())
     assert spared.verdict == "holds"
-    shrunk, declared = (each for each in spared.coverage.runs if each.purpose == DEEP)
+    shrunk, declared = (each for each in spared.coverage.runs if each.purpose == Purpose.ROUNDS_AND_ITEMS)
     assert "heralds=1" in shrunk.outcome
     assert (declared.parameters["heralds"], declared.outcome.startswith("all")) == (2, True)
     assert not [each for each in spared.warnings if "is in no cluster" not in each]  # this file has other processes

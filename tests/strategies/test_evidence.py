@@ -13,6 +13,8 @@ from quorate.checker.reporting import brief
 from quorate.checker.reporting.result_json import as_data
 from quorate.checker.strategies.auto_bounds.combinations import search_affordable
 from quorate.checker.strategies.auto_bounds.series import Known
+from quorate.checker.strategies.bounds import adjust
+from quorate.checker.strategies.bounds.frontier import build_scope
 from quorate.checker.strategies.perform import perform
 
 from ..codegen.lower.harness import load
@@ -111,13 +113,13 @@ def test_a_counterexample_of_a_shrunk_cluster_gets_the_room_that_the_declared_on
 @pytest.mark.parametrize("finishes", [True, False])
 def test_the_declared_cluster_is_searched_if_such_a_counterexample_does_not_replay(finishes, tmp_path):
     bounds = bounds_of(load(tmp_path, SHRUNK).Model())
-    shrunk = Search({"callers": 1, "room": 1}, "", limit=10, stands_for=bounds.given)
+    shrunk = Search({"callers": 1, "room": 1}, "", limit=10, stands_for=bounds.declared)
     unconfirmed = Outcome(shrunk, invalid="skipped", needs_declared=True)
     _, declared = runs_of(
         search_affordable([shrunk], bounds, Known()), lambda run: unconfirmed if run.stands_for else ended(run)
     )
-    assert (declared.parameters, declared.limit > shrunk.limit) == (bounds.given, True)
-    assert list(list_gaps(Log([unconfirmed, ended(declared, exhaustive=finishes)]), bounds.scope())) == (
+    assert (declared.parameters, declared.limit > shrunk.limit) == (bounds.declared, True)
+    assert list(list_gaps(Log([unconfirmed, ended(declared, exhaustive=finishes)]), build_scope(bounds))) == (
         [] if finishes else ["skipped"]
     )
 
@@ -145,8 +147,8 @@ def test_a_literal_capacity_prevents_complete_only_if_it_prunes(network, shown, 
 
 def test_a_parameter_that_steps_compute_with_is_never_lowered(variant):
     bounds = bounds_of(variant("window")())
-    assert bounds.lowest(0) == bounds.given
-    assert all(is_within(bounds.given, run.parameters) for run in plan(bounds.protocol).runs)
+    assert adjust.lowest(bounds, 0) == bounds.declared
+    assert all(is_within(bounds.declared, run.parameters) for run in plan(bounds.protocol).runs)
 
 
 OVERFLOW = f"""{HEADER}

@@ -6,8 +6,8 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import check, check_for
-from quorate.checker.core.results.leading_search import LEADER_CHANGE
-from quorate.checker.core.runs import Outcome, Search, Walks
+from quorate.checker.core.run_kinds import Purpose
+from quorate.checker.core.runs import NetworkFallback, Outcome, Search, Walks
 from quorate.checker.loading.bundled import everything
 from quorate.checker.reporting.coverage_text import list_others
 from quorate.checker.strategies.auto_bounds import required
@@ -92,7 +92,7 @@ def attempts(protocol):
 @pytest.fixture
 def searches_only(monkeypatch):
     """Run only that search and its fallbacks."""
-    keep_only(monkeypatch, lambda run: run.purpose == LEADER_CHANGE)
+    keep_only(monkeypatch, lambda run: run.purpose == Purpose.LEADER_CHANGE)
 
 
 def test_logs_are_shortened_before_the_search_gives_way_to_walks():
@@ -114,7 +114,7 @@ def test_initial_bounds_that_allow_a_change_of_leader_need_no_second_search():
 @pytest.mark.slow
 def test_unsupported_network_first_shortens_logs_and_then_bounds_messages():
     def answer(run):
-        return Outcome(run, bounded="too many local states") if run.any_messages else ended(run)
+        return Outcome(run, fallback=NetworkFallback("too many local states")) if run.any_messages else ended(run)
 
     runs = runs_of(required.change_leader(attempts(MembershipRaft())), answer)
     assert [(run.any_messages, run.parameters["entries"]) for run in runs] == [(True, 2), (True, 1), (False, 1)]

@@ -145,7 +145,7 @@ def test_only_a_search_with_all_its_states_and_no_more_work_is_left_out(later, p
 
 
 def test_after_a_slow_analysis_a_higher_search_begins_on_the_declared_network():
-    slow = Outcome(at(3, 2, network=SearchNetwork.UNBOUNDED), bounded=SLOW_ANALYSIS, cost=Cost(20))
+    slow = Outcome(at(3, 2, network=SearchNetwork.UNBOUNDED), fallback=SLOW_ANALYSIS, cost=Cost(20))
     later = at(3, 3, network=SearchNetwork.UNBOUNDED)
     assert runs_of(search(later, Known([slow], ("pages", "stamps"))), ended) == [at(3, 3)]
 

@@ -421,8 +421,8 @@ def test_a_checkpoint_names_its_level_and_resumes_there(model, level, tmp_path):
 
 
 @pytest.mark.parametrize(("own_states", "level"), [(10**6, "declared"), (3, "repeating")])
-def test_fixed_bounds_alternate_between_a_trial_and_the_queues(own_states, level, monkeypatch):
-    monkeypatch.setattr(network_levels, "FIRST_TRIAL_SECONDS", 0.0)
+def test_fixed_bounds_alternate_between_an_unbounded_attempt_and_the_queues(own_states, level, monkeypatch):
+    monkeypatch.setattr(network_levels, "FIRST_ATTEMPT_SECONDS", 0.0)
     monkeypatch.setattr(network_levels, "OWN_STATES", own_states)
     result = unbounded(Delivery())
     assert (result.verdict, result.network_level) == ("holds", level)
@@ -436,21 +436,21 @@ def searched(result, level):
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("no_walks")
-def test_a_trial_that_is_too_large_costs_the_queues_nothing(monkeypatch):
+def test_an_unbounded_attempt_that_is_too_large_costs_the_queues_nothing(monkeypatch):
     before = check_for(Delivery(), any_messages=False)
-    monkeypatch.setattr(initial, "FIRST_TRIAL_SECONDS", 1e-6)
+    monkeypatch.setattr(initial, "FIRST_ATTEMPT_SECONDS", 1e-6)
     after = check_for(Delivery())
     assert (after.verdict, searched(after, "declared")) == ("holds", searched(before, "declared"))
 
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("no_walks")
-def test_the_queues_keep_their_budget_if_the_trials_use_up_theirs(monkeypatch):
+def test_the_queues_keep_their_budget_if_the_attempts_use_up_theirs(monkeypatch):
     before = check_for(Delivery(), any_messages=False)
 
     def exhaust(run, do):
         outcome = do()
-        if isinstance(run, Search) and run.is_trial and not run.is_initial:
+        if isinstance(run, Search) and run.is_unbounded_attempt and not run.is_initial:
             return Outcome(run, is_skipped=True, cost=replace(outcome.cost, seconds=1000.0))
         return outcome
 

@@ -7,7 +7,7 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import check_for
-from quorate.checker.strategies.auto_bounds import driver
+from quorate.checker.strategies.auto_bounds import higher_bounds
 from quorate.checker.strategies.auto_bounds.raising import search_by_cost
 from quorate.models.language import (
     AtMost,
@@ -116,6 +116,6 @@ class Concert(Protocol):
 
 def test_a_cluster_that_has_added_no_state_is_still_tried_with_five_processes(monkeypatch):
     keep_only(monkeypatch, lambda run: False)
-    monkeypatch.setattr(driver, "search_by_cost", search_by_cost)
+    monkeypatch.setattr(higher_bounds, "search_by_cost", search_by_cost)
     result = check_for(Concert())
     assert (result.verdict, result.parameters["fans"]) == ("violated", 5)

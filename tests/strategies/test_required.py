@@ -7,9 +7,9 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import check, check_for
-from quorate.checker.core.runs import Outcome, Walks
+from quorate.checker.core.runs import TOO_MANY_STATES, Outcome, Walks
 from quorate.checker.engines.native.walks import search
-from quorate.checker.strategies.auto_bounds import driver, overtime
+from quorate.checker.strategies.auto_bounds import extended_budget
 from quorate.checker.strategies.perform import perform
 from quorate.models.language import Cluster, Process, Protocol, Range, action, cluster, durable, fits, invariant
 from quorate.models.raft.membership import MembershipRaft
@@ -158,14 +158,14 @@ def test_unfinished_required_run_is_a_warning_with_an_explicit_budget(monkeypatc
 
 @pytest.mark.usefixtures("given_bounds")
 def test_state_limit_falls_back_to_bounded_messages(monkeypatch):
-    monkeypatch.setattr(overtime, "MAX_UNBOUNDED_STATES", 0)
+    monkeypatch.setattr(extended_budget, "MAX_UNBOUNDED_STATES", 0)
 
     def give_up(run, do):
         return do(replace(run, limit=1, is_thorough=True) if getattr(run, "any_messages", False) else run)
 
     intercept(monkeypatch, give_up)
     result = check_for(Hearing(room=1))
-    assert (result.verdict, result.bounded, result.coverage.minimum_met) == ("holds", driver.TOO_MANY_STATES, True)
+    assert (result.verdict, result.bounded, result.coverage.minimum_met) == ("holds", TOO_MANY_STATES.reason, True)
 
 
 def test_lack_of_time_does_not_fall_back_to_bounded_messages(monkeypatch):

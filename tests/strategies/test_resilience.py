@@ -12,6 +12,8 @@ from quorate.checker.core.runs import Search, Walks
 from quorate.checker.pipeline.execute import run_check
 from quorate.checker.pipeline.request import CheckRequest
 from quorate.checker.strategies.auto_bounds.series import follow
+from quorate.checker.strategies.bounds import adjust
+from quorate.checker.strategies.bounds.frontier import build_scope
 from quorate.checker.workflows.cost.bounds import CostBounds
 from quorate.models.byzantine.tendermint import Tendermint
 from quorate.models.language import (
@@ -164,13 +166,13 @@ class Shared(Derived):
 )
 def test_a_failure_counts_only_at_the_sizes_that_the_thresholds_are_meant_for(protocol, expected):
     bounds = bounds_of(protocol)
-    tried = [run.parameters for run in plan(protocol).runs] + [bounds.widen(2), bounds.widen_to_even()]
-    tried += [bounds.increase(bounds.given, name) for name in bounds.order]
-    tried += islice(bounds.widenings(Random(0)), 20)
+    tried = [run.parameters for run in plan(protocol).runs] + [adjust.widen(bounds, 2), adjust.widen_to_even(bounds)]
+    tried += [adjust.increase(bounds, bounds.declared, name) for name in bounds.raisable]
+    tried += islice(adjust.widenings(bounds, Random(0)), 20)
     growth = bounds.byzantine.values()
-    counting = [each for each in tried if not any(cluster.is_unclaimed(bounds.given, each) for cluster in growth)]
+    counting = [each for each in tried if not any(cluster.is_unclaimed(bounds.declared, each) for cluster in growth)]
     assert {(each["voters"], each["f"]) for each in counting} == expected
-    assert "f" not in bounds.scope().only_pruning
+    assert "f" not in build_scope(bounds).only_pruning
 
 
 @pytest.mark.parametrize("protocol", [InRange(), InBudget()])
@@ -233,7 +235,7 @@ def test_a_pass_without_a_faulty_process_says_so(monkeypatch):
 
 
 def test_a_larger_cluster_does_not_cover_a_smaller_one():
-    assert "voters" not in bounds_of(Derived()).scope().only_pruning
+    assert "voters" not in build_scope(bounds_of(Derived())).only_pruning
 
 
 def test_no_search_is_planned_twice():

@@ -14,7 +14,8 @@ from quorate.checker.core.runs import Outcome, Run, Search, Walks
 from quorate.checker.runtime import pulse
 from quorate.checker.runtime.deadline import Deadline
 from quorate.checker.strategies import scheduler
-from quorate.checker.strategies.scheduler import Scheduler, Work, alone
+from quorate.checker.strategies.scheduler import Scheduler
+from quorate.checker.strategies.schedules import Work, perform_run
 
 from ..budgets import wait_until
 
@@ -69,7 +70,7 @@ def test_a_violation_waits_for_the_initial_search(tmp_path):
         return Outcome(run, VIOLATED)
 
     def schedule():
-        yield [alone(Search({}, "initial", kind=SearchKind.INITIAL)), alone(Walks({}, "walks"))]
+        yield [perform_run(Search({}, "initial", kind=SearchKind.INITIAL)), perform_run(Walks({}, "walks"))]
 
     def heartbeat(running):
         if work.is_ended:

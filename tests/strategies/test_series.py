@@ -8,7 +8,7 @@ import pytest
 
 from quorate.checker import check_for
 from quorate.checker.core.run_kinds import SearchNetwork, WalkKind
-from quorate.checker.core.runs import Outcome, Search, Walks
+from quorate.checker.core.runs import NetworkFallback, Outcome, Search, Walks
 from quorate.checker.reporting.coverage_text import list_others
 from quorate.checker.strategies import scheduler
 from quorate.checker.strategies.auto_bounds import driver
@@ -93,7 +93,7 @@ def test_an_expensive_search_skips_higher_bounds_but_not_lower_ones_or_walks(exh
 
 def test_a_search_that_loses_the_unbounded_network_is_repeated_on_the_bounded_one():
     def answer(run):
-        return Outcome(run, bounded="too many local states") if run.any_messages else ended(run)
+        return Outcome(run, fallback=NetworkFallback("too many local states")) if run.any_messages else ended(run)
 
     assert followed([3, 4], answer) == [(1000, 3), (50, 3), (50, 4)]
 

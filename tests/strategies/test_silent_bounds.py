@@ -9,7 +9,7 @@ import pytest
 from quorate.checker import check, check_for
 from quorate.checker.core.runs import Search
 from quorate.checker.frontend import compile_model
-from quorate.checker.strategies.bounds.choices import Bounds
+from quorate.checker.strategies.bounds.facts import Bounds
 from quorate.models.language import (
     Map,
     Protocol,

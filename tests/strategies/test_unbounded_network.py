@@ -92,7 +92,7 @@ def test_memory_exhaustion_falls_back_to_bounded_messages(monkeypatch: pytest.Mo
     assert (result.verdict, result.any_messages) == (Verdict.HOLDS, False)
     assert result.coverage is not None
     assert (result.coverage.is_final, result.coverage.literals) == (True, ("Bag(capacity=1)",))
-    assert result.bounded == TOO_MANY_STATES
+    assert result.bounded == TOO_MANY_STATES.reason
 
 
 def test_time_limit_applies_before_the_first_state() -> None:

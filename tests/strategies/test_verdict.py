@@ -13,7 +13,8 @@ from quorate.checker import check
 from quorate.checker.core import Doubt, Limits, Statistics, Stop, StopReason, decide
 from quorate.checker.core.results.verdict import as_finished, as_sample, restate
 from quorate.checker.core.run_kinds import SearchKind, SearchNetwork
-from quorate.checker.core.runs import Log, Outcome, Search, Walks
+from quorate.checker.core.runs import Log, NetworkFallback, Outcome, Search, Walks
+from quorate.checker.strategies.bounds.frontier import build_scope
 
 from .models import Climb, Endless
 from .plans import NO_MEMORY, bounds_of
@@ -85,7 +86,7 @@ def explored(height):
 
 def decided(*others, is_timed=False):
     first = Outcome(Search({"height": 2}, "initial", kind=SearchKind.INITIAL), explored(2))
-    return decide(explored(2), (), Log([first, *others], is_timed=is_timed), bounds_of(Endless()).scope())
+    return decide(explored(2), (), Log([first, *others], is_timed=is_timed), build_scope(bounds_of(Endless())))
 
 
 def test_coverage_comes_from_the_result_and_not_from_the_request():
@@ -118,7 +119,7 @@ def test_only_a_search_at_its_bounds_with_enough_room_refutes_a_counterexample(c
     trace = check(Climb(height=6), engine="reference").violation.trace
     spurious = Outcome(
         Search({"height": 3}, "", network=SearchNetwork.UNBOUNDED, kind=SearchKind.INITIAL),
-        bounded="spurious",
+        fallback=NetworkFallback("spurious"),
         unconfirmed=trace,
         needs=5,
     )
@@ -129,7 +130,11 @@ def test_only_a_search_at_its_bounds_with_enough_room_refutes_a_counterexample(c
 def test_at_raised_bounds_such_a_counterexample_is_a_warning_with_its_steps():
     trace = check(Climb(height=6), engine="reference").violation.trace
     result = decided(
-        Outcome(Search({"height": 3}, "", network=SearchNetwork.UNBOUNDED), bounded="spurious", unconfirmed=trace)
+        Outcome(
+            Search({"height": 3}, "", network=SearchNetwork.UNBOUNDED),
+            fallback=NetworkFallback("spurious"),
+            unconfirmed=trace,
+        )
     )
     assert result.verdict == "holds"
     (warning,) = [warning for warning in result.warnings if "if the network can repeat messages" in warning]

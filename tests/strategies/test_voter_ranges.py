@@ -6,7 +6,7 @@ import pytest
 
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir.roles import ParameterRole
-from quorate.checker.strategies.bounds.choices import Bounds
+from quorate.checker.strategies.bounds.facts import Bounds
 from quorate.models.language import (
     Map,
     Protocol,

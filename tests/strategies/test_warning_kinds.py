@@ -9,6 +9,7 @@ from quorate.checker.core.results.claims import merge_usage
 from quorate.checker.core.results.vacuity import describe_idle, describe_vacuous
 from quorate.checker.core.runs import Log, Outcome, Search
 from quorate.checker.runtime.serialisation import serialise
+from quorate.checker.strategies.bounds.frontier import build_scope
 from quorate.models.language.diagnostics import Code, Diagnostic, select_warnings
 
 from ..support.ruled_counter import Counter
@@ -29,4 +30,4 @@ def test_earlier_search_withdraws_only_the_warnings_that_it_refutes():
     warnings = (describe_idle("taken"), *kept, describe_vacuous("exercised"))
     later = replace(result, properties=dict.fromkeys(properties, Verdict.INCONCLUSIVE), warnings=warnings)
     log = Log([Outcome(Search(result.parameters, ""), earlier)])
-    assert merge_usage(later, log, bounds_of(Counter(most=1)).scope()).warnings == kept
+    assert merge_usage(later, log, build_scope(bounds_of(Counter(most=1)))).warnings == kept

@@ -13,7 +13,8 @@ from quorate.checker.core.runs import Outcome, Search
 from quorate.checker.strategies.auto_bounds.budget import within
 from quorate.checker.strategies.auto_bounds.driver import AutomaticCheck
 from quorate.checker.strategies.auto_bounds.long_walks import HANDOVER, LongWalks
-from quorate.checker.strategies.scheduler import Scheduler, Work, is_violation
+from quorate.checker.strategies.scheduler import Scheduler
+from quorate.checker.strategies.schedules import Work, is_violation
 from quorate.checker.strategies.traces import shrinking
 from quorate.models.mutants.raft_timed_lease import RestartForgetsPromise, ResumesAfterTransfer
 from quorate.models.raft.lease import LeaseRaft

@@ -216,7 +216,7 @@ CHOSEN = 'wanted: Annotated[int, Range(1, "most")]'
 def test_a_bound_is_raised_unless_it_limits_a_duration(argument, body, role, oven):
     protocol = oven(LIMITED.format(argument=argument, body=body), "most: int = 4\n" + every_oven("True"))
     assert classify_time_parameters(compile_model(protocol)) == {"most": role}
-    assert ("most" in bounds_of(protocol).order) == (role is TimeRole.COUNTER)
+    assert ("most" in bounds_of(protocol).raisable) == (role is TimeRole.COUNTER)
 
 
 @pytest.mark.parametrize(("sizes", "is_raised"), [("", False), ('sizes = (Size("large", {"most": 8}),)\n', True)])

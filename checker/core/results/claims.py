@@ -13,10 +13,10 @@ from typing import TypeVar
 from ....models.language.diagnostics import Code, drop_warnings, select_warnings
 from ....traces.display.model_values import format_bounds
 from ..focus import ALL_STATES
-from ..run_kinds import WalkEngine, WalkKind
+from ..run_kinds import Purpose, WalkEngine, WalkKind
 from ..runs import Frontier, Log, Outcome, Run, Scope, Search, Walks, covers, is_within, reached_by
 from .coverage import ANY, Coverage, NetworkLevel, Parameters, PartialSearch, RunSummary, includes
-from .leading_search import LEADER_CHANGE, main_search
+from .leading_search import main_search
 from .omissions import list_left_out
 from .search_result import SearchResult, Verdict
 from .vacuity import describe_idle, describe_vacuous, idle_steps
@@ -38,7 +38,7 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
     level: NetworkLevel = "declared" if main is None else main.network_level
     if main is not None and not main.exhaustive:
         main = None  # an unfinished search covers nothing
-    base = scope.given if main is None else main.parameters
+    base = scope.declared if main is None else main.parameters
     frontier = Frontier({}, ()) if main is None else _frontier(main, log, scope)
 
     searches = [result for _, result in _list_results(log, Search)]
@@ -60,11 +60,11 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
     up_to = [name for name, value in base.items() if name in scope.only_pruning and type(value) is int]
     rejected = [name for name in frontier.unraised if name not in scope.reasons]
     return Coverage(
-        given=scope.given,
+        given=scope.declared,
         seen=None if main is None else base,
         begun=tuple(begun),
         walked=sum(result.generated_states for _, result in walks),
-        widest=highest([scope.given, *walked_bounds]),
+        widest=highest([scope.declared, *walked_bounds]),
         next=frontier.next,
         untried=tuple(name for name in frontier.next if not any(name in search.changed for search in begun)),
         fixed=scope.fixed,
@@ -89,6 +89,7 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
         passed=tuple((search.parameters, search.network_level) for search in explored),
         sparse=_find_sparse(walked_bounds, [search.parameters for search in explored], scope),
         is_found_by_walks=any(result.violations for _, result in _list_results(log, Walks)),
+        has_extended_budget=any(outcome.run.purpose is Purpose.EXTENDED for outcome in log.outcomes),
     )
 
 
@@ -125,10 +126,10 @@ def _list_begun(searches: Sequence[SearchResult], base: Parameters) -> list[Part
 def _find_simulated_leader_change(log: Log, base: Parameters) -> Parameters | None:
     """Return the bounds that allow a change of leader, if only walks have covered them."""
     for search, result in _list_results(log, Search):
-        if search.purpose == LEADER_CHANGE and result.verdict is Verdict.HOLDS:
+        if search.purpose is Purpose.LEADER_CHANGE and result.verdict is Verdict.HOLDS:
             return None  # it may have come later, on the protocol's own network
     for walks, _ in _list_counted_walks(log):
-        if walks.purpose == LEADER_CHANGE and walks.replaces and not is_within(walks.replaces, base):
+        if walks.purpose is Purpose.LEADER_CHANGE and walks.replaces and not is_within(walks.replaces, base):
             return walks.replaces
     return None
 
@@ -183,7 +184,7 @@ def _merge_witnesses(
 def _describe_smaller(result: SearchResult, scope: Scope) -> str:
     """Return the sizes of the clusters that are smaller than declared, if any."""
     sizes = {name: result.parameters[name] for name in scope.clusters}
-    return format_bounds({name: size for name, size in sizes.items() if size < scope.given[name]})
+    return format_bounds({name: size for name, size in sizes.items() if size < scope.declared[name]})
 
 
 def highest(bounds: Sequence[Parameters]) -> Parameters:
@@ -199,11 +200,11 @@ def _find_sparse(
 ) -> dict[str, tuple[int, ...]]:
     """Return the values that ran, for each parameter that has skipped one on its way up."""
     sparse = {}
-    for name, widest in highest([scope.given, *walked]).items():
+    for name, widest in highest([scope.declared, *walked]).items():
         if type(widest) is not int or name in scope.only_pruning or name in scope.on_messages:
             continue
-        wanted = range(scope.given[name], widest + 1)
-        ran = {parameters[name] for parameters in (scope.given, *walked, *explored)}
+        wanted = range(scope.declared[name], widest + 1)
+        ran = {parameters[name] for parameters in (scope.declared, *walked, *explored)}
         if any(value not in ran for value in wanted):
             sparse[name] = tuple(value for value in wanted if value in ran)
     return sparse
@@ -248,7 +249,7 @@ def _next_network(outcome: Outcome) -> str:
 
 def _cause(outcome: Outcome) -> str:
     if outcome.consumption is None:
-        return outcome.bounded
+        return outcome.fallback.reason if outcome.fallback else ""
     return f"{' and '.join(sorted(outcome.consumption.needed))} must not be repeated"
 
 
@@ -276,4 +277,4 @@ def _summarise(outcome: Outcome) -> RunSummary:
     level: NetworkLevel = "declared"
     if isinstance(run, Search) and run.any_messages:
         level = "at-most-once" if run.consumption else "repeating"
-    return RunSummary(kind, run.purpose, parameters, run.is_required, ending, level)
+    return RunSummary(kind, str(run.purpose), parameters, run.is_required, ending, level)

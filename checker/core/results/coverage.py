@@ -33,9 +33,6 @@ class Unbounded(Enum):
 
 ANY: Final = Unbounded.any
 
-OVERTIME = "overtime"
-"""The purpose of a search that repeats the initial one beyond the budget."""
-
 
 @dataclass(frozen=True)
 class PartialSearch:
@@ -133,6 +130,8 @@ class Coverage:
     """Internal: the values that ran, of each parameter with a gap below `widest` that no higher value covers."""
     is_found_by_walks: bool = field(default=False, compare=False, repr=False)
     """Internal: whether random walks found a violation."""
+    has_extended_budget: bool = field(default=False, compare=False, repr=False, kw_only=True)
+    """Internal: whether the search at the declared bounds went on beyond the usual budget."""
 
     def format_widest(self, names: Iterable[str] | None = None) -> str:
         """Format the highest bounds of the walks, to follow "up to". With a gap below it, a bound lists its values."""

@@ -18,13 +18,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
-from ..run_kinds import SearchKind
+from ..run_kinds import Purpose, SearchKind
 from ..runs import Outcome, Search, is_within
 from .coverage import Parameters
 from .search_result import SearchResult, Verdict
-
-LEADER_CHANGE = "change of leader"
-"""The purpose of the search that a result prefers even if it had to lower another bound."""
 
 
 class _Searched(NamedTuple):
@@ -33,18 +30,18 @@ class _Searched(NamedTuple):
 
 
 def main_search(outcomes: Sequence[Outcome]) -> SearchResult | None:
-    """Return the `highest_search`, unless the protocol's own network has got further than the trials before it."""
+    """Return the `highest_search`, unless the protocol's own network has got further than the unbounded attempts."""
     highest = highest_search(outcomes)
     searches = _list_searches(outcomes)
-    trials = [searched for searched in searches if searched.run.is_trial]
-    if highest is None or not highest.exhaustive or not any(trial.result is highest for trial in trials):
+    attempts = [searched for searched in searches if searched.run.is_unbounded_attempt]
+    if highest is None or not highest.exhaustive or not any(attempt.result is highest for attempt in attempts):
         return highest
     refuted = [outcome.run.parameters for outcome in outcomes if outcome.is_refuted]
 
     def is_further(own: Parameters) -> bool:
         # Bounds at which the protocol relies on its network say more than lower ones at which it does not.
         if any(is_within(parameters, own) for parameters in refuted):
-            return is_within(trials[0].run.parameters, own)
+            return is_within(attempts[0].run.parameters, own)
         is_raised = any(own[name] != value for name, value in _pruning(highest).items())
         return is_raised and is_within(highest.parameters, own)
 
@@ -59,13 +56,20 @@ def main_search(outcomes: Sequence[Outcome]) -> SearchResult | None:
 def highest_search(outcomes: Iterable[Outcome]) -> SearchResult | None:
     """Return the exhaustive search that covers most, or else the last one at the initial bounds.
 
-    Trials and other searches are not compared: it is of the same kind as the first initial search that finished.
+    Unbounded attempts are not compared with other searches. The first initial search that finished selects the kind.
     """
     searches = _list_searches(outcomes)
     last = None
     for number, (run, result) in enumerate(searches):
         if run.is_initial and result.exhaustive:
-            return _choose(result, [later for later in searches[number + 1 :] if later.run.is_trial == run.is_trial])
+            return _choose(
+                result,
+                [
+                    later
+                    for later in searches[number + 1 :]
+                    if later.run.is_unbounded_attempt == run.is_unbounded_attempt
+                ],
+            )
         if run.is_initial:
             last = result
     return last
@@ -86,7 +90,7 @@ def _choose(initial: SearchResult, later: Sequence[_Searched]) -> SearchResult:
         if not result.exhaustive or result.verdict is Verdict.INCONCLUSIVE:
             continue
         passed.append(result)
-        is_preferred = run.purpose == LEADER_CHANGE and result.any_messages == highest.any_messages
+        is_preferred = run.purpose is Purpose.LEADER_CHANGE and result.any_messages == highest.any_messages
         if run.kind is SearchKind.LEADING and (is_preferred or is_within(highest.parameters, result.parameters)):
             highest = result
     return _with_most_states(highest, passed)

@@ -33,7 +33,8 @@ def list_fallbacks(log: Log) -> Iterator[Diagnostic]:
             yield from select_warnings(outcome.result.warnings, *ENGINE_FALLBACKS)
         if outcome.consumption and any(_is_next_level(outcome, later) for later in log.outcomes):
             continue
-        if (reason := outcome.bounded) and isinstance(outcome.run, Search) and not outcome.run.is_initial:
+        if outcome.fallback and isinstance(outcome.run, Search) and not outcome.run.is_initial:
+            reason = outcome.fallback.reason
             place = reason.place if isinstance(reason, Diagnostic) else None
             yield Diagnostic(reason, Code.NETWORK_FALLBACK, str(reason), place)
 
@@ -78,7 +79,7 @@ def _list_unrefuted(log: Log, scope: Scope) -> Iterator[Diagnostic]:
     for outcomes in suspects.values():
         nearest = _nearest(outcomes, log)
         assert nearest.unconfirmed is not None
-        changed = format_changes(nearest.run.parameters, scope.given)
+        changed = format_changes(nearest.run.parameters, scope.declared)
         yield describe_unrefuted(nearest.unconfirmed, changed)
 
 
@@ -132,7 +133,7 @@ def list_unraised(scope: Scope) -> Iterator[Diagnostic]:
     """Yield a warning for each bound that kept its value because it may be part of the design."""
     for name in scope.possible_durations:
         text = (
-            f"{name} stays at {scope.given[name]}, because it may limit the duration of a timer; if it only bounds "
+            f"{name} stays at {scope.declared[name]}, because it may limit the duration of a timer; if it only bounds "
             "the search, give it a higher value in one of the model's sizes"
         )
         yield Diagnostic(text, Code.UNRAISED_BOUND, name)
@@ -206,12 +207,12 @@ def _unexplored(log: Log, scope: Scope, explored: Sequence[Parameters]) -> list[
         raised = {
             name: value
             for name, value in planned.items()
-            if type(value) is int and value > scope.given[name] and name not in scope.on_messages
+            if type(value) is int and value > scope.declared[name] and name not in scope.on_messages
         }
         alike = (other for other in skipped if all(other[name] == planned[name] for name in scope.clusters))
         is_skipped = any(is_within(other, planned) for other in alike)
         if raised and not is_skipped and not any(_reaches(parameters, raised) for parameters in explored):
-            missing[format_bounds(raised)] = {**scope.given, **raised}
+            missing[format_bounds(raised)] = {**scope.declared, **raised}
     lowest = []
     for text, bounds in missing.items():
         if not any(other is not bounds and is_within(other, bounds) for other in missing.values()):
@@ -233,8 +234,8 @@ def _list_uncovered_nearest(log: Log, scope: Scope, explored: Sequence[Parameter
         numbers = {name: value for name, value in run.parameters.items() if type(value) is int}
         wanted = {name: value for name, value in numbers.items() if name not in scope.on_messages}
         if not any(_reaches(parameters, wanted) for parameters in explored):
-            raised = {name: value for name, value in wanted.items() if value > scope.given[name]}
-            yield format_bounds(raised), {**scope.given, **raised}
+            raised = {name: value for name, value in wanted.items() if value > scope.declared[name]}
+            yield format_bounds(raised), {**scope.declared, **raised}
 
 
 def _reaches(explored: Parameters, wanted: Parameters) -> bool:

@@ -11,7 +11,6 @@ from ....models.language.diagnostics import Diagnostic, accept_warnings, list_un
 from ....models.language.excess import NETWORK
 from ....traces.display.model_values import format_keyword_call, show
 from ...plots import notebook
-from .coverage import OVERTIME
 from .diagnosis import Diagnosis, DisabledOptimisation
 from .search_result import SearchResult, Verdict
 
@@ -99,8 +98,8 @@ class Result(SearchResult):
             rows.append(("literal", f"{', '.join(literals)}: higher values are not checked"))
         if self.coverage:
             rows += [("left out", omission) for omission in self.coverage.left_out]
-            if any(run.purpose == OVERTIME for run in self.coverage.runs):
-                rows.append((OVERTIME, "the declared bounds alone exceed the usual budget; lower ones check faster"))
+            if self.coverage.has_extended_budget:
+                rows.append(("overtime", "the declared bounds alone exceed the usual budget; lower ones check faster"))
         return rows
 
     def accept(self, *names: str) -> Result:

@@ -17,7 +17,7 @@ from ...ir import Program
 from ...ir.literal_bounds import fault_budget, literal_bounds
 from ...ir.roles import ParameterRole, classify_parameters, constrained_parameters
 from ...loading.model import ModelSpec
-from ...strategies.bounds.choices import Bounds
+from ...strategies.bounds.facts import Bounds
 from .goal import ProofModel
 from .request import ProofRequest
 

@@ -30,8 +30,10 @@ from ...engines.reference.coverage import CoverageTarget
 from ...engines.reference.sampling import Survey, survey
 from ...ir.roles import ParameterRole
 from ...runtime.deadline import Deadline
+from ...strategies.auto_bounds.conclusion import find_violated
 from ...strategies.auto_bounds.driver import AutomaticCheck
-from ...strategies.bounds.choices import Bounds
+from ...strategies.bounds import adjust
+from ...strategies.bounds.facts import Bounds
 from ...strategies.exhaustive import explore
 from ...strategies.problem import CompiledProblem
 from ...strategies.query import SearchQuery
@@ -111,7 +113,7 @@ class ViolationSearch:
     def as_default_check(self) -> Evidence:
         """Return what a default check finds within the proof's scope. It adds long walks to the second stage."""
         is_small = self._surveys[1]
-        return None if is_small or not self._bounds.order else self._explore(walks_far=True)
+        return None if is_small or not self._bounds.raisable else self._explore(walks_far=True)
 
     def record(self, evidence: Evidence) -> None:
         """Make what that check has found the result of the search. It is shrunk only here, where a stop can keep it."""
@@ -119,7 +121,7 @@ class ViolationSearch:
 
     def _explore(self, walks_far: bool) -> Evidence:
         try:
-            result = self._explore_automatically(walks_far) if self._bounds.order else self._explore_once()
+            result = self._explore_automatically(walks_far) if self._bounds.raisable else self._explore_once()
         except ModelFailed as failed:
             return failed
         except ModelError:  # the explicit engines cannot enumerate everything that the solver can encode
@@ -132,9 +134,9 @@ class ViolationSearch:
         if not isinstance(evidence, Violation) or evidence.found is None:
             return evidence
         keep_violation(evidence)
-        if not self._bounds.order:  # its one search gives a shortest trace
+        if not self._bounds.raisable:  # its one search gives a shortest trace
             return evidence
-        return shrink_violation(evidence, self._bounds.given, self._query.options)
+        return shrink_violation(evidence, self._bounds.declared, self._query.options)
 
     def above(self, lifted: Sequence[str], sizes: Collection[str], budget: int, is_small: bool) -> RaisedSearch:
         """Survey the model with the `lifted` parameters raised, in `budget` transitions. `sizes` are those of groups.
@@ -143,7 +145,7 @@ class ViolationSearch:
         model `is_small` if the survey at its given parameters is exhaustive.
         """
         model = self.goal.plain
-        given = self._bounds.given
+        given = self._bounds.declared
         own = without_derived(type(model.protocol), given)
         names = tuple(name for name in own if name in lifted and type(given[name]) is int)
         is_tight = not is_small and budget < TRANSITIONS_PER_BOUND * len(names)
@@ -190,18 +192,20 @@ class ViolationSearch:
         The other `lifted` parameters rise too, as far as a `@fits` method needs.
         """
         bounds = self._bounds
-        wanted = {name: bounds.given[name] + by for name, by in amounts.items()}
+        wanted = {name: bounds.declared[name] + by for name, by in amounts.items()}
         model = type(self.goal.plain.protocol)
-        raisable = [name for name in lifted if type(bounds.given.get(name)) is int]
+        raisable = [name for name in lifted if type(bounds.declared.get(name)) is int]
 
         def raise_tied(current: Parameters, changes: Parameters) -> Parameters:
-            return bounds.update(current, add_tied_bounds(model, current, changes, raisable))
+            return adjust.update(bounds, current, add_tied_bounds(model, current, changes, raisable))
 
-        if (raised := raise_tied(bounds.given, wanted)) == bounds.given:
+        if (raised := raise_tied(bounds.declared, wanted)) == bounds.declared:
             for name, value in wanted.items():
                 raised = raise_tied(raised, {name: max(value, raised[name])})
         free = dependent_parameters(model, lifted)
-        return raised if all(name in free or raised[name] == bounds.given[name] for name in raised) else bounds.given
+        return (
+            raised if all(name in free or raised[name] == bounds.declared[name] for name in raised) else bounds.declared
+        )
 
     @cached_property
     def _query(self) -> SearchQuery:
@@ -231,7 +235,7 @@ class ViolationSearch:
         bounds = self._bounds
         previous = None
         for by in (0, *WIDENINGS):
-            parameters = bounds.widen(by) if by else bounds.given
+            parameters = adjust.widen(bounds, by) if by else bounds.declared
             if parameters == previous:
                 continue
             previous = parameters
@@ -250,9 +254,9 @@ class ViolationSearch:
         if not isinstance(found, Violation):
             return found
         bounds = self._bounds
-        for name in bounds.order:
-            lower = bounds.update(parameters, {name: bounds.given[name]})
-            if lower not in (parameters, bounds.given):
+        for name in bounds.raisable:
+            lower = adjust.update(bounds, parameters, {name: bounds.declared[name]})
+            if lower not in (parameters, bounds.declared):
                 again, _ = self._survey(self._query.problem_at(lower))
                 if isinstance(again, Violation):
                     found = again
@@ -281,7 +285,7 @@ class ViolationSearch:
     def _explore_once(self) -> SearchResult:
         limits = Limits(states=MAX_STATES, seconds=self.seconds).begun()
         query = self._query
-        return explore("auto", query.problem_at(self._bounds.given), replace(query.options, limits=limits))
+        return explore("auto", query.problem_at(self._bounds.declared), replace(query.options, limits=limits))
 
     def _explore_automatically(self, walks_far: bool) -> SearchResult | None:
         """Do the required runs of a check with automatic bounds, within the time limit."""
@@ -296,7 +300,7 @@ class ViolationSearch:
                 log = check.run(scheduler, check.schedule(), budget)
             if log.stop.reason is StopReason.INTERRUPTED:
                 raise KeyboardInterrupt
-            return check.violated(log)
+            return find_violated(log, query.ignored)
 
         try:
             return run(symmetry=True)

@@ -22,7 +22,7 @@ from ...core.runs import Search
 from ...ir import Program
 from ...ir.callgraph import fields_read
 from ...ir.parameter_uses import ParameterUses
-from ...strategies.bounds.choices import Bounds
+from ...strategies.bounds.facts import Bounds
 from ...strategies.bounds.failures import FailureJudge
 from ..plan import Plan
 from ..request import BoundsMode

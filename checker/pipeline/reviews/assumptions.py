@@ -13,7 +13,8 @@ from ....models.language import ModelError, Protocol
 from ....models.language.diagnostics import Code, Diagnostic
 from ...core import INTERRUPTED, Doubt, Parameters, Verdict
 from ...ir.roles import ParameterRole
-from ...strategies.bounds.choices import Bounds
+from ...strategies.bounds import adjust
+from ...strategies.bounds.facts import Bounds
 from ...strategies.vacuity.assumptions import find_masking, list_baselines, list_own_ancestors
 from ..plan import is_exact
 from ..request import BoundsMode
@@ -67,11 +68,15 @@ def _list_attempts(bounds: Bounds, is_automatic: bool) -> list[Parameters]:
     An argument may have too many values at higher ranges. The faults then rise alone, since most declared bounds have
     none, and a crash is what an assumption most often hides.
     """
-    declared = [bounds.add_capacity(bounds.given), bounds.given]
+    declared = [adjust.add_capacity(bounds, bounds.declared), bounds.declared]
     if not is_automatic:
         return declared
     one_fault = dict.fromkeys(bounds.names_with_role(ParameterRole.FAULTS), 1)
-    return [bounds.widen(), bounds.add_capacity(bounds.raise_to(bounds.given, one_fault)), *declared]
+    return [
+        adjust.widen(bounds),
+        adjust.add_capacity(bounds, adjust.raise_to(bounds, bounds.declared, one_fault)),
+        *declared,
+    ]
 
 
 def _compare(

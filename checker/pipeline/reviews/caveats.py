@@ -10,7 +10,7 @@ from ...core import SearchResult, Verdict
 from ...frontend.checks.caveats import model_caveats
 from ...ir import Program
 from ...ir.roles import ParameterRole, classify_parameters
-from ...strategies.bounds.choices import Bounds
+from ...strategies.bounds.facts import Bounds
 from ..commands import exceeds_capacity
 from ..plan import Plan, exact_options, message_parameters, names_message_bounds, storage_options
 from ..request import BoundsMode
@@ -66,8 +66,8 @@ def _implied_bounds(plan: Plan, program: Program, result: SearchResult) -> Itera
     if not request.explicit:
         bounds = Bounds.of(program, plan.protocol, grows=request.begin is None)
         free = bounds.on_messages if result.any_messages else ()
-        cut = result.cut if result.exhaustive else bounds.order
-        if names := [name for name in bounds.order if name not in free and bounds.can_be_raised(name, cut)]:
+        cut = result.cut if result.exhaustive else bounds.raisable
+        if names := [name for name in bounds.raisable if name not in free and bounds.can_be_raised(name, cut)]:
             fuller = "call check_for(model)" if is_python else f"run quorate check without {options}{instead}"
             limits = _describe(program, result, names)
             text = f"only the default bounds were searched ({limits}); for the full check, {fuller}"

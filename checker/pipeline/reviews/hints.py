@@ -9,7 +9,7 @@ from ....models.language.external import is_external
 from ...core import Parameters
 from ...frontend import compile_model
 from ...ir.durations import TimeRole, classify_time_parameters
-from ...strategies.bounds.choices import Bounds
+from ...strategies.bounds.facts import Bounds
 from .evidence import Evidence
 
 
@@ -25,7 +25,7 @@ def list_hints(bounds: Bounds, found: Parameters) -> Iterator[Diagnostic]:
     """Yield a warning for each doubtful value among those at which a violation was `found`, after shrinking."""
     for name in bounds.clusters:
         size = found[name]
-        declared = bounds.given[name]
+        declared = bounds.declared[name]
         if size < declared:
             advice = "if the model needs more"
         elif size > declared + 1 and name not in (*bounds.majorities, *bounds.byzantine, bounds.lone_client):
@@ -35,7 +35,7 @@ def list_hints(bounds: Bounds, found: Parameters) -> Iterator[Diagnostic]:
         text = f"the violation has {name}={size}; {advice}, declare that with @fits"
         yield Diagnostic(text, Code.UNUSUAL_BOUNDS, name)
     for name, role in classify_time_parameters(bounds.program).items():
-        if role is TimeRole.COUNTER and found[name] != bounds.given[name]:
+        if role is TimeRole.COUNTER and found[name] != bounds.declared[name]:
             text = (
                 f"the violation has {name}={found[name]}, which allows longer timers; if the design has a limit, "
                 "declare that with @fits"

@@ -19,7 +19,8 @@ from ...core import SearchResult, Verdict
 from ...core.results.fault_model import is_allowed
 from ...core.results.vacuity import describe_idle
 from ...ir import Program
-from ...strategies.bounds.choices import Bounds
+from ...strategies.bounds import adjust
+from ...strategies.bounds.facts import Bounds
 from ...strategies.vacuity.pruned_steps import attempts_on_walks
 from .evidence import Evidence
 
@@ -64,7 +65,7 @@ def _never_seen(result: SearchResult, program: Program, protocol: Protocol) -> l
     bounds = Bounds.of(program, protocol)
     searched = [bounds.of_search(result)]
     if result.coverage is not None:
-        searched.append(bounds.widen())
+        searched.append(adjust.widen(bounds))
     allowed = set[int]()
     seen = set[int]()
     for parameters in searched:

@@ -1,13 +1,38 @@
 """Automatic bounds: the schedule of searches and walks for a model whose user gives none.
 
-Every model gets the same searches and walks, from the rows in `table.py`. Deep bugs need many rounds, a long log or a
-fifth voter, but rarely all at once, so most rows raise few bounds. Which values are the same protocol is a separate
-question, for `ir/roles.py`, and each parameter that it fixes has a reason that the result prints. An analysis of rounds
-or voters only narrows a column or adds runs, so a gap in it leaves no model with a shallow check. Walks find most bugs
-sooner, and cover nothing. A `Focus` steers them towards changed code, unchecked design rules and processes that
-disagree.
+A default check has this timeline. The two columns run in parallel, and the first violation ends both. Budgets are in
+nominal seconds, which are counted work (`runtime/meter.py`).
 
-`budget.py` gives each run its allowance of work. A worker takes one run after another, so a run must leave nothing
-behind that changes the next one's result or metered work. Walks beside a search in overtime start when a poll shows
-enough of its work, but only its final count decides which of them run.
+    searches (50)                                       walks (45)
+
+    1. The declared bounds (`initial`), on the          1. Short walks at wider bounds (`table`).
+       first level of the network that can decide
+       them. If they need more than 20, they get        2. Long walks, steered towards rare states
+       the `extended_budget` of 400, and                   (`long_walks`).
+       `paced_walks` go on beside them.
+    2. `higher_bounds`, once those have finished:
+       each bound one step higher (`nearest`), the
+       rows of the `table`, several bounds at once
+       (`combinations`), and then whatever is
+       still cheap (`raising`).
+
+    3. Further walks get what is left of 120. They pursue what is still open, such as changed code that no run reached.
+    4. If the declared bounds did not finish, lower ones are searched (`too_large`). With `--time`, bounds rise instead
+       until the time is over.
+    5. `conclusion` turns the log of all runs into the result.
+
+For a protocol with a `Fifo`, the unbounded network covers more, but may cost more or have spurious counterexamples. A
+search there is an *unbounded attempt*. Step 2 then runs twice: as attempts, with 30 of their own, and on the protocol's
+`own_network` for what they left. `driver` has the code of this timeline.
+
+Every model gets the same rows. Each has a *bound template*, such as "three voters, four rounds, one item", which
+`templates` turns into the model's parameters. Deep bugs need many rounds, a long log or a fifth voter, but rarely all
+at once, so most rows raise few bounds. Which values are the same protocol is a separate question, for `ir/roles.py`,
+and each parameter that it fixes has a reason that the result prints. An analysis of rounds or voters only narrows a
+column or adds runs, so a gap in it leaves no model with a shallow check. Walks find most bugs sooner, and cover
+nothing. A `Focus` steers them towards changed code, unchecked design rules and processes that disagree.
+
+`budget` gives each run its allowance of work. A worker takes one run after another, so a run must leave nothing behind
+that changes the next one's result or metered work. Paced walks start when a poll shows enough work of their search,
+but only its final count decides which of them run.
 """

@@ -10,14 +10,14 @@ from ...core import Parameters, Statistics
 from ...core.run_kinds import SearchKind
 from ...core.runs import Outcome, Run, Search
 
-IN_OVERTIME = "the declared bounds need more than the usual minute; going on, since a pass needs them"
+EXTENDED_NOTICE = "the declared bounds need more than the usual minute; going on, since a pass needs them"
 
 
 @dataclass
 class Activity:
-    """The totals of the runs that have ended. The check began at the monotonic time `since`, with `given` bounds."""
+    """The totals of the runs that have ended. The check began at the monotonic time `since`."""
 
-    given: Parameters
+    declared: Parameters
     since: float
     states: int = 0
     steps: int = 0
@@ -38,8 +38,8 @@ class Activity:
     def statistics(self, running: Sequence[Run], initial_states: int) -> Statistics:
         """Describe the running search, or else the running walks. An initial search has `initial_states` so far."""
         searches = [run for run in running if isinstance(run, Search)]
-        shown = next((run.parameters for run in (*searches, *running)), self.given)
-        changed = {name: value for name, value in shown.items() if value != self.given[name]}
+        shown = next((run.parameters for run in (*searches, *running)), self.declared)
+        changed = {name: value for name, value in shown.items() if value != self.declared[name]}
         verb = "walking" if running and not searches else "searching"
         within = f"{verb} at {format_bounds(changed) or 'the declared bounds'}"
         states = self.states
@@ -50,6 +50,6 @@ class Activity:
             counts = f"{pluralise(states, 'state')} and {pluralise(self.steps, 'random step')} so far"
             within += f"  {counts}"
         doing = ""
-        if any(search.kind is SearchKind.OVERTIME for search in searches):
-            doing = f"{counts}  {IN_OVERTIME}".strip()
+        if any(search.kind is SearchKind.EXTENDED for search in searches):
+            doing = f"{counts}  {EXTENDED_NOTICE}".strip()
         return Statistics(started=self.since, within=within, doing=doing, so_far=self.first_result)

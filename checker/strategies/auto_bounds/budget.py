@@ -13,9 +13,9 @@ from collections.abc import Generator, Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, NamedTuple
 
-from ...core.run_kinds import Payer, SearchKind, WalkEngine
+from ...core.run_kinds import BudgetAccount, SearchKind, WalkEngine
 from ...core.runs import Outcome, Run, Search, Walks
-from ..scheduler import Schedule
+from ..schedules import Schedule, in_parallel, perform_run
 
 BUDGET_SECONDS = 120.0
 """The budget of all searches and walks: about a minute on two cores."""
@@ -24,7 +24,7 @@ SEARCHES_SECONDS = 50.0
 WALKS_SECONDS = 45.0
 """The shares of the searches and of the walks beside them. The walks that follow both get the rest."""
 
-TRIALS_SECONDS = 30.0
+UNBOUNDED_ATTEMPTS_SECONDS = 30.0
 """The addition for searches at higher bounds on a network that may cost more than the protocol's own."""
 
 RECOVERY_INITIAL_SECONDS = 13.0
@@ -55,21 +55,40 @@ class Part(NamedTuple):
     series: Series
 
 
-class Aside(NamedTuple):
-    """A series with nominal `seconds` of its own, for which the enclosing one does not pay."""
-
+class _OwnBudget(NamedTuple):
     seconds: float
     series: Series
 
 
-class Quote(NamedTuple):
-    """A request for the allowance that a run would get if it started now."""
-
+class _AllowanceQuery(NamedTuple):
     run: Run
 
 
-Series = Generator[Run | Aside | Quote | Sequence[Part], Any, Any]
-"""A `Schedule` whose runs have no allowance yet."""
+Series = Generator[Run | _OwnBudget | _AllowanceQuery | Sequence[Part], Any, Any]
+"""A `Schedule` whose runs have no allowance yet. It waits for `perform_run` or for one of the next four functions."""
+
+
+def share_budget(parts: Sequence[Part]) -> Generator[Sequence[Part], Any, list[Outcome]]:
+    """Run some series in parallel, and divide what is left among them by weight. Return all their outcomes."""
+    outcomes: list[Outcome] = yield parts
+    return outcomes
+
+
+def with_share(share: float, series: Series) -> Generator[Sequence[Part], Any, list[Outcome]]:
+    """Run a series with a `share` of what is left, and return its outcomes."""
+    return (yield from share_budget([Part(share, series), reserve(1 - share)]))
+
+
+def with_own_budget(seconds: float, series: Series) -> Generator[_OwnBudget, Any, list[Outcome]]:
+    """Run a series with nominal `seconds` for which the caller is not charged, and return its outcomes."""
+    outcomes: list[Outcome] = yield _OwnBudget(seconds, series)
+    return outcomes
+
+
+def ask_allowance(run: Run) -> Generator[_AllowanceQuery, Any, float]:
+    """Return the allowance that a run would get if it started now."""
+    allowance: float = yield _AllowanceQuery(run)
+    return allowance
 
 
 def usual_allowance(run: Run) -> float:
@@ -84,23 +103,13 @@ def usual_allowance(run: Run) -> float:
     return min(seconds, MAX_SEARCH_SECONDS)
 
 
-def single(run: Run) -> Series:
-    """Return the series of one run."""
-    yield run
-
-
 def reserve(weight: float) -> Part:
     """Return a part that does nothing, and so keeps its share for later runs."""
 
     def idle() -> Series:
-        yield []
+        yield from share_budget([])
 
     return Part(weight, idle())
-
-
-def share_of(share: float, series: Series) -> list[Part]:
-    """Return the step in which a series has a `share` of what is left."""
-    return [Part(share, series), reserve(1 - share)]
 
 
 def weigh(runs: Iterable[Run], series: Series) -> Part:
@@ -109,7 +118,11 @@ def weigh(runs: Iterable[Run], series: Series) -> Part:
 
 
 def within(seconds: float, series: Series, built: Mapping[str, float] | None = None) -> Schedule:
-    """Give the runs of a series their allowances out of `seconds`. The builds in `built` have been paid for."""
+    """Turn a series into a schedule, by giving each of its runs an allowance out of `seconds`.
+
+    Runs share machine code, and which of them compiles it depends on the workers and the cache. So every run reports
+    the builds that it used, and a series pays for each once. It has already paid for those in `built`.
+    """
     paid = dict(built or {})
     received: Any = None
     while True:
@@ -118,34 +131,42 @@ def within(seconds: float, series: Series, built: Mapping[str, float] | None = N
         except StopIteration as end:
             return end.value
         if isinstance(step, Run):
-            received = yield _allow(step, seconds)
+            received = yield from perform_run(_allow(step, seconds))
             if _is_charged(received):
                 seconds -= _pay([received], paid)
-        elif isinstance(step, Quote):
+        elif isinstance(step, _AllowanceQuery):
             received = _allow(step.run, seconds).allowance
-        elif isinstance(step, Aside):
-            received = yield [within(step.seconds, step.series, paid)]
+        elif isinstance(step, _OwnBudget):
+            received = yield from in_parallel([within(step.seconds, step.series, paid)])
         else:
             total = sum(part.weight for part in step) or 1
-            received = yield [within(seconds * part.weight / total, part.series, paid) for part in step]
+            received = yield from in_parallel(
+                [within(seconds * part.weight / total, part.series, paid) for part in step]
+            )
             seconds -= _pay(filter(_is_charged, received), paid)
 
 
 def total_cost(outcomes: Iterable[Outcome]) -> float:
     """Return what the budget of the check has paid for some runs."""
-    paid = [outcome for outcome in outcomes if _is_charged(outcome) and outcome.run.payer is not Payer.TRIALS]
+    paid = [
+        outcome
+        for outcome in outcomes
+        if _is_charged(outcome) and outcome.run.account is not BudgetAccount.UNBOUNDED_ATTEMPTS
+    ]
     return _pay(paid, {})
 
 
 def _is_charged(outcome: Outcome) -> bool:
     """Return whether a run reduces what is left for the later ones of its series."""
-    if outcome.run.payer is Payer.CHECK_IF_FINISHED:
+    if outcome.run.account is BudgetAccount.CHECK_IF_FINISHED:
         return outcome.is_exhaustive
-    return outcome.run.payer is not Payer.NOBODY
+    return outcome.run.account is not BudgetAccount.NONE
 
 
 def _allow(run: Run, left: float) -> Run:
-    if isinstance(run, Search) and (run.has_own_allowance or not run.limit):  # the latter is limited by the user's time
+    if isinstance(run, Search) and run.has_own_allowance:
+        return run
+    if isinstance(run, Search) and not run.limit:  # only the user's time limits it
         return run
     if isinstance(run, Walks) and run.engine is WalkEngine.REFERENCE:
         return run

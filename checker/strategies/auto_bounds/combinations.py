@@ -14,7 +14,7 @@ from ...core import Parameters
 from ...core.run_kinds import SearchKind
 from ...core.runs import Outcome, Run, Search, is_within
 from ...ir.roles import ParameterRole
-from ..bounds.choices import Bounds
+from ..bounds.facts import Bounds
 from .budget import Series
 from .series import Known, confirming, on_network_of, search
 
@@ -77,13 +77,13 @@ def predict_states(run: Search, bounds: Bounds, earlier: Sequence[Outcome]) -> f
 
 def _sizes(bounds: Bounds, parameters: Parameters) -> _Sizes:
     """Return the bounds that vary independently. Budgets and capacities follow them."""
-    faults = (name for name in bounds.order if bounds.roles[name] is ParameterRole.FAULTS)
+    faults = (name for name in bounds.raisable if bounds.roles[name] is ParameterRole.FAULTS)
     return (
         max((parameters[name] for name in faults), default=0),
         max((parameters[name] for name in bounds.raisable_lengths), default=0),
         parameters[bounds.rounds] if bounds.rounds else 0,
         *(parameters[name] for name in (*bounds.clusters, *bounds.other_ranges)),
-        *(parameters[name] for name in bounds.order if bounds.roles[name] is ParameterRole.SYMBOLS),
+        *(parameters[name] for name in bounds.raisable if bounds.roles[name] is ParameterRole.SYMBOLS),
     )
 
 

@@ -10,7 +10,8 @@ from collections.abc import Sequence
 
 from ...core.runs import Outcome, Run, Search
 from ...ir.roles import ParameterRole
-from ..bounds.choices import Bounds
+from ..bounds.facts import Bounds
+from ..bounds.frontier import find_frontier
 from .budget import Series
 from .series import GROWTH, on_network_of, search
 
@@ -25,7 +26,7 @@ def search_nearest(planned: Sequence[Run], bounds: Bounds, initial: Outcome) -> 
     """
     assert initial.result is not None
     pruned = initial.result.cut
-    raisable = bounds.frontier(initial.result).next
+    raisable = find_frontier(bounds, initial.result).next
     runs = [run for run in planned if isinstance(run, Search) and run.raises in raisable]
     runs.sort(key=lambda run: pruned.get(run.raises, 0), reverse=True)
     for run in runs:

@@ -1,7 +1,7 @@
-"""The decision to search higher bounds on the protocol's own network too, after the trials on the unbounded one.
+"""The decision to search higher bounds on the protocol's own network too, after the unbounded attempts.
 
-A protocol may pass its trials up to `epochs=2`, and rely on the order of its queues from `epochs=3` on. Only its own
-network can then say anything about three epochs.
+A protocol may pass on the unbounded network up to `epochs=2`, and rely on the order of its queues from `epochs=3` on.
+Only its own network can then say anything about three epochs.
 """
 
 from __future__ import annotations
@@ -9,36 +9,39 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from ...core.run_kinds import SearchKind
+from ...core.run_kinds import Purpose, SearchKind
 from ...core.runs import Outcome, Search
+from ..schedules import perform_run
 from .budget import SEARCH_SETUP_SECONDS, SECONDS_PER_STATE, Series
-from .overtime import INITIAL_SECONDS
+from .extended_budget import INITIAL_SECONDS
 from .raising import TINY_SEARCH
 
 RIVAL_FACTOR = 2
-"""The multiple of a trial's work beyond which the protocol's own network cannot get further within its budget."""
-
-COMPARISON = "comparison of networks"
+"""The multiple of an attempt's work beyond which the protocol's own network cannot get further within its budget."""
 
 
-def begin_own_network(trials: Sequence[Outcome]) -> Series:
+def begin_own_network(attempts: Sequence[Outcome]) -> Series:
     """Search the declared bounds on the protocol's own network, and return the outcome, or None if that is pointless.
 
     It is pointless if the unbounded network has applied at all bounds, and is clearly the cheaper one at the highest.
     """
-    initial = trials[0].run
+    initial = attempts[0].run
     assert isinstance(initial, Search)
-    if not any(trial.bounded and not trial.consumption for trial in trials):
-        largest = max((trial for trial in trials if trial.is_exhaustive), key=_count_work)
+    if not any(attempt.fallback and not attempt.consumption for attempt in attempts):
+        largest = max((attempt for attempt in attempts if attempt.is_exhaustive), key=_count_work)
         assert isinstance(largest.run, Search)
-        if _count_work(largest) < TINY_SEARCH and all(trial.is_exhaustive or trial.bounded for trial in trials):
+        if _count_work(largest) < TINY_SEARCH and all(
+            attempt.is_exhaustive or attempt.fallback for attempt in attempts
+        ):
             return None
-        rival = Search(largest.run.parameters, COMPARISON, stands_for=largest.run.stands_for)
-        outcome: Outcome = yield replace(rival, limit=max(TINY_SEARCH, RIVAL_FACTOR * _count_work(largest)))
+        rival = Search(largest.run.parameters, Purpose.NETWORK_COMPARISON, stands_for=largest.run.stands_for)
+        outcome = yield from perform_run(replace(rival, limit=max(TINY_SEARCH, RIVAL_FACTOR * _count_work(largest))))
         if not outcome.is_exhaustive:
             return None
-    run = Search(initial.parameters, "initial bounds", kind=SearchKind.AFTER_TRIALS, allowance=INITIAL_SECONDS)
-    outcome = yield run
+    run = Search(
+        initial.parameters, Purpose.INITIAL, kind=SearchKind.AFTER_UNBOUNDED_ATTEMPTS, allowance=INITIAL_SECONDS
+    )
+    outcome = yield from perform_run(run)
     # It is the first search of its own series, but the log has another initial one.
     return replace(outcome, run=replace(run, kind=SearchKind.INITIAL)) if outcome.is_exhaustive else None
 

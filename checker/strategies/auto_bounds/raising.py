@@ -14,14 +14,16 @@ from random import Random
 
 from ...core import Parameters, SearchResult
 from ...core.results.leading_search import highest_search
-from ...core.run_kinds import SearchKind, SearchNetwork
+from ...core.run_kinds import Purpose, SearchKind, SearchNetwork
 from ...core.runs import MAX_MEMBERS, Outcome, Search, Walks, covers, find_plateaus
 from ...ir.roles import ParameterRole
-from ..bounds.choices import Bounds
-from .budget import SECONDS_PER_STATE, Part, Series
-from .corners import lower_until_cheap
+from ..bounds import adjust
+from ..bounds.facts import Bounds
+from ..bounds.frontier import find_frontier
+from .budget import SECONDS_PER_STATE, Part, Series, share_budget
 from .required import count_nodes
 from .series import GROWTH, Known, on_network_of, search
+from .templates import lower_until_cheap
 
 MAIN_SECONDS = 2.0
 CHEAP_SECONDS = 0.75
@@ -57,13 +59,15 @@ def search_by_cost(bounds: Bounds, initial: Outcome, earlier: Sequence[Outcome],
     """
     known = list(earlier)
     if not is_timed:  # the user's time goes to the same series later
-        known += yield [Part(1, raise_bounds(bounds, highest_outcome(known), MAIN_SECONDS, known))]
-    known += yield [Part(1, raise_bounds(bounds, initial, CHEAP_SECONDS, known, [name])) for name in bounds.order]
-    members = [name for name in bounds.order if bounds.roles[name] in (ParameterRole.CLUSTER, ParameterRole.SYMBOLS)]
-    others = [name for name in bounds.order if name not in members]
+        known += yield from share_budget([Part(1, raise_bounds(bounds, highest_outcome(known), MAIN_SECONDS, known))])
+    known += yield from share_budget(
+        [Part(1, raise_bounds(bounds, initial, CHEAP_SECONDS, known, [name])) for name in bounds.raisable]
+    )
+    members = [name for name in bounds.raisable if bounds.roles[name] in (ParameterRole.CLUSTER, ParameterRole.SYMBOLS)]
+    others = [name for name in bounds.raisable if name not in members]
     # The main search may have left a declared value that no higher one covers, such as the size of a ring.
     pruning = [name for name in others if name in bounds.only_pruning]
-    if not covers(highest_outcome(known).run.parameters, bounds.given, bounds.only_pruning):
+    if not covers(highest_outcome(known).run.parameters, bounds.declared, bounds.only_pruning):
         yield from raise_bounds(bounds, initial, CHEAP_SECONDS, known, pruning)
     largest = yield from raise_bounds(bounds, initial, CHEAP_SECONDS, known, members)
     if largest is not initial:
@@ -84,29 +88,31 @@ def raise_bounds(
     is_main = names is None
     is_timed = math.isinf(seconds)
     setup = SETUP_SECONDS if is_main else max(SETUP_SECONDS, SECONDS_PER_NODE * count_nodes(bounds.program))
-    rising = set(bounds.order if names is None else names)
+    rising = set(bounds.raisable if names is None else names)
     careful = set[str]()  # those that rise by one step, since doubling them was too much
     growth = dict.fromkeys(rising, 1.0)  # the factor on the work of each bound's last raise by one step
     seen = [*earlier, start]
     resting: set[str] = set()  # those that add no state, until another bound does
-    for name in cycle(bounds.order):
-        wanted = (bounds.frontier(result).next.keys() & rising) - resting
+    for name in cycle(bounds.raisable):
+        wanted = (find_frontier(bounds, result).next.keys() & rising) - resting
         affordable = seconds / SECONDS_PER_STATE
         if not wanted or seconds < setup or GROWTH * result.generated_states > 4 * affordable:
             break
         if name not in wanted:
             continue
-        step = bounds.increase(current, name)
+        step = adjust.increase(bounds, current, name)
         parameters = step
         may_double = name in bounds.only_pruning and bounds.roles[name] is not ParameterRole.SYMBOLS
         if may_double and name not in careful and result.generated_states < TINY_SEARCH:
             # A guard may wait for a far higher value, so a range that has added no state gets one more try.
             is_flat = name not in result.cut and name in dict(find_plateaus(_results(seen), [name]))
-            parameters = bounds.raise_to(step, {name: MAX_DOUBLED if is_flat else min(2 * current[name], MAX_DOUBLED)})
+            parameters = adjust.raise_to(
+                bounds, step, {name: MAX_DOUBLED if is_flat else min(2 * current[name], MAX_DOUBLED)}
+            )
         may_go_on = not is_main or keeps_majorities(bounds, current, parameters)
         run = Search(
             parameters,
-            "higher bounds",
+            Purpose.HIGHER_BOUNDS,
             is_required=not is_timed,
             kind=SearchKind.LEADING if is_main and may_go_on else SearchKind.SIDE,
             network=SearchNetwork.UNBOUNDED,
@@ -119,7 +125,7 @@ def raise_bounds(
                 resting.add(name)
                 continue
             # Processes without a state of their own may still make up a number that a guard waits for.
-            parameters = bounds.resize(current, [name], MAX_MEMBERS)
+            parameters = adjust.resize(bounds, current, [name], MAX_MEMBERS)
             run = replace(run, parameters=parameters)
         if not is_timed:
             is_cheap = setup + growth[name] * start.cost.seconds < seconds
@@ -150,7 +156,7 @@ def raise_bounds(
             start = outcome
             result = outcome.result
             reached = bounds.of_search(result)
-            current = reached if is_main else bounds.raise_to(parameters, {name: reached[name]})
+            current = reached if is_main else adjust.raise_to(bounds, parameters, {name: reached[name]})
         elif outcome.has_checked_rest and not is_main and name not in bounds.clusters:
             current = parameters  # a property that fails initially must not hide a bug of the others
         elif parameters != step and outcome.cost.seconds < (run.patience or math.inf):
@@ -170,14 +176,18 @@ def _is_alike(bounds: Bounds, one: Parameters, other: Parameters, raised: str) -
 
 
 def _highest(bounds: Bounds, name: str) -> int:
-    declared: int = bounds.given[name]
+    declared: int = bounds.declared[name]
     if name in bounds.clusters:
         return max(MAX_MEMBERS, declared + 1)
     return max(MAX_MEMBERS if bounds.roles[name] is ParameterRole.SYMBOLS else MAX_DOUBLED, declared + 2)
 
 
 def keeps_majorities(bounds: Bounds, lower: Parameters, higher: Parameters) -> bool:
-    """Return whether no cluster grows, except to the next odd size. Others cost more than they add to a summary."""
+    """Return whether each cluster keeps its size, or grows from an even size to the next odd one.
+
+    Only such a search may lead the result. Any other larger cluster would use up the work that higher rounds need, so
+    it is left to the series that raise one bound alone.
+    """
     return all(higher[name] in (lower[name], lower[name] | 1) for name in bounds.clusters)
 
 
@@ -189,6 +199,6 @@ def highest_outcome(outcomes: Collection[Outcome]) -> Outcome:
 
 def random_walks(bounds: Bounds, seed: int) -> Iterator[Walks]:
     """Yield endless walks at wider and then at random bounds."""
-    for number, parameters in zip(count(seed), bounds.widenings(Random(seed))):
+    for number, parameters in zip(count(seed), adjust.widenings(bounds, Random(seed))):
         cheap = lower_until_cheap(bounds, parameters)
-        yield Walks(cheap, "random bounds", is_required=False, count=EXTRA_WALKS, seed=number)
+        yield Walks(cheap, Purpose.RANDOM_BOUNDS, is_required=False, count=EXTRA_WALKS, seed=number)

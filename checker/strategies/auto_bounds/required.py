@@ -1,7 +1,7 @@
 """The runs that a pass requires: the rows of the table, at the bounds of one model. No machine changes them.
 
-Two rows may come to the same run. In a model without rounds or faults, most rows of `TOGETHER` do. The run is then
-planned once, unless the later row has a higher limit.
+Two rows may come to the same run, as many do in a model without rounds or faults. The run is then planned once,
+unless the later row has a higher limit.
 """
 
 from __future__ import annotations
@@ -16,18 +16,21 @@ from ....models.language import Byzantine, Fifo
 from ....models.language.memo import once_per_check
 from ....models.language.protocol import explicit_parameters
 from ...core import Parameters
-from ...core.results.leading_search import LEADER_CHANGE
-from ...core.run_kinds import SearchKind, SearchNetwork
-from ...core.runs import MAX_MEMBERS, WALK_STEPS, Outcome, Run, Search, Walks, covers, is_within
+from ...core.run_kinds import Purpose, SearchKind, SearchNetwork
+from ...core.runs import MAX_MEMBERS, WALK_STEPS, Run, Search, Walks, covers, is_within
 from ...ir import Program, walk
 from ...ir.features import heard_classes
 from ...ir.roles import ParameterRole
-from ..bounds.choices import Bounds
+from ..bounds import adjust
+from ..bounds.facts import Bounds
 from ..query import SearchQuery
+from ..schedules import perform_run
 from ..unbounded_network import has_messages
 from . import table
 from .budget import Series
-from .corners import (
+from .series import Known, descend
+from .table import STYLES, SearchRow, WalkRow
+from .templates import (
     HIGH,
     MAX_WORDS,
     catch_up,
@@ -37,22 +40,6 @@ from .corners import (
     resolve,
     shorten_until_small,
     with_room,
-)
-from .series import Known, descend
-from .table import (
-    BETWEEN,
-    CORNER,
-    DEEP,
-    FIVE,
-    NEAREST,
-    NEXT,
-    PHASES,
-    ROUNDS,
-    STYLES,
-    TOGETHER,
-    WIDER,
-    SearchRow,
-    WalkRow,
 )
 
 COSTLY_LIMIT = 1_200_000
@@ -99,11 +86,11 @@ class Required(NamedTuple):
         """Whether a search of `together` has the bounds of one for a change of leader."""
         return any(_find_same_search(run, self.leader_change) for run in self.together)
 
-    def left_by(self, trials: Known) -> Required:
-        """Return the searches that the trials have not covered. The walks that stand in have run beside those."""
+    def left_by(self, attempts: Known) -> Required:
+        """Return the searches that the unbounded attempts have not covered. The walks that stand in have run."""
 
         def is_open(run: Run) -> bool:
-            return isinstance(run, Search) and not trials.has_covered(run)
+            return isinstance(run, Search) and not attempts.has_covered(run)
 
         def keep_open(runs: Sequence[Run]) -> list[Run]:
             return list(filter(is_open, runs))
@@ -125,25 +112,25 @@ def plan_required(query: SearchQuery, bounds: Bounds, seed: int) -> Required:
     seeded_walks = [replace(run, seed=next(seeds)) for run in walks.values()]
     nearest = list(_plan_nearest(query, bounds))
     planned: list[Run] = []
-    by_purpose: dict[str, list[list[Run]]] = {}
-    for rows in table.SEARCHES:
-        for starred in list_starred(bounds, rows[0].corner):
+    by_purpose: dict[Purpose, list[list[Run]]] = {}
+    for purpose, rows in table.SEARCHES:
+        for starred in list_starred(bounds, rows[0].template):
             series: list[Run] = []
-            for run in _series(query, bounds, rows, starred):
+            for run in _series(query, bounds, purpose, rows, starred):
                 if same := _find_same_search(run, nearest):
                     # The row can lead the result, so it takes the place and the limits of the other.
                     nearest.remove(same)
                     run = _with_limits_of(run, same)
-                if run.purpose == LEADER_CHANGE and (same := _find_same_search(run, series)):
+                if run.purpose is Purpose.LEADER_CHANGE and (same := _find_same_search(run, series)):
                     # The cheaper way has come to the same bounds, so one attempt gets the higher limits.
                     series[series.index(same)] = _with_limits_of(same, run)
                 elif not any(_repeats(run, earlier, has_costly_steps(query.program)) for earlier in planned):
                     series.append(replace(run, seed=next(seeds)) if isinstance(run, Walks) else run)
                     planned.append(run)
-            by_purpose.setdefault(rows[0].purpose, []).append(series)
-    [leader_change] = by_purpose.pop(LEADER_CHANGE)
-    [together] = by_purpose.pop(TOGETHER)
-    combinations = [*by_purpose.pop(DEEP), *by_purpose.pop(FIVE)]
+            by_purpose.setdefault(purpose, []).append(series)
+    [leader_change] = by_purpose.pop(Purpose.LEADER_CHANGE)
+    [together] = by_purpose.pop(Purpose.TOGETHER)
+    combinations = [*by_purpose.pop(Purpose.ROUNDS_AND_ITEMS), *by_purpose.pop(Purpose.FIVE_VOTERS)]
     others = [series for group in by_purpose.values() for series in group if series]
     others += ([run] for run in _search_between(query, bounds))
     return Required(seeded_walks, leader_change, others, together, combinations, nearest)
@@ -165,14 +152,14 @@ def _with_limits_of(run: Run, other: Run) -> Search:
 
 def _plan_nearest(query: SearchQuery, bounds: Bounds) -> Iterator[Search]:
     """Yield a search for each bound. More processes or symbols are left to the rows, which lower the other bounds."""
-    for name in bounds.order:
-        parameters = bounds.increase(bounds.given, name)
-        if bounds.roles[name] in (ParameterRole.CLUSTER, ParameterRole.SYMBOLS) or parameters == bounds.given:
+    for name in bounds.raisable:
+        parameters = adjust.increase(bounds, bounds.declared, name)
+        if bounds.roles[name] in (ParameterRole.CLUSTER, ParameterRole.SYMBOLS) or parameters == bounds.declared:
             continue
         limit = NEAREST_RANGE_LIMIT if bounds.roles[name] is ParameterRole.BOUND else NEAREST_LIMIT
         yield Search(
             parameters,
-            NEAREST,
+            Purpose.NEAREST,
             kind=SearchKind.NEAREST,
             network=_first_network(query),
             is_thorough=True,
@@ -183,103 +170,114 @@ def _plan_nearest(query: SearchQuery, bounds: Bounds) -> Iterator[Search]:
 
 
 def _repeats(run: Run, earlier: Run, is_costly: bool) -> bool:
-    """Return whether two rows come to the same run. The search for a change of leader may never be reached."""
+    """Return whether a run is needless because an `earlier` row comes to the same one.
+
+    The searches for a change of leader are alternatives, and the later ones may never start. So they replace no run of
+    another purpose.
+    """
     if type(run) is not type(earlier) or run.parameters != earlier.parameters:
         return False
-    if run.purpose != earlier.purpose and earlier.purpose == LEADER_CHANGE:
+    if run.purpose is not earlier.purpose and earlier.purpose is Purpose.LEADER_CHANGE:
         return False
     if isinstance(run, Search) and isinstance(earlier, Search) and not is_costly:  # worth a retry with a higher limit
         return run.limit <= earlier.limit and run.bounded_limit <= earlier.bounded_limit
     return True
 
 
-def _series(query: SearchQuery, bounds: Bounds, rows: Sequence[SearchRow], starred: str) -> Iterator[Run]:
+def _series(
+    query: SearchQuery, bounds: Bounds, purpose: Purpose, rows: Sequence[SearchRow], starred: str
+) -> Iterator[Run]:
     """Yield the searches of some rows that the initial one does not cover, and then the walks that stand in."""
     network = _first_network(query)
     is_unbounded = network is SearchNetwork.UNBOUNDED
     # Many protocols on a `Fifo` need it, and then its capacity is a bound like any other.
     ignores_capacity = is_unbounded and not isinstance(query.program.network, Fifo)
-    ignored = {name: bounds.given[name] for name in bounds.on_messages if ignores_capacity}
-    is_leader_change = rows[0].purpose == LEADER_CHANGE
+    ignored = {name: bounds.declared[name] for name in bounds.on_messages if ignores_capacity}
+    is_leader_change = purpose is Purpose.LEADER_CHANGE
     has_voters = any(name in bounds.majorities for name in bounds.clusters)
     if is_leader_change and not (bounds.rounds or has_voters):
         return
-    if is_leader_change and is_within(resolve(bounds, rows[0].corner), bounds.given):
+    if is_leader_change and is_within(resolve(bounds, rows[0].template), bounds.declared):
         return
-    if rows[0].purpose == NEXT and not is_small(query.program):  # a search this small is not worth compiling
+    if purpose is Purpose.NEXT_SIZES and not is_small(query.program):  # a search this small is not worth compiling
         return
     stand_ins = []
     for row in rows:
-        parameters = resolve(bounds, row.corner, starred)
-        if covers(bounds.given, {**parameters, **ignored}, bounds.only_pruning):
+        parameters = resolve(bounds, row.template, starred)
+        if covers(bounds.declared, {**parameters, **ignored}, bounds.only_pruning):
             continue
         limit = 1000 * (row.unbounded if is_unbounded else row.bounded)
         run = Search(
             parameters,
-            row.purpose,
-            kind=SearchKind.LEADING if row.purpose in (LEADER_CHANGE, TOGETHER) else SearchKind.SIDE,
+            purpose,
+            kind=SearchKind.LEADING if purpose in (Purpose.LEADER_CHANGE, Purpose.TOGETHER) else SearchKind.SIDE,
             network=network,
-            any_crashes=row.purpose == TOGETHER and bool(query.program.faults),
-            is_thorough=row.purpose in (LEADER_CHANGE, NEXT),
+            any_crashes=purpose is Purpose.TOGETHER and bool(query.program.faults),
+            is_thorough=purpose in (Purpose.LEADER_CHANGE, Purpose.NEXT_SIZES),
             limit=min(limit, COSTLY_LIMIT) if has_costly_steps(query.program) else limit,
             bounded_limit=1000 * row.bounded,
         )
         # One proposer or client can often play the parts of several, with far fewer states.
-        if row.corner.others == 1 and (declared := resolve(bounds, row.corner._replace(others="."))) != parameters:
+        if row.template.others == 1 and (declared := resolve(bounds, row.template._replace(others="."))) != parameters:
             if query.options.deadlock or query.options.go_on:  # these say nothing about a larger cluster
                 continue
             run = replace(run, stands_for=declared)
         yield run
         if row.walks:
             if is_leader_change:  # walks can afford the declared lengths
-                parameters = resolve(bounds, row.corner._replace(items="."))
+                parameters = resolve(bounds, row.template._replace(items="."))
             roomy = lower_until_cheap(bounds, with_room(bounds, parameters, 0))
             # They bring a warning that no search had a second leader, which a model without voters may not have at all.
-            purpose = TOGETHER if is_leader_change and not has_voters else row.purpose
-            stand_ins.append(Walks(roomy, purpose, count=row.walks, replaces=parameters))
+            stand_in = Purpose.TOGETHER if is_leader_change and not has_voters else purpose
+            stand_ins.append(Walks(roomy, stand_in, count=row.walks, replaces=parameters))
     yield from stand_ins
 
 
 def _walks(query: SearchQuery, bounds: Bounds) -> Iterator[Walks]:
     for number, row in enumerate(table.WALKS):
-        if row.purpose == ROUNDS and not has_messages(query.program):
+        if row.purpose is Purpose.BY_ROUNDS and not has_messages(query.program):
             continue
-        for starred in list_starred(bounds, row.corner):
+        for starred in list_starred(bounds, row.template):
             run = replace(plan_walks(bounds, row, starred), row=number)
-            is_smaller = any(run.parameters[name] < bounds.given[name] for name in bounds.clusters)
+            is_smaller = any(run.parameters[name] < bounds.declared[name] for name in bounds.clusters)
             if run.focus and bounds.round_counters and is_byzantine(query.program):
                 run = replace(run, count=min(run.count, BYZANTINE_WALKS))
             if not (is_smaller and query.asks_reachability):
                 yield run
         # A higher value of a bound that steps compute with, such as the size of a ring, covers no lower one.
-        if row.corner.ranges == HIGH:
+        if row.template.ranges == HIGH:
             for kept in dict.fromkeys([*((name,) for name in bounds.computed), tuple(bounds.computed)]):
                 yield replace(plan_walks(bounds.keeping(kept), row), row=number)
     # The rows leave a cluster with Byzantine members as it is.
-    corner = table.WALKS[1].corner._replace(voters=".")
-    usual = resolve(bounds, corner)
+    template = table.WALKS[1].template._replace(voters=".")
+    usual = resolve(bounds, template)
     for name in filter(bounds.byzantine.__contains__, bounds.clusters):
         for size in (usual[name], *_list_sizes_between(bounds, name)):
-            yield _walk_briefly(bounds, catch_up(bounds, bounds.pad(usual, name, size), corner))
-        yield _walk_briefly(bounds, catch_up(bounds, bounds.increase(usual, name), corner))
+            yield _walk_briefly(bounds, catch_up(bounds, adjust.pad(bounds, usual, name, size), template))
+        yield _walk_briefly(bounds, catch_up(bounds, adjust.increase(bounds, usual, name), template))
 
 
 def _walk_briefly(bounds: Bounds, wanted: Parameters) -> Walks:
     parameters, left_out = afford(bounds, wanted, 0)
-    return Walks(parameters, WIDER, count=table.WALKS[0].walks, left_out=left_out)
+    return Walks(parameters, Purpose.WIDER_BOUNDS, count=table.WALKS[0].walks, left_out=left_out)
 
 
 def _list_sizes_between(bounds: Bounds, cluster: str) -> list[int]:
-    return bounds.byzantine[cluster].list_between(bounds.given, bounds.yielding)
+    return bounds.byzantine[cluster].list_between(bounds.declared, bounds.raisable_for_constraints)
 
 
 def _search_between(query: SearchQuery, bounds: Bounds) -> Iterator[Search]:
     """Yield the searches with more correct processes. Quorums that do not intersect show within one round."""
-    least = bounds.without_faults(bounds.lowest(1))
+    least = adjust.without_faults(bounds, adjust.lowest(bounds, 1))
     for name in filter(bounds.byzantine.__contains__, bounds.clusters):
         for size in _list_sizes_between(bounds, name):
             if size <= MAX_MEMBERS:
-                run = Search(bounds.pad(least, name, size), BETWEEN, network=_first_network(query), is_thorough=True)
+                run = Search(
+                    adjust.pad(bounds, least, name, size),
+                    Purpose.SIZES_BETWEEN,
+                    network=_first_network(query),
+                    is_thorough=True,
+                )
                 yield replace(run, limit=BETWEEN_LIMIT, bounded_limit=BETWEEN_LIMIT)
 
 
@@ -298,29 +296,31 @@ def afford(bounds: Bounds, parameters: Parameters, messages: int) -> tuple[Param
 
 def describe_lowered(bounds: Bounds, wanted: Parameters, cheap: Parameters) -> str:
     """Return what walks leave out at `cheap` bounds, or "" if none is lower than `wanted`."""
-    lowered = [name for name in bounds.order if cheap[name] < wanted[name]]
+    lowered = [name for name in bounds.raisable if cheap[name] < wanted[name]]
     return f"some walks at higher {', '.join(lowered)}, whose steps have too many choices" if lowered else ""
 
 
 def plan_walks(bounds: Bounds, row: WalkRow, starred: str = "", base: Parameters | None = None) -> Walks:
     """Return the walks of a row, as high as their steps stay cheap. `base` has the cluster sizes, if not the row."""
     style = STYLES[row.purpose]
-    parameters = resolve(bounds, row.corner, starred)
+    parameters = resolve(bounds, row.template, starred)
     if base is not None:
-        others = [name for name in bounds.order if name not in bounds.clusters]
-        parameters = bounds.raise_to(base, {name: parameters[name] for name in others})
-    elif row.corner.faults != ".":
+        others = [name for name in bounds.raisable if name not in bounds.clusters]
+        parameters = adjust.raise_to(bounds, base, {name: parameters[name] for name in others})
+    elif row.template.faults != ".":
         for name in bounds.all_correct:
-            parameters = catch_up(bounds, bounds.increase(parameters, name), row.corner, starred)
+            parameters = catch_up(bounds, adjust.increase(bounds, parameters, name), row.template, starred)
     parameters, left_out = afford(bounds, parameters, style.messages)
     steps = style.steps
     walks = row.walks
-    if row.purpose in (PHASES, CORNER):
-        parameters = shorten_until_small(bounds, parameters, MAX_WORDS if row.purpose == PHASES else math.inf)
-    if row.purpose == CORNER:
+    if row.purpose in (Purpose.LONG_WALKS, Purpose.HIGH_BOUNDS):
+        parameters = shorten_until_small(
+            bounds, parameters, MAX_WORDS if row.purpose is Purpose.LONG_WALKS else math.inf
+        )
+    if row.purpose is Purpose.HIGH_BOUNDS:
         steps = STEPS_PER_RAISE * high_value(bounds)
     # No timer expires within a round, so a model with timers gains more from its handovers.
-    if row.purpose == ROUNDS and row.corner.faults == "." and bounds.program.timing is not None:
+    if row.purpose is Purpose.BY_ROUNDS and row.template.faults == "." and bounds.program.timing is not None:
         walks //= 8
     return Walks(parameters, row.purpose, count=walks, steps=steps, focus=style.focus, left_out=left_out)
 
@@ -331,7 +331,7 @@ def list_unplanned(query: SearchQuery, bounds: Bounds) -> Iterator[str]:
         yield "other cluster sizes and long walks, because the check starts from a trace"
         return
     explicit = explicit_parameters(bounds.protocol).difference(bounds.byzantine)
-    if fixed := [name for name in bounds.clusters if name in explicit and bounds.given[name] + 1 < 5]:
+    if fixed := [name for name in bounds.clusters if name in explicit and bounds.declared[name] + 1 < 5]:
         yield f"the runs with five processes, because the size of {' and '.join(fixed)} is fixed"
     if query.asks_reachability and bounds.resizable:
         yield "clusters below the declared size, which --never does not try"
@@ -340,7 +340,7 @@ def list_unplanned(query: SearchQuery, bounds: Bounds) -> Iterator[str]:
 def change_leader(attempts: Sequence[Run]) -> Series:
     """Try each way to cover a change of leader until one does. Only the last search is worth a bounded network."""
     for number, run in enumerate(attempts):
-        outcome: Outcome = yield run
+        outcome = yield from perform_run(run)
         is_last_search = not any(isinstance(later, Search) for later in attempts[number + 1 :])
         if isinstance(run, Search):
             outcome = yield from descend(outcome, may_bound=is_last_search)
@@ -354,11 +354,14 @@ def lowest_walks(bounds: Bounds, seed: int, turns: Iterable[int]) -> Iterator[Wa
     Most steps of such a model do not lead to its bug, so the walks are long and have as few choices as possible. Only
     bounds that merely prune are lowered, so the walks find nothing that the initial search would not.
     """
-    lowest = {tuple(corner.values()): corner for corner in (bounds.lowest(0), bounds.lowest(1), bounds.given)}
+    lowest = {
+        tuple(parameters.values()): parameters
+        for parameters in (adjust.lowest(bounds, 0), adjust.lowest(bounds, 1), bounds.declared)
+    }
     seeds = count((seed << 32) + 2**15)
     for turn in turns:
         for parameters in lowest.values():
-            yield Walks(parameters, "lowest bounds", count=turn * 2048, steps=4 * WALK_STEPS, seed=next(seeds))
+            yield Walks(parameters, Purpose.LOWEST_BOUNDS, count=turn * 2048, steps=4 * WALK_STEPS, seed=next(seeds))
 
 
 @once_per_check

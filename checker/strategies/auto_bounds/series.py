@@ -16,12 +16,13 @@ from dataclasses import replace
 from typing import NamedTuple, overload
 
 from ...core import SearchResult, Verdict
-from ...core.run_kinds import SearchKind
-from ...core.runs import SLOW_ANALYSIS, Outcome, Run, Search, Walks, covers, find_plateaus, is_within
-from ..bounds.choices import Bounds
+from ...core.run_kinds import FallbackCause, SearchKind
+from ...core.runs import Outcome, Run, Search, Walks, covers, find_plateaus, is_within
+from ..bounds.facts import Bounds
 from ..network_levels import CAPACITY_FACTOR
-from .budget import Quote, Series, usual_allowance
-from .overtime import is_too_large, persist
+from ..schedules import perform_run
+from .budget import Series, ask_allowance, usual_allowance
+from .extended_budget import is_too_large, search_with_extension
 
 GROWTH = 12
 """The factor by which the next bounds multiply the work on an unbounded network. For Raft it is 8 to 17."""
@@ -57,9 +58,12 @@ class Known(NamedTuple):
         return None
 
     def rules_out(self, run: Run) -> bool:
-        """Return whether a search would add no state, or is unbounded and has a limit far below what a part needed.
+        """Return whether the earlier outcomes make a run pointless.
 
-        Walks are needless if an exhaustive search on that network covers the one that they stand in for.
+        Walks that stand in for a search are pointless once a search on the unbounded network has covered its bounds.
+        A search is pointless if it only adds processes or symbols that add no state. On the unbounded network it is
+        also pointless if a part of its state space took twice its limit: it cannot finish, and an unfinished search
+        there is not breadth-first, so it covers nothing.
         """
         if isinstance(run, Walks) and run.replaces:
             passed = _list_passes(filter(_is_unbounded, self.outcomes))
@@ -78,11 +82,15 @@ class Known(NamedTuple):
         return any(part is not None and part.exhaustive and part.generated_states > 2 * run.limit for part in parts)
 
     def find_abandoned(self, run: Search, allowance: float = math.inf) -> Outcome | None:
-        """Return a search that had a part of the states of this one, and did not finish with as much work."""
+        """Return an earlier search whose failure shows that this one cannot finish with its `allowance`.
+
+        That search had the same network and a subset of the states, and gave up after at least as much work.
+        """
         work = min(allowance, usual_allowance(run))
         for outcome in self.outcomes:
             done = outcome.run
-            if not isinstance(done, Search) or not (is_too_large(outcome) or outcome.bounded == SLOW_ANALYSIS):
+            has_run_out = is_too_large(outcome) or outcome.falls_back_for(FallbackCause.SLOW_ANALYSIS)
+            if not (isinstance(done, Search) and has_run_out):
                 continue
             if (done.network, done.consumption) != (run.network, run.consumption) or done.capacity > run.capacity:
                 continue
@@ -94,15 +102,22 @@ class Known(NamedTuple):
                 return outcome
         return None
 
-    def find_failed_trial(self, run: Search) -> Outcome | None:
-        """Return a trial that failed at lower bounds, for a reason that the limit of this one would not remove."""
-        if not run.is_trial:
+    def find_failed_attempt(self, run: Search) -> Outcome | None:
+        """Return an unbounded attempt at lower bounds whose failure this one would repeat.
+
+        A spurious counterexample stays at higher bounds. Too many states stay too, unless the limit is far higher.
+        """
+        if not run.is_unbounded_attempt:
             return None
         for outcome in self.outcomes:
             done = outcome.run
-            if not (isinstance(done, Search) and done.is_trial and is_within(done.parameters, run.parameters)):
+            if not (
+                isinstance(done, Search) and done.is_unbounded_attempt and is_within(done.parameters, run.parameters)
+            ):
                 continue
-            if (outcome.bounded and not outcome.consumption) or (is_too_large(outcome) and run.limit <= 2 * done.limit):
+            if (outcome.fallback and not outcome.consumption) or (
+                is_too_large(outcome) and run.limit <= 2 * done.limit
+            ):
                 return outcome
         return None
 
@@ -128,14 +143,15 @@ def search(run: Search, known: Known = NOTHING_KNOWN) -> Series:
     """Run a search, on a lower level of the network if its own cannot decide it. Return the last outcome."""
     if earlier := known.answer(run):
         return earlier
-    if earlier := known.find_failed_trial(run):
+    if earlier := known.find_failed_attempt(run):
         return earlier
-    allowance: float = yield Quote(run)
+    allowance = yield from ask_allowance(run)
     if earlier := known.find_abandoned(run, allowance):
-        if earlier.bounded and not run.is_trial:  # the protocol's own network needs no analysis
+        if earlier.fallback and not run.is_unbounded_attempt:  # the protocol's own network needs no analysis
             return (yield from search(run.on_own_network(), known))
         return earlier
-    return (yield from descend((yield run)))
+    first = yield from perform_run(run)
+    return (yield from descend(first))
 
 
 def descend(first: Outcome, *, may_bound: bool = True) -> Series:
@@ -147,13 +163,13 @@ def descend(first: Outcome, *, may_bound: bool = True) -> Series:
     last = first
     if first.consumption is not None:
         run = replace(first.run, consumption=first.consumption)
-        last = yield confirming(run) if first.unconfirmed else run
+        last = yield from perform_run(confirming(run) if first.unconfirmed else run)
         if last.is_exhaustive or last.invalid or last.capped:
             return last
     assert isinstance(last.run, Search)
-    has_failed = last.bounded or (last.run.consumption is not None and _has_given_up(last))
-    # The searches of the protocol's own network follow the trials anyway, and have a budget of their own.
-    if first.unconfirmed or (has_failed and may_bound and not last.run.is_trial):
+    has_failed = last.fallback or (last.run.consumption is not None and _has_given_up(last))
+    # The searches of the protocol's own network follow the unbounded attempts anyway, with another budget.
+    if first.unconfirmed or (has_failed and may_bound and not last.run.is_unbounded_attempt):
         return (yield from search_bounded(first))
     return last
 
@@ -167,15 +183,15 @@ def search_bounded(first: Outcome) -> Series:
     assert isinstance(first.run, Search)
     run = replace(first.run.on_own_network(), share=1.0, capacity=first.needs)
     if run.is_initial:
-        outcome: Outcome = yield from persist(run)
+        outcome: Outcome = yield from search_with_extension(run)
     elif first.unconfirmed is None:
-        outcome = yield run
+        outcome = yield from perform_run(run)
     else:
-        outcome = yield confirming(run)
+        outcome = yield from perform_run(confirming(run))
     if outcome.is_exhaustive and first.needs:
         # A longer counterexample may have more messages in flight.
         roomier = replace(run, capacity=CAPACITY_FACTOR * first.needs, kind=SearchKind.SIDE)
-        yield replace(roomier, limit=run.limit or CONFIRMING_LIMIT // 10)
+        yield from perform_run(replace(roomier, limit=run.limit or CONFIRMING_LIMIT // 10))
     return outcome
 
 
@@ -195,7 +211,7 @@ def follow(runs: Sequence[Run], bounds: Bounds, earlier: Outcome | None = None, 
         if isinstance(run, Search):
             earlier = yield from search(run, known)
         else:
-            earlier = yield run
+            earlier = yield from perform_run(run)
         if isinstance(run, Search) and run.any_messages:
             rest = [
                 on_network_of(earlier, later) if is_within(run.parameters, later.parameters) else later
@@ -208,7 +224,11 @@ def on_network_of(earlier: Outcome, run: Search) -> Search: ...
 @overload
 def on_network_of(earlier: Outcome, run: Run) -> Run: ...
 def on_network_of(earlier: Outcome, run: Run) -> Run:
-    """Return a run that starts on the level of an earlier search, and does not confirm the same steps again."""
+    """Return a run that starts on the level of the network at which an earlier search ended.
+
+    Higher bounds have the same spurious counterexamples, so the levels above it would only fail again. The run also
+    inherits the steps and witnesses that the initial search has confirmed on the protocol's own network.
+    """
     done = earlier.run
     result = earlier.result
     if not isinstance(run, Search) or not isinstance(done, Search):

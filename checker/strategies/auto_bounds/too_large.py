@@ -10,10 +10,11 @@ from dataclasses import replace
 
 from ....traces.display.model_values import format_bounds, pluralise
 from ...core import Coverage, Parameters
-from ...core.run_kinds import SearchNetwork
+from ...core.run_kinds import Purpose, SearchNetwork
 from ...core.runs import Outcome, Search
 from ...ir.roles import ParameterRole
-from ..bounds.choices import Bounds
+from ..bounds import adjust
+from ..bounds.facts import Bounds
 from .budget import SECONDS_PER_STATE, Series
 from .series import search
 
@@ -31,17 +32,17 @@ def search_below(bounds: Bounds, initial: Search) -> Series:
     least values are too large, the clusters shrink.
     """
     best = _least(bounds)
-    names = [name for name in bounds.order if best[name] < bounds.given[name]]
+    names = [name for name in bounds.raisable if best[name] < bounds.declared[name]]
     names.sort(key=lambda name: bounds.roles[name] is ParameterRole.FAULTS)
     network = SearchNetwork.UNBOUNDED if initial.any_messages else SearchNetwork.OWN
-    run = Search(best, "lower bounds", network=network, limit=LOWER_LIMIT, bounded_limit=LOWER_LIMIT)
+    run = Search(best, Purpose.LOWER_BOUNDS, network=network, limit=LOWER_LIMIT, bounded_limit=LOWER_LIMIT)
     if not names or not (yield from search(run)).is_exhaustive:
         yield from _search_smaller_clusters(bounds, run)
         return
     while names:
         name = names.pop(0)
-        higher = bounds.raise_to(best, {name: min(2 * best[name] or 1, bounds.given[name])})
-        if higher in (best, bounds.given):
+        higher = adjust.raise_to(bounds, best, {name: min(2 * best[name] or 1, bounds.declared[name])})
+        if higher in (best, bounds.declared):
             continue
         outcome: Outcome = yield from search(replace(run, parameters=higher))
         if outcome.is_exhaustive:
@@ -55,7 +56,7 @@ def _search_smaller_clusters(bounds: Bounds, least: Search) -> Series:
     while bounds.clusters:
         largest = max(bounds.clusters, key=current.__getitem__)
         sizes = range(current[largest] * 2 // 3, 1, -1)
-        allowed = (bounds.resize(current, [largest], size) for size in sizes)
+        allowed = (adjust.resize(bounds, current, [largest], size) for size in sizes)
         current = next((smaller for smaller in allowed if smaller != current), current)
         if not sizes or current[largest] not in sizes:
             return
@@ -65,8 +66,8 @@ def _search_smaller_clusters(bounds: Bounds, least: Search) -> Series:
 
 
 def _least(bounds: Bounds) -> Parameters:
-    least = bounds.without_faults(bounds.lowest(1))
-    return bounds.set_to(least, {name: min(1, least[name]) for name in bounds.other_ranges})
+    least = adjust.without_faults(bounds, adjust.lowest(bounds, 1))
+    return adjust.set_to(bounds, least, {name: min(1, least[name]) for name in bounds.other_ranges})
 
 
 def describe_too_large(coverage: Coverage) -> str:

@@ -1,7 +1,8 @@
 """The bounds of a model: how they can change, and which values it supports.
 
 For every phase, `ir/parameter_uses.py` says what each parameter limits, and `byzantine_sizes.py` how a Byzantine
-cluster grows.
+cluster grows. `facts.py` collects their answers in `Bounds`, `adjust.py` raises and lowers bounds, and `frontier.py`
+says which of them could still add states to a search.
 
 At changed bounds, `failures.py` judges the errors, assertions and stuck states. The source only suggests a cause; an
 experiment on the reference engine has to remove the failure. A trace that repeats a message first gets resends

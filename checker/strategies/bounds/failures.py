@@ -44,8 +44,9 @@ from ...ir.size_failures import (
 )
 from ...reduction.abstraction import abstract_network
 from ..traces.declared_clusters import replay_with_sizes
-from .choices import Bounds
+from . import adjust
 from .experiments import Experiment, OperationSearch, find_violation_with_wider_ranges
+from .facts import Bounds
 
 FITS_HINT = "if the model is not meant for them, declare that with @fits"
 
@@ -89,7 +90,7 @@ class FailureJudge:
 
     def dismiss(self, violation: Violation, run: Run) -> Dismissal | None:
         """Return the reason that a violation in a run does not count, or None if it does."""
-        changed = format_changes(run.parameters, self.bounds.given)
+        changed = format_changes(run.parameters, self.bounds.declared)
         if not changed:
             return None
         if dismissal := self._dismiss_unclaimed_size(violation, run.parameters, changed):
@@ -98,7 +99,7 @@ class FailureJudge:
 
     def rule_on(self, error: E, run: Run) -> Dismissal | E:
         """Return the reason that an error in a run does not count, or else the error to report, with its bounds."""
-        changed = format_changes(run.parameters, self.bounds.given)
+        changed = format_changes(run.parameters, self.bounds.declared)
         if not changed:
             return error
         if dismissal := self._dismiss_unclaimed_size(error, run.parameters, changed):
@@ -146,7 +147,7 @@ class FailureJudge:
     def _dismiss_unclaimed_size(self, failure: Failure, parameters: Parameters, changed: str) -> Dismissal | None:
         """Make a warning of a failure with, say, five validators, since only the user knows if that size is meant."""
         clusters = self.bounds.byzantine.values()
-        unclaimed = [growth for growth in clusters if growth.is_unclaimed(self.bounds.given, parameters)]
+        unclaimed = [growth for growth in clusters if growth.is_unclaimed(self.bounds.declared, parameters)]
         if not unclaimed or not isinstance(failure, Violation | ModelFailed):
             return None
         cluster = unclaimed[0].cluster
@@ -215,7 +216,7 @@ class FailureJudge:
 
     def _locate_error(self, error: ModelFailed, trace: Trace | None, parameters: Parameters) -> _Site | None:
         place = error.place
-        given = self.bounds.given
+        given = self.bounds.declared
         if place is None:
             return None
         program = self.bounds.program
@@ -256,17 +257,17 @@ class FailureJudge:
 
     def _sizes_behind_assertion(self, program: Program, place: Place, trace: Trace | None) -> set[str]:
         process = trace.moments[-1].step.process if trace else None
-        is_added = process is not None and rank(process) >= self.bounds.given[process.cluster]
+        is_added = process is not None and rank(process) >= self.bounds.declared[process.cluster]
         return sizes_behind_assertion(program, place, excuses_rank=is_added)
 
     def _changed(self, parameters: Parameters, names: Collection[str]) -> list[str]:
-        return [name for name, value in self.bounds.given.items() if name in names and parameters[name] != value]
+        return [name for name, value in self.bounds.declared.items() if name in names and parameters[name] != value]
 
     def _run_at_declared_sizes(self, site: _Site | None) -> Dismissal | None:
         """Dismiss a failure if the same operation runs, and succeeds, once the sizes that it reads are as declared."""
         if site is None or not site.sizes:
             return None
-        declared = {name: self.bounds.given[name] for name in site.sizes}
+        declared = {name: self.bounds.declared[name] for name in site.sizes}
         protocol = self._with_sizes(site.parameters, declared)
         is_ordered = isinstance(type(protocol).network, Fifo)  # a run in another order would be no evidence
         system = System(protocol if is_ordered else abstract_network(protocol) or protocol)
@@ -288,7 +289,7 @@ class FailureJudge:
 
     def _with_sizes(self, parameters: Parameters, sizes: Parameters) -> Protocol:
         """Return the protocol with some bounds set, or with all as declared if it does not allow that."""
-        lowered = self.bounds.update(parameters, sizes)
+        lowered = adjust.update(self.bounds, parameters, sizes)
         if any(lowered[name] != size for name, size in sizes.items()):
             return self.bounds.protocol
         return type(self.bounds.protocol)(**lowered)

@@ -9,7 +9,8 @@ from typing import NamedTuple
 from ....models.semantics.properties import properties
 from ...core.runs import Run, Walks
 from ..query import SearchQuery
-from .choices import Bounds
+from . import adjust
+from .facts import Bounds
 from .failures import Dismissal
 
 WALKS_PER_SEARCH = 8192
@@ -43,6 +44,6 @@ def list_remainders(query: SearchQuery, run: Run, invalid: Dismissal) -> Iterato
     if failed_steps and not query.options.focus.skips_errors:
         focus = replace(query.options.focus, skips_errors=True)
         if not isinstance(run, Walks):
-            parameters = Bounds.of(query.program, query.protocol).add_capacity(run.parameters)
+            parameters = adjust.add_capacity(Bounds.of(query.program, query.protocol), run.parameters)
             run = Walks(parameters, run.purpose, count=WALKS_PER_SEARCH)
         yield Remainder(replace(query, options=replace(query.options, focus=focus)), run)

@@ -35,7 +35,8 @@ from ...runtime.deadline import Deadline
 from ...runtime.resources import available_memory
 from ...runtime.stop import despite_stop
 from .. import scheduler
-from ..scheduler import Schedule, Scheduler, Work
+from ..scheduler import Scheduler
+from ..schedules import Schedule, Work, in_parallel, perform_in_order
 from ..traces.shrinking import shrink_result
 from .bounds import bound_names, raise_bounds, widen_for_straight_walks
 from .counterexamples import FoundRun
@@ -217,7 +218,8 @@ class _Check:
                 yield Outcome(run)
 
         def schedule() -> Schedule:
-            yield [(run for run in queue) for queue in self._queue([run for run, _ in jobs])]
+            queues = self._queue([run for run, _ in jobs])
+            yield from in_parallel([perform_in_order(queue) for queue in queues])
 
         # Walks can be endless, so every series has a worker. The heartbeat applies the time limit.
         work = Work(schedule(), perform, self._is_decisive, has_children=True)

@@ -12,7 +12,7 @@ from ...ir.parameter_kinds import find_parameter_kinds
 from ...ir.parameter_uses import IN_STEPS
 from ...ir.roles import ParameterRole, byzantine_thresholds, counter_bounds, time_constants
 from ...ir.stored_bounds import find_stored_bounds
-from ..bounds.choices import Bounds
+from ..bounds.facts import Bounds
 
 
 def recovery_bounds(program: Program, protocol: Protocol) -> RecoveryBounds:
@@ -21,10 +21,10 @@ def recovery_bounds(program: Program, protocol: Protocol) -> RecoveryBounds:
     uses = bounds.uses
     clusters = {cluster.name for cluster in program.clusters}
     limiting = uses.limiting_steps({use.subject for use in uses.all} - set(program.histories)) - clusters
-    symbols = frozenset(name for name in bounds.order if bounds.roles[name] is ParameterRole.SYMBOLS)
+    symbols = frozenset(name for name in bounds.raisable if bounds.roles[name] is ParameterRole.SYMBOLS)
     kinds = find_parameter_kinds(program)
     limits = source_parameters(program.cls, kinds.limits) - clusters - declared_bounds(program.cls)
-    raisable = set(bounds.order) - set(bounds.clusters) - symbols - limits
+    raisable = set(bounds.raisable) - set(bounds.clusters) - symbols - limits
     thresholds = byzantine_thresholds(program)
     silent = limiting.intersection(bounds.roles) - set(bounds.followers) - thresholds - time_constants(program)
     silent -= declared_limits(program.cls)
@@ -33,7 +33,12 @@ def recovery_bounds(program: Program, protocol: Protocol) -> RecoveryBounds:
     counters = silent & raisable & (counter_bounds(program) | declared_bounds(program.cls))
     stored = find_stored_bounds(program)
     on_senders = silent & (uses.used_as(IN_STEPS, _list_sending_actions(program)) | stored.parameters)
-    yielding = frozenset(raisable.intersection(bounds.yielding)) - limiting - kinds.enforced - stored.parameters
+    yielding = (
+        frozenset(raisable.intersection(bounds.raisable_for_constraints))
+        - limiting
+        - kinds.enforced
+        - stored.parameters
+    )
     return RecoveryBounds(
         silent, counters, symbols - limits, behind, thresholds, on_senders, stored, limits, kinds.enforced, yielding
     )

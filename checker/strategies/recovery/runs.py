@@ -32,12 +32,12 @@ from ...engines.native.walks.linking import WALK_KERNELS
 from ...engines.native.walks.simulation import NativeWalker
 from ...engines.reference import Walker
 from ...runtime.meter import charge, measuring
-from ..bounds.choices import Bounds
+from ..bounds.facts import Bounds
 from ..bounds.failures import Dismissal, FailureJudge
 from ..exhaustive import Engine, run_on_engine
 from ..problem import CompiledProblem
 from ..query import SearchQuery
-from ..scheduler import is_violation
+from ..schedules import is_violation
 from ..unbounded_network import Explore, SpuriousTrace
 from .detector import StuckDetector
 from .machine_code import MachineSearches, MeteredSearch

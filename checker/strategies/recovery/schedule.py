@@ -11,15 +11,17 @@ from ....models.language import Crash
 from ....models.language.arithmetic import names_in
 from ...core import Ceiling, Parameters
 from ...core.focus import Focus
-from ...core.run_kinds import SearchKind
+from ...core.run_kinds import Purpose, SearchKind
 from ...core.runs import Outcome, Search, Walks
 from ...runtime.deadline import Deadline
 from ..auto_bounds.budget import RECOVERY_INITIAL_SECONDS, RECOVERY_RAISING_SECONDS, RECOVERY_WALKS_SECONDS, total_cost
-from ..auto_bounds.corners import Corner, is_costly
 from ..auto_bounds.required import plan_walks
-from ..auto_bounds.table import ROUNDS, VALUES, WalkRow
-from ..bounds.choices import Bounds
-from ..scheduler import Schedule
+from ..auto_bounds.table import WalkRow
+from ..auto_bounds.templates import BoundTemplate, is_costly
+from ..bounds import adjust
+from ..bounds.facts import Bounds
+from ..bounds.frontier import find_frontier
+from ..schedules import Schedule, in_parallel, perform_run
 from .undecided import is_undecided, merge_repetitions, repeat_if_undecided
 
 RAISES = (1, 1, 2)
@@ -33,12 +35,12 @@ LEAST_SEARCH_SECONDS = 0.8
 
 # fmt: off
 WALKS = (
-    #                      voters others rounds items events ranges faults symbols
-    WalkRow(ROUNDS, Corner("3+",  ".",   "+1",  "+1", "+1",  "+1",  "1+",  "."),  8192),
-    WalkRow(VALUES, Corner("3+",  ".",   "+2",  "+2", "+2",  "+2",  "2+",  "."),  8192),
-    WalkRow(VALUES, Corner("+1",  "+1",  "+1",  "+1", "+1",  "+1",  "1+",  "2+"), 4096),
-    WalkRow(ROUNDS, Corner(".",   ".",   "+6",  "+4", "+6",  "+6",  "3+",  "."),  4096),
-    WalkRow(ROUNDS, Corner("5+",  ".",   "+2",  "+1", "+2",  "+1",  "1+",  "."),  4096),
+    #                                         voters others rounds items events ranges faults symbols
+    WalkRow(Purpose.BY_ROUNDS,  BoundTemplate("3+",  ".",   "+1",  "+1", "+1",  "+1",  "1+",  "."),  8192),
+    WalkRow(Purpose.NEW_VALUES, BoundTemplate("3+",  ".",   "+2",  "+2", "+2",  "+2",  "2+",  "."),  8192),
+    WalkRow(Purpose.NEW_VALUES, BoundTemplate("+1",  "+1",  "+1",  "+1", "+1",  "+1",  "1+",  "2+"), 4096),
+    WalkRow(Purpose.BY_ROUNDS,  BoundTemplate(".",   ".",   "+6",  "+4", "+6",  "+6",  "3+",  "."),  4096),
+    WalkRow(Purpose.BY_ROUNDS,  BoundTemplate("5+",  ".",   "+2",  "+1", "+2",  "+1",  "1+",  "."),  4096),
 )
 # fmt: on
 
@@ -59,8 +61,8 @@ class RecoverySchedule:
         self.deadline = deadline
         self._limits = _limit_lasting_crashes(bounds)
         self._walks = list(self._plan_walks())
-        self._ranges = [name for name in bounds.order if name not in bounds.clusters]
-        self._search_ceiling = ceiling.with_planned([bounds.given, bounds.extend(self._ranges, sum(RAISES))])
+        self._ranges = [name for name in bounds.raisable if name not in bounds.clusters]
+        self._search_ceiling = ceiling.with_planned([bounds.declared, adjust.extend(bounds, self._ranges, sum(RAISES))])
         self._walk_ceiling = ceiling.with_planned(run.parameters for run in self._walks[:REQUIRED_WALKS])
         self._own_ceiling = ceiling.with_planned(())
 
@@ -84,7 +86,7 @@ class RecoverySchedule:
     def schedule(self, goal: str) -> Schedule:
         """Yield the searches and, beside them, the walks."""
         walked: list[Outcome] = []
-        outcomes = merge_repetitions((yield [self._search(goal), self._walk(walked)]))
+        outcomes = merge_repetitions((yield from in_parallel([self._search(goal), self._walk(walked)])))
         if any(is_undecided(outcome) for outcome in outcomes if isinstance(outcome.run, Search)):
             return  # a search has done the work that the undecided states of the walks would get
         while walked and is_undecided(walked[-1]):
@@ -108,7 +110,9 @@ class RecoverySchedule:
 
     def _search(self, goal: str) -> Schedule:
         allowance = RECOVERY_INITIAL_SECONDS if self.deadline is None else math.inf
-        first = yield Search(self._bounds.given, goal, kind=SearchKind.INITIAL, allowance=allowance)
+        first = yield from perform_run(
+            Search(self._bounds.declared, goal, kind=SearchKind.INITIAL, allowance=allowance)
+        )
         best: Outcome = yield from repeat_if_undecided(first)
         outcomes = [best]
         too_large = list[str]()
@@ -121,7 +125,7 @@ class RecoverySchedule:
             if higher is not None:
                 # What one bound leaves may suffice for the others.
                 allowance = max(left / 2, min(left, LEAST_SEARCH_SECONDS)) if self.deadline is None else math.inf
-                first = yield Search(higher, goal, allowance=allowance)
+                first = yield from perform_run(Search(higher, goal, allowance=allowance))
                 outcomes.append((yield from repeat_if_undecided(first)))
                 if is_undecided(outcomes[-1]):
                     return
@@ -140,16 +144,16 @@ class RecoverySchedule:
         assert best.result is not None
         bounds = self._bounds
         higher = best.run.parameters
-        if name not in bounds.frontier(best.result).next:
+        if name not in find_frontier(bounds, best.result).next:
             return None
         for _ in range(amount):
-            higher = bounds.increase(higher, name)
+            higher = adjust.increase(bounds, higher, name)
         higher = self._within_limits(higher)
         return None if higher == best.run.parameters or is_costly(bounds, higher) else higher
 
     def _within_limits(self, parameters: Parameters) -> Parameters:
         lowered = {name: most for name, most in self._limits.items() if parameters[name] > most}
-        return self._bounds.update(parameters, lowered) if lowered else parameters
+        return adjust.update(self._bounds, parameters, lowered) if lowered else parameters
 
     def _walk(self, outcomes: list[Outcome]) -> Schedule:
         """Yield the walks that follow those with these `outcomes`, and add theirs, until a state is undecided."""
@@ -159,7 +163,7 @@ class RecoverySchedule:
             if not has_time and number >= (REQUIRED_WALKS if self.deadline is None else 1):
                 return
             run = replace(self._walks[number % len(self._walks)], seed=(self._seed << 32) + number)
-            outcomes.append((yield run))
+            outcomes.append((yield from perform_run(run)))
             if is_undecided(outcomes[-1]):
                 return
             if self.deadline is not None and _is_fruitless(outcomes[-len(self._walks) :], len(self._walks)):
@@ -170,7 +174,7 @@ def _limit_lasting_crashes(bounds: Bounds) -> dict[str, int]:
     """Return the highest value of each bound on crashes that stay down. No cluster survives any number of those."""
     lasting = [fault for fault in bounds.program.faults if isinstance(fault, Crash) and fault.stays_down]
     names = [name for fault in lasting if isinstance(fault.times, str) for name in names_in(fault.times)]
-    return {name: max(1, bounds.given[name]) for name in names}
+    return {name: max(1, bounds.declared[name]) for name in names}
 
 
 def _covers_its_bounds(outcome: Outcome) -> bool:

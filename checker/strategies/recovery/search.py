@@ -38,7 +38,7 @@ from ...core.results.verdict import as_sample
 from ...core.run_kinds import SearchKind
 from ...core.runs import Log, Outcome, Run, Search, Walks
 from ...core.symmetry.canonical import Symmetry
-from ..scheduler import Schedule, is_violation
+from ..schedules import Schedule, is_violation, perform_run
 from .runs import Checked, GoalRunner
 from .undecided import advise, merge_repetitions, repeat_if_undecided
 
@@ -58,7 +58,9 @@ class StuckSearch:
     def schedule(self) -> Schedule:
         """Yield the runs."""
         if self._runner.schedule is None:
-            first = yield Search(self._runner.query.protocol.parameters, self._name, kind=SearchKind.INITIAL)
+            first = yield from perform_run(
+                Search(self._runner.query.protocol.parameters, self._name, kind=SearchKind.INITIAL)
+            )
             yield from repeat_if_undecided(first)
         else:
             yield from self._runner.schedule.schedule(self._name)

@@ -18,7 +18,7 @@ from ....traces import Trace
 from ....traces.display.model_values import format_bounds
 from ....traces.replaying.recovery import list_changed_fields
 from ...core.runs import Outcome
-from ..scheduler import Schedule
+from ..schedules import Schedule, perform_run
 
 QUICK_SECONDS = 2.0
 THOROUGH_SECONDS = 30.0
@@ -69,7 +69,7 @@ def repeat_if_undecided(first: Outcome) -> Schedule:
     """Yield the repetition of a run that has left states undecided. Return the outcome that counts."""
     if not is_undecided(first):
         return first
-    repetition = yield replace(first.run, earlier_work=first.cost.seconds)
+    repetition = yield from perform_run(replace(first.run, earlier_work=first.cost.seconds))
     return _choose(first, repetition)
 
 

@@ -25,7 +25,7 @@ from ...ir.callgraph import fields_read, reachable_functions
 from ...ir.parameter_kinds import find_parameter_kinds
 from ...ir.stored_bounds import find_stored_bounds
 from ...ir.type_bounds import parameters_read
-from ..bounds.choices import Bounds
+from ..bounds.facts import Bounds
 from .outlines import Outlines
 
 MAX_NEW_STATES = 5_000
@@ -52,7 +52,7 @@ class BeyondBounds:
         self._program = bounds.program
         self.poll = poll
         self._names = names
-        self.system = _widen(graph.system, names, bounds.yielding)
+        self.system = _widen(graph.system, names, bounds.raisable_for_constraints)
         self._raised = RaisedStates(graph.system, self.system, find_stored_bounds(bounds.program))
         self._specification = TemporalSpecification(self.system)
         self._indexes: dict[Hashable, dict[Hashable, list[int]]] = {}

@@ -25,7 +25,7 @@ from ...ir import Program
 from ...ir.parameter_kinds import find_parameter_kinds
 from ...ir.parameter_uses import Use
 from ...ir.roles import ParameterRole, byzantine_thresholds, time_constants
-from ..bounds.choices import Bounds
+from ..bounds.facts import Bounds
 from .beyond_bounds import BeyondBounds, Continuation
 
 FOLLOWED_STATES = 20_000

@@ -13,13 +13,16 @@ from dataclasses import replace
 from ....models.language import ModelError
 from ....models.language.diagnostics import Code, Diagnostic, distinct_causes, select_warnings
 from ...core import Limits, Parameters, SearchResult, Stop, StopReason, Verdict, decide
-from ...core.run_kinds import SearchKind
+from ...core.run_kinds import Purpose, SearchKind
 from ...core.runs import Outcome, Run, Search
 from ...ir.roles import ParameterRole
 from ...runtime.deadline import Deadline
-from ..bounds.choices import Bounds
+from ..bounds import adjust
+from ..bounds.facts import Bounds
 from ..bounds.failures import FailureJudge
-from ..scheduler import Schedule, Scheduler, Work
+from ..bounds.frontier import build_scope, find_frontier
+from ..scheduler import Scheduler
+from ..schedules import Schedule, Work, perform_run
 
 FIRST_ROUND_STATES = 500_000
 """State limit while each bound is raised for the first time. It keeps the default check counted in work."""
@@ -62,7 +65,7 @@ class TemporalSearch:
         best = self._best if self._best is not None else next(iter(log.results), None)
         if best is None:
             raise KeyboardInterrupt
-        faults = [name for name in bounds.frontier(best).next if bounds.roles[name] is ParameterRole.FAULTS]
+        faults = [name for name in find_frontier(bounds, best).next if bounds.roles[name] is ParameterRole.FAULTS]
         unchecked = [name for name in faults if best.verdict is Verdict.HOLDS and not best.parameters[name]]
         warnings = (
             Diagnostic(
@@ -81,19 +84,19 @@ class TemporalSearch:
             for outcome in log.outcomes
         ]
         # A higher bound allows more steps, which fairness can then force, so it covers no lower one.
-        return decide(best, (), replace(log, outcomes=outcomes), replace(bounds.scope(), only_pruning=()))
+        return decide(best, (), replace(log, outcomes=outcomes), replace(build_scope(bounds), only_pruning=()))
 
     def _list_loop_warnings(self, result: SearchResult) -> Iterator[Diagnostic]:
         yield from select_warnings(result.warnings, Code.BOUNDED_LOOP)
         for warning in select_warnings(result.warnings, Code.UNTESTED_LOOP):
             # A bound that this check raised to its highest value was tested at the values below.
             bound = warning.detail
-            if result.parameters[bound] == self._bounds.given[bound]:
+            if result.parameters[bound] == self._bounds.declared[bound]:
                 yield warning
 
     def _schedule(self) -> Schedule:
-        given = self._bounds.given
-        first: Outcome = yield Search(given, "initial bounds", kind=SearchKind.INITIAL)
+        given = self._bounds.declared
+        first = yield from perform_run(Search(given, Purpose.INITIAL, kind=SearchKind.INITIAL))
         self._best = first.result
         if first.result is not None and first.is_exhaustive:
             highest = yield from self._raise(first.result, ())
@@ -107,7 +110,7 @@ class TemporalSearch:
         dropped = set(kept)
         raised = set[str]()
         states = LATER_STATES if self._budget is None else math.inf
-        while names := [name for name in bounds.frontier(last).next if name not in dropped]:
+        while names := [name for name in find_frontier(bounds, last).next if name not in dropped]:
             for name in names:
                 if not self._open_names or (name in raised and states <= 0):
                     return last
@@ -117,8 +120,11 @@ class TemporalSearch:
                     limit = 0  # the user's time limits it
                 else:
                     limit = int(states)
-                run = Search(bounds.increase(last.parameters, name), "higher bounds", limit=limit, raises=name)
-                result = (yield replace(run, is_required=bool(limit))).result
+                run = Search(
+                    adjust.increase(bounds, last.parameters, name), Purpose.HIGHER_BOUNDS, limit=limit, raises=name
+                )
+                outcome = yield from perform_run(replace(run, is_required=bool(limit)))
+                result = outcome.result
                 if result is not None:
                     self._consider(result, may_be_main=not kept)
                     if name in raised:  # the first round has its own limit

@@ -36,7 +36,7 @@ from ...ir.roles import ParameterRole
 from ...nodes.lifetime import asking_until, closing_nodes
 from ...runtime.cache import caching_on_disk
 from ...runtime.meter import allowing, check_allowance
-from ..bounds.choices import Bounds
+from ..bounds.facts import Bounds
 from .edits import FEW_VALUES
 from .local_search import LocalSearch
 from .shortest_trace import ShortestTraceResult, find_any, find_shortest

@@ -12,7 +12,8 @@ from ....models.language import ModelError, Protocol
 from ....traces import Source, Trace
 from ...core import Limits, Options, Parameters, Problem, TracePrefix, run_until_stopped, verify_and_explain
 from ...engines.reference import CoverageTarget, TourGenerator
-from ..bounds.choices import Bounds
+from ..bounds import adjust
+from ..bounds.facts import Bounds
 from ..problem import add_never_property, compile_problem
 from ..query import SearchQuery
 from ..simulation import WIDER_BOUNDS_COUNT
@@ -56,7 +57,9 @@ def tour(
     initial = compile_problem(protocol, names, without=without, begin=prefix)
     query = SearchQuery(initial.program, protocol, names, without, False, options, begin=prefix)
     random = Random(seed)
-    wider_bounds = Bounds.of(initial.program, protocol, grows=prefix is None).widenings(random) if wider else iter(())
+    wider_bounds = (
+        adjust.widenings(Bounds.of(initial.program, protocol, grows=prefix is None), random) if wider else iter(())
+    )
     builder = _TourBuilder(steps, random, options)
     ended = run_until_stopped(
         lambda: builder.generate(initial.problem, query, islice(wider_bounds, WIDER_BOUNDS_COUNT))

@@ -45,7 +45,7 @@ def confirm_witnesses(result: SearchResult, compiled: CompiledProblem, options: 
 
     As for a counterexample, the parameters that bound messages may be raised.
 
-    Raises: `NotReducible` if a trial leaves a witness undecided; `SelfCheckFailed`.
+    Raises: `NotReducible` if an unbounded attempt leaves a witness undecided; `SelfCheckFailed`.
     """
     is_decided = result.exhaustive and result.verdict is not Verdict.INCONCLUSIVE
     concrete = _concrete_problem(compiled) if is_decided else None
@@ -71,8 +71,8 @@ def confirm_witnesses(result: SearchResult, compiled: CompiledProblem, options: 
     is_raised = system.protocol.parameters != given.system.protocol.parameters
     result = replace(result, interrupted=result.interrupted or stop.reason is StopReason.INTERRUPTED)
     is_certain = targets.is_exhausted and not is_raised
-    is_trial = isinstance(type(system.protocol).network, Fifo) or result.consumed
-    if is_trial and targets.witnesses and not (is_certain or violated or stop):
+    is_unbounded_attempt = isinstance(type(system.protocol).network, Fifo) or result.consumed
+    if is_unbounded_attempt and targets.witnesses and not (is_certain or violated or stop):
         raise NotReducible(
             f"only a search of the protocol's own network can show that {targets.witnesses[0]} is exercised"
         )

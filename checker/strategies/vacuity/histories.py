@@ -19,7 +19,7 @@ from ....models.semantics.client_history import FAILURES, PAST, TIMEOUTS
 from ....traces.explanation.operations import records_operations
 from ...ir import Program
 from ...ir.callgraph import fields_read
-from ..bounds.choices import Bounds
+from ..bounds.facts import Bounds
 from .expressions import NeverWitnessed
 from .invocations import warn_about_calls
 from .search import MORE_WALKS, Seek, is_decisive, seek_witness

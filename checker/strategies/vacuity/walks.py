@@ -16,7 +16,8 @@ from ....models.semantics.domains import SparseMap
 from ....models.semantics.walks import advance, delivery_of, list_steps, shuffle_steps, swarm_weights
 from ....traces import Moment
 from ...ir import Program
-from ..bounds.choices import Bounds
+from ..bounds import adjust
+from ..bounds.facts import Bounds
 
 WALK_STEPS = 40
 
@@ -59,7 +60,7 @@ def widen(program: Program, system: System) -> System | None:
     """Return the system at wider bounds, if the model has any. Something may happen only there, or after a fault."""
     protocol = system.protocol
     with suppress(ModelError):
-        wider = type(protocol)(**Bounds.of(program, protocol).widen())
+        wider = type(protocol)(**adjust.widen(Bounds.of(program, protocol)))
         if wider.parameters != protocol.parameters:
             return System(wider, system.without)
     return None

@@ -20,7 +20,7 @@ from ...ir.roles import ParameterRole, classify_parameters, protocol_constants
 from ...loading.importing import ModuleScope
 from ...loading.model import WITH, LoadedModel, load
 from ...loading.parameters import defaults, instantiate_model
-from ...strategies.bounds.choices import Bounds
+from ...strategies.bounds.facts import Bounds
 from .encoding import encode_value
 from .opened_files import record_opened_files
 from .revision import revised
@@ -61,7 +61,7 @@ def raise_bounds(protocol: Protocol, values: Mapping[str, object]) -> Protocol |
     """Return a protocol with some values and, as in a check, with the bounds raised that `@fits` ties to them."""
     if (raised := try_parameters(protocol, values)) is not None or is_external(protocol):
         return raised
-    return try_parameters(protocol, values, Bounds.of(compile_model(protocol), protocol).yielding)
+    return try_parameters(protocol, values, Bounds.of(compile_model(protocol), protocol).raisable_for_constraints)
 
 
 def align_versions(base: Version, candidate: Version) -> tuple[Version, Version]:

@@ -6,6 +6,7 @@ import math
 import time
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, replace
+from enum import StrEnum
 
 from ....models.language import ModelError, Protocol
 from ....models.language.protocol import explicit_parameters
@@ -17,7 +18,8 @@ from ...pipeline.plan import choose_bounds
 from ...pipeline.request import BoundsMode, CheckRequest
 from ...runtime.deadline import Deadline
 from ...runtime.resources import divide_memory
-from ...strategies.scheduler import Schedule, Scheduler, Work, alone
+from ...strategies.scheduler import Scheduler
+from ...strategies.schedules import Schedule, Work, in_parallel, perform_run
 from .behaviour import BehaviourSample
 from .edits import list_edits
 from .mistakes import EditKind
@@ -30,7 +32,13 @@ SHORT_STATES = 100_000
 GROWTH, LEAST_STATES = 50, 10_000
 """An edit may have this multiple of the original's states, or so many states, whichever is more."""
 
-_SHORT, _FULL, _ORIGINAL = "short search", "full check", "original"
+
+class _Stage(StrEnum):
+    """The purpose of a check."""
+
+    ORIGINAL = "original"
+    SHORT = "short search"
+    FULL = "full check"
 
 
 @dataclass(frozen=True)
@@ -114,16 +122,16 @@ class Analysis:
         return self._result(is_interrupted=log.stop.reason is StopReason.INTERRUPTED)
 
     def _schedule(self) -> Schedule:
-        yield [alone(_Check({}, _ORIGINAL)), self._check_edits()]
+        yield from in_parallel([perform_run(_Check({}, _Stage.ORIGINAL)), self._check_edits()])
 
     def _check_edits(self) -> Schedule:
         if self._first is not None:
-            yield [alone(_Check({}, _SHORT, number=number)) for number in self._open()]
+            yield from in_parallel([perform_run(_Check({}, _Stage.SHORT, number=number)) for number in self._open()])
         if numbers := self._open():
             self._sample = BehaviourSample(self._program, self._protocol, raises_bounds=self._raises_bounds)
         # If the time runs out, the edits that are likeliest to matter have been checked.
         numbers.sort(key=lambda number: list(EditKind).index(self._edits[number].kind))
-        yield [alone(self._plan_full_check(number)) for number in numbers]
+        yield from in_parallel([perform_run(self._plan_full_check(number)) for number in numbers])
 
     def _open(self) -> list[int]:
         needed = [number for number, edit in enumerate(self._edits) if not (edit.is_harmless or edit.lacks_fault)]
@@ -131,9 +139,9 @@ class Analysis:
 
     def _perform(self, run: Run, end: float) -> Iterator[Outcome]:
         assert isinstance(run, _Check)
-        if run.purpose == _ORIGINAL:
+        if run.purpose is _Stage.ORIGINAL:
             yield Outcome(run, detail=run_check(self._protocol, self._full))
-        elif run.purpose == _SHORT:
+        elif run.purpose is _Stage.SHORT:
             request = replace(self._short, state_limit=min(SHORT_STATES, self._most_states() or SHORT_STATES))
             yield Outcome(run, detail=try_edit(self._protocol, self._edits[run.number], request, None))
         else:
@@ -151,23 +159,23 @@ class Analysis:
         # A check has its own budget for all but the declared bounds, so it needs a limit only if those did not end.
         short = self._searched.get(number)
         has_ended = short is not None and bool(short.states)
-        return _Check({}, _FULL, number=number, state_limit=None if has_ended else self._most_states())
+        return _Check({}, _Stage.FULL, number=number, state_limit=None if has_ended else self._most_states())
 
     def _note(self, outcome: Outcome) -> bool:
         """Record an outcome, and return whether the original has failed."""
         run = outcome.run
         found = outcome.detail
         assert isinstance(run, _Check)
-        if outcome.stop.reason is StopReason.WORKER_LOST and run.purpose == _FULL:
+        if outcome.stop.reason is StopReason.WORKER_LOST and run.purpose is _Stage.FULL:
             self._trials[run.number] = Trial(None, reason=str(outcome.stop))
         if outcome.stop:
             return False
-        if run.purpose == _ORIGINAL:
+        if run.purpose is _Stage.ORIGINAL:
             self._original = None if found.interrupted else found
             return self._original is not None and found.verdict is not Verdict.HOLDS
         if found is None:
             self._invalid.add(run.number)
-        elif run.purpose == _FULL or found.verdict is Verdict.VIOLATED:
+        elif run.purpose is _Stage.FULL or found.verdict is Verdict.VIOLATED:
             self._trials[run.number] = found.after(self._searched.get(run.number))
         else:
             self._searched[run.number] = found

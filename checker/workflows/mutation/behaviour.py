@@ -20,7 +20,8 @@ from ....traces.display.encoded_values import format_whole_step
 from ....traces.display.model_values import show
 from ....traces.stored.steps import encode_step
 from ...ir import Program
-from ...strategies.bounds.choices import Bounds
+from ...strategies.bounds import adjust
+from ...strategies.bounds.facts import Bounds
 from ...strategies.vacuity.walks import list_initial_moments, take_walk
 
 NEAREST_STATES = 300
@@ -52,7 +53,7 @@ class BehaviourSample:
         if not raises_bounds:
             return
         with suppress(ModelError, PropertyFailed):  # the model need not support wider bounds
-            wider = type(protocol)(**Bounds.of(program, protocol).widen())
+            wider = type(protocol)(**adjust.widen(Bounds.of(program, protocol)))
             if wider.parameters != protocol.parameters:
                 self._graphs.append(_Graph(wider))
 

@@ -15,7 +15,6 @@ from quorate.checker import check, check_for, prove, replay
 from quorate.checker.codegen.layout import network
 from quorate.checker.core import Ceiling, Limits, NotReducible, Options, Verdict, WalkOptions
 from quorate.checker.core.focus import Focus, WalkStyle
-from quorate.checker.core.results.coverage import OVERTIME
 from quorate.checker.core.results.proof import Answer
 from quorate.checker.engines.native import running
 from quorate.checker.engines.native.walks.cells import GRADUAL_FAMILY
@@ -26,7 +25,7 @@ from quorate.checker.pipeline import goal_check, reviews, safety_check
 from quorate.checker.pipeline.real_time import without_impossible
 from quorate.checker.pipeline.reviews.vacuity import find_vacuous_properties
 from quorate.checker.runtime.meter import STEP_SECONDS
-from quorate.checker.strategies.auto_bounds import initial, overtime
+from quorate.checker.strategies.auto_bounds import extended_budget, initial
 from quorate.checker.strategies.exhaustive import explore, run_on_engine
 from quorate.checker.strategies.problem import build_problem
 from quorate.checker.strategies.recovery import machine_code
@@ -274,10 +273,10 @@ def starved(case, _):
     seconds = STEP_SECONDS * len(case.truth({}).states) / 4
     with (
         patch.object(initial, "INITIAL_SECONDS", seconds),
-        patch.object(initial, "FIRST_TRIAL_SECONDS", seconds),
-        patch.object(initial, "SECOND_TRIAL_SECONDS", 2 * seconds),
-        patch.object(overtime, "INITIAL_SECONDS", seconds),
-        patch.object(overtime, "OVERTIME_SECONDS", seconds * (1000 if len(case.source) % 2 else 2)),
+        patch.object(initial, "FIRST_ATTEMPT_SECONDS", seconds),
+        patch.object(initial, "SECOND_ATTEMPT_SECONDS", 2 * seconds),
+        patch.object(extended_budget, "INITIAL_SECONDS", seconds),
+        patch.object(extended_budget, "EXTENDED_SECONDS", seconds * (1000 if len(case.source) % 2 else 2)),
     ):
         result = check_for(case.model(), recovery=False, threads=1)
     case.confirm(result)
@@ -286,7 +285,7 @@ def starved(case, _):
     if coverage.passes_with is not None and not result.violations:
         case.confirm_pass(coverage.passes_with, "untrue lower bounds")
         return "too large, passes below"
-    if any(run.purpose == OVERTIME for run in coverage.runs):
+    if coverage.has_extended_budget:
         return f"{result.verdict.value} after overtime"
     return result.verdict.value
 

@@ -25,8 +25,9 @@ from ....engines.symbolic.system.decoding import decode_value, evaluator
 from ....engines.symbolic.system.states import NETWORK_READS, with_plain_network
 from ....ir.callgraph import walk_reachable
 from ....ir.roles import ParameterRole, classify_parameters
-from ....strategies.auto_bounds.corners import HIGH, Corner, lower_until_cheap, resolve
-from ....strategies.bounds.choices import Bounds
+from ....strategies.auto_bounds.templates import HIGH, BoundTemplate, lower_until_cheap, resolve
+from ....strategies.bounds import adjust
+from ....strategies.bounds.facts import Bounds
 from .queries import Query
 from .room import Room
 from .transplant import Undecided
@@ -36,7 +37,7 @@ PROOF_WORK = Work(300.0)
 
 SOLVER_UNITS = 10 * BASE_RLIMIT
 
-HIGHEST = Corner(".", ".", HIGH, HIGH, HIGH, HIGH, ".", "5+")
+HIGHEST = BoundTemplate(".", ".", HIGH, HIGH, HIGH, HIGH, ".", "5+")
 """The highest ranges, lengths and numbers of symbols that the walks of a default check have."""
 
 MOST_PROCESSES = 5
@@ -82,15 +83,15 @@ class Instances:
         sizes = [self._protocol.parameters]
         if not self._is_exact:
             bounds = Bounds.of(self._program, self._protocol)
-            faulty = bounds.given
-            for name in bounds.order:
+            faulty = bounds.declared
+            for name in bounds.raisable:
                 if bounds.roles[name] in (ParameterRole.FAULTS, ParameterRole.HARM) and not faulty[name]:
-                    faulty = bounds.increase(faulty, name)
+                    faulty = adjust.increase(bounds, faulty, name)
             sizes.append(faulty)
             for size in range(1, MOST_PROCESSES + 1):
                 for clusters in (bounds.clusters, *([name] for name in bounds.clusters)):
-                    sizes.append(bounds.resize(faulty, clusters, size))
-            sizes += [bounds.increase(faulty, name) for name in bounds.clusters]
+                    sizes.append(adjust.resize(bounds, faulty, clusters, size))
+            sizes += [adjust.increase(bounds, faulty, name) for name in bounds.clusters]
         return list({repr(dict(parameters)): parameters for parameters in sizes}.values())
 
     def _raise(self, parameters: Parameters) -> list[Parameters]:
@@ -99,11 +100,11 @@ class Instances:
             return []
         bounds = Bounds.of(self._program, self._protocol)
         highest = lower_until_cheap(bounds, resolve(bounds, HIGHEST))
-        ranges = {name: highest[name] for name in bounds.order if bounds.roles[name] in _LIFTED_ROLES}
+        ranges = {name: highest[name] for name in bounds.raisable if bounds.roles[name] in _LIFTED_ROLES}
         wanted = [{name: min(parameters[name] + step, most) for name, most in ranges.items()} for step in (1, 2)]
-        if all(parameters[name] == bounds.given[name] for name in bounds.clusters):
+        if all(parameters[name] == bounds.declared[name] for name in bounds.clusters):
             wanted.append(ranges)
-        return [bounds.raise_to(parameters, values) for values in wanted]
+        return [adjust.raise_to(bounds, parameters, values) for values in wanted]
 
     def prove(self, program: ir.Program, code: Sequence[ir.Function], question: Question) -> None:
         """Return if no query about some code has a model. Raises: `Refuted`, `Undecided`."""

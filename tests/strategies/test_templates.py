@@ -1,4 +1,4 @@
-"""Every model is walked at the corners of its bounds, as far as its steps stay cheap, and the summary says how far."""
+"""Every model is walked at each bound template, as far as its steps stay cheap, and the summary says how far."""
 
 from __future__ import annotations
 
@@ -16,8 +16,9 @@ from quorate.checker.core.results.claims import build_coverage
 from quorate.checker.core.run_kinds import SearchKind
 from quorate.checker.core.runs import Log, Search, Walks
 from quorate.checker.reporting import brief, coverage_text, result_json, text
-from quorate.checker.strategies.auto_bounds.corners import is_costly
 from quorate.checker.strategies.auto_bounds.driver import AutomaticCheck
+from quorate.checker.strategies.auto_bounds.templates import is_costly
+from quorate.checker.strategies.bounds.frontier import build_scope
 from quorate.checker.strategies.traces import shrinking
 from quorate.models.language import (
     AtMost,
@@ -91,7 +92,7 @@ class Factory(Protocol):
 
 
 @pytest.mark.parametrize(
-    "corner",
+    "template",
     [
         {"buyers": 4, "makers": 4},
         {"buyers": 5, "makers": 5, "crashes": 3, "colours": 5},
@@ -101,8 +102,8 @@ class Factory(Protocol):
         {"crashes": 15},
     ],
 )
-def test_a_model_in_which_nothing_is_recognised_gets_every_corner(corner):
-    assert any(corner.items() <= run.parameters.items() for run in plan(Factory()).walks)
+def test_a_model_in_which_nothing_is_recognised_gets_every_template(template):
+    assert any(template.items() <= run.parameters.items() for run in plan(Factory()).walks)
 
 
 def test_it_gets_every_style_of_walk_but_no_smaller_cluster():
@@ -123,7 +124,7 @@ class Limited(Factory):
         return self.serials <= 9 and len(self.buyers) == len(self.makers)
 
 
-def test_a_corner_goes_as_far_as_the_constraints_allow():
+def test_a_template_goes_as_far_as_the_constraints_allow():
     walks = plan(Limited()).walks
     assert (max(run.parameters["serials"] for run in walks), max(run.parameters["makers"] for run in walks)) == (9, 5)
 
@@ -186,9 +187,9 @@ def test_walks_within_an_exhaustive_search_do_not_count_as_beyond_it(monkeypatch
     low, high = (Walks({**result.parameters, "width": width}, "") for width in (1, 99))
     searched = replace(ended(Search(result.parameters, "", kind=SearchKind.INITIAL)), result=result)
     walked = [replace(ended(run), result=replace(result, generated_states=10)) for run in (low, high)]
-    coverage = build_coverage(Log([searched, *walked]), bounds_of(Endless()).scope())
+    coverage = build_coverage(Log([searched, *walked]), build_scope(bounds_of(Endless())))
     assert (coverage.walked, coverage.walked_beyond) == (20, 10)
-    inside = build_coverage(Log([searched, walked[0]]), bounds_of(Endless()).scope())
+    inside = build_coverage(Log([searched, walked[0]]), build_scope(bounds_of(Endless())))
     assert coverage_text.describe_walks(inside).startswith("10 steps within the exhaustive bounds, up to height=")
 
 

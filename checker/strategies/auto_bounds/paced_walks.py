@@ -1,8 +1,8 @@
-"""The walks that go on beside a search in overtime.
+"""The walks that go on beside a search that has the extended budget.
 
 They keep pace with the work of that search, and not with the clock: a run may start once the search has done as much
 work as the runs before it were allowed, and the series ends with the first run that the search did not get to. So the
-same walks count on every machine, and a search that needs little overtime waits for few.
+same walks count on every machine, and a search that needs little of its extension waits for few.
 """
 
 from __future__ import annotations
@@ -16,8 +16,8 @@ from ...core import Statistics
 from ...core.run_kinds import SearchKind, WalkKind
 from ...core.runs import Outcome, Run, Search, Walks
 from ...runtime.meter import work_done
-from ..scheduler import Schedule
-from . import overtime
+from ..schedules import Schedule, in_parallel, perform_run
+from . import extended_budget
 from .budget import usual_allowance
 
 UNCOUNTED_SECONDS = 2.0
@@ -41,45 +41,46 @@ class InitialProgress:
     def report(self, run: Search, statistics: Statistics) -> None:
         """Publish the statistics of the search, in its worker."""
         self._cells[_STATES] = float(statistics.distinct)
-        if run.kind is SearchKind.OVERTIME:
+        if run.kind is SearchKind.EXTENDED:
             seconds = _measure_work(run, statistics.generated, work_done()) - UNCOUNTED_SECONDS
             self._cells[_SECONDS] = max(self._cells[_SECONDS], seconds)
 
     def is_due(self, run: Run) -> bool:
         """Return whether a run may start."""
-        if isinstance(run, Walks) and run.kind is WalkKind.BESIDE_OVERTIME:
+        if isinstance(run, Walks) and run.kind is WalkKind.PACED:
             return run.waits_for <= self._cells[_SECONDS]
         return True
 
     def accompany(self, schedule: Schedule, walks: Iterator[Walks]) -> Schedule:
-        """Yield the steps of a schedule, and some of the `walks` beside each search in overtime."""
-        received = None
+        """Pass on the requests of a schedule, and add some of the `walks` beside each extended search."""
+        received: object = None
         while True:
             try:
                 step = schedule.send(received)
             except StopIteration as end:
                 return end.value
-            if isinstance(step, Search) and step.kind is SearchKind.OVERTIME:
+            if isinstance(step, Search) and step.kind is SearchKind.EXTENDED:
                 self._cells[_STATES] = self._cells[_SECONDS] = 0.0
                 ended: list[Outcome] = []
-                yield [self._search(step, ended), _keep_pace(step, ended, walks)]
+                yield from in_parallel([self._search(step, ended), _keep_pace(step, ended, walks)])
                 [received] = ended
+            elif isinstance(step, Run):
+                received = yield from perform_run(step)
             else:
-                received = yield step
+                received = yield from in_parallel(step)
 
     def _search(self, run: Search, ended: list[Outcome]) -> Schedule:
-        ended.append((yield run))
+        ended.append((yield from perform_run(run)))
         self._cells[_SECONDS] = math.inf  # for the run that is waiting
 
 
 def _keep_pace(search: Search, ended: list[Outcome], walks: Iterator[Walks]) -> Schedule:
-    """Yield walks until one has waited for more work than the search did, or may do."""
-    most = search.allowance if math.isfinite(search.allowance) else overtime.OVERTIME_SECONDS
+    """Take walks until one has waited for more work than the search did, or may do."""
+    most = search.allowance if math.isfinite(search.allowance) else extended_budget.EXTENDED_SECONDS
     seconds = 0.0
     for run in walks:
-        yield replace(
-            run, kind=WalkKind.BESIDE_OVERTIME, is_required=False, allowance=usual_allowance(run), waits_for=seconds
-        )
+        paced = replace(run, kind=WalkKind.PACED, is_required=False, allowance=usual_allowance(run), waits_for=seconds)
+        yield from perform_run(paced)
         if ended:
             result = ended[0].result
             generated = 0 if result is None else result.generated_states
@@ -90,7 +91,7 @@ def _keep_pace(search: Search, ended: list[Outcome], walks: Iterator[Walks]) -> 
 
 
 def _measure_work(run: Search, generated: int, metered: float) -> float:
-    """Return the nominal seconds of a search in overtime. One on several threads has a limit in place of the meter."""
+    """Return the nominal seconds of an extended search. One on several threads has a limit in place of the meter."""
     if math.isfinite(run.allowance):
         return metered
-    return overtime.OVERTIME_SECONDS * min(1.0, generated / run.limit)
+    return extended_budget.EXTENDED_SECONDS * min(1.0, generated / run.limit)

@@ -22,7 +22,8 @@ from ...codegen.layout.state import StateLayout
 from ...core import Parameters
 from ...engines.native.running import SLOTS
 from ...ir.roles import ParameterRole, compared_literals
-from ..bounds.choices import Bounds
+from ..bounds import adjust
+from ..bounds.facts import Bounds
 
 Level = int | str
 """A value: `3`, at least `"3+"`, at most `"3-"`, `"+1"` above the declared one, as declared `"."`, `HIGH` or `FIT`.
@@ -50,8 +51,11 @@ MAX_WORDS = 48
 """The size of a state above which long walks use shorter sequences, to fit more states in their archive."""
 
 
-class Corner(NamedTuple):
-    """The level of each kind of bound. `others` are the clusters that do not vote, and `ranges` all other ranges."""
+class BoundTemplate(NamedTuple):
+    """A level for each kind of bound, which fits any model.
+
+    `others` are the clusters that do not vote, and `ranges` the ranges that have no other column.
+    """
 
     voters: Level
     others: Level
@@ -63,34 +67,34 @@ class Corner(NamedTuple):
     symbols: Level
 
 
-def _columns(bounds: Bounds, corner: Corner) -> Iterator[tuple[str, Level]]:
+def _columns(bounds: Bounds, template: BoundTemplate) -> Iterator[tuple[str, Level]]:
     """Yield each bound with the level of its column. A counter may be in two."""
     clusters = [name for name in bounds.clusters if name not in bounds.byzantine]
     voters = [name for name in bounds.clusters if name in (*bounds.majorities, *bounds.byzantine)] or clusters
-    yield from ((name, corner.voters if name in voters else corner.others) for name in clusters)
+    yield from ((name, template.voters if name in voters else template.others) for name in clusters)
     faults = bounds.names_with_role(ParameterRole.FAULTS)
     symbols = bounds.names_with_role(ParameterRole.SYMBOLS)
     columns = bounds.round_counters, bounds.raisable_lengths, bounds.budgets, bounds.other_ranges, faults, symbols
-    for names, level in zip(columns, corner[2:], strict=True):
+    for names, level in zip(columns, template[2:], strict=True):
         yield from ((name, level) for name in names)
 
 
-def list_starred(bounds: Bounds, corner: Corner) -> list[str]:
+def list_starred(bounds: Bounds, template: BoundTemplate) -> list[str]:
     """Return the bounds that a row raises one at a time, or one empty name if it has no star."""
-    if not any(str(level).endswith("*") for level in corner):
+    if not any(str(level).endswith("*") for level in template):
         return [""]
-    return list(dict.fromkeys(name for name, level in _columns(bounds, corner) if str(level).endswith("*")))
+    return list(dict.fromkeys(name for name, level in _columns(bounds, template) if str(level).endswith("*")))
 
 
 def high_value(bounds: Bounds) -> int:
     """Return the value of `HIGH`."""
-    numbers = [bounds.given[name] for name in (*bounds.thresholds, *bounds.computed)]
+    numbers = [bounds.declared[name] for name in (*bounds.thresholds, *bounds.computed)]
     numbers += compared_literals(bounds.program)
     return max([15, *(number + 6 for number in numbers if number <= MAX_OVERTAKEN)])
 
 
 def _value(bounds: Bounds, name: str, level: Level, starred: str) -> int:
-    declared: int = bounds.given[name]
+    declared: int = bounds.declared[name]
     if isinstance(level, int):
         return level
     if level.endswith("*"):
@@ -106,63 +110,65 @@ def _value(bounds: Bounds, name: str, level: Level, starred: str) -> int:
     return declared
 
 
-def _fit_events(bounds: Bounds, corner: Corner) -> Iterator[tuple[str, int]]:
+def _fit_events(bounds: Bounds, template: BoundTemplate) -> Iterator[tuple[str, int]]:
     """Yield the least budgets that let a run use up the rounds and items of a row.
 
     Each change of leader may need an event, such as a timeout. Sequences of one item need an item more than one process
     holds, so that two processes can differ. A budget of unknown purpose gets enough for both.
     """
-    if not isinstance(corner.items, int):
+    if not isinstance(template.items, int):
         return
-    changes = max(1, int(str(corner.rounds).removesuffix("+")) - 1)
-    items = corner.items if corner.items > 1 else len(bounds.raisable_lengths) + 1
+    changes = max(1, int(str(template.rounds).removesuffix("+")) - 1)
+    items = template.items if template.items > 1 else len(bounds.raisable_lengths) + 1
     for name in bounds.budgets:
-        least = 0 if isinstance(corner.rounds, int) else bounds.given[name]
+        least = 0 if isinstance(template.rounds, int) else bounds.declared[name]
         if name in bounds.item_counts:
             yield name, max(least, items)
-        elif corner.events == FIT:
+        elif template.events == FIT:
             yield name, max(least, changes if bounds.item_counts else max(changes, items))
 
 
-def _list_wanted(bounds: Bounds, corner: Corner, starred: str) -> dict[str, int]:
+def _list_wanted(bounds: Bounds, template: BoundTemplate, starred: str) -> dict[str, int]:
     wanted: dict[str, int] = {}
-    for name, level in _columns(bounds, corner):
+    for name, level in _columns(bounds, template):
         wanted[name] = max(wanted.get(name, 0), _value(bounds, name, level, starred))
-    wanted.update(_fit_events(bounds, corner))
+    wanted.update(_fit_events(bounds, template))
     return wanted
 
 
-def catch_up(bounds: Bounds, grown: Parameters, corner: Corner, starred: str = "") -> Parameters:
+def catch_up(bounds: Bounds, grown: Parameters, template: BoundTemplate, starred: str = "") -> Parameters:
     """Raise the bounds of a row again after a Byzantine cluster has grown, since its size may have held them back."""
-    wanted = _list_wanted(bounds, corner, starred)
-    for name in bounds.yielding:
-        if name in wanted and bounds.increase(bounds.given, name) == bounds.given:  # no other row can raise it
-            wanted[name] = max(wanted[name], bounds.given[name] + 1)
+    wanted = _list_wanted(bounds, template, starred)
+    for name in bounds.raisable_for_constraints:
+        if (
+            name in wanted and adjust.increase(bounds, bounds.declared, name) == bounds.declared
+        ):  # no other row can raise it
+            wanted[name] = max(wanted[name], bounds.declared[name] + 1)
     return _approach(bounds, grown, {name: value for name, value in wanted.items() if name not in bounds.clusters})
 
 
-def resolve(bounds: Bounds, corner: Corner, starred: str = "") -> Parameters:
+def resolve(bounds: Bounds, template: BoundTemplate, starred: str = "") -> Parameters:
     """Return the parameters of a row, as far as the model and the user allow them."""
-    wanted = _list_wanted(bounds, corner, starred)
+    wanted = _list_wanted(bounds, template, starred)
     sizes = {}
     explicit = explicit_parameters(bounds.protocol)
     for name in bounds.clusters:
-        declared = bounds.given[name]
+        declared = bounds.declared[name]
         size = wanted.pop(name, declared)
         if name in explicit:
             size = min(max(size, declared), declared + 1)
-        elif name not in bounds.majorities and (corner.others != 1 or not bounds.resizable):
+        elif name not in bounds.majorities and (template.others != 1 or not bounds.resizable):
             size = max(size, declared)  # only a majority shows that a model is meant for fewer processes
         sizes[name] = size
-    parameters = _approach(bounds, bounds.with_sizes(bounds.given, sizes), sizes)
-    return _approach(bounds, bounds.set_to(parameters, wanted), wanted)
+    parameters = _approach(bounds, adjust.with_sizes(bounds, bounds.declared, sizes), sizes)
+    return _approach(bounds, adjust.set_to(bounds, parameters, wanted), wanted)
 
 
 def _approach(bounds: Bounds, current: Parameters, wanted: Mapping[str, int]) -> Parameters:
     """Raise each bound whose wanted value the model rejects to the highest one that it accepts."""
     for name, highest in wanted.items():
         for value in range(highest, current[name], -1):
-            if (raised := bounds.resize(current, [name], value)) != current:
+            if (raised := adjust.resize(bounds, current, [name], value)) != current:
                 current = raised
                 break
     return current
@@ -174,29 +180,29 @@ def with_room(bounds: Bounds, parameters: Parameters, messages: int) -> Paramete
     least = 0 if isinstance(bounds.program.network, Fifo) else messages * processes
     room = {}
     for name in bounds.names_with_role(ParameterRole.CAPACITY):
-        room[name] = max(least, parameters[name] + 2 * bounds.given[name])
+        room[name] = max(least, parameters[name] + 2 * bounds.declared[name])
     return _approach(bounds, parameters, room)
 
 
 def is_costly(bounds: Bounds, parameters: Parameters) -> bool:
     """Return whether a step has too many choices at these bounds. Listing them could take minutes and gigabytes."""
     choices = _count_choices(bounds, parameters)
-    return choices > MAX_CHOICES and choices > MAX_CHOICE_RATIO * _count_choices(bounds, bounds.given)
+    return choices > MAX_CHOICES and choices > MAX_CHOICE_RATIO * _count_choices(bounds, bounds.declared)
 
 
 def lower_until_cheap(bounds: Bounds, parameters: Parameters) -> Parameters:
     """Halve the raise of the bound that costs the most choices, until a step is cheap. Clusters go last."""
     while is_costly(bounds, parameters):
         candidates = []
-        for name in bounds.order:
-            excess = parameters[name] - bounds.given[name]
+        for name in bounds.raisable:
+            excess = parameters[name] - bounds.declared[name]
             if excess <= 0:
                 continue
-            lower = bounds.update(parameters, {name: bounds.given[name] + excess // 2})
+            lower = adjust.update(bounds, parameters, {name: bounds.declared[name] + excess // 2})
             if lower != parameters:
                 candidates.append(((name in bounds.clusters, _count_choices(bounds, lower), -excess), lower))
         if not candidates:
-            return bounds.given
+            return bounds.declared
         current = _count_choices(bounds, parameters)
         helpful = [(rank, lower) for rank, lower in candidates if rank[1] < current]
         _, parameters = min(helpful or candidates, key=lambda candidate: candidate[0])
@@ -207,7 +213,7 @@ def raise_while_cheap(bounds: Bounds, parameters: Parameters, wanted: Parameters
     """Raise some bounds towards their `wanted` values, by one at a time, while no step has too many choices."""
     for name in names:
         while parameters[name] < wanted[name]:
-            higher = bounds.increase(parameters, name)
+            higher = adjust.increase(bounds, parameters, name)
             if higher == parameters or is_costly(bounds, higher):
                 break
             parameters = higher
@@ -217,8 +223,8 @@ def raise_while_cheap(bounds: Bounds, parameters: Parameters, wanted: Parameters
 def shorten_until_small(bounds: Bounds, parameters: Parameters, most_words: float) -> Parameters:
     """Shorten the raised sequences until the native engine has a layout, and a small one if two items allow that."""
     for length in (MAX_OVERTAKEN * 2, 8, 5, 3, 2, 1):
-        lengths = {name: min(parameters[name], max(length, bounds.given[name])) for name in bounds.raisable_lengths}
-        parameters = bounds.update(parameters, lengths)
+        lengths = {name: min(parameters[name], max(length, bounds.declared[name])) for name in bounds.raisable_lengths}
+        parameters = adjust.update(bounds, parameters, lengths)
         if not lengths:
             break
         try:

@@ -1,4 +1,4 @@
-"""Walks go on beside a search in overtime, and the same ones count however fast either is."""
+"""Walks go on beside an extended search, and the same ones count however fast either is."""
 
 from __future__ import annotations
 
@@ -15,18 +15,19 @@ from quorate.checker.core import Statistics
 from quorate.checker.core.run_kinds import SearchKind
 from quorate.checker.core.runs import Outcome, Search, Walks
 from quorate.checker.runtime.meter import Cost
-from quorate.checker.strategies.auto_bounds import driver, initial, overtime
+from quorate.checker.strategies.auto_bounds import driver, extended_budget, initial
 from quorate.checker.strategies.auto_bounds.activity import Activity
 from quorate.checker.strategies.auto_bounds.budget import total_cost, usual_allowance
-from quorate.checker.strategies.auto_bounds.overtime_walks import InitialProgress
-from quorate.checker.strategies.scheduler import Scheduler, Work, alone
+from quorate.checker.strategies.auto_bounds.paced_walks import InitialProgress
+from quorate.checker.strategies.scheduler import Scheduler
+from quorate.checker.strategies.schedules import Work, perform_run
 from quorate.models.language import invariant
 
 from ..budgets import nothing
 from ..support.grid import Grid
 
 LIMIT = 4000
-SEARCH = Search({}, "overtime", kind=SearchKind.OVERTIME, limit=LIMIT)
+SEARCH = Search({}, "overtime", kind=SearchKind.EXTENDED, limit=LIMIT)
 WALKS = Walks({}, "long walks", count=100_000)
 
 
@@ -52,7 +53,7 @@ def run_beside(generated, workers, search_seconds, walk_seconds):
             progress.report(run, Statistics(generated=generated * tenth // 10))
         yield Outcome(run, Found(generated))
 
-    schedule = progress.accompany(alone(SEARCH), (replace(WALKS, seed=seed) for seed in count()))
+    schedule = progress.accompany(perform_run(SEARCH), (replace(WALKS, seed=seed) for seed in count()))
     with Scheduler(workers) as scheduler:
         return scheduler.finish(Work(schedule, perform, is_due=progress.is_due)).outcomes
 
@@ -61,7 +62,7 @@ def run_beside(generated, workers, search_seconds, walk_seconds):
 @pytest.mark.parametrize("machine", [(0, 0, 0), (2, 0.3, 0), (2, 0, 0.01)], ids=["serial", "slow search", "slow walks"])
 def test_the_work_of_the_search_alone_decides_which_walks_run(generated, machine):
     outcomes = run_beside(generated, *machine)
-    seconds = overtime.OVERTIME_SECONDS * min(1, generated / LIMIT)
+    seconds = extended_budget.EXTENDED_SECONDS * min(1, generated / LIMIT)
     # The first run starts at once, and the last is the first that the search did not get to.
     runs = math.floor(seconds / usual_allowance(WALKS)) + 2
     assert [outcome.run.seed for outcome in outcomes[1:]] == list(range(runs))
@@ -76,11 +77,11 @@ class FarGrid(Grid):
 
 def test_they_find_a_bug_beyond_the_declared_bounds(monkeypatch):
     monkeypatch.setattr(driver.AutomaticCheck, "_walks", nothing)
-    monkeypatch.setattr(driver.AutomaticCheck, "_search_above", nothing)
+    monkeypatch.setattr(driver, "search_higher_bounds", nothing)
     monkeypatch.setattr(driver.LongWalks, "pursue", nothing)
-    for module in (initial, overtime):
+    for module in (initial, extended_budget):
         monkeypatch.setattr(module, "INITIAL_SECONDS", 0.03)
-    monkeypatch.setattr(overtime, "OVERTIME_SECONDS", 0.6)
+    monkeypatch.setattr(extended_budget, "EXTENDED_SECONDS", 0.6)
     result = check_for(FarGrid())
     assert (result.violation.name, result.parameters["top"] >= 9) == ("stays_low", True)
 

@@ -1,4 +1,4 @@
-"""A few walks that find the `Room` with which all runs of a check start.
+"""A few warm-up walks, which find the `Room` with which all runs of a check start.
 
 A step may put a value above its bound into a set before it is pruned. Each run would find that out for itself, and
 compile the model up to three times for it.
@@ -18,13 +18,13 @@ from ...runtime.pool import run_forked
 from ...runtime.shared_store import SharedStore
 from ...runtime.supervisor import WorkerLost
 
-PILOT_WALKS = 256
-PILOT_SECONDS = 0.1
+WARM_UP_WALKS = 256
+WARM_UP_SECONDS = 0.1
 
 _KEY = "room"
 
 
-class Pilot:
+class WarmUp:
     """The beginning of the first `planned` walks. Create it before forking the workers that ask for the room."""
 
     def __init__(self, planned: Sequence[Walks]) -> None:
@@ -44,7 +44,7 @@ class Pilot:
     def _walk(self, perform: Callable[[Walks], Outcome]) -> Mapping[str, int]:
         if not self._planned:
             return {}
-        walks = replace(self._planned[0], count=PILOT_WALKS, allowance=PILOT_SECONDS, engine=WalkEngine.NATIVE)
+        walks = replace(self._planned[0], count=WARM_UP_WALKS, allowance=WARM_UP_SECONDS, engine=WalkEngine.NATIVE)
         # In a process of their own, the walks cannot take a search with them. The planned ones report any failure.
         with suppress(ModelError, MemoryError, WorkerLost):
             [room] = run_forked(lambda: [perform(walks).cost.room])
