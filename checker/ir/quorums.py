@@ -38,6 +38,7 @@ from .fits import parts
 from .frozen import Node
 from .program import Program
 from .routes import sending_clusters
+from .type_bounds import names_in_bounds
 from .types import Int, ProcessT, RecordT, RefT, SentT, SeqT, SetT, SymbolT, Type
 from .value_flow import Value, ValueFlow
 from .walk import walk
@@ -49,7 +50,17 @@ def countable(program: Program) -> frozenset[str]:
 
 
 def majority_groups(program: Program) -> set[str]:
-    """Return the clusters and parameters of which a step computes a majority, as evidence that any size suits them."""
+    """Return the clusters and parameters of which a step computes a majority, as evidence that any size suits them.
+
+    Besides `self.servers // 2`, that may be `len(among) // 2` in a helper, for any collection of symbols or numbers.
+    """
+    members = counted_types(_majority_operands(program))
+    sizes = names_in_bounds(member.cls.size if isinstance(member, SymbolT) else member.hi for member in members)
+    return halved_groups(program) | source_parameters(program.cls, sizes)
+
+
+def halved_groups(program: Program) -> set[str]:
+    """Return the clusters of which a step computes a majority, and the parameters that it halves by name."""
     nodes = list(_majority_operands(program))
     halved = {node.name for node in nodes if isinstance(node, Parameter)}
     steps = walk(*reachable_functions(program, *program.steps))

@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import os
 from collections import Counter
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from enum import Enum
 
 from ...models.language import Bag, Byzantine, Crash, Fifo, MessageSet, Partition, Symbol
@@ -23,6 +23,7 @@ from ...models.language.fields import StorageClass
 from ...models.language.limits import declared_bounds, declared_limits
 from ...models.language.memo import once_per_check
 from ...models.language.parameters import Derived, dependent_parameters
+from .actors import find_actors
 from .callgraph import reachable_functions
 from .durations import TimeRole, classify_time_parameters
 from .expressions import (
@@ -31,15 +32,22 @@ from .expressions import (
     Concat,
     Domain,
     Equal,
+    Expr,
     Length,
     Literal,
+    MakeMap,
+    MakeRecord,
+    MapUpdate,
     Order,
+    ReadField,
     Slice,
 )
+from .fits import parts
+from .frozen import Node
 from .parameter_kinds import find_parameter_kinds
 from .parameter_uses import IN_STEPS, ParameterUses, Use
 from .program import Program
-from .quorums import counted_types, majority_groups
+from .quorums import counted_types, halved_groups, majority_groups
 from .statements import Assign, ToField
 from .thresholds import Threshold, find_thresholds
 from .type_bounds import (
@@ -52,7 +60,7 @@ from .type_bounds import (
     types_of_processes,
     walk_types,
 )
-from .types import Int, MapT, SeqT, SymbolT, Type
+from .types import Int, MapT, OptionalT, RecordT, SeqT, SymbolT, Type
 from .value_flow import Value, ValueFlow
 from .walk import children, walk
 
@@ -104,7 +112,7 @@ def explain_fixed(program: Program, indirect: Collection[str] = ()) -> dict[str,
 def loose_thresholds(program: Program, indirect: tuple[str, ...] = ()) -> list[Threshold]:
     """Return where a count or position of voters meets a constant that neither `derived` nor `@fits` relates to them.
 
-    Voters are processes, or the members of a range or symbol of which no step computes a majority.
+    Voters are processes, or the members of a range or symbol whose number no step halves.
     """
     roles = _roles(program) | dict.fromkeys(indirect, ParameterRole.BOUND)
     related = constrained_parameters(program) | time_constants(program)
@@ -112,7 +120,7 @@ def loose_thresholds(program: Program, indirect: tuple[str, ...] = ()) -> list[T
     if not constants:
         return []
     voters = {cluster.name for cluster in program.clusters}
-    for name in counted_groups(program, program.steps) - majority_groups(program):
+    for name in counted_groups(program, program.steps) - halved_groups(program):
         if roles.get(name) in (ParameterRole.BOUND, ParameterRole.SYMBOLS):
             voters.add(name)
     bounds = [name for name, role in roles.items() if role is ParameterRole.BOUND]
@@ -164,11 +172,13 @@ def _resized_by_presets(program: Program, roles: Mapping[str, ParameterRole]) ->
 def counted_groups(program: Program, steps: Collection[str]) -> set[str]:
     """Return the parameters that size a range or symbol whose members these steps count, as they would count voters.
 
-    A range through which a field counts up, such as that of rounds or slots, is no group.
+    A range through which a field counts up, such as that of rounds or slots, is no group. Nor are the positions of a
+    list, unless a majority of them decides something: then the list has an item for each voter.
     """
     members = counted_types(walk(*reachable_functions(program, *steps)))
     sizes = names_in_bounds(member.cls.size if isinstance(member, SymbolT) else member.hi for member in members)
-    return {name for name in sizes - length_bounds(program) if not _counts_up(program, name)}
+    positions = length_bounds(program) - majority_groups(program)
+    return {name for name in sizes - positions if not _counts_up(program, name)}
 
 
 @once_per_check
@@ -204,12 +214,14 @@ def length_bounds(program: Program) -> set[str]:
     return names_in_bounds(type_.most for type_ in types if isinstance(type_, SeqT))
 
 
-def counter_bounds(program: Program) -> set[str]:
-    """Return the parameters that a run can use up: they bound a field that is a number or a sequence, and no ghost."""
+def counter_bounds(program: Program, more: Iterable[Type] = ()) -> set[str]:
+    """Return the parameters that a run can use up: they bound a field that is a number or a sequence, and no ghost.
+
+    The types in `more` count as those of fields too.
+    """
     fields = (*program.shared, *(field for process in program.processes for field in process.fields))
-    direct = names_in_bounds(
-        bound for field in fields if field.keeping is not StorageClass.GHOST for bound in bounds_of(field.type)
-    )
+    types = [field.type for field in fields if field.keeping is not StorageClass.GHOST]
+    direct = names_in_bounds(bound for type_ in (*types, *more) for bound in bounds_of(type_))
     return {
         parameter.name
         for parameter in program.parameters
@@ -221,28 +233,74 @@ def round_bound(program: Program, candidates: Collection[str]) -> str | None:
     """Return the candidate that bounds the protocol's round number, such as a term, ballot, epoch or view.
 
     It is the counter whose values the steps most often put in order, since that is how they tell old leaders from new.
+    Positions in a log are put in order too, and are left out. A bound on rounds may still limit a list, such as one
+    with an item for each term.
     """
-    flow, uses = ValueFlow(program, ()), Counter[str]()
-
-    def terms_of(value: Value) -> Iterator[set[str]]:
-        """Yield the bounds of each term of a sum, so that `a - b >= 1` counts as `a > b` does."""
-        function, expr = value
-        if isinstance(expr, Arithmetic) and expr.op in (ArithmeticOp.ADD, ArithmeticOp.SUBTRACT):
-            yield from terms_of(Value(function, expr.left))
-            yield from terms_of(Value(function, expr.right))
-        elif bounds := _counters_in(expr.type):
-            yield bounds
-        else:  # a helper may take a plain `int`
-            yield {name for origin in flow.origins([value]) for name in _counters_in(origin.expr.type)}
-
+    flow = ValueFlow(program, ())
+    uses = Counter[str]()
     for function in reachable_functions(program, *program.steps):
         for node in walk(function):
             if isinstance(node, Order):
                 sides = Value(function.name, node.left), Value(function.name, node.right)
-                terms = Counter(name for side in sides for bounds in terms_of(side) for name in bounds)
-                uses.update(name for name, number in terms.items() if number > 1)
-    counters = [name for name in candidates if uses[name] and name not in length_bounds(program)]
+                terms = (term for side in sides for term in _list_terms(side))
+                compared = Counter(name for term in terms for name in _bounds_of_number(flow, term))
+                uses.update(name for name, number in compared.items() if number > 1)
+    positions = length_bounds(program) & _position_bounds(program, flow)
+    counters = [name for name in candidates if uses[name] and name not in positions]
     return max(counters, key=uses.__getitem__, default=None)
+
+
+def _position_bounds(program: Program, flow: ValueFlow) -> set[str]:
+    """Return the bounds of the numbers that steps compute from a length, compare with one, or cut a sequence at."""
+
+    def is_length(value: Value) -> bool:
+        return any(isinstance(origin.expr, Length) for origin in flow.origins(_list_terms(value)))
+
+    names = set[str]()
+    for function in reachable_functions(program, *program.steps):
+        for node in walk(function):
+            numbers: list[Expr] = []
+            match node:
+                case Order(left=left, right=right) | Equal(left=left, right=right):
+                    if is_length(Value(function.name, left)) or is_length(Value(function.name, right)):
+                        numbers = [left, right]
+                case Slice(lo=lo, hi=hi):
+                    numbers = [end for end in (lo, hi) if end is not None]
+            for term in (term for number in numbers for term in _list_terms(Value(function.name, number))):
+                names |= _bounds_of_number(flow, term)
+            for type_, value in _list_stored(node):
+                if isinstance(type_, Int) and is_length(Value(function.name, value)):
+                    names |= names_in_bounds([type_.hi])
+    return names
+
+
+def _list_stored(node: Node) -> Iterable[tuple[Type, Expr]]:
+    """Return the values that a node puts in a field, a record or a map, each with the declared type of its place."""
+    match node:
+        case Assign(targets=targets, values=values):
+            return zip((target.type for target in targets), values, strict=True)
+        case MakeRecord(type=RecordT(items=types), items=values):
+            return zip(types, values, strict=True)
+        case MapUpdate(value=Expr(type=MapT(value=type_)), entries=MakeMap(values=values)):
+            return ((type_, value) for value in values)
+    return ()
+
+
+def _list_terms(value: Value) -> Iterator[Value]:
+    """Yield the terms of a sum, so that `a - b >= 1` counts as `a > b` does."""
+    function, expr = value
+    if isinstance(expr, Arithmetic) and expr.op in (ArithmeticOp.ADD, ArithmeticOp.SUBTRACT):
+        yield from _list_terms(Value(function, expr.left))
+        yield from _list_terms(Value(function, expr.right))
+    else:
+        yield value
+
+
+def _bounds_of_number(flow: ValueFlow, value: Value) -> set[str]:
+    """Return the bounds in the type of a value or, since a helper may take a plain `int`, in those of its origins."""
+    if bounds := _counters_in(value.expr.type):
+        return bounds
+    return {name for origin in flow.origins([value]) for name in _counters_in(origin.expr.type)}
 
 
 def _counters_in(type_: Type) -> set[str]:
@@ -287,14 +345,38 @@ def message_only_bounds(program: Program) -> tuple[str, ...]:
 
 
 def history_only_bounds(program: Program) -> set[str]:
-    """Return the parameters that bound shared fields, but no process field, choice or message."""
-    local = names_in_bounds(bound for type_ in walk_types(types_of_processes(program)) for bound in bounds_of(type_))
-    return (
-        names_in_bounds(
-            bound for field in program.shared for type_ in walk_types([field.type]) for bound in bounds_of(type_)
-        )
-        - local
-    )
+    """Return the parameters that bound shared fields, but no choice, message, or field of a process or member."""
+    actors = find_actors(program)
+    distributed = (field.type for field in program.shared if field.name in (*actors.owned, *actors.mailboxes))
+    local = _bounds_within([*types_of_processes(program), *distributed])
+    return _bounds_within(field.type for field in program.shared) - local
+
+
+def mailbox_bounds(program: Program) -> set[str]:
+    """Return the parameters that limit the messages in shared fields, by a constraint or a type, and nothing else."""
+    mailboxes = find_actors(program).mailboxes
+    names = set[str]()
+    for constraint in program.constraints:
+        nodes = list(walk(*reachable_functions(program, constraint)))
+        fields = {node.name for node in nodes if isinstance(node, ReadField)}
+        if fields and fields <= mailboxes:
+            names |= parameters_read(nodes)
+    for field in program.shared:
+        if field.name in mailboxes:
+            names |= names_in_bounds(_limits_of_mailbox(field.type))
+    records = (type_ for type_ in state_types(program) if isinstance(type_, RecordT))
+    others = (field.type for field in program.shared if field.name not in mailboxes)
+    return names - _bounds_within([*records, *others])
+
+
+def _limits_of_mailbox(type_: Type) -> tuple[Bound | None, ...]:
+    while isinstance(type_, MapT | OptionalT):
+        type_ = parts(type_)[-1]
+    return bounds_of(type_)
+
+
+def _bounds_within(types: Iterable[Type]) -> set[str]:
+    return names_in_bounds(bound for type_ in walk_types(types) for bound in bounds_of(type_))
 
 
 def item_count_bounds(program: Program) -> set[str]:

@@ -2,8 +2,8 @@
 
 `lower` generates `step`, `state_verdict`, `outside`, `witness`, `ready` and, with symmetry, `canon`. For an unbounded
 network it adds `spare`, `still`, `observed`, `receive` and `rename_message_set`. Code for random walks adds
-`fixed_move`, `open_moves`, `attempt`, `changed_sections`, `changed_fields`, `drops_message`, `rewrites`,
-`is_visible` and `stale_timer`, and for gradual rounds `highest_counter`, `correct_processes` and `disagreement`.
+`fixed_move`, `open_moves`, `attempt`, `contact`, `changed_sections`, `changed_fields`, `drops_message`, `rewrites`,
+`is_visible` and `stale_timer`, and for gradual rounds `highest_counter`, `correct_actors` and `disagreement`.
 
 The functions here are declarations: kernels import them for their signatures and are linked with the generated
 definitions. Their Python bodies never run, and raise in case one is called by mistake. `s` is a packed state and `m` is
@@ -79,22 +79,28 @@ FIXED_MOVES = "FIXED_MOVES"
 """The model's constant that counts the moves of actions. Only code for random walks has it."""
 SHUFFLED_MOVES = "SHUFFLED_MOVES"
 """The model's constant that is present if a move can stand for many steps, among which `attempt` chooses by luck."""
+LARGEST_GROUP = "LARGEST_GROUP"
+"""The model's constant that is present if members of a group act in place of processes. It counts those of one."""
 LUCK_AT = 24
 """Bit offset of a positive random number in the move that `attempt` receives. Without one, it takes all those steps."""
 MOVE_AT = 24
-"""Bit offset of a move's section or number. The bits below have its title, its process and the sender of a message."""
+"""Bit offset of a move's section or number. The bits below have its title, its actor, and a sender or peer."""
 MOVE_NUMBER = (1 << 24) - 1
 NAME_AT, NAME_BITS = 48, 14
 """Bit offset and size of a hash of the message that an open move delivers. It is zero for any other move."""
 ACTOR_AT = 12
 SENDER_AT = 18
-"""Bit offsets of these processes, which are numbered like sections. Zero stands for none."""
+"""Bit offsets of these actors, which are numbered like sections. Zero stands for none."""
 MOVE_TITLE = (1 << ACTOR_AT) - 1
+DELIVERY = 0
+SEND = 1
+MEETING = 2
+"""The results of `contact`."""
 SHORTENED = 1
 REPLACED = 2
 """The results of `rewrites`."""
 MAX_SECTION = 62
-"""Section 0 has the protocol's actions, and each later one those of a process. Further processes share the last."""
+"""Section 0 has the protocol's actions, and each later one those of a process. Further actors share the last."""
 
 # Statuses of `local_move`. Any other means that the step failed or was pruned.
 LOCAL_DONE = 0
@@ -194,7 +200,7 @@ def fixed_move(move: Word) -> Word:
 
 
 def open_moves(m: Words, moves: Words) -> Word:
-    """Write the titles and numbers of the deliveries and faults that may be enabled. Return their count."""
+    """Write the titles and numbers of the moves that depend on the state, such as deliveries. Return their count."""
     raise NotImplementedError
 
 
@@ -203,18 +209,23 @@ def attempt(s: Words, m: Words, out: Words, tags: Words, n: Word, move: Word) ->
     raise NotImplementedError
 
 
+def contact(title: Word) -> Word:
+    """Return what the moves with this title do with their second actor, as `ir.actors.Contact` describes."""
+    raise NotImplementedError
+
+
 def changed_sections(a: Words, b: Words) -> Word:
-    """Return the mask of the sections whose processes differ between two states."""
+    """Return the mask of the actors whose fields differ between two states."""
     raise NotImplementedError
 
 
 def changed_fields(a: Words, b: Words) -> Word:
-    """Return a mask of the fields that differ between two states, in any process."""
+    """Return a mask of the fields that differ between two states, in any actor."""
     raise NotImplementedError
 
 
 def field_digest(s: Words, field: Word) -> Word:
-    """Return a positive hash of a field in all processes, given its bit in `changed_fields`, or 0 if there is none."""
+    """Return a positive hash of a field in all actors, given its bit in `changed_fields`, or 0 if there is none."""
     raise NotImplementedError
 
 
@@ -229,7 +240,7 @@ def drops_message(a: Words, b: Words) -> Word:
 
 
 def rewrites(a: Words, b: Words) -> Word:
-    """Return SHORTENED or REPLACED if a sequence of some process has lost an item between two states, or else 0."""
+    """Return SHORTENED or REPLACED if a sequence of some actor has lost an item between two states, or else 0."""
     raise NotImplementedError
 
 
@@ -244,7 +255,7 @@ def highest_counter(s: Words) -> Word:
 
 
 def disagreement(s: Words, m: Words) -> Word:
-    """Return the number of items in which two processes contradict each other, summed over the fields."""
+    """Return the number of items in which two actors contradict each other, summed over the fields."""
     raise NotImplementedError
 
 
@@ -253,8 +264,8 @@ def stale_timer(s: Words) -> Word:
     raise NotImplementedError
 
 
-def correct_processes(s: Words) -> Word:
-    """Return the mask of the processes that are not Byzantine, which are numbered like sections."""
+def correct_actors(s: Words) -> Word:
+    """Return the mask of the actors that are not Byzantine, which are numbered like sections."""
     raise NotImplementedError
 
 

@@ -8,7 +8,7 @@ from dataclasses import replace
 from ....models.semantics import PropertyEvaluator, System
 from ... import ir
 from ...core import Reduction, Symmetry
-from ..interfaces.packed_steps import FIXED_MOVES, SAMPLES, SHUFFLED_MOVES, hash_keys
+from ..interfaces.packed_steps import SAMPLES, hash_keys
 from ..layout.pack import Packing
 from ..layout.state import StateLayout
 from .disagreement import disagreement_kernels
@@ -78,8 +78,9 @@ def lower_model(
     lines += context.probes.kernels(packing.words)
     if walks:
         lines += stale_timer_kernel(program, packing, counters)
-    if is_gradual:
-        lines += [*gradual_kernels(program, packing, counters), *disagreement_kernels(layout)]
+    if is_gradual and isinstance(steps, MoveBuilder):
+        lines += gradual_kernels(program, packing, counters, steps.actors.count)
+        lines += disagreement_kernels(steps.actors.fields)
     keys = hash_keys(hash_seed)
     if reduction:
         lines += unbounded_kernels(context, packing, reduction, steps.history, bool(asked.on_steps), keys["HASH_START"])
@@ -89,9 +90,7 @@ def lower_model(
         lines += symmetry_kernels(context, symmetry)
     isolation, more = isolate(context, packing, steps, asked, symmetry) if isolated and not walks else (None, [])
     lines += [*more, *context.helper_lines]
-    moves = {FIXED_MOVES: len(steps.fixed)} if isinstance(steps, MoveBuilder) else {}
-    if isinstance(steps, MoveBuilder) and steps.shuffles:
-        moves[SHUFFLED_MOVES] = 1
+    moves = steps.constants if isinstance(steps, MoveBuilder) else {}
     return Code(
         packing.words,
         packing.messages_at,

@@ -1,13 +1,13 @@
-"""The kernel that hashes a field's values in all processes, for walks that seek new values. It decides no verdict."""
+"""The kernel that hashes a field's values in all actors, for walks that seek new values. It decides no verdict."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from ..layout.actors import ActorField
 from ..layout.bitsets import BitSet
 from ..layout.pack import Packing
 from ..layout.reps import MapRep, OptionalRep, Rep, Scalar
-from .changes import field_cells
 from .kernel.context import Context
 
 FIELD_BITS = 63
@@ -37,8 +37,8 @@ def stale_digests(changed: Word) -> Word:
 """
 
 
-def digest_kernel(context: Context, packing: Packing, fields: Sequence[tuple[str, str]]) -> str:
-    """Generate `field_digest` and `stale_digests`. A field is a cluster, or "" if shared, and a name."""
+def digest_kernel(context: Context, packing: Packing, fields: Sequence[ActorField]) -> str:
+    """Generate `field_digest` and `stale_digests`."""
     timing = context.program.timing
     timers = [(timer.cluster, timer.name) for timer in timing.single] if timing else []
     rows: list[tuple[int, ...]] = []
@@ -48,21 +48,23 @@ def digest_kernel(context: Context, packing: Packing, fields: Sequence[tuple[str
             rows += _rows(packing, field, timers)
         starts.append(len(rows))
     table = context.table([*(cell for row in rows for cell in row), 0])
-    mask = sum({1 << fields.index(timer) % FIELD_BITS for timer in timers})
+    names = [(field.owner, field.name) for field in fields]
+    mask = sum({1 << names.index(timer) % FIELD_BITS for timer in timers})
     return _KERNEL.format(
         count=len(starts) - 1, starts=context.table(starts), rows=table, timers=mask, spread=0x2545F4914F6CDD1D
     )
 
 
-def _rows(packing: Packing, field: tuple[str, str], timers: Sequence[tuple[str, str]]) -> Iterator[tuple[int, ...]]:
+def _rows(packing: Packing, field: ActorField, timers: Sequence[tuple[str, str]]) -> Iterator[tuple[int, ...]]:
     """Yield the rows of a field. Each value includes which timers of its process run, to show who holds a lease."""
-    owner, name = field
-    own = packing.layout.records[owner].fields
-    offset, rep = own[name]
-    salts = list(enumerate(_salts(rep, 1)))
-    flags = (own[timer][0] - offset for cluster, timer in timers if cluster == owner)
-    salts += ((cell, salt) for salt, cell in enumerate(flags, rep.cells + 1))
-    for first in list(field_cells(packing.layout, [field]))[:: rep.cells or 1]:
+    own = packing.layout.records[field.owner].fields
+    offset = own[field.name][0]
+    salts = list(enumerate(_salts(field.rep, 1)))
+    flags = (own[timer][0] - offset for cluster, timer in timers if cluster == field.owner)
+    salts += ((cell, salt) for salt, cell in enumerate(flags, field.rep.cells + 1))
+    if not field.rep.cells:
+        return
+    for first in field.starts:
         places = ((packing.places[first + cell], salt) for cell, salt in salts)
         used = [(place, salt) for place, salt in places if place.bits and salt]
         for number, (place, salt) in enumerate(used, 1):
@@ -70,7 +72,7 @@ def _rows(packing: Packing, field: tuple[str, str], timers: Sequence[tuple[str, 
 
 
 def _salts(rep: Rep, first: int) -> list[int]:
-    """Return a salt for each cell, so that renaming the processes rarely changes a digest.
+    """Return a salt for each cell, so that renaming the actors rarely changes a digest.
 
     Cells with equal salts may trade places. Zero omits a cell, and a negative salt counts its bits.
     """

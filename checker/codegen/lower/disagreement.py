@@ -8,9 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from ....models.language import Symbol
+from ..layout.actors import ActorField
 from ..layout.bitsets import BitSet
 from ..layout.reps import ArrayRep, MapRep, OptionalRep, ProductRep, Rep, Scalar
-from ..layout.state import StateLayout
 
 _FIELD = """\
     most = 0
@@ -21,10 +22,10 @@ _FIELD = """\
     total += most"""
 
 
-def disagreement_kernels(layout: StateLayout) -> Iterator[str]:
+def disagreement_kernels(fields: Iterable[ActorField]) -> Iterator[str]:
     """Generate `disagreement`, and a kernel that compares two values for each field in which processes can disagree."""
     body: list[str] = []
-    for rep, first, stride, size in _list_copies(layout):
+    for rep, first, stride, size in _list_copies(fields):
         if size > 1 and (lines := list(_count_unshared(rep, 0))):
             name = f"disagree{len(body)}"
             yield from (f"def {name}(a: Words, b: Words) -> Word:", "    only_a = 0", "    only_b = 0")
@@ -35,18 +36,22 @@ def disagreement_kernels(layout: StateLayout) -> Iterator[str]:
     yield from (*body, "    return total", "", "")
 
 
-def _list_copies(layout: StateLayout) -> Iterator[tuple[Rep, int, int, int]]:
-    """Yield each value of which several processes have one, with the address of the first, their distance and number.
+def _list_copies(fields: Iterable[ActorField]) -> Iterator[tuple[Rep, int, int, int]]:
+    """Yield each value of which several actors have one, with the address of the first, their distance and number.
 
-    A model without processes keeps them in shared maps from symbols.
+    A shared map from symbols that never act, such as learners, has such values too.
     """
-    for cluster, (first, size) in layout.clusters.items():
-        for offset, rep in layout.records[cluster].fields.values():
-            if size:
-                yield rep, layout.base(first) + offset, layout.stride(cluster), size
-    for offset, rep in layout.records[""].fields.values():
-        if isinstance(rep, MapRep) and isinstance(rep.key, Scalar) and rep.key.kind == "symbol":
-            yield rep.value, layout.shared + offset, rep.value.cells, rep.count
+    for field in fields:
+        rep = field.rep
+        if field.actors != (0,):
+            if len(set(field.actors)) == len(field.actors):  # Entries for pairs of keys are not comparable.
+                yield rep, field.first, field.stride, len(field.actors)
+        elif isinstance(rep, MapRep) and isinstance(rep.key, Scalar) and _is_symbol(rep.key):
+            yield rep.value, field.first, rep.value.cells, rep.count
+
+
+def _is_symbol(key: Scalar) -> bool:
+    return isinstance(key.of, type) and issubclass(key.of, Symbol)
 
 
 def _count_unshared(rep: Rep, cell: int) -> Iterator[str]:

@@ -11,6 +11,7 @@ from dataclasses import dataclass
 
 from ....models.semantics import PropertyEvaluator
 from ... import ir
+from ...ir.actors import find_actors
 from ..interfaces.packed_steps import (
     ERROR,
     MAX_INVARIANTS,
@@ -97,7 +98,8 @@ def property_kernels(context: Context, packing: Packing, result: LoweredProperti
     if context.compact:
         declared = zip((*result.on_states, *result.on_steps), (*invariants, *laws), strict=True)
         read = [(0, predicate.cells or ()) for p, predicate in declared if p.name not in result.rules]
-        yield from change_kernel(packing, "is_visible", [*read, (0, field_cells(context.layout, [NETWORK]))])
+        messages = [NETWORK, *(("", name) for name in find_actors(context.program).mailboxes)]
+        yield from change_kernel(packing, "is_visible", [*read, (0, field_cells(context.layout, messages))])
     for n, p in enumerate(result.witnesses):
         yield from _predicate_kernel(context, f"witness{n}", p.witness or "", (0,)).lines
     bounds = [context.cut(name) - CUT for name in context.system.shape.constraints]

@@ -25,15 +25,15 @@ class _Counter(NamedTuple):
     first_member: int | None = None
 
 
-def gradual_kernels(program: ir.Program, packing: Packing, bounds: Collection[str | int]) -> Iterator[str]:
-    """Generate `highest_counter` for the round numbers that these `bounds` limit, and `correct_processes`."""
+def gradual_kernels(program: ir.Program, packing: Packing, bounds: Collection[str | int], actors: int) -> Iterator[str]:
+    """Generate `highest_counter` for the round numbers that these `bounds` limit, and `correct_actors`."""
     layout = packing.layout
     owners = (None, *range(len(layout.system.refs)))
     yield "def highest_counter(s: Words) -> Word:"
     yield from _find_highest(packing, chain(*(_list_counters(program, layout, owner, bounds) for owner in owners)))
     yield from ("    return highest", "", "")
-    yield "def correct_processes(s: Words) -> Word:"
-    yield f"    found = {(1 << min(len(layout.system.refs), MAX_SECTION)) - 1}"
+    yield "def correct_actors(s: Words) -> Word:"
+    yield f"    found = {(1 << min(actors, MAX_SECTION)) - 1}"
     for fault in layout.faults:
         if isinstance(fault, ByzantineLayout):
             yield f"    found &= ~{read_cell(packing, 's', fault.faulty)}"

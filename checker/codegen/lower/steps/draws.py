@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import nullcontext
 from typing import NamedTuple
 
-from .....models.semantics.domains import NamedDomain
+from .....models.semantics.domains import Domain, NamedDomain
 from .....models.semantics.draws import Each, PathStep, Source
 from .....models.semantics.shape import MethodShape
 from ...layout.bitsets import BitSet
@@ -44,6 +44,42 @@ class DrawnArguments(NamedTuple):
     at: Callable[[Cell], list[Cell]]
 
 
+class Draw(NamedTuple):
+    """The values of a `domain` that some `sources` hold, as a count and then the cells of each.
+
+    Equal domains can have different representations, so `identity` has the `id` of this one.
+    """
+
+    owner: str
+    sources: tuple[Source, ...]
+    identity: int
+    domain: Domain
+
+    def count_values(self, context: Context) -> int:
+        """Return the most values in any state."""
+        reps = (context.layout.field(self.owner, source.field)[1] for source in self.sources)
+        most = sum(_most_values(rep, source.path) for rep, source in zip(reps, self.sources, strict=True))
+        return min(most, self.domain.cardinality)
+
+    def count_cells(self, context: Context) -> int:
+        """Return the size of the list."""
+        return 1 + self.count_values(context) * context.reps.of(self.domain).cells
+
+    def write(self, context: Context, record: Cell, pointer: str) -> Cell:
+        """Build a call that writes the list to a pointer, and that is true unless the reference engine is needed."""
+        kernel = context.helper("draw", self, lambda name: _draw_kernel(context, name, self))
+        return compare(call(kernel, "m", record, pointer), "==", DONE)
+
+    def read(self, f: InlineFrame, array: str, first: int = 0) -> LazySequence:
+        """Return the list that begins at a cell of an array."""
+        rep = f.context.reps.of(self.domain)
+
+        def get(index: Cell) -> Value:
+            return at_memory(rep, array, f.writer.let(add(multiply(index, rep.cells), first + 1)))
+
+        return LazySequence(f.writer.let(load(array, first)), self.count_values(f.context), get)
+
+
 def require_listable(method: MethodShape) -> None:
     """Raise `NotNative` if an action draws from more values than a search can list."""
     if method.draws and method.arguments.cardinality > MAX_LISTED:
@@ -78,44 +114,35 @@ def identify_arguments(f: InlineFrame, cells: Sequence[Cell]) -> Cell:
 def _list_values(
     f: InlineFrame, owner: str, method: MethodShape, parameter: NamedDomain, record: Cell, on_fallback: int
 ) -> LazySequence:
-    context, rep = f.context, f.context.reps.of(parameter.domain)
     if parameter.name not in method.draws:
-        return constant_sequence(f, rep, parameter.domain.listed)
-    sources = method.draws[parameter.name]
-    most = sum(_most_values(context.layout.field(owner, source.field)[1], source.path) for source in sources)
-    most = min(most, parameter.domain.cardinality)
-    key = owner, sources, id(parameter.domain), parameter.domain
-    kernel = context.helper("draw", key, lambda name: _draw_kernel(context, name, owner, parameter, sources, most))
+        return constant_sequence(f, f.context.reps.of(parameter.domain), parameter.domain.listed)
+    draw = Draw(owner, method.draws[parameter.name], id(parameter.domain), parameter.domain)
     drawn = f.writer.fresh("drawn")
-    f.writer.emit(f"{drawn} = cells({1 + most * rep.cells})")
-    f.writer.stop_unless(compare(call(kernel, "m", record, drawn), "==", DONE), on_fallback)
-
-    def get(index: Cell) -> Value:
-        return at_memory(rep, drawn, f.writer.let(add(multiply(index, rep.cells), 1)))
-
-    return LazySequence(f.writer.let(load(drawn, 0)), most, get)
+    f.writer.emit(f"{drawn} = cells({draw.count_cells(f.context)})")
+    f.writer.stop_unless(draw.write(f.context, record, drawn), on_fallback)
+    return draw.read(f, drawn)
 
 
-def _draw_kernel(
-    context: Context, name: str, owner: str, parameter: NamedDomain, sources: Sequence[Source], most: int
-) -> Iterable[str]:
+def _draw_kernel(context: Context, name: str, draw: Draw) -> Iterable[str]:
     """Generate `name(m, record, out)`, which writes a count and the cells of each distinct value, ascending."""
     f = new_frame(new_kernel(context, writes=False), name)
-    rep, count = context.reps.of(parameter.domain), f.writer.variable(0)
+    rep = context.reps.of(draw.domain)
+    count = f.writer.variable(0)
 
     def write(value: Value) -> None:
         store_value(f, materialise(f, value, rep), at_memory(rep, "out", add(multiply(count, rep.cells), 1)))
         f.writer.set(count, 1, "+")
 
     def each_value(visit: Visit) -> None:
-        for source in sources:
-            offset, field = context.layout.field(owner, source.field)
+        for source in draw.sources:
+            offset, field = context.layout.field(draw.owner, source.field)
             whole = at_memory(field, "m", add("record", offset))
-            _follow(f, whole, source.path, lambda value: _if_argument(f, value, parameter, visit))
+            _follow(f, whole, source.path, lambda value: _if_argument(f, value, draw.domain, visit))
 
-    if _is_in_order(context, owner, sources):
+    if _is_in_order(context, draw.owner, draw.sources):
         each_value(write)
     else:
+        most = draw.count_values(context)
         found = Slots(f, new_slots(f, temporary_slots(rep, None, most, factor=most)), materialise)
         each_value(found.put)
         emit_loop(f, found.whole, write)
@@ -145,7 +172,7 @@ def _follow(f: InlineFrame, value: Flat, path: Sequence[PathStep], visit: Visit)
         _follow(f, split(value)[path[0]], path[1:], visit)
     else:
         cls, name = path[0]
-        for is_present, record in _records(value):
+        for is_present, record in list_records(value):
             assert isinstance(record.rep, ProductRep)
             if record.rep.cls is cls:
                 with f.writer.nest(f"if {is_present}:"):
@@ -190,7 +217,7 @@ def _most_values(rep: Rep, path: Sequence[PathStep]) -> int:
     raise AssertionError(rep)
 
 
-def _records(value: Flat) -> Iterator[tuple[Cell, Flat]]:
+def list_records(value: Flat) -> Iterator[tuple[Cell, Flat]]:
     """Yield each record that a record or a union may be, with a test that it is."""
     if isinstance(value.rep, UnionRep):
         yield from ((optional.cells[0], unwrap(optional)) for optional in split(value))
@@ -198,16 +225,18 @@ def _records(value: Flat) -> Iterator[tuple[Cell, Flat]]:
         yield 1, value
 
 
-def _if_argument(f: InlineFrame, value: Flat, parameter: NamedDomain, visit: Visit) -> None:
+def _if_argument(f: InlineFrame, value: Flat, domain: Domain, visit: Visit) -> None:
     """Emit `visit` for a stored value if it lies in the domain of a parameter, with the classes of that domain."""
-    wanted = f.context.reps.of(parameter.domain)
+    wanted = f.context.reps.of(domain)
     if not isinstance(wanted, ProductRep) or (wanted.cls is None and not isinstance(wanted, UnionRep)):
-        is_valid = is_member(f, parameter.domain, value)
+        is_valid = is_member(f, domain, value)
         with nullcontext() if is_valid == 1 else f.writer.nest(f"if {is_valid}:"):
             visit(value)
         return
     # A class has the same domain everywhere, so a stored record needs no other test.
-    stored = {record.rep.cls: (test, record) for test, record in _records(value) if isinstance(record.rep, ProductRep)}
+    stored = {
+        record.rep.cls: (test, record) for test, record in list_records(value) if isinstance(record.rep, ProductRep)
+    }
     own = wanted.records if isinstance(wanted, UnionRep) else (wanted,)
     found = [stored.get(rep.cls) or (0, Flat(rep, (0,) * rep.cells)) for rep in own]
     with f.writer.nest(f"if {logical_or(*(test for test, _ in found))}:"):

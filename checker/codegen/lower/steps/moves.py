@@ -1,7 +1,8 @@
 """Step kernels for random walks, which compute one successor at a time.
 
 A move is a candidate for a step: an action with its arguments, a delivery, the losses or one kind of fault. Moves are
-numbered in reference-engine order. The actions come first, and are the same in every state.
+numbered in reference-engine order. The fixed moves of actions come first, and are the same in every state. An action
+of `member_moves` may have open moves instead, which `step` takes in their place among the fixed ones.
 
 With `heard` or Byzantine faults, values come from arguments and lies, and their many alternatives would crowd out the
 other steps. One move then stands for all arguments of an action, or for all forged messages of one sender, receiver and
@@ -10,11 +11,11 @@ class. It tries them in a random order until one changes the state. So does the 
 
 from __future__ import annotations
 
-import itertools
 import operator
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, nullcontext
 from functools import partial
+from itertools import accumulate
 from typing import Any
 
 from .....models.semantics import Kind
@@ -25,8 +26,10 @@ from ...interfaces.packed_steps import (
     ACTOR_AT,
     BRANCHES_AT,
     CUT,
+    DELIVERY,
+    FIXED_MOVES,
+    LARGEST_GROUP,
     LUCK_AT,
-    MAX_SECTION,
     MOVE_AT,
     MOVE_NUMBER,
     MOVE_TITLE,
@@ -34,11 +37,13 @@ from ...interfaces.packed_steps import (
     NAME_BITS,
     SAME,
     SENDER_AT,
+    SHUFFLED_MOVES,
 )
+from ...layout.actors import ActorLayout, process_actor
 from ...layout.faults import CrashLayout, FaultLayout, PartitionLayout
 from ...layout.network import BagLayout, BitStore, FifoLayout, PooledFifoLayout, SetLayout, SlotStore
 from ...layout.pack import Packing
-from ..changes import change_kernel, field_cells
+from ..changes import change_kernel
 from ..digests import FIELD_BITS, digest_kernel
 from ..errors import NotNative
 from ..kernel.cells import Cell, add, bit, bit_and, call, multiply, sub, udiv, urem
@@ -60,6 +65,7 @@ from .candidates import (
 from .crashes import declaration
 from .draws import draw_arguments
 from .emitter import argument_rows
+from .member_moves import CONTACTS, MAX_OPEN_MOVES, DrawingAction, DrawnLists, group_choices
 from .outcomes import SharedEpilogue
 from .step import StepBuilder, argument_tuples
 
@@ -69,19 +75,35 @@ _STEP = """\
 def step(s: Words, m: Words, out: Words, tags: Words) -> Word:
     ready(s, m)
     moves = cells({moves})
+    count = open_moves(m, moves)
     n = 0
-    for i in range({fixed} + open_moves(m, moves)):
-        n = attempt(s, m, out, tags, n, i if i < {fixed} else moves[i - {fixed}] >> {shift} & {mask})
+    fixed = 0
+    opened = 0
+    for _ in range({fixed} + count):
+        if opened < count and {earlier}[moves[opened] & {title}] <= fixed:
+            move = moves[opened] >> {shift} & {mask}
+            opened += 1
+        else:
+            move = fixed
+            fixed += 1
+        n = attempt(s, m, out, tags, n, move)
         if n < 0:
             return -1
     return n
 
+
+def contact(title: Word) -> Word:
+    return {contacts}[title]
+
 """
 
 
-def _actor(number: int) -> int:
-    """Return the number by which a move refers to the process with this index."""
-    return min(number + 1, MAX_SECTION)
+def _list_drawing_actions(context: Context, actors: ActorLayout) -> Iterator[tuple[str, DrawingAction]]:
+    for method, function in zip(context.system.shape.actions, context.program.actions, strict=True):
+        if method.draws and function in actors.found.actions and context.system.takes(method.name):
+            action = DrawingAction(context, actors, actors.found.actions[function], method)
+            if action.moves <= MAX_OPEN_MOVES:
+                yield method.name, action
 
 
 class MoveBuilder(StepBuilder):
@@ -96,11 +118,17 @@ class MoveBuilder(StepBuilder):
     def __init__(self, context: Context, packing: Packing, step_invariants: int) -> None:
         self.fixed: list[int] = []
         self._groups_arguments = context.system.shape.hears or bool(context.layout.envelopes.forgers)
-        self.shuffles = self._groups_arguments or context.system.shape.draws
+        self.actors = ActorLayout(context.program, context.layout)
+        self.shuffles = self._groups_arguments or context.system.shape.draws or bool(self.actors.found.actions)
         self._packing = packing
         # A step that is disabled in the end may still have variants that a crash interrupts.
         self._turns = reserve_candidates(context) if self._groups_arguments and not context.cuts else 0
         reserve_filter(context)
+        self._drawing = dict(_list_drawing_actions(context, self.actors))
+        self._lists = DrawnLists(context, [draw for action in self._drawing.values() for draw in action.draws])
+        self._contacts: dict[int, int] = {}
+        self._earlier: dict[int, int] = {}
+        """For the title of each action with open moves, the number of fixed moves that come before it."""
         self._menu = new_frame(new_kernel(context, writes=True), "open_moves")
         self._next = 0
         changed = ir.walk(*changed_functions(context.program))
@@ -111,6 +139,16 @@ class MoveBuilder(StepBuilder):
         if len(self.titles) > MOVE_TITLE:
             raise NotNative(f"it has more than {MOVE_TITLE} kinds of step", context.program.place)
 
+    @property
+    def constants(self) -> dict[str, int]:
+        """The model's constants that describe its moves."""
+        constants = {FIXED_MOVES: len(self.fixed)}
+        if self.shuffles:
+            constants[SHUFFLED_MOVES] = 1
+        if self.actors.members:
+            constants[LARGEST_GROUP] = max(map(len, self.actors.members.values()))
+        return constants
+
     def _entry_points(self) -> Iterator[str]:
         head = "def attempt(s: Words, m: Words, out: Words, tags: Words, n: Word, move: Word) -> Word:"
         yield from (*self._f.writer.text(head), "", "")
@@ -120,16 +158,24 @@ class MoveBuilder(StepBuilder):
         yield "def fixed_move(move: Word) -> Word:"
         yield from (f"    return {self._context.table([*self.fixed, 0])}[move]", "", "")
         most = max(1, self._next if self.shuffles else self.most)
-        yield _STEP.format(moves=most, fixed=len(self.fixed), shift=MOVE_AT, mask=MOVE_NUMBER)
-        layout = self._context.layout
-        records = itertools.pairwise([*layout.process_base, layout.shared])
-        sections = [(min(number, MAX_SECTION), range(*ends)) for number, ends in enumerate(records, 1)]
+        titles = range(len(self.titles) + 1)
+        yield _STEP.format(
+            moves=most,
+            fixed=len(self.fixed),
+            earlier=self._context.table([self._earlier.get(title, len(self.fixed)) for title in titles]),
+            contacts=self._context.table([self._contacts.get(title, DELIVERY) for title in titles]),
+            title=MOVE_TITLE,
+            shift=MOVE_AT,
+            mask=MOVE_NUMBER,
+        )
+        fields = self.actors.fields
+        copies = ((field, copy) for field in fields for copy in zip(field.actors, field.starts, strict=True))
+        sections = [(actor, range(first, first + field.rep.cells)) for field, (actor, first) in copies if actor]
         yield from change_kernel(self._packing, "changed_sections", sections)
-        fields = [(owner, name) for owner, record in layout.records.items() for name in record.fields]
-        groups = [(number % FIELD_BITS, field_cells(layout, [field])) for number, field in enumerate(fields)]
+        groups = [(number % FIELD_BITS, field.cells) for number, field in enumerate(fields)]
         yield from change_kernel(self._packing, "changed_fields", groups)
         yield digest_kernel(self._context, self._packing, fields)
-        yield from signal_kernels(layout, self._packing)
+        yield from signal_kernels(self.actors, self._packing)
 
     def _outcome(
         self, status: str, title: int, changed: frozenset[int], crash: int = 0, choice: Cell = 0, variant: Cell = 0
@@ -151,6 +197,8 @@ class MoveBuilder(StepBuilder):
         self._protocol_moves()
         for cluster in self._context.layout.clusters:
             self._cluster_moves(cluster)
+        self._outcomes.more_parts = ALL_PARTS
+        self._drawing_moves()
         self._outcomes.more_parts = "0"
         self._delivery_moves()
         self._forged_moves()
@@ -312,14 +360,72 @@ class MoveBuilder(StepBuilder):
         context = self._context
         for method, function in zip(context.system.shape.actions, context.program.actions, strict=True):
             choices = [step.arguments for step in context.system.listed_steps.get(method.name, ())]
-            if (choices or method.draws) and self._is_included(method.name):
-                name, title = f"own_{method.name}", self._title(method.name)
-                self._kernels[name] = lower_protocol_action(context, name, function, self._reps(method))
+            if not ((choices or method.draws) and self._is_included(method.name)):
+                continue
+            name, title = f"own_{method.name}", self._title(method.name)
+            self._kernels[name] = lower_protocol_action(context, name, function, self._reps(method))
+            participants = self.actors.found.actions.get(function)
+            if method.name in self._drawing:
+                self._earlier[title] = len(self.fixed)
+                if participants and not self._drawing[method.name].takes_message:
+                    self._contacts[title] = CONTACTS[participants.contact]
+            elif participants and not method.draws:
+                self._contacts[title] = CONTACTS[participants.contact]
+                self._member_moves(method, choices, group_choices(self.actors, participants, method, choices))
+            else:
                 count, record = self._move_count(method, choices), context.after + context.layout.shared
                 self.fixed += [title] * count
                 with self._moves(count) as index, self._arguments("", method, choices, index, record) as (given, most):
-                    self._outcome(self._f.writer.variable(call(name, "m", *given)), title, frozenset())
+                    self._take_own(method.name, given)
                 self.most += most
+
+    def _take_own(self, action: str, arguments: Sequence[Cell]) -> None:
+        """Emit a step of one of the protocol's actions."""
+        status = self._f.writer.variable(call(f"own_{action}", "m", *arguments))
+        self._outcome(status, self._title(action), frozenset())
+
+    def _member_moves(
+        self, method: MethodShape, choices: Sequence[tuple[Any, ...]], groups: Mapping[int, Sequence[int]]
+    ) -> None:
+        """Emit a fixed move for each group of choices, which is given by the bits of its actors."""
+        context, writer = self._context, self._f.writer
+        self.fixed += [self._title(method.name) | actors for actors in groups]
+        self.most += len(choices)
+        columns = list(zip(*argument_rows(context, method.parameters, choices), strict=True))
+        order = [index for group in groups.values() for index in group]
+        with self._moves(len(groups)) as move:
+            if len(groups) == len(choices):
+                self._take_own(method.name, [context.lookup(column, move) for column in columns])
+                return
+            sizes = list(map(len, groups.values()))
+            first = writer.let(context.lookup([0, *accumulate(sizes)], move))
+            count = writer.variable(f"{context.lookup(sizes, move)} if luck else {len(choices)} * ({move} == 0)")
+            with self._each_choice(count) as position:
+                index = writer.variable(f"{context.lookup(order, add(first, position))} if luck else {position}")
+                self._take_own(method.name, [context.lookup(column, index) for column in columns])
+
+    def _drawing_moves(self) -> None:
+        """Emit the open moves of the actions that draw arguments."""
+        if not self._drawing:
+            return
+        writer, menu, failed = self._f.writer, self._menu.writer, f"m[{self._lists.failed}]"
+        self._lists.write(self._menu)
+        with menu.nest(f"if {failed}:"):
+            self._offer(self._title(next(iter(self._drawing))), self._next)
+            menu.emit("return n")
+        with writer.nest(f"if {failed}:"):
+            writer.emit("return -1")
+        for name, action in self._drawing.items():
+            action.each_move(self._menu, self._lists, self._title(name), self._offer_next)
+            with self._moves(max(1, action.moves)) as move, writer.nest(f"if luck or {move} == 0:"):
+                count, arguments_at = action.choose(self._f, self._lists, move)
+                with self._each_choice(count) as index:
+                    self._take_own(name, arguments_at(index))
+            self.most += max(1, action.moves, action.entries)
+
+    def _offer_next(self, description: Cell, index: Cell) -> None:
+        """Offer one of the moves whose branch comes next."""
+        self._offer(description, add(index, self._next))
 
     def _cluster_moves(self, cluster: str) -> None:
         context, writer = self._context, self._f.writer
@@ -336,8 +442,10 @@ class MoveBuilder(StepBuilder):
             return
         # An assumption or a message that is heard may enable an action whose process has not changed.
         is_local = not (context.program.assumptions or context.system.shape.hears)
-        sections = [_actor(number) if is_local else 0 for number in numbers]
-        owners = [section << MOVE_AT | _actor(n) << ACTOR_AT for section, n in zip(sections, numbers, strict=True)]
+        sections = [process_actor(number) if is_local else 0 for number in numbers]
+        owners = [
+            section << MOVE_AT | process_actor(n) << ACTOR_AT for section, n in zip(sections, numbers, strict=True)
+        ]
         self.fixed += [title | owner for owner in owners for title in titles]
         with self._moves(len(numbers) * len(titles)) as index:
             position, own = writer.let(udiv(index, len(titles))), writer.let(urem(index, len(titles)))
@@ -384,7 +492,7 @@ class MoveBuilder(StepBuilder):
         if not routes:
             return
         titles = [self._title(self.handlers[kind, refs[target].cluster][1]) for _, target, kind in routes]
-        ends = [_actor(target) << SENDER_AT | _actor(target) << ACTOR_AT for _, target, _ in routes]
+        ends = [process_actor(target) << SENDER_AT | process_actor(target) << ACTOR_AT for _, target, _ in routes]
         with self._in_menu(), self._each_forged_route() as route:
             self._offer(self._context.lookup([*map(operator.or_, titles, ends)], route), add(route, self._next))
         with self._moves(len(routes)) as index:
@@ -408,7 +516,7 @@ class MoveBuilder(StepBuilder):
         index = writer.let(add(multiply(target.cell, context.layout.envelopes.kinds), decode_kind(context, code)))
         title = writer.let(context.lookup(titles, index))
         with writer.nest(f"if {title} >= 0:"):
-            actors = [_actor(number) for number in range(len(context.system.refs))]
+            actors = [process_actor(number) for number in range(len(context.system.refs))]
             sender = context.lookup([actor << SENDER_AT for actor in actors], source.cell)
             receiver = context.lookup([actor << ACTOR_AT for actor in actors], target.cell)
             name = writer.variable(f"(lshr(mul({code}, {_SPREAD}), {64 - NAME_BITS}) or 1) << {NAME_AT}")

@@ -50,7 +50,7 @@ _OPTIONAL: tuple[Kernel, ...] = (
     packed_steps.receive,
 )
 """The functions that are generated only for symmetry or an unbounded network."""
-_SWITCHES = "HAS_MOVES", "SHUFFLES", "COUNTS"
+_SWITCHES = "HAS_MOVES", "SHUFFLES", "HAS_MEMBERS", "COUNTS"
 """The model-dependent constants that have so few values that each gets its own build of the kernels."""
 _PREFIX = "engine_"
 """Prefix that keeps the engine's symbols distinct from the model's."""
@@ -190,6 +190,7 @@ def sizes(code: CodeText) -> dict[str, int]:
             "HAS_MOVES": "def attempt(" in code.text,
             "ACTIONS": _actions(code),
             "SHUFFLES": packed_steps.SHUFFLED_MOVES in code.constants,
+            "HAS_MEMBERS": packed_steps.LARGEST_GROUP in code.constants,
             "TITLES": len(code.titles),
         },
         **{"WORDS": code.words, "MESSAGES_AT": messages_at, "MESSAGE_WORDS": messages, "MAX_ENTRIES": code.out},

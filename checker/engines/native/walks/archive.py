@@ -7,7 +7,7 @@ from collections import Counter
 from .....models.language import MessageSet
 from .....models.semantics import System
 from .....models.semantics.faults import ByzantineSemantics
-from ....codegen.interfaces.packed_steps import NAME_BITS, STATES_AT, STEPS_AT, CodeText, names_in
+from ....codegen.interfaces.packed_steps import LARGEST_GROUP, NAME_BITS, STATES_AT, STEPS_AT, CodeText, names_in
 from ....core.focus import Focus, WalkStyle
 from ..base.memory import RegionAllocator
 from . import cells as layout
@@ -58,9 +58,11 @@ class WalkArchive:
         cells[layout.STEP_GUIDES] = _mask(code.step_properties, focus) << STEPS_AT
         cells[layout.SKIPS_ERRORS], cells[layout.PHASED] = focus.skips_errors, is_phased
         cells[layout.SEEKS_VALUES], cells[layout.TABLE_SIZE] = seeks_values, features
-        cells[layout.KEEPS_MESSAGES] = isinstance(type(system.protocol).network, MessageSet)
+        # A mailbox in a shared field may keep its messages too.
+        has_members = LARGEST_GROUP in code.constants
+        cells[layout.KEEPS_MESSAGES] = has_members or isinstance(type(system.protocol).network, MessageSet)
         if focus.style is WalkStyle.GRADUAL:
-            cells[layout.GRADUAL], cells[layout.MOST_LEFT_OUT] = 1, _count_spare_processes(system)
+            cells[layout.GRADUAL], cells[layout.MOST_LEFT_OUT] = 1, _count_spare_actors(code, system)
         cells[layout.HELD_AT] = held if is_by_rounds else 0
 
     def pruning_bounds(self) -> list[str]:
@@ -74,10 +76,10 @@ class WalkArchive:
         return on_states + names_in(cells[layout.STEP_GUIDES_BROKEN] >> STEPS_AT, code.step_properties)
 
 
-def _count_spare_processes(system: System) -> int:
-    """Return the number of processes that a quorum can do without: as many as may be Byzantine, or else a minority."""
+def _count_spare_actors(code: CodeText, system: System) -> int:
+    """Return the number of actors that a quorum can do without: as many as may be Byzantine, or else a minority."""
     faulty = sum(fault.at_most for fault in system.fault_semantics if isinstance(fault, ByzantineSemantics))
-    largest = max(Counter(ref.cluster for ref in system.refs).values(), default=0)
+    largest = max([*Counter(ref.cluster for ref in system.refs).values(), code.constants.get(LARGEST_GROUP, 0)])
     return max(1, faulty or (largest - 1) // 2)
 
 

@@ -53,6 +53,8 @@ PROMPTNESS = 5
 
 SHUFFLES = 0
 """Placeholder for whether the model's `attempt` takes a random number."""
+HAS_MEMBERS = 0
+"""Placeholder for whether members of a group act, so that a move may have a peer without being a delivery."""
 
 # A saved state is preceded by these cells. The mark is the kind of its step and, from bit MARK_ACTOR_AT, the process.
 NODE_PARENT = 0
@@ -142,7 +144,11 @@ PRUNING = 43
 """Mask of the bounds that have pruned a step."""
 NO_BOUND = 63
 """The bit of that mask for a step that a walk skips for another reason. It is no cell."""
-LEAD = 44
+INITIATOR = 44
+"""The actor of the round's first step."""
+SKIPPED = 45
+"""Mask of the titles of the sends and meetings that this phase or round does not take."""
+LEAD = 46
 """For each step of the round's first turn, its title and, from bit ACTOR_AT, its random number."""
 DIGESTS = LEAD + MAX_TURN_STEPS
 GOAL_COUNTS = DIGESTS + 64

@@ -9,10 +9,15 @@ from __future__ import annotations
 from .....codegen.dialect.intrinsics import Word, Words, at, copy, ctz, kernel, lshr, urem
 from .....codegen.interfaces.packed_steps import (
     ACTOR_AT,
+    DELIVERY,
+    MEETING,
     MOVE_AT,
     MOVE_TITLE,
     NAME_AT,
+    NAME_BITS,
+    SEND,
     SENDER_AT,
+    contact,
     fixed_move,
     open_moves,
 )
@@ -40,7 +45,9 @@ from ..cells import (
     DELIVERY_SHIFT,
     FAVOURED_AT,
     FOLLOWED,
+    HAS_MEMBERS,
     HELD_AT,
+    INITIATOR,
     LATE,
     LEAD,
     LEAD_STEPS,
@@ -51,6 +58,7 @@ from ..cells import (
     ROUND,
     ROUND_STEPS,
     SEEKS_VALUES,
+    SKIPPED,
     TURN,
 )
 
@@ -73,6 +81,8 @@ def draw_weights(worker: Words, archive: Words) -> Word:
         weight = 1 << draw(worker, 8)
         other = 1 << draw(worker, 8) if archive[archive[FAVOURED_AT] + title] else 0
         worker[TITLE_WEIGHTS + title] = weight if weight > other else other
+    if HAS_MEMBERS and archive[PHASED]:
+        archive[SKIPPED] = draw(worker, 1 << 62) & draw(worker, 1 << 62)
     if archive[PHASED] and archive[HELD_AT] == 0:
         draw_phase(worker, archive)
     return weigh_actions(worker, archive)
@@ -125,8 +135,13 @@ def weigh_move(worker: Words, archive: Words, move: Word) -> Word:
         return weight if is_in_round(archive, move) else 0
     if archive[PHASED]:
         sender = (move >> SENDER_AT) & 63
-        blocked = lshr(archive[ASLEEP], (move >> ACTOR_AT) & 63) | lshr(archive[MUTED], sender)
-        if sender:
+        blocked = lshr(archive[ASLEEP], (move >> ACTOR_AT) & 63)
+        kind = contact(move & MOVE_TITLE) if HAS_MEMBERS and sender else DELIVERY
+        if kind == MEETING:
+            blocked |= lshr(archive[ASLEEP], sender) | lshr(archive[SKIPPED], urem(move & MOVE_TITLE, 62))
+            weight <<= archive[DELIVERY_SHIFT]
+        elif sender and kind == DELIVERY:
+            blocked |= lshr(archive[MUTED], sender)
             weight <<= archive[DELIVERY_SHIFT]
         else:
             blocked |= lshr(archive[OMITTED], urem(move & MOVE_TITLE, 62))
@@ -151,19 +166,44 @@ def is_in_round(archive: Words, move: Word) -> Word:
         if archive[LATE] != ALL_LATE:
             archive[archive[HELD_AT] + name] = archive[ROUND]
         return name == 0 or archive[LATE] != 0
+    if HAS_MEMBERS and name == 0 and follows_initiator(archive, move):
+        name = name_move(move)
     if name == 0 or archive[archive[HELD_AT] + name] == archive[ROUND]:
         return 0
-    cut = lshr(archive[ASLEEP], (move >> ACTOR_AT) & 63) | lshr(archive[MUTED], (move >> SENDER_AT) & 63)
+    silent = archive[MUTED]
+    if HAS_MEMBERS and contact(move & MOVE_TITLE) == MEETING:
+        silent = archive[ASLEEP]
+    cut = lshr(archive[ASLEEP], (move >> ACTOR_AT) & 63) | lshr(silent, (move >> SENDER_AT) & 63)
     return archive[ROUND_STEPS] <= archive[CUT_FROM] or cut & 1 == 0
+
+
+@kernel
+def follows_initiator(archive: Words, move: Word) -> Word:
+    """Return whether a move that names no message belongs to the round: it links its initiator with a peer."""
+    actor = (move >> ACTOR_AT) & 63
+    peer = (move >> SENDER_AT) & 63
+    kind = contact(move & MOVE_TITLE)
+    if peer == 0 or peer == actor or (kind != DELIVERY and lshr(archive[SKIPPED], urem(move & MOVE_TITLE, 62)) & 1):
+        return 0
+    return actor == archive[INITIATOR] or (peer == archive[INITIATOR] and kind != SEND)
+
+
+@kernel
+def name_move(move: Word) -> Word:
+    """Return a hash of the title and actors of a move, which takes the place of the hash of a message."""
+    return lshr(mix(move & (1 << MOVE_AT) - 1), 64 - NAME_BITS) or 1
 
 
 @kernel
 def offer_moves(worker: Words, archive: Words) -> Word:
     """Weigh the moves of the state in scratch memory, and return the total."""
+    is_within_round = archive[ROUND_STEPS] and archive[TURN] == 0
+    if HAS_MEMBERS and is_within_round:
+        weigh_actions(worker, archive)
     sections = worker[SECTIONS]
     stale = (worker[STALE] | 1) & ~(-1 << sections)
     worker[STALE] = 0
-    if archive[ROUND_STEPS] and archive[TURN] == 0:  # only deliveries
+    if is_within_round and HAS_MEMBERS == 0:  # only deliveries
         stale = 0
         for section in range(sections):
             worker[TOTALS + section] = 0
@@ -199,6 +239,12 @@ def draw_move(worker: Words, total: Word) -> Word:
         left -= worker[WEIGHTS + position]
         position += 1
     return position
+
+
+@kernel
+def move_at(worker: Words, position: Word) -> Word:
+    """Return the fixed or open move at a position."""
+    return fixed_move(position) if position < ACTIONS else worker[MOVES + position - ACTIONS]
 
 
 @kernel

@@ -15,17 +15,28 @@ each round number that a saved walk has used doubles its cost, so those with rou
 from __future__ import annotations
 
 from .....codegen.dialect.intrinsics import Word, Words, at, kernel, popcount
-from .....codegen.interfaces.packed_steps import NAME_AT, disagreement, highest_counter
+from .....codegen.interfaces.packed_steps import (
+    ACTOR_AT,
+    MOVE_TITLE,
+    NAME_AT,
+    SEND,
+    contact,
+    disagreement,
+    highest_counter,
+)
 from ...base.cells import LENGTH, SCRATCH, WORDS
 from ..cells import (
     ALL_LATE,
     ASLEEP,
     CUT_FROM,
     GRADUAL,
+    HAS_MEMBERS,
     HELD_AT,
     HITS,
     IDLE_ROUND,
     IDLE_STEPS,
+    INITIATOR,
+    KEEPS_MESSAGES,
     LATE,
     LATE_SHARE,
     LONGEST_ROUND,
@@ -42,7 +53,7 @@ from ..cells import (
     TURN,
     UNSAVED,
 )
-from .moves import draw, draw_weights
+from .moves import draw, draw_weights, name_move
 from .novelty import count_values, update_digests
 from .steering import keep_walk
 
@@ -94,9 +105,18 @@ def end_round(worker: Words, archive: Words, path: Words) -> Word:
 
 
 @kernel
-def hold_message(archive: Words, move: Word) -> Word:
-    """Deliver a message no more in this round. On a network that keeps it, the round might otherwise never end."""
-    archive[archive[HELD_AT] + (move >> NAME_AT)] = archive[ROUND]
+def note_move(archive: Words, move: Word) -> Word:
+    """Record a move of the round. A send happens once in it, as does a delivery on a network that keeps the message.
+
+    The round might otherwise never end.
+    """
+    name = move >> NAME_AT
+    if HAS_MEMBERS and archive[ROUND_STEPS] == 0:
+        archive[INITIATOR] = (move >> ACTOR_AT) & 63
+    if HAS_MEMBERS and contact(move & MOVE_TITLE) == SEND:
+        name = name_move(move)
+    if archive[KEEPS_MESSAGES]:
+        archive[archive[HELD_AT] + name] = archive[ROUND]
     return 0
 
 

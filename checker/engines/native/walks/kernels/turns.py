@@ -18,12 +18,11 @@ from .....codegen.interfaces.packed_steps import (
     ACTOR_AT,
     MOVE_TITLE,
     changed_sections,
-    correct_processes,
-    fixed_move,
+    correct_actors,
     highest_counter,
     is_visible,
 )
-from ...base.cells import ACTIONS, LENGTH, MOVES, WALK
+from ...base.cells import LENGTH, WALK
 from ..cells import (
     ASLEEP,
     CEILING,
@@ -48,7 +47,7 @@ from ..cells import (
     TURN_STEPS,
     WAITING,
 )
-from .moves import draw, draw_weights, find_in_lead, weigh_actions
+from .moves import draw, draw_weights, find_in_lead, move_at, weigh_actions
 
 
 @kernel
@@ -56,7 +55,7 @@ def begin_gradual_round(worker: Words, archive: Words, here: Words) -> Word:
     """Set the ceiling, and choose the processes that the round leaves out and those that get a turn."""
     # Some counters must jump. A round for late messages is rare, but always follows one that had no step.
     archive[CEILING] = NO_CEILING if archive[LATE] else highest_counter(here) + 1
-    correct = correct_processes(here)
+    correct = correct_actors(here)
     awake = correct
     if draw(worker, COMPLETE_SHARE):
         for _ in range(1 + draw(worker, archive[MOST_LEFT_OUT])):
@@ -92,8 +91,7 @@ def draw_luck(worker: Words, archive: Words, position: Word) -> Word:
     """Return the random number that orders the alternatives of a move: that of the step it imitates, or a new one."""
     archive[LUCK] = 1 + draw(worker, 1 << 36)
     if archive[TURN] and archive[IS_TOO_HIGH] == 0:
-        move = fixed_move(position) if position < ACTIONS else worker[MOVES + position - ACTIONS]
-        number = find_in_lead(archive, move & MOVE_TITLE)
+        number = find_in_lead(archive, move_at(worker, position) & MOVE_TITLE)
         if number >= 0:
             archive[LUCK] = archive[LEAD + number] >> ACTOR_AT
     return archive[LUCK]

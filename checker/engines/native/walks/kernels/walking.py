@@ -105,7 +105,6 @@ from ..cells import (
     IDLE_STEPS,
     IDLE_WALKS,
     IS_TOO_HIGH,
-    KEEPS_MESSAGES,
     KINDS,
     MARK_ACTOR_AT,
     MAX_PRUNED,
@@ -129,14 +128,17 @@ from .moves import (
     draw_phase,
     draw_weights,
     find_in_lead,
+    follows_initiator,
     is_in_round,
+    move_at,
+    name_move,
     offer_moves,
     weigh_actions,
     weigh_move,
     withdraw_move,
 )
 from .novelty import count_feature, count_values, update_digests
-from .rounds import begin_round, count_spent, end_round, hold_message, stage_at
+from .rounds import begin_round, count_spent, end_round, note_move, stage_at
 from .steering import (
     clear_archive,
     count_features,
@@ -299,8 +301,8 @@ def try_moves(worker: Words, archive: Words, here: Words) -> Word:
             if worker[ENTRIES] < 0 or choose(worker, archive, here):
                 return 0
             if worker[ENTRY] >= 0:
-                if archive[HELD_AT] and archive[KEEPS_MESSAGES] and position >= ACTIONS:
-                    hold_message(archive, worker[MOVES + position - ACTIONS])
+                if archive[HELD_AT]:
+                    note_move(archive, move_at(worker, position))
                 return 1
             pruned += worker[TAGS] & KIND == CUT
             if worker[VERDICT] != -1:  # `state_verdict` has overwritten the state
@@ -426,7 +428,8 @@ KERNELS = (
     *(extend, count_state, without_guides),
     *(begin_gradual_round, draw_luck, draw_process, follow_turn, is_imitating, pass_turn, weigh_actions, find_in_lead),
     *(draw, draw_weights, draw_phase, weigh_move, offer_moves, draw_move, withdraw_move),
-    *(begin_round, end_round, hold_message, is_in_round, keep_walk, stage_at, count_spent, update_digests),
+    *(follows_initiator, name_move, move_at),
+    *(begin_round, end_round, note_move, is_in_round, keep_walk, stage_at, count_spent, update_digests),
     *(
         clear_archive,
         count_kind,
