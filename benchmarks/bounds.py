@@ -20,6 +20,9 @@ The kind `standalone` has the whole protocols in `benchmarks/cases/standalone`, 
 The kind `respelled` has the bugs in `benchmarks/cases/deep`, as written and after each harmless rewrite in
 `spellings.py`. `--kind held-out respelled` rewrites the held-out bugs too.
 
+The kinds `restated` and `planted` have the bugs of `global_bugs.py`, in models without processes. Their twins count as
+controls. The kind `restated-held` is held out, and runs only if it is named.
+
 `--minimum` does only the required runs, without long walks, one at a time, stops at the first violation and does not
 shrink it. It takes a fraction of the time, and finds the same bugs on every machine. It also ignores a violation whose
 steps break the unchanged protocol too.
@@ -59,6 +62,7 @@ from quorate.models.semantics.properties import properties
 from quorate.traces.replaying.partial_replay import PartialReplayer
 
 from .cases import CASES_FOLDER
+from .global_bugs import list_global_bugs
 from .peers.process import MeasuredProcess, last_line, run
 from .reported import CANDIDATES
 from .spellings import REWRITES, respell
@@ -69,10 +73,12 @@ Row = dict[str, Any]
 Budget = float | str
 """Seconds for `--time`, or "default" or "minimum"."""
 
-KINDS = ("mutant", "candidate", "standalone", "respelled", "control", "unchanged")
+KINDS = ("mutant", "candidate", "standalone", "respelled", "restated", "planted", "control", "unchanged")
 """The kinds of case that run by default."""
 
-BUG_KINDS = ("mutant", "candidate", "standalone", "respelled", "held-out")
+HELD_KINDS = ("held-out", "restated-held")
+
+BUG_KINDS = ("mutant", "candidate", "standalone", "respelled", "restated", "planted", *HELD_KINDS)
 
 THRESHOLD_SECONDS = (3, 10, 30, 60, 300)
 """Wall times at which the summary counts the bugs found."""
@@ -135,6 +141,7 @@ def cases() -> Iterator[BoundsCase]:
     for file in DEEP:
         case = BoundsCase(file.stem, "respelled", [str(file)])
         yield from (case, *respelled_cases(case))
+    yield from global_cases()
     for bundled in everything():
         if (
             not bundled.model.__module__.startswith(UNSAFE_MODULES)
@@ -153,6 +160,17 @@ def mutant_cases() -> Iterator[BoundsCase]:
             yield BoundsCase(first.name, "mutant", command, breaks, min(lengths), first.original)
         elif first.name not in UNSAFE_ELSEWHERE and first.original.__name__ not in UNSAFE_AS_PUBLISHED:
             yield BoundsCase(first.name, "control", command)
+
+
+def global_cases() -> Iterator[BoundsCase]:
+    """Yield each bug in a model without processes, and each twin once."""
+    twins: dict[str, str] = {}
+    for bug in list_global_bugs():
+        original = load_arguments([bug.twin]) if bug.kind == "planted" else None
+        yield BoundsCase(bug.name, bug.kind, [bug.model], original=original)
+        twins.setdefault(bug.twin, f"{bug.name}-twin")
+    for twin, name in twins.items():
+        yield BoundsCase(name, "control", [twin])
 
 
 def held_out_cases() -> Iterator[BoundsCase]:
@@ -247,7 +265,9 @@ def measure_minimum(case: BoundsCase, folder: str) -> Row:
 def own_violation(case: BoundsCase, outcome: Outcome) -> Violation | None:
     """Return a run's violation, unless the same steps break the protocol that the case changes."""
     violation = outcome.result.violation if outcome.result is not None else None
-    if violation and violation.found and case.original and case.original.__name__ in UNSAFE_AS_PUBLISHED:
+    if case.original is None or (case.kind != "planted" and case.original.__name__ not in UNSAFE_AS_PUBLISHED):
+        return violation
+    if violation and violation.found:
         original = System(case.original(**violation.trace.system.protocol.parameters))
         if PartialReplayer(original, violation.trace).follow(violation.trace):
             return None
@@ -288,7 +308,7 @@ def is_miss(row: Row) -> bool:
 def markdown(table: list[Row]) -> str:
     """Render the summary and one table for each kind of case."""
     lines = [*summary(table)]
-    for kind in (*KINDS, "held-out"):
+    for kind in (*KINDS, *HELD_KINDS):
         rows = sorted((row for row in table if row["kind"] == kind), key=lambda row: (row["name"], row["rules"]))
         lines += ["", f"| {kind} | " + " | ".join(COLUMNS[1:]) + " |", "|---" * len(COLUMNS) + "|"]
         lines += ["| " + " | ".join(cell(row[column]) for column in COLUMNS) + " |" for row in rows]
@@ -359,7 +379,7 @@ def main() -> None:
     budgets.add_argument("--time", type=float, metavar="SECONDS", help="time budget, in place of the default check")
     budgets.add_argument("--minimum", action="store_true", help="do only the required runs, without long walks")
     parser.add_argument("--only", nargs="+", default=["*"], metavar="PATTERN", help="names to run, such as 'raft-*'")
-    parser.add_argument("--kind", nargs="+", default=KINDS, choices=(*KINDS, "held-out"), help="kinds of case to run")
+    parser.add_argument("--kind", nargs="+", default=KINDS, choices=(*KINDS, *HELD_KINDS), help="kinds of case to run")
     parser.add_argument("--rules", nargs="+", default=RULES, choices=RULES, help="models to run each bug on")
     parser.add_argument("--retry-missed", action="store_true", help="run stored cases again if their bug was missed")
     parser.add_argument("--jobs", type=int, default=1, help="concurrent checks; each uses all cores")

@@ -1,0 +1,1 @@
+"""One bug for each specification in `published`. `benchmarks.global_bugs` explains the text files."""
