@@ -235,7 +235,7 @@ def _series(
 
 def _walks(query: SearchQuery, bounds: Bounds) -> Iterator[Walks]:
     for number, row in enumerate(table.WALKS):
-        if row.purpose is Purpose.BY_ROUNDS and not has_messages(query.program):
+        if row.purpose is Purpose.BY_ROUNDS and not (has_messages(query.program) or bounds.members):
             continue
         for starred in list_starred(bounds, row.template):
             run = replace(plan_walks(bounds, row, starred), row=number)

@@ -50,6 +50,9 @@ A fork in HotStuff takes nine views. If a block is the set of its ancestors' vie
 MAX_WORDS = 48
 """The size of a state above which long walks use shorter sequences, to fit more states in their archive."""
 
+ROUNDS_PER_ITEM = 3
+"""The rounds that such walks keep for each item, if the bound on rounds is also the length of a list."""
+
 
 class BoundTemplate(NamedTuple):
     """A level for each kind of bound, which fits any model.
@@ -68,13 +71,13 @@ class BoundTemplate(NamedTuple):
 
 
 def _columns(bounds: Bounds, template: BoundTemplate) -> Iterator[tuple[str, Level]]:
-    """Yield each bound with the level of its column. A counter may be in two."""
+    """Yield each bound with the level of its column. A bound with several roles is in several, and the highest wins."""
     clusters = [name for name in bounds.clusters if name not in bounds.byzantine]
     voters = [name for name in bounds.clusters if name in (*bounds.majorities, *bounds.byzantine)] or clusters
     yield from ((name, template.voters if name in voters else template.others) for name in clusters)
     faults = bounds.names_with_role(ParameterRole.FAULTS)
     symbols = bounds.names_with_role(ParameterRole.SYMBOLS)
-    columns = bounds.round_counters, bounds.raisable_lengths, bounds.budgets, bounds.other_ranges, faults, symbols
+    columns = bounds.round_counters, bounds.items, bounds.budgets, bounds.other_ranges, faults, symbols
     for names, level in zip(columns, template[2:], strict=True):
         yield from ((name, level) for name in names)
 
@@ -119,7 +122,7 @@ def _fit_events(bounds: Bounds, template: BoundTemplate) -> Iterator[tuple[str, 
     if not isinstance(template.items, int):
         return
     changes = max(1, int(str(template.rounds).removesuffix("+")) - 1)
-    items = template.items if template.items > 1 else len(bounds.raisable_lengths) + 1
+    items = template.items if template.items > 1 else len(set(bounds.raisable_lengths) - {bounds.rounds}) + 1
     for name in bounds.budgets:
         least = 0 if isinstance(template.rounds, int) else bounds.declared[name]
         if name in bounds.item_counts:
@@ -175,11 +178,12 @@ def _approach(bounds: Bounds, current: Parameters, wanted: Mapping[str, int]) ->
 
 
 def with_room(bounds: Bounds, parameters: Parameters, messages: int) -> Parameters:
-    """Return the parameters with the capacity that walks need, which is `messages` for each process unless queued."""
-    processes = sum(parameters[cluster.name] for cluster in bounds.program.clusters)
-    least = 0 if isinstance(bounds.program.network, Fifo) else messages * processes
+    """Return the parameters with the capacity that walks need, which is `messages` for each actor unless queued."""
+    groups = {*(cluster.name for cluster in bounds.program.clusters), *bounds.members}
+    actors = sum(parameters[name] for name in groups)
+    least = 0 if isinstance(bounds.program.network, Fifo) else messages * actors
     room = {}
-    for name in bounds.names_with_role(ParameterRole.CAPACITY):
+    for name in bounds.capacities:
         room[name] = max(least, parameters[name] + 2 * bounds.declared[name])
     return _approach(bounds, parameters, room)
 
@@ -223,7 +227,10 @@ def raise_while_cheap(bounds: Bounds, parameters: Parameters, wanted: Parameters
 def shorten_until_small(bounds: Bounds, parameters: Parameters, most_words: float) -> Parameters:
     """Shorten the raised sequences until the native engine has a layout, and a small one if two items allow that."""
     for length in (MAX_OVERTAKEN * 2, 8, 5, 3, 2, 1):
-        lengths = {name: min(parameters[name], max(length, bounds.declared[name])) for name in bounds.raisable_lengths}
+        lengths = {}
+        for name in bounds.raisable_lengths:
+            most = ROUNDS_PER_ITEM * length if name == bounds.rounds else length
+            lengths[name] = min(parameters[name], max(most, bounds.declared[name]))
         parameters = adjust.update(bounds, parameters, lengths)
         if not lengths:
             break

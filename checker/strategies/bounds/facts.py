@@ -18,6 +18,7 @@ from ....models.language.protocol import explicit_parameters
 from ....models.semantics.client_history import is_recorded_client
 from ... import ir
 from ...core import ANY, Parameters, SearchResult
+from ...ir.actors import find_actors, member_field_types
 from ...ir.literal_bounds import LiteralBound, literal_bounds
 from ...ir.parameter_uses import IN_STEPS, SILENT, ParameterUses, Use
 from ...ir.quorums import majority_groups
@@ -30,6 +31,7 @@ from ...ir.roles import (
     history_only_bounds,
     item_count_bounds,
     length_bounds,
+    mailbox_bounds,
     message_only_bounds,
     round_bound,
     time_constants,
@@ -114,7 +116,7 @@ class Bounds:
             lengths=length_bounds(program),
             rounds=rounds,
             followers=dependent_parameters(type(protocol), sources) - own.keys(),
-            counters=counter_bounds(program),
+            counters=counter_bounds(program, member_field_types(program)),
             totals=history_only_bounds(program),
             item_counts=item_count_bounds(program),
             byzantine=byzantine,
@@ -189,6 +191,24 @@ class Bounds:
     def raisable_lengths(self) -> list[str]:
         """The bounds on sequences that are no protocol constants."""
         return [name for name in self.names_with_role(ParameterRole.BOUND) if name in self.lengths]
+
+    @property
+    def items(self) -> list[str]:
+        """The bounds on the items of sequences. The number of symbols is one if a log may hold each of them."""
+        symbols = (name for name in self.names_with_role(ParameterRole.SYMBOLS) if name in self.lengths)
+        return [*self.raisable_lengths, *symbols]
+
+    @cached_property
+    def capacities(self) -> tuple[str, ...]:
+        """The limits on messages: those of the network, and those of the mailboxes in shared fields."""
+        in_fields = mailbox_bounds(self.program)
+        ranges = (name for name in self.names_with_role(ParameterRole.BOUND) if name in in_fields)
+        return *self.names_with_role(ParameterRole.CAPACITY), *ranges
+
+    @property
+    def members(self) -> list[str]:
+        """The parameters that count the symbols or numbers which act in place of processes."""
+        return find_actors(self.program).sizes
 
     @property
     def budgets(self) -> list[str]:
