@@ -69,12 +69,13 @@ class ActorLayout:
         return process_actor(self._firsts[group] + cell - self.members[group].start)
 
     def _list_members(self, group: Group) -> range:
-        parameters = self._layout.system.protocol.parameters
         if isinstance(group, ir.SymbolT):
-            return range(evaluate_bound(group.cls.size, parameters))
-        assert group.lo is not None
-        assert group.hi is not None
-        return range(evaluate_bound(group.lo, parameters), evaluate_bound(group.hi, parameters) + 1)
+            return range(self._evaluate(group.cls.size))
+        return range(self._evaluate(group.lo), self._evaluate(group.hi) + 1)
+
+    def _evaluate(self, bound: ir.Bound) -> int:
+        assert bound is not None
+        return bound if isinstance(bound, int) else evaluate_bound(bound, self._layout.system.protocol.parameters)
 
     def _list_process_fields(self) -> Iterator[ActorField]:
         layout = self._layout
