@@ -10,6 +10,7 @@ from itertools import pairwise
 from ..layout.network import FifoLayout, NetworkLayout, PooledFifoLayout
 from ..layout.pack import WORD_BITS, Packing, to_word
 from .kernel.context import Context
+from .unpacking import unpack_changes
 
 MAX_PROCESS_PARTS = 59
 """The number of processes above which they all form one part, so that a mask fits into a word."""
@@ -52,10 +53,7 @@ class Parts:
 
     def text(self) -> str:
         """Generate `unpack` and `pack` as `Packing` does, and `repack(u, s, parts)`."""
-        lines = list(self._packing.unpack_lines(omitted=self._rolled))
-        if self._rolled:
-            lines += self._unpack_queues()
-        lines.append("    return 0")
+        lines = list(self._unpack())
         lines.append("def repack(u: Words, s: Words, parts: Word) -> Word:")
         for number, cells in enumerate(self._ranges):
             if body := list(self._repack(cells)):
@@ -66,6 +64,15 @@ class Parts:
         lines.append(f"    zero_fill(s, 0, {self._packing.words})")
         lines.append(f"    return repack(u, s, {ALL_PARTS})")
         return "\n".join([*lines, ""])
+
+    def _unpack(self) -> Iterator[str]:
+        if self._context.held_state:
+            yield from unpack_changes(self._context, self._packing)
+            return
+        yield from self._packing.unpack_lines(omitted=self._rolled)
+        if self._rolled:
+            yield from self._unpack_queues()
+        yield "    return 0"
 
     def _positions(self) -> str:
         """Return the name of a table with the first bit of each cell of the queues."""

@@ -37,7 +37,7 @@ class Context:
 
     A search that keeps messages or faults outside the state can set `hearing`, which then builds the mask of the
     processes that answer `heard`, and `faulty_cell`, which replaces the mask of the processes whose lies are heard.
-    Code for walks may have a `payload_filter` at that address.
+    Code for walks may have a `payload_filter` and a `held_state` at those addresses.
     """
 
     def __init__(
@@ -63,6 +63,7 @@ class Context:
         self.hearing: Callable[[Any, Any], Cell] | None = None
         self.faulty_cell: Cell | None = None
         self.payload_filter = 0
+        self.held_state = 0
         self.sites: dict[FallbackSite, int] = {}
         self.bounds: list[str] = []
         self.tables: dict[str, tuple[int, ...]] = {}

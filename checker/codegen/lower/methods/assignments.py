@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from .... import ir
 from ....ir.variables import variable_key
-from ...layout.reps import Rep
+from ...layout.reps import MapRep, Rep
 from ...layout.slots import SlotRep, has_slots
 from ..kernel.cells import add, load
 from ..kernel.frame import InlineFrame, MutableLocal, Variable
@@ -16,7 +16,7 @@ from ..operations.coerce import get_item, materialise
 from ..operations.entries import MapVariable, SparseVariable, entries_variable, make_entries
 from ..operations.snapshot import snapshot, snapshot_cell
 from ..operations.types import local_rep, unsized_type_error
-from .field_updates import locate_field, unchecked_flag, update_in_place
+from .field_updates import is_checked_by_entry, locate_field, unchecked_flag, update_in_place
 
 
 def lower_assign(f: InlineFrame, s: ir.Assign) -> None:
@@ -112,6 +112,8 @@ def _assign_field(f: InlineFrame, target: ir.ToField, value: Value) -> None:
     f.kernel.touched = True
     if isinstance(rep, SlotRep):
         f.writer.set(unchecked_flag(f, target.name), 1)
+    elif isinstance(rep, MapRep) and is_checked_by_entry(rep):
+        f.writer.set(unchecked_flag(f, target.name), (1 << rep.count) - 1)
     if is_large(rep):
         f.kernel.cells |= set(range(offset, offset + rep.cells))
         # The value's cells may alias the field.

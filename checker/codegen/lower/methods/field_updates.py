@@ -1,4 +1,4 @@
-"""Updates of a sparse field in place, as in `self.mail[m] = 1` or `self.mail = (self.mail - {m}) | {reply}`.
+"""Updates of a sparse field or a large map in place, as in `self.log[i] = ()` or `self.mail |= {reply}`.
 
 The IR assigns a new collection to the field. That would copy it twice, and check all its members after the step.
 """
@@ -9,14 +9,14 @@ from collections.abc import Sequence
 
 from .....models.semantics import domains as d
 from .... import ir
-from ...layout.reps import Rep
+from ...layout.reps import CELL_BITS, MapRep, Rep
 from ...layout.slots import SlotRep
-from ..kernel.cells import Cell, add, logical_and, logical_not
+from ..kernel.cells import Cell, add, bit, logical_and, logical_not
 from ..kernel.frame import InlineFrame
-from ..kernel.values import Aggregate, Flat, LazySet, ProcessPointer, Value
+from ..kernel.values import Aggregate, Flat, LazyEntries, LazySet, ProcessPointer, Value, widen
 from ..kernel.writer import AssignStmt
-from ..operations.access import at_memory
-from ..operations.coerce import materialise
+from ..operations.access import at_memory, is_large
+from ..operations.coerce import materialise, new_key, put_row
 from ..operations.domains import is_member
 from ..operations.slots import Slots
 from ..operations.snapshot import snapshot
@@ -40,7 +40,10 @@ def _cluster(f: InlineFrame) -> str:
 
 
 def unchecked_flag(f: InlineFrame, name: str) -> str:
-    """Return the variable that is set once a sparse field may have a member outside its domain."""
+    """Return the variable that is set once a sparse field may have a member outside its domain.
+
+    For a map that `is_checked_by_entry`, it has a bit for each entry that was written.
+    """
     flags = f.kernel.unchecked
     if name not in flags:
         flags[name] = f.writer.fresh("unchecked")
@@ -48,22 +51,56 @@ def unchecked_flag(f: InlineFrame, name: str) -> str:
     return flags[name]
 
 
+def is_checked_by_entry(rep: Rep) -> bool:
+    """Return whether a field is a map that is too large to copy and check as a whole, and has no spare keys."""
+    return isinstance(rep, MapRep) and is_large(rep) and not rep.spare and rep.count <= CELL_BITS
+
+
 def update_in_place(f: InlineFrame, target: ir.Target, value: ir.Expr) -> bool:
-    """Lower an assignment that adds members to a sparse field or removes some. Return False if it is no such one."""
+    """Lower an assignment that changes a part of a sparse field or a large map. Return False if it is no such one."""
     updates = _list_updates(target.name, value) if isinstance(target, ir.ToField) and not f.eager else None
     if not updates:
         return False
     base, offset, rep = locate_field(f, target.name)
-    if not isinstance(rep, SlotRep):
+    has_entries = all(isinstance(update, ir.MapUpdate) and isinstance(update.entries, ir.MakeMap) for update in updates)
+    if not (isinstance(rep, SlotRep) or (is_checked_by_entry(rep) and has_entries)):
         return False
     operands = [_lower_operand(f, update) for update in updates]  # all of them read the field as it was
     f.kernel.read.add((_cluster(f), target.name))
     f.kernel.written.add(target.name)
     f.kernel.cells |= set(range(offset, offset + rep.cells))
     f.kernel.touched = True
-    whole = Slots(f, at_memory(rep, "m", f.writer.let(add(base, offset))), materialise)
-    flag = unchecked_flag(f, target.name)
-    whole.on_put = lambda parts: f.writer.set(flag, logical_not(_is_valid(f, target.name, parts)), "|")
+    field = at_memory(rep, "m", f.writer.let(add(base, offset)))
+    if isinstance(rep, SlotRep):
+        _update_members(f, target.name, field, updates, operands)
+    else:
+        _update_entries(f, target.name, field, operands)
+    return True
+
+
+def _update_entries(f: InlineFrame, name: str, field: Flat, operands: Sequence[Value]) -> None:
+    rep = widen(field.rep)
+    assert isinstance(rep, MapRep)
+    written = unchecked_flag(f, name)
+
+    def put(key: Value, item: Value) -> None:
+        position = new_key(f, rep, key)
+        row = materialise(f, item, rep.value)
+        if position != -1:
+            f.writer.set(written, bit(position), "|")
+            put_row(f, field, position, row)
+
+    for entries in operands:
+        assert isinstance(entries, LazyEntries)
+        entries.put(put)
+
+
+def _update_members(
+    f: InlineFrame, name: str, field: Flat, updates: Sequence[Update], operands: Sequence[Value]
+) -> None:
+    whole = Slots(f, field, materialise)
+    flag = unchecked_flag(f, name)
+    whole.on_put = lambda parts: f.writer.set(flag, logical_not(_is_valid(f, name, parts)), "|")
     for update, operand in zip(updates, operands, strict=True):
         if isinstance(update, ir.MapUpdate):
             update_slots(f, whole, operand, update.entries.type)
@@ -71,7 +108,6 @@ def update_in_place(f: InlineFrame, target: ir.Target, value: ir.Expr) -> bool:
             whole.put_all(operand)
         else:
             whole.drop_all(operand)
-    return True
 
 
 def _list_updates(name: str, value: ir.Expr) -> list[Update] | None:

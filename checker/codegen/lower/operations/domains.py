@@ -22,10 +22,11 @@ from .loops import emit_loop
 from .members import in_memory, pointer_to, read_slot
 
 
-def check(f: InlineFrame, domain: d.Domain, value: Flat) -> None:
+def check(f: InlineFrame, domain: d.Domain, value: Flat, entries: str | None = None) -> None:
     """Emit checks that prune or fail the step if a value is outside its domain.
 
-    Components are checked in the same order as in the reference engine.
+    Components are checked in the same order as in the reference engine. For a map, the variable `entries` may have the
+    mask of those that have changed.
     """
     _register_bounds(f, domain)
     match domain, value.rep:
@@ -61,14 +62,16 @@ def check(f: InlineFrame, domain: d.Domain, value: Flat) -> None:
                 f.writer.stop_unless(eq(value.cells[-1], 0), FAILED)
             elif rep.spare or _is_variable(f, domain.index):
                 _abort_by_rank(f, domain, _Excess(f, domain).of_keys(domain, value))
-            if _needs_check(f, inner):
-                _check_items(
-                    f,
-                    value,
-                    count,
-                    count,
-                    lambda position: check(f, inner, select_element(f, value, 0, kept, count, position)),
-                )
+
+            def check_entry(position: Cell) -> None:
+                check(f, inner, select_element(f, value, 0, kept, count, position))
+
+            if _needs_check(f, inner) and entries:
+                with f.writer.nest(f"while {entries} != 0:"):
+                    check_entry(f.writer.variable(call("ctz", entries)))
+                    f.writer.emit(f"{entries} &= {entries} - 1")
+            elif _needs_check(f, inner):
+                _check_items(f, value, count, count, check_entry)
 
 
 def is_within(f: InlineFrame, domain: d.Domain, value: Flat) -> Cell:

@@ -17,6 +17,8 @@ from ..kernel.context import Context
 from ..kernel.frame import Kernel
 from ..kernel.values import Flat, ProcessPointer, StatePointer, bool_cell, make_int
 from ..kernel.writer import CodeBlock
+from ..methods.calls import inline_function
+from ..methods.field_updates import is_checked_by_entry
 from ..methods.kernels import lower_function, new_frame, new_kernel, render_kernel
 from ..methods.syncs import lower_sync
 from ..operations.access import at_memory
@@ -61,6 +63,15 @@ def lower_protocol_action(context: Context, name: str, function: str, reps: Sequ
     """Generate `name(m, arguments...)` for a protocol action."""
     arguments, names = _arguments(reps)
     return _build(_protocol_kernel(context, function, arguments), name, names)
+
+
+def lower_shared_guards(context: Context, name: str, guards: ir.Function, reps: Sequence[Rep]) -> StepKernel:
+    """Generate `name(m, arguments...)` for the beginning of a protocol action, which changes no field."""
+    kernel = new_kernel(context, writes=False)
+    arguments, names = _arguments(reps)
+    inline_function(new_frame(kernel, guards.name), guards, Flat(StatePointer(), (context.after,)), arguments)
+    kernel.writer.stop_unless(0, DONE)
+    return _build(kernel, name, names)
 
 
 def specialise_action(context: Context, name: str, function: str, arguments: Sequence[Flat]) -> StepKernel:
@@ -218,7 +229,9 @@ def _check_fields(kernel: Kernel, owner: str, fields: Sequence[NamedDomain], rec
             offset, rep = kernel.context.layout.field(owner, field.name)
             flag = kernel.unchecked.get(field.name)
             with kernel.writer.nest(f"if {flag}:") if flag else nullcontext():
-                check(new_frame(kernel, field.name), field.domain, at_memory(rep, "m", add(record, offset)))
+                value = at_memory(rep, "m", add(record, offset))
+                entries = flag if is_checked_by_entry(rep) else None
+                check(new_frame(kernel, field.name), field.domain, value, entries)
     kernel.context.probes.publish(kernel.writer, kernel.probed)
 
 

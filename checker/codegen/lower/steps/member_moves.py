@@ -13,7 +13,7 @@ order of the reference engine.
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any, NamedTuple
 
 from .....models.semantics.domains import NamedDomain
@@ -66,6 +66,15 @@ def group_choices(
     return groups
 
 
+def list_varying(method: MethodShape, choices: Sequence[tuple[Any, ...]], groups: Iterable[Sequence[int]]) -> set[str]:
+    """Return the parameters that have several values within some group of choices."""
+    varying = set[str]()
+    for group in groups:
+        columns = zip(method.parameters, zip(*(choices[index] for index in group), strict=True), strict=True)
+        varying.update(parameter.name for parameter, values in columns if any(value != values[0] for value in values))
+    return varying
+
+
 class _Argument(NamedTuple):
     """A parameter, the `draw` of its values unless they are listed, and whether a move `is_fixed` to one value."""
 
@@ -77,7 +86,10 @@ class _Argument(NamedTuple):
 class DrawingAction:
     """An action that draws arguments, and has an open move for each value of those that a move fixes."""
 
-    def __init__(self, context: Context, actors: ActorLayout, participants: Participants, method: MethodShape) -> None:
+    def __init__(self, context: Context, actors: ActorLayout, function: str, method: MethodShape) -> None:
+        participants = actors.found.actions[function]
+        self.function = function
+        self.method = method
         self._context = context
         self._actors = actors
         self._participants = participants
@@ -92,6 +104,7 @@ class DrawingAction:
             self.takes_message |= is_message
             draw = Draw("", sources, id(parameter.domain), parameter.domain) if sources else None
             self._arguments.append(_Argument(parameter, draw, is_fixed))
+        self.varying = [argument.parameter.name for argument in self._arguments if not argument.is_fixed]
         self.draws = [argument.draw for argument in self._arguments if argument.draw]
         self.moves = math.prod(self._count_values(argument) for argument in self._arguments if argument.is_fixed)
         """The most moves in any state."""

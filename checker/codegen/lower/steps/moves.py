@@ -12,7 +12,7 @@ class. It tries them in a random order until one changes the state. So does the 
 from __future__ import annotations
 
 import operator
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager, nullcontext
 from functools import partial
 from itertools import accumulate
@@ -21,7 +21,9 @@ from typing import Any
 from .....models.semantics import Kind
 from .....models.semantics.shape import MethodShape
 from .... import ir
+from ....ir.actors import Participants
 from ....ir.changes import changed_functions
+from ....ir.shared_guards import find_shared_guards
 from ...interfaces.packed_steps import (
     ACTOR_AT,
     BRANCHES_AT,
@@ -30,6 +32,7 @@ from ...interfaces.packed_steps import (
     FIXED_MOVES,
     LARGEST_GROUP,
     LUCK_AT,
+    MAX_SECTION,
     MOVE_AT,
     MOVE_NUMBER,
     MOVE_TITLE,
@@ -53,7 +56,9 @@ from ..operations.messages import block_codes, code_table, decode_endpoints, dec
 from ..parts import ALL_PARTS
 from ..payload_filter import reserve_filter
 from ..signals import signal_kernels
-from .actions import lower_protocol_action
+from ..status import DISABLED
+from ..unpacking import reserve_held_state
+from .actions import lower_protocol_action, lower_shared_guards
 from .candidates import (
     MAX_ALTERNATIVES,
     MIN_ALTERNATIVES,
@@ -65,7 +70,7 @@ from .candidates import (
 from .crashes import declaration
 from .draws import draw_arguments
 from .emitter import argument_rows
-from .member_moves import CONTACTS, MAX_OPEN_MOVES, DrawingAction, DrawnLists, group_choices
+from .member_moves import CONTACTS, MAX_OPEN_MOVES, DrawingAction, DrawnLists, group_choices, list_varying
 from .outcomes import SharedEpilogue
 from .step import StepBuilder, argument_tuples
 
@@ -101,7 +106,7 @@ def contact(title: Word) -> Word:
 def _list_drawing_actions(context: Context, actors: ActorLayout) -> Iterator[tuple[str, DrawingAction]]:
     for method, function in zip(context.system.shape.actions, context.program.actions, strict=True):
         if method.draws and function in actors.found.actions and context.system.takes(method.name):
-            action = DrawingAction(context, actors, actors.found.actions[function], method)
+            action = DrawingAction(context, actors, function, method)
             if action.moves <= MAX_OPEN_MOVES:
                 yield method.name, action
 
@@ -124,6 +129,7 @@ class MoveBuilder(StepBuilder):
         # A step that is disabled in the end may still have variants that a crash interrupts.
         self._turns = reserve_candidates(context) if self._groups_arguments and not context.cuts else 0
         reserve_filter(context)
+        reserve_held_state(context, packing)
         self._drawing = dict(_list_drawing_actions(context, self.actors))
         self._lists = DrawnLists(context, [draw for action in self._drawing.values() for draw in action.draws])
         self._contacts: dict[int, int] = {}
@@ -131,6 +137,9 @@ class MoveBuilder(StepBuilder):
         """For the title of each action with open moves, the number of fixed moves that come before it."""
         self._menu = new_frame(new_kernel(context, writes=True), "open_moves")
         self._next = 0
+        self._section = 0
+        self._guards: list[ir.Function] = []
+        """The context knows statements by their identity, so these must outlive the lowering."""
         changed = ir.walk(*changed_functions(context.program))
         context.probes.watched = {id(branch.test) for branch in changed if isinstance(branch, ir.If | ir.Conditional)}
         super().__init__(context, packing, step_invariants)
@@ -371,10 +380,10 @@ class MoveBuilder(StepBuilder):
                     self._contacts[title] = CONTACTS[participants.contact]
             elif participants and not method.draws:
                 self._contacts[title] = CONTACTS[participants.contact]
-                self._member_moves(method, choices, group_choices(self.actors, participants, method, choices))
+                self._member_moves(method, function, choices, participants)
             else:
                 count, record = self._move_count(method, choices), context.after + context.layout.shared
-                self.fixed += [title] * count
+                self.fixed += [title | self._section << MOVE_AT] * count
                 with self._moves(count) as index, self._arguments("", method, choices, index, record) as (given, most):
                     self._take_own(method.name, given)
                 self.most += most
@@ -385,11 +394,15 @@ class MoveBuilder(StepBuilder):
         self._outcome(status, self._title(action), frozenset())
 
     def _member_moves(
-        self, method: MethodShape, choices: Sequence[tuple[Any, ...]], groups: Mapping[int, Sequence[int]]
+        self, method: MethodShape, function: str, choices: Sequence[tuple[Any, ...]], participants: Participants
     ) -> None:
-        """Emit a fixed move for each group of choices, which is given by the bits of its actors."""
+        """Emit a fixed move for the choices of each actor and peer."""
         context, writer = self._context, self._f.writer
-        self.fixed += [self._title(method.name) | actors for actors in groups]
+        groups = group_choices(self.actors, participants, method, choices)
+        # Nothing tells when such a move is enabled again, so its section only makes it quicker to draw.
+        section = 0 if context.system.refs else min(self._section + bool(self.fixed), MAX_SECTION)
+        self._section = section
+        self.fixed += [self._title(method.name) | actors | section << MOVE_AT for actors in groups]
         self.most += len(choices)
         columns = list(zip(*argument_rows(context, method.parameters, choices), strict=True))
         order = [index for group in groups.values() for index in group]
@@ -400,9 +413,26 @@ class MoveBuilder(StepBuilder):
             sizes = list(map(len, groups.values()))
             first = writer.let(context.lookup([0, *accumulate(sizes)], move))
             count = writer.variable(f"{context.lookup(sizes, move)} if luck else {len(choices)} * ({move} == 0)")
+            varying = list_varying(method, choices, groups.values())
+            with writer.nest("if luck:"):
+                sample = writer.let(context.lookup([group[0] for group in groups.values()], move))
+                self._test_shared_guards(method, function, varying, [context.lookup(own, sample) for own in columns])
             with self._each_choice(count) as position:
                 index = writer.variable(f"{context.lookup(order, add(first, position))} if luck else {position}")
                 self._take_own(method.name, [context.lookup(column, index) for column in columns])
+
+    def _test_shared_guards(
+        self, method: MethodShape, function: str, varying: Collection[str], arguments: Sequence[Cell]
+    ) -> None:
+        """End a move if the guards that do not depend on the `varying` arguments disable it."""
+        guards = find_shared_guards(self._context.program, function, varying)
+        if guards is None:
+            return
+        name = f"may_own_{method.name}"
+        self._guards.append(guards)
+        self._kernels[name] = lower_shared_guards(self._context, name, guards, self._reps(method))
+        with self._f.writer.nest(f"if {call(name, 'm', *arguments)} == {DISABLED}:"):
+            self._f.writer.emit("return n")
 
     def _drawing_moves(self) -> None:
         """Emit the open moves of the actions that draw arguments."""
@@ -419,6 +449,9 @@ class MoveBuilder(StepBuilder):
             action.each_move(self._menu, self._lists, self._title(name), self._offer_next)
             with self._moves(max(1, action.moves)) as move, writer.nest(f"if luck or {move} == 0:"):
                 count, arguments_at = action.choose(self._f, self._lists, move)
+                if action.varying:
+                    with writer.nest(f"if luck and {count} > 1:"):
+                        self._test_shared_guards(action.method, action.function, action.varying, arguments_at(0))
                 with self._each_choice(count) as index:
                     self._take_own(name, arguments_at(index))
             self.most += max(1, action.moves, action.entries)

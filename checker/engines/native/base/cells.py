@@ -175,7 +175,7 @@ TITLE_WEIGHTS = HEAD
 FULL_WEIGHTS = HEAD
 FULL_TOTALS = HEAD
 WEIGHTS = HEAD
-"""Weight per action and open move, or 0 if it is withdrawn. TOTALS has the sum per section."""
+"""Weight per action and open move, or 0 if it is withdrawn. TOTALS sums each section, then each block of open moves."""
 TOTALS = HEAD
 SECTION_STARTS = HEAD
 MOVES = HEAD

@@ -187,7 +187,7 @@ def sizes(code: CodeText) -> dict[str, int]:
     messages_at, messages = code.messages_at, code.words - code.messages_at
     return {
         **{
-            "HAS_MOVES": "def attempt(" in code.text,
+            "HAS_MOVES": _has_moves(code),
             "ACTIONS": _actions(code),
             "SHUFFLES": packed_steps.SHUFFLED_MOVES in code.constants,
             "HAS_MEMBERS": packed_steps.LARGEST_GROUP in code.constants,
@@ -198,6 +198,10 @@ def sizes(code: CodeText) -> dict[str, int]:
         "OBSERVES": code.observes,
         "HEARS": is_unbounded(code) and "def receive(" not in code.text,
     }
+
+
+def _has_moves(code: CodeText) -> bool:
+    return packed_steps.FIXED_MOVES in code.constants
 
 
 def _actions(code: CodeText) -> int:
@@ -233,7 +237,8 @@ def worker_offsets(code: CodeText) -> dict[str, int]:
         "SEEN": len(code.witnesses) * code.words,
         "SUSPECT": code.words,
         **{"TITLE_WEIGHTS": len(code.titles), "FULL_WEIGHTS": _actions(code), "WEIGHTS": _actions(code) + code.out},
-        **dict.fromkeys(("FULL_TOTALS", "TOTALS", "SECTION_STARTS"), packed_steps.MAX_SECTION + 2),
+        **dict.fromkeys(("FULL_TOTALS", "SECTION_STARTS"), packed_steps.MAX_SECTION + 2),
+        "TOTALS": packed_steps.MAX_SECTION + 2 + (code.out if _has_moves(code) else 0),
         "MOVES": code.out,
         "ENDS": cells.BATCH + 1,
         "TAGS": entries,

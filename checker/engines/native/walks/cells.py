@@ -48,6 +48,8 @@ MAX_SPENT = 30
 """Number of rounds above which saved walks are not told apart by the rounds that they have used."""
 MAX_PRUNED = 16
 """Number of moves that a bound may prune in one state before a round gives up."""
+BLOCK_BITS = 4
+"""Base 2 logarithm of the number of open moves that share a total."""
 PROMPTNESS = 5
 """Base 2 logarithm of the factor on the weight of a delivery, in a phase that delivers promptly."""
 
@@ -148,7 +150,9 @@ INITIATOR = 44
 """The actor of the round's first step."""
 SKIPPED = 45
 """Mask of the titles of the sends and meetings that this phase or round does not take."""
-LEAD = 46
+WEIGHED_FOR = 46
+"""The `round_stage` for which the fixed moves have their weights, or -1 if those are out of date."""
+LEAD = 47
 """For each step of the round's first turn, its title and, from bit ACTOR_AT, its random number."""
 DIGESTS = LEAD + MAX_TURN_STEPS
 GOAL_COUNTS = DIGESTS + 64

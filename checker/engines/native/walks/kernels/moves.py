@@ -1,7 +1,9 @@
 """Kernels that draw a random walk's next move.
 
 Moves are drawn by weight until one is enabled. An action reads only its own process, so a disabled one keeps the weight
-zero until that process changes. The moves of one process form a section, and the open moves follow the last section.
+zero until that process changes. The moves of one process form a section, and the open moves follow in blocks. A draw
+passes over whole sections and blocks by their totals. The actions of members may read any field, so they are all tried
+again in each state.
 """
 
 from __future__ import annotations
@@ -41,6 +43,7 @@ from ...base.kernels import mix
 from ..cells import (
     ALL_LATE,
     ASLEEP,
+    BLOCK_BITS,
     CUT_FROM,
     DELIVERY_SHIFT,
     FAVOURED_AT,
@@ -60,6 +63,7 @@ from ..cells import (
     SEEKS_VALUES,
     SKIPPED,
     TURN,
+    WEIGHED_FOR,
 )
 
 
@@ -102,7 +106,16 @@ def weigh_actions(worker: Words, archive: Words) -> Word:
     worker[SECTION_STARTS + sections] = ACTIONS
     worker[SECTIONS] = sections
     worker[STALE] = -1
+    archive[WEIGHED_FOR] = round_stage(archive)
     return 0
+
+
+@kernel
+def round_stage(archive: Words) -> Word:
+    """Return 0 unless a round is taking the steps that follow from its first, and then 1, or 2 after its cut."""
+    if archive[ROUND_STEPS] == 0 or archive[TURN]:
+        return 0
+    return 1 if archive[ROUND_STEPS] <= archive[CUT_FROM] else 2
 
 
 @kernel
@@ -166,7 +179,7 @@ def is_in_round(archive: Words, move: Word) -> Word:
         if archive[LATE] != ALL_LATE:
             archive[archive[HELD_AT] + name] = archive[ROUND]
         return name == 0 or archive[LATE] != 0
-    if HAS_MEMBERS and name == 0 and follows_initiator(archive, move):
+    if HAS_MEMBERS and name == 0 and (move >> SENDER_AT) & 63 and follows_initiator(archive, move):
         name = name_move(move)
     if name == 0 or archive[archive[HELD_AT] + name] == archive[ROUND]:
         return 0
@@ -183,7 +196,7 @@ def follows_initiator(archive: Words, move: Word) -> Word:
     actor = (move >> ACTOR_AT) & 63
     peer = (move >> SENDER_AT) & 63
     kind = contact(move & MOVE_TITLE)
-    if peer == 0 or peer == actor or (kind != DELIVERY and lshr(archive[SKIPPED], urem(move & MOVE_TITLE, 62)) & 1):
+    if peer == actor or (kind != DELIVERY and lshr(archive[SKIPPED], urem(move & MOVE_TITLE, 62)) & 1):
         return 0
     return actor == archive[INITIATOR] or (peer == archive[INITIATOR] and kind != SEND)
 
@@ -197,13 +210,30 @@ def name_move(move: Word) -> Word:
 @kernel
 def offer_moves(worker: Words, archive: Words) -> Word:
     """Weigh the moves of the state in scratch memory, and return the total."""
-    is_within_round = archive[ROUND_STEPS] and archive[TURN] == 0
-    if HAS_MEMBERS and is_within_round:
+    total = offer_actions(worker, archive)
+    blocks = TOTALS + worker[SECTIONS]
+    for i in range(open_moves(at(worker, SCRATCH), at(worker, MOVES))):
+        weight = weigh_move(worker, archive, worker[MOVES + i])
+        worker[WEIGHTS + ACTIONS + i] = weight
+        block = blocks + (i >> BLOCK_BITS)
+        worker[block] = weight + (worker[block] if i & (1 << BLOCK_BITS) - 1 else 0)
+        total += weight
+    return total
+
+
+@kernel
+def offer_actions(worker: Words, archive: Words) -> Word:
+    """Restore the weights of the fixed moves that may be enabled again, and return the total of all fixed moves."""
+    if HAS_MEMBERS and archive[WEIGHED_FOR] != round_stage(archive):
         weigh_actions(worker, archive)
     sections = worker[SECTIONS]
     stale = (worker[STALE] | 1) & ~(-1 << sections)
     worker[STALE] = 0
-    if is_within_round and HAS_MEMBERS == 0:  # only deliveries
+    if HAS_MEMBERS:
+        stale = 0
+        copy(at(worker, WEIGHTS), at(worker, FULL_WEIGHTS), ACTIONS)
+        copy(at(worker, TOTALS), at(worker, FULL_TOTALS), sections)
+    elif round_stage(archive):  # only deliveries
         stale = 0
         for section in range(sections):
             worker[TOTALS + section] = 0
@@ -216,11 +246,6 @@ def offer_moves(worker: Words, archive: Words) -> Word:
         worker[TOTALS + section] = worker[FULL_TOTALS + section]
         stale &= stale - 1
     total = 0
-    for i in range(open_moves(at(worker, SCRATCH), at(worker, MOVES))):
-        weight = weigh_move(worker, archive, worker[MOVES + i])
-        worker[WEIGHTS + ACTIONS + i] = weight
-        total += weight
-    worker[TOTALS + sections] = total
     for section in range(sections):
         total += worker[TOTALS + section]
     return total
@@ -234,7 +259,8 @@ def draw_move(worker: Words, total: Word) -> Word:
     while left >= worker[TOTALS + section]:
         left -= worker[TOTALS + section]
         section += 1
-    position = worker[SECTION_STARTS + section]
+    block = section - worker[SECTIONS]
+    position = worker[SECTION_STARTS + section] if block < 0 else ACTIONS + (block << BLOCK_BITS)
     while left >= worker[WEIGHTS + position]:
         left -= worker[WEIGHTS + position]
         position += 1
@@ -250,10 +276,13 @@ def move_at(worker: Words, position: Word) -> Word:
 @kernel
 def withdraw_move(worker: Words, position: Word, is_disabled: Word) -> Word:
     """Exclude a move from this state's draw, and for longer if it `is_disabled`. Return its weight."""
-    section = fixed_move(position) >> MOVE_AT if position < ACTIONS else worker[SECTIONS]
+    if position < ACTIONS:
+        section = fixed_move(position) >> MOVE_AT
+        if not is_disabled:  # a full network or a constraint may have pruned it
+            worker[STALE] |= 1 << section
+    else:
+        section = worker[SECTIONS] + (position - ACTIONS >> BLOCK_BITS)
     weight = worker[WEIGHTS + position]
     worker[WEIGHTS + position] = 0
     worker[TOTALS + section] -= weight
-    if not is_disabled:  # a full network or a constraint may have pruned it
-        worker[STALE] |= 1 << section
     return weight

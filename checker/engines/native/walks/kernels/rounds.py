@@ -52,6 +52,7 @@ from ..cells import (
     TABLE_SIZE,
     TURN,
     UNSAVED,
+    WEIGHED_FOR,
 )
 from .moves import draw, draw_weights, name_move
 from .novelty import count_values, update_digests
@@ -115,6 +116,7 @@ def note_move(archive: Words, move: Word) -> Word:
         archive[INITIATOR] = (move >> ACTOR_AT) & 63
     if HAS_MEMBERS and contact(move & MOVE_TITLE) == SEND:
         name = name_move(move)
+        archive[WEIGHED_FOR] = -1
     if archive[KEEPS_MESSAGES]:
         archive[archive[HELD_AT] + name] = archive[ROUND]
     return 0

@@ -132,7 +132,9 @@ from .moves import (
     is_in_round,
     move_at,
     name_move,
+    offer_actions,
     offer_moves,
+    round_stage,
     weigh_actions,
     weigh_move,
     withdraw_move,
@@ -428,7 +430,7 @@ KERNELS = (
     *(extend, count_state, without_guides),
     *(begin_gradual_round, draw_luck, draw_process, follow_turn, is_imitating, pass_turn, weigh_actions, find_in_lead),
     *(draw, draw_weights, draw_phase, weigh_move, offer_moves, draw_move, withdraw_move),
-    *(follows_initiator, name_move, move_at),
+    *(follows_initiator, name_move, move_at, offer_actions, round_stage),
     *(begin_round, end_round, note_move, is_in_round, keep_walk, stage_at, count_spent, update_digests),
     *(
         clear_archive,
