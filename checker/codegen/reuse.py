@@ -40,7 +40,13 @@ class Lowered(NamedTuple, Generic[T]):
 
 
 def lowered(
-    program: ir.Program, system: System, options: Options, recipe: object, lower: Callable[[System], T]
+    program: ir.Program,
+    system: System,
+    options: Options,
+    recipe: object,
+    lower: Callable[[System], T],
+    *,
+    walks: bool = False,
 ) -> Lowered[T]:
     """Call `lower` for a system, or for its ceiling if the options have one, unless a search has done that already.
 
@@ -70,7 +76,7 @@ def lowered(
             return code
 
     def lower_with_slots(target: System) -> _Made[T]:
-        room = {**options.room, **estimate_slots(program, target, options.room)}
+        room = {**options.room, **estimate_slots(program, target, options.room, is_generous=walks)}
         return lower(_with_room(target, room)), room
 
     wide = raise_to_ceiling(system, ceiling, options.room) if ceiling and not options.sharded else None
@@ -101,13 +107,14 @@ def shared_code(
     lower: Callable[[System], Code],
     *,
     may_pool: bool = False,
+    walks: bool = False,
 ) -> Code:
     """Apply `lowered` to code with a packed state, whose packing is rebuilt instead of stored."""
 
     def portable(target: System) -> dict[str, Any]:
         return {name: part for name, part in vars(lower(target)).items() if name != "packing"}
 
-    parts, target, bounds = lowered(program, system, options, recipe, portable)
+    parts, target, bounds = lowered(program, system, options, recipe, portable, walks=walks)
     code = Code(**parts, packing=Packing(StateLayout(target, program, slots, may_pool=may_pool)))
     return replace(code, tables={**code.tables, **bounds})
 

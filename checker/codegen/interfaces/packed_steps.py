@@ -2,8 +2,9 @@
 
 `lower` generates `step`, `state_verdict`, `outside`, `witness`, `ready` and, with symmetry, `canon`. For an unbounded
 network it adds `spare`, `still`, `observed`, `receive` and `rename_message_set`. Code for random walks adds
-`fixed_move`, `open_moves`, `attempt`, `contact`, `changed_sections`, `changed_fields`, `drops_message`, `rewrites`,
-`is_visible` and `stale_timer`, and for gradual rounds `highest_counter`, `correct_actors` and `disagreement`.
+`fixed_move`, `open_moves`, `attempt`, `contact`, `note_sleepers`, `changed_sections`, `changed_fields`,
+`drops_message`, `rewrites`, `is_visible` and `stale_timer`, and for gradual rounds `highest_counter`, `correct_actors`
+and `disagreement`.
 
 The functions here are declarations: kernels import them for their signatures and are linked with the generated
 definitions. Their Python bodies never run, and raise in case one is called by mistake. `s` is a packed state and `m` is
@@ -211,6 +212,11 @@ def attempt(s: Words, m: Words, out: Words, tags: Words, n: Word, move: Word) ->
 
 def contact(title: Word) -> Word:
     """Return what the moves with this title do with their second actor, as `ir.actors.Contact` describes."""
+    raise NotImplementedError
+
+
+def note_sleepers(m: Words, actors: Word) -> Word:
+    """Make the moves that have luck skip the arguments with a set, such as a quorum, that has one of these actors."""
     raise NotImplementedError
 
 

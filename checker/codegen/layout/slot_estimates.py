@@ -26,9 +26,18 @@ MAX_WALKS = 12
 MAX_WALK_STEPS = 250
 MAX_INITIAL_STATES = 8
 
+SPARE_SLOTS = 8
+GENEROUS_SLOTS = 96
+"""A generous estimate is twice the count and the spare slots, up to this many."""
 
-def estimate_slots(program: ir.Program, system: System, room: Mapping[str, int]) -> dict[str, int]:
-    """Return the slots of each sparse collection of a state for which the `room` has none. Raises: `NoLayout`."""
+
+def estimate_slots(
+    program: ir.Program, system: System, room: Mapping[str, int], *, is_generous: bool = False
+) -> dict[str, int]:
+    """Return the slots of each sparse collection of a state for which the `room` has none. Raises: `NoLayout`.
+
+    An estimate for random walks `is_generous`. They reach fuller states than these few do, and store hardly any.
+    """
     layout = StateLayout(system, program, listed=(), has_network=False)
     if layout.reps.room.slots_in_use.keys() <= room.keys():
         return {}
@@ -47,6 +56,10 @@ def estimate_slots(program: ir.Program, system: System, room: Mapping[str, int])
                 layout = StateLayout(measured, program, listed=(), has_network=False)
                 continue
         pending.pop()
+    if is_generous:
+        return {
+            need: slots_for(min(2 * count + SPARE_SLOTS, max(count, GENEROUS_SLOTS))) for need, count in counts.items()
+        }
     return {need: slots_for(count + 1 + count // 4) for need, count in counts.items()}
 
 

@@ -166,4 +166,4 @@ def _model_code(program: ir.Program, problem: Problem, options: Options, slots: 
         options.hash_seed,
         variant,
     )
-    return shared_code(program, problem.system, options, recipe, slots, lower, may_pool=may_pool)
+    return shared_code(program, problem.system, options, recipe, slots, lower, may_pool=may_pool, walks=walks)

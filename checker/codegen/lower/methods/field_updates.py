@@ -9,6 +9,8 @@ from collections.abc import Sequence
 
 from .....models.semantics import domains as d
 from .... import ir
+from ....ir.actors import find_actors
+from ...interfaces.packed_steps import FULL_NETWORK
 from ...layout.reps import CELL_BITS, MapRep, Rep
 from ...layout.slots import SlotRep
 from ..kernel.cells import Cell, add, bit, logical_and, logical_not
@@ -23,6 +25,9 @@ from ..operations.snapshot import snapshot
 from .maps import update_slots
 
 Update = ir.MapUpdate | ir.SetOperation
+
+MAX_MAILBOX_SLOTS = 96
+"""The slots from which a long walk skips a step that overflows a mailbox. One that only grows has no other limit."""
 
 
 def locate_field(f: InlineFrame, name: str) -> tuple[Cell, int, Rep]:
@@ -99,6 +104,8 @@ def _update_members(
     f: InlineFrame, name: str, field: Flat, updates: Sequence[Update], operands: Sequence[Value]
 ) -> None:
     whole = Slots(f, field, materialise)
+    if f.context.prunes_overflow and whole.rep.slots >= MAX_MAILBOX_SLOTS and _is_mailbox(f, name):
+        whole.full_status = f.context.cut(FULL_NETWORK)
     flag = unchecked_flag(f, name)
     whole.on_put = lambda parts: f.writer.set(flag, logical_not(_is_valid(f, name, parts)), "|")
     for update, operand in zip(updates, operands, strict=True):
@@ -108,6 +115,10 @@ def _update_members(
             whole.put_all(operand)
         else:
             whole.drop_all(operand)
+
+
+def _is_mailbox(f: InlineFrame, name: str) -> bool:
+    return _cluster(f) == "" and name in find_actors(f.context.program).mailboxes
 
 
 def _list_updates(name: str, value: ir.Expr) -> list[Update] | None:

@@ -37,6 +37,7 @@ class Slots:
     """The operations on one collection in memory. Those that change it do so in place.
 
     `on_put` is called with the key and the value of each member that is added, or with nothing if they are not decoded.
+    If `full_status` is set, a step that finds no free slot ends with it, instead of asking for more.
     """
 
     def __init__(self, f: InlineFrame, whole: Flat, convert: Convert) -> None:
@@ -46,6 +47,7 @@ class Slots:
         self.rep = slot_rep(whole)
         self._pointer = pointer_to(self.whole)
         self.on_put: Callable[[Sequence[Flat]], None] = lambda parts: None
+        self.full_status: int | None = None
 
     def _fit(self, value: Value, rep: Rep) -> tuple[Cell, Flat]:
         """Convert a key or a value, and build a test that it has words."""
@@ -107,7 +109,11 @@ class Slots:
 
     def _put(self, words: Sequence[Cell]) -> None:
         kernel = put_kernel(self._f.context, self.rep.code)
-        _require_slots(self._f, call(kernel, self._pointer, self.rep.slots, *words), self.rep)
+        has_room = call(kernel, self._pointer, self.rep.slots, *words)
+        if self.full_status is None:
+            _require_slots(self._f, has_room, self.rep)
+        else:
+            self._f.writer.stop_unless(has_room, self.full_status)
 
     def drop(self, key: Value) -> None:
         """Remove a member or a key, if it is there."""

@@ -18,12 +18,14 @@ from typing import Any, NamedTuple
 
 from .....models.semantics.domains import NamedDomain
 from .....models.semantics.shape import MethodShape
+from .... import ir
 from ....ir.actors import Contact, Participants, Party
 from ...interfaces import packed_steps
-from ...interfaces.packed_steps import ACTOR_AT, NAME_AT, NAME_BITS, SENDER_AT
+from ...interfaces.packed_steps import ACTOR_AT, MAX_SECTION, NAME_AT, NAME_BITS, SENDER_AT
 from ...layout.actors import ActorLayout
-from ...layout.reps import ProductRep
-from ..kernel.cells import Cell, add, call, multiply, sub
+from ...layout.bitsets import BitSet
+from ...layout.reps import ProductRep, Rep
+from ..kernel.cells import Cell, add, bit_or_all, call, multiply, shift_left, sub
 from ..kernel.context import Context
 from ..kernel.frame import InlineFrame
 from ..kernel.probes import Probes
@@ -64,6 +66,23 @@ def group_choices(
             peer = 0
         groups.setdefault(actor << ACTOR_AT | peer << SENDER_AT, []).append(index)
     return groups
+
+
+def mask_quorums(
+    actors: ActorLayout, parameters: Sequence[ir.Variable], arguments: Sequence[Cell], reps: Sequence[Rep]
+) -> Cell:
+    """Build the mask of the actors in those arguments that are sets of members."""
+    masks: list[Cell] = []
+    first = 0
+    for parameter, rep in zip(parameters, reps, strict=True):
+        group = parameter.type.item if isinstance(parameter.type, ir.SetT) else None
+        if group in actors.members and isinstance(rep, BitSet) and actors.count < MAX_SECTION:
+            assert isinstance(group, ir.SymbolT | ir.Int)
+            lowest = rep.item.cell_ranges()[0][0]
+            if lowest in actors.members[group] and rep.cells == 1:
+                masks.append(shift_left(arguments[first], actors.number(group, lowest)))
+        first += rep.cells
+    return bit_or_all(masks)
 
 
 def list_varying(method: MethodShape, choices: Sequence[tuple[Any, ...]], groups: Iterable[Sequence[int]]) -> set[str]:

@@ -51,6 +51,7 @@ from ..digests import FIELD_BITS, digest_kernel
 from ..errors import NotNative
 from ..kernel.cells import Cell, add, bit, bit_and, call, multiply, sub, udiv, urem
 from ..kernel.context import Context
+from ..kernel.probes import Probes
 from ..methods.kernels import new_frame, new_kernel
 from ..operations.messages import block_codes, code_table, decode_endpoints, decode_kind, decode_message
 from ..parts import ALL_PARTS
@@ -70,7 +71,7 @@ from .candidates import (
 from .crashes import declaration
 from .draws import draw_arguments
 from .emitter import argument_rows
-from .member_moves import CONTACTS, MAX_OPEN_MOVES, DrawingAction, DrawnLists, group_choices, list_varying
+from .member_moves import CONTACTS, MAX_OPEN_MOVES, DrawingAction, DrawnLists, group_choices, list_varying, mask_quorums
 from .outcomes import SharedEpilogue
 from .step import StepBuilder, argument_tuples
 
@@ -99,6 +100,11 @@ def step(s: Words, m: Words, out: Words, tags: Words) -> Word:
 
 def contact(title: Word) -> Word:
     return {contacts}[title]
+
+
+def note_sleepers(m: Words, actors: Word) -> Word:
+    m[{sleepers}] = actors
+    return 0
 
 """
 
@@ -130,6 +136,8 @@ class MoveBuilder(StepBuilder):
         self._turns = reserve_candidates(context) if self._groups_arguments and not context.cuts else 0
         reserve_filter(context)
         reserve_held_state(context, packing)
+        self._sleepers = context.probes.fresh  # The probes move behind this cell.
+        context.probes = Probes(self._sleepers + 1)
         self._drawing = dict(_list_drawing_actions(context, self.actors))
         self._lists = DrawnLists(context, [draw for action in self._drawing.values() for draw in action.draws])
         self._contacts: dict[int, int] = {}
@@ -173,6 +181,7 @@ class MoveBuilder(StepBuilder):
             fixed=len(self.fixed),
             earlier=self._context.table([self._earlier.get(title, len(self.fixed)) for title in titles]),
             contacts=self._context.table([self._contacts.get(title, DELIVERY) for title in titles]),
+            sleepers=self._sleepers,
             title=MOVE_TITLE,
             shift=MOVE_AT,
             mask=MOVE_NUMBER,
@@ -385,13 +394,17 @@ class MoveBuilder(StepBuilder):
                 count, record = self._move_count(method, choices), context.after + context.layout.shared
                 self.fixed += [title | self._section << MOVE_AT] * count
                 with self._moves(count) as index, self._arguments("", method, choices, index, record) as (given, most):
-                    self._take_own(method.name, given)
+                    self._take_own(method, function, given)
                 self.most += most
 
-    def _take_own(self, action: str, arguments: Sequence[Cell]) -> None:
-        """Emit a step of one of the protocol's actions."""
-        status = self._f.writer.variable(call(f"own_{action}", "m", *arguments))
-        self._outcome(status, self._title(action), frozenset())
+    def _take_own(self, method: MethodShape, function: str, arguments: Sequence[Cell]) -> None:
+        """Emit a step of one of the protocol's actions. With luck, it waits while a member of its quorum sleeps."""
+        parameters = self._context.program.functions[function].parameters
+        quorum = mask_quorums(self.actors, parameters, arguments, self._reps(method))
+        is_awake = f"luck == 0 or {quorum} & m[{self._sleepers}] == 0"
+        with self._f.writer.nest(f"if {is_awake}:") if self.shuffles and quorum != 0 else nullcontext():
+            status = self._f.writer.variable(call(f"own_{method.name}", "m", *arguments))
+            self._outcome(status, self._title(method.name), frozenset())
 
     def _member_moves(
         self, method: MethodShape, function: str, choices: Sequence[tuple[Any, ...]], participants: Participants
@@ -408,7 +421,7 @@ class MoveBuilder(StepBuilder):
         order = [index for group in groups.values() for index in group]
         with self._moves(len(groups)) as move:
             if len(groups) == len(choices):
-                self._take_own(method.name, [context.lookup(column, move) for column in columns])
+                self._take_own(method, function, [context.lookup(column, move) for column in columns])
                 return
             sizes = list(map(len, groups.values()))
             first = writer.let(context.lookup([0, *accumulate(sizes)], move))
@@ -419,7 +432,7 @@ class MoveBuilder(StepBuilder):
                 self._test_shared_guards(method, function, varying, [context.lookup(own, sample) for own in columns])
             with self._each_choice(count) as position:
                 index = writer.variable(f"{context.lookup(order, add(first, position))} if luck else {position}")
-                self._take_own(method.name, [context.lookup(column, index) for column in columns])
+                self._take_own(method, function, [context.lookup(column, index) for column in columns])
 
     def _test_shared_guards(
         self, method: MethodShape, function: str, varying: Collection[str], arguments: Sequence[Cell]
@@ -453,7 +466,7 @@ class MoveBuilder(StepBuilder):
                     with writer.nest(f"if luck and {count} > 1:"):
                         self._test_shared_guards(action.method, action.function, action.varying, arguments_at(0))
                 with self._each_choice(count) as index:
-                    self._take_own(name, arguments_at(index))
+                    self._take_own(action.method, action.function, arguments_at(index))
             self.most += max(1, action.moves, action.entries)
 
     def _offer_next(self, description: Cell, index: Cell) -> None:

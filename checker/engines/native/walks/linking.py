@@ -20,6 +20,6 @@ WALK_KERNELS = SearchKernels(
         *(model.step, model.state_verdict, model.ready, model.fixed_move, model.open_moves, model.attempt),
         *(model.field_digest, model.stale_digests, model.changed_sections, model.changed_fields),
         *(model.drops_message, model.rewrites, model.is_visible, model.highest_counter, model.correct_actors),
-        *(model.disagreement, model.stale_timer, model.contact),
+        *(model.disagreement, model.stale_timer, model.contact, model.note_sleepers),
     ),
 )

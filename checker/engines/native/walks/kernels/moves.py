@@ -21,6 +21,7 @@ from .....codegen.interfaces.packed_steps import (
     SENDER_AT,
     contact,
     fixed_move,
+    note_sleepers,
     open_moves,
 )
 from ...base.cells import (
@@ -210,6 +211,8 @@ def name_move(move: Word) -> Word:
 @kernel
 def offer_moves(worker: Words, archive: Words) -> Word:
     """Weigh the moves of the state in scratch memory, and return the total."""
+    if HAS_MEMBERS:
+        note_sleepers(at(worker, SCRATCH), archive[ASLEEP])
     total = offer_actions(worker, archive)
     blocks = TOTALS + worker[SECTIONS]
     for i in range(open_moves(at(worker, SCRATCH), at(worker, MOVES))):
