@@ -49,7 +49,9 @@ class Contact(Enum):
     """What an action does with a second member, its peer."""
 
     NONE = auto()
-    """It has no peer, or it uses up a budget as a fault or a client's request does. It follows from no other step."""
+    """It has no peer."""
+    EVENT = auto()
+    """It uses up a budget, as a fault or a client's request does. It follows from no other step, and its peer is none."""
     SEND = auto()
     """It only uses the state of the actor, as `request_vote(i, j)` does."""
     MEETING = auto()
@@ -113,7 +115,9 @@ def find_actors(program: Program) -> Actors:
         if not any(counts[party] or party.item is None for party in parties):
             continue
         parties.sort(key=lambda party: (-counts[party], party.item is not None))
-        if len(parties) == 1 or _spends_budget(program, action):
+        if _spends_budget(program, action):
+            contact = Contact.EVENT
+        elif len(parties) == 1:
             contact = Contact.NONE
         elif _needs_message(program, flow, action, mailboxes, owned):
             contact = Contact.DELIVERY

@@ -82,6 +82,10 @@ SHUFFLED_MOVES = "SHUFFLED_MOVES"
 """The model's constant that is present if a move can stand for many steps, among which `attempt` chooses by luck."""
 LARGEST_GROUP = "LARGEST_GROUP"
 """The model's constant that is present if members of a group act in place of processes. It counts those of one."""
+CHAINED_TITLES = "CHAINED_TITLES"
+"""The model's constant with the mask of the members' actions that spend no budget."""
+TITLE_BITS = 62
+"""The bits of a mask of titles. Further titles share them."""
 LUCK_AT = 24
 """Bit offset of a positive random number in the move that `attempt` receives. Without one, it takes all those steps."""
 MOVE_AT = 24

@@ -36,11 +36,14 @@ from ..operations.loops import constant_sequence
 from .draws import Draw, identify_arguments, list_records
 
 CONTACTS = {
-    Contact.NONE: packed_steps.DELIVERY,  # Its moves have no peer, unless they take a message.
     Contact.DELIVERY: packed_steps.DELIVERY,
     Contact.SEND: packed_steps.SEND,
     Contact.MEETING: packed_steps.MEETING,
 }
+"""The contacts whose moves have a peer."""
+
+NOBODY = Participants((), Contact.EVENT)
+"""Those of an action such as the passing of time."""
 
 MAX_OPEN_MOVES = 2**16
 """The most open moves of one action. With more, a single move stands for all its arguments, and has no actor."""
@@ -62,7 +65,7 @@ def group_choices(
             if cell in actors.members[party.group]:
                 numbers.append(actors.number(party.group, cell))
         actor, peer, *_ = *numbers, 0, 0
-        if participants.contact is Contact.NONE or peer == actor:
+        if participants.contact not in CONTACTS or peer == actor:
             peer = 0
         groups.setdefault(actor << ACTOR_AT | peer << SENDER_AT, []).append(index)
     return groups
@@ -181,7 +184,7 @@ class DrawingAction:
             digest = identify_arguments(f, [title, *(cell for value in fixed.values() for cell in value.cells)])
             name = f"(lshr({digest}, {64 - NAME_BITS}) or 1) << {NAME_AT}"
             return writer.variable(f"{actor} << {ACTOR_AT} | ({peer} or {actor}) << {SENDER_AT} | {name}")
-        if self._participants.contact is Contact.NONE:
+        if self._participants.contact not in CONTACTS:
             return writer.variable(f"{actor} << {ACTOR_AT}")
         return writer.variable(f"{actor} << {ACTOR_AT} | ({peer} if {peer} != {actor} else 0) << {SENDER_AT}")
 

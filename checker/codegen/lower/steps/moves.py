@@ -21,12 +21,13 @@ from typing import Any
 from .....models.semantics import Kind
 from .....models.semantics.shape import MethodShape
 from .... import ir
-from ....ir.actors import Participants
+from ....ir.actors import Contact, Participants
 from ....ir.changes import changed_functions
 from ....ir.shared_guards import find_shared_guards
 from ...interfaces.packed_steps import (
     ACTOR_AT,
     BRANCHES_AT,
+    CHAINED_TITLES,
     CUT,
     DELIVERY,
     FIXED_MOVES,
@@ -41,6 +42,7 @@ from ...interfaces.packed_steps import (
     SAME,
     SENDER_AT,
     SHUFFLED_MOVES,
+    TITLE_BITS,
 )
 from ...layout.actors import ActorLayout, process_actor
 from ...layout.faults import CrashLayout, FaultLayout, PartitionLayout
@@ -71,7 +73,16 @@ from .candidates import (
 from .crashes import declaration
 from .draws import draw_arguments
 from .emitter import argument_rows
-from .member_moves import CONTACTS, MAX_OPEN_MOVES, DrawingAction, DrawnLists, group_choices, list_varying, mask_quorums
+from .member_moves import (
+    CONTACTS,
+    MAX_OPEN_MOVES,
+    NOBODY,
+    DrawingAction,
+    DrawnLists,
+    group_choices,
+    list_varying,
+    mask_quorums,
+)
 from .outcomes import SharedEpilogue
 from .step import StepBuilder, argument_tuples
 
@@ -146,6 +157,7 @@ class MoveBuilder(StepBuilder):
         self._menu = new_frame(new_kernel(context, writes=True), "open_moves")
         self._next = 0
         self._section = 0
+        self._chained = 0
         self._guards: list[ir.Function] = []
         """The context knows statements by their identity, so these must outlive the lowering."""
         changed = ir.walk(*changed_functions(context.program))
@@ -164,6 +176,7 @@ class MoveBuilder(StepBuilder):
             constants[SHUFFLED_MOVES] = 1
         if self.actors.members:
             constants[LARGEST_GROUP] = max(map(len, self.actors.members.values()))
+            constants[CHAINED_TITLES] = self._chained
         return constants
 
     def _entry_points(self) -> Iterator[str]:
@@ -382,13 +395,15 @@ class MoveBuilder(StepBuilder):
                 continue
             name, title = f"own_{method.name}", self._title(method.name)
             self._kernels[name] = lower_protocol_action(context, name, function, self._reps(method))
-            participants = self.actors.found.actions.get(function)
-            if method.name in self._drawing:
-                self._earlier[title] = len(self.fixed)
-                if participants and not self._drawing[method.name].takes_message:
-                    self._contacts[title] = CONTACTS[participants.contact]
-            elif participants and not method.draws:
+            participants = self.actors.found.actions.get(function, NOBODY)
+            drawing = self._drawing.get(method.name)
+            if participants.contact in CONTACTS and not (drawing and drawing.takes_message):
                 self._contacts[title] = CONTACTS[participants.contact]
+            if participants.contact is not Contact.EVENT:
+                self._chained |= 1 << title % TITLE_BITS
+            if drawing:
+                self._earlier[title] = len(self.fixed)
+            elif self.actors.found.actions and not method.draws:
                 self._member_moves(method, function, choices, participants)
             else:
                 count, record = self._move_count(method, choices), context.after + context.layout.shared

@@ -7,7 +7,15 @@ from collections import Counter
 from .....models.language import MessageSet
 from .....models.semantics import System
 from .....models.semantics.faults import ByzantineSemantics
-from ....codegen.interfaces.packed_steps import LARGEST_GROUP, NAME_BITS, STATES_AT, STEPS_AT, CodeText, names_in
+from ....codegen.interfaces.packed_steps import (
+    CHAINED_TITLES,
+    LARGEST_GROUP,
+    NAME_BITS,
+    STATES_AT,
+    STEPS_AT,
+    CodeText,
+    names_in,
+)
 from ....core.focus import Focus, WalkStyle
 from ..base.memory import RegionAllocator
 from . import cells as layout
@@ -63,6 +71,7 @@ class WalkArchive:
         cells[layout.KEEPS_MESSAGES] = has_members or isinstance(type(system.protocol).network, MessageSet)
         if focus.style is WalkStyle.GRADUAL:
             cells[layout.GRADUAL], cells[layout.MOST_LEFT_OUT] = 1, _count_spare_actors(code, system)
+        cells[layout.CHAINED] = code.constants.get(CHAINED_TITLES, 0)
         cells[layout.HELD_AT] = held if is_by_rounds else 0
 
     def pruning_bounds(self) -> list[str]:

@@ -28,6 +28,13 @@ PHASE_STEPS = 10
 """Mean number of steps after which a phased walk draws new weights."""
 PATIENCE = 16
 """Number of steps without a new feature after which a phased walk ends."""
+STEADY_SHARE = 4
+"""Where members act, all but one in this many phased walks are steady: they omit only faults, requests and time.
+
+An election is then a chain of several actions and not one handler, and would hardly ever finish with half omitted.
+"""
+STEADY_PATIENCE_BITS = 3
+"""Base 2 logarithm of the factor on the PATIENCE of a steady walk, since each of those steps does less."""
 FRUITLESS_WALKS = 2048
 """Number of walks in a row without a new feature after which a family that seeks values ends."""
 LOSSY_SHARE, LATE_SHARE = 2, 8
@@ -152,7 +159,13 @@ SKIPPED = 45
 """Mask of the titles of the sends and meetings that this phase or round does not take."""
 WEIGHED_FOR = 46
 """The `round_stage` for which the fixed moves have their weights, or -1 if those are out of date."""
-LEAD = 47
+IS_STEADY = 47
+"""Whether the current walk is a steady one."""
+OPEN_MOVES = 48
+"""The number of open moves in the current state."""
+CHAINED = 49
+"""Set by the driver. Mask of the titles that a steady walk never omits."""
+LEAD = 50
 """For each step of the round's first turn, its title and, from bit ACTOR_AT, its random number."""
 DIGESTS = LEAD + MAX_TURN_STEPS
 GOAL_COUNTS = DIGESTS + 64

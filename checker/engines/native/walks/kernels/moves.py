@@ -19,6 +19,7 @@ from .....codegen.interfaces.packed_steps import (
     NAME_BITS,
     SEND,
     SENDER_AT,
+    TITLE_BITS,
     contact,
     fixed_move,
     note_sleepers,
@@ -45,18 +46,22 @@ from ..cells import (
     ALL_LATE,
     ASLEEP,
     BLOCK_BITS,
+    CHAINED,
     CUT_FROM,
     DELIVERY_SHIFT,
     FAVOURED_AT,
     FOLLOWED,
+    GRADUAL,
     HAS_MEMBERS,
     HELD_AT,
     INITIATOR,
+    IS_STEADY,
     LATE,
     LEAD,
     LEAD_STEPS,
     MUTED,
     OMITTED,
+    OPEN_MOVES,
     PHASED,
     PROMPTNESS,
     ROUND,
@@ -82,9 +87,10 @@ def draw_weights(worker: Words, archive: Words) -> Word:
     Under a uniform choice, numerous steps crowd out the rare ones that a bug may need. Those are unknown, so the
     weights vary per walk (Holzmann, Joshi and Groce, Swarm Verification Techniques, 2011).
     """
+    spread = 5 if HAS_MEMBERS and archive[IS_STEADY] else 8
     for title in range(TITLES):
-        weight = 1 << draw(worker, 8)
-        other = 1 << draw(worker, 8) if archive[archive[FAVOURED_AT] + title] else 0
+        weight = 1 << draw(worker, spread)
+        other = 1 << draw(worker, spread) if archive[archive[FAVOURED_AT] + title] else 0
         worker[TITLE_WEIGHTS + title] = weight if weight > other else other
     if HAS_MEMBERS and archive[PHASED]:
         archive[SKIPPED] = draw(worker, 1 << 62) & draw(worker, 1 << 62)
@@ -131,6 +137,9 @@ def draw_phase(worker: Words, archive: Words) -> Word:
     if archive[SEEKS_VALUES] and draw(worker, 4):  # A wrong value does its harm once a quorum has gone on with it.
         archive[ASLEEP] &= draw(worker, 1 << 62)
         archive[OMITTED] &= draw(worker, 1 << 62)
+    if HAS_MEMBERS and archive[IS_STEADY]:
+        archive[OMITTED] &= ~archive[CHAINED]
+        archive[SKIPPED] = 0
     archive[MUTED] = archive[ASLEEP] if draw(worker, 2) else 0
     archive[DELIVERY_SHIFT] = PROMPTNESS if draw(worker, 4) else 0
     return 0
@@ -152,13 +161,12 @@ def weigh_move(worker: Words, archive: Words, move: Word) -> Word:
         blocked = lshr(archive[ASLEEP], (move >> ACTOR_AT) & 63)
         kind = contact(move & MOVE_TITLE) if HAS_MEMBERS and sender else DELIVERY
         if kind == MEETING:
-            blocked |= lshr(archive[ASLEEP], sender) | lshr(archive[SKIPPED], urem(move & MOVE_TITLE, 62))
-            weight <<= archive[DELIVERY_SHIFT]
+            blocked |= lshr(archive[ASLEEP], sender) | lshr(archive[SKIPPED], urem(move & MOVE_TITLE, TITLE_BITS))
         elif sender and kind == DELIVERY:
             blocked |= lshr(archive[MUTED], sender)
             weight <<= archive[DELIVERY_SHIFT]
         else:
-            blocked |= lshr(archive[OMITTED], urem(move & MOVE_TITLE, 62))
+            blocked |= lshr(archive[OMITTED], urem(move & MOVE_TITLE, TITLE_BITS))
         return 0 if blocked & 1 else weight  # a branch would be mispredicted
     return weight
 
@@ -180,7 +188,7 @@ def is_in_round(archive: Words, move: Word) -> Word:
         if archive[LATE] != ALL_LATE:
             archive[archive[HELD_AT] + name] = archive[ROUND]
         return name == 0 or archive[LATE] != 0
-    if HAS_MEMBERS and name == 0 and (move >> SENDER_AT) & 63 and follows_initiator(archive, move):
+    if HAS_MEMBERS and name == 0 and (move >> ACTOR_AT) & 63 and follows_initiator(archive, move):
         name = name_move(move)
     if name == 0 or archive[archive[HELD_AT] + name] == archive[ROUND]:
         return 0
@@ -197,7 +205,10 @@ def follows_initiator(archive: Words, move: Word) -> Word:
     actor = (move >> ACTOR_AT) & 63
     peer = (move >> SENDER_AT) & 63
     kind = contact(move & MOVE_TITLE)
-    if peer == actor or (kind != DELIVERY and lshr(archive[SKIPPED], urem(move & MOVE_TITLE, 62)) & 1):
+    is_skipped = lshr(archive[SKIPPED], urem(move & MOVE_TITLE, TITLE_BITS)) & 1
+    if peer == 0:
+        return is_skipped == 0 and archive[GRADUAL] == 0
+    if peer == actor or (kind != DELIVERY and is_skipped):
         return 0
     return actor == archive[INITIATOR] or (peer == archive[INITIATOR] and kind != SEND)
 
@@ -215,7 +226,8 @@ def offer_moves(worker: Words, archive: Words) -> Word:
         note_sleepers(at(worker, SCRATCH), archive[ASLEEP])
     total = offer_actions(worker, archive)
     blocks = TOTALS + worker[SECTIONS]
-    for i in range(open_moves(at(worker, SCRATCH), at(worker, MOVES))):
+    archive[OPEN_MOVES] = open_moves(at(worker, SCRATCH), at(worker, MOVES))
+    for i in range(archive[OPEN_MOVES]):
         weight = weigh_move(worker, archive, worker[MOVES + i])
         worker[WEIGHTS + ACTIONS + i] = weight
         block = blocks + (i >> BLOCK_BITS)

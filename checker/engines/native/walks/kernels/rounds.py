@@ -17,14 +17,21 @@ from __future__ import annotations
 from .....codegen.dialect.intrinsics import Word, Words, at, kernel, popcount
 from .....codegen.interfaces.packed_steps import (
     ACTOR_AT,
+    LUCK_AT,
+    MOVE_AT,
+    MOVE_NUMBER,
     MOVE_TITLE,
     NAME_AT,
     SEND,
+    SENDER_AT,
+    attempt,
     contact,
     disagreement,
     highest_counter,
+    note_sleepers,
+    ready,
 )
-from ...base.cells import LENGTH, SCRATCH, WORDS
+from ...base.cells import ACTIONS, LENGTH, SCRATCH, STATES, TAGS, WORDS
 from ..cells import (
     ALL_LATE,
     ASLEEP,
@@ -45,6 +52,7 @@ from ..cells import (
     MARKS_AT,
     MAX_SPENT,
     MUTED,
+    OPEN_MOVES,
     PATIENCE,
     ROUND,
     ROUND_STEPS,
@@ -54,7 +62,7 @@ from ..cells import (
     UNSAVED,
     WEIGHED_FOR,
 )
-from .moves import draw, draw_weights, name_move
+from .moves import draw, draw_weights, move_at, name_move
 from .novelty import count_values, update_digests
 from .steering import keep_walk
 
@@ -106,6 +114,23 @@ def end_round(worker: Words, archive: Words, path: Words) -> Word:
 
 
 @kernel
+def hold_enabled(worker: Words, archive: Words, here: Words) -> Word:
+    """Keep out of a round the actions of single members that are enabled when it begins. They do not follow from it."""
+    m = at(worker, SCRATCH)
+    note_sleepers(m, 0)
+    for position in range(ACTIONS + archive[OPEN_MOVES]):
+        move = move_at(worker, position)
+        if (move >> ACTOR_AT) & 63 and (move >> SENDER_AT) & 63 == 0:
+            number = position if position < ACTIONS else move >> MOVE_AT & MOVE_NUMBER
+            entries = attempt(here, m, at(worker, STATES), at(worker, TAGS), 0, number + (1 << LUCK_AT))
+            if entries < 0:
+                ready(here, m)
+            if entries:
+                archive[archive[HELD_AT] + name_move(move)] = archive[ROUND]
+    return note_sleepers(m, archive[ASLEEP])
+
+
+@kernel
 def note_move(archive: Words, move: Word) -> Word:
     """Record a move of the round. A send happens once in it, as does a delivery on a network that keeps the message.
 
@@ -114,7 +139,7 @@ def note_move(archive: Words, move: Word) -> Word:
     name = move >> NAME_AT
     if HAS_MEMBERS and archive[ROUND_STEPS] == 0:
         archive[INITIATOR] = (move >> ACTOR_AT) & 63
-    if HAS_MEMBERS and contact(move & MOVE_TITLE) == SEND:
+    if HAS_MEMBERS and ((move >> SENDER_AT) & 63 == 0 or contact(move & MOVE_TITLE) == SEND):
         name = name_move(move)
         archive[WEIGHED_FOR] = -1
     if archive[KEEPS_MESSAGES]:

@@ -101,9 +101,11 @@ from ..cells import (
     FAMILY_SIZE,
     FRUITLESS_WALKS,
     GRADUAL,
+    HAS_MEMBERS,
     HELD_AT,
     IDLE_STEPS,
     IDLE_WALKS,
+    IS_STEADY,
     IS_TOO_HIGH,
     KINDS,
     MARK_ACTOR_AT,
@@ -119,6 +121,8 @@ from ..cells import (
     SKIPS_ERRORS,
     STATE_GUIDES,
     STATE_GUIDES_BROKEN,
+    STEADY_PATIENCE_BITS,
+    STEADY_SHARE,
     STEP_GUIDES,
     STEP_GUIDES_BROKEN,
 )
@@ -140,7 +144,7 @@ from .moves import (
     withdraw_move,
 )
 from .novelty import count_feature, count_values, update_digests
-from .rounds import begin_round, count_spent, end_round, note_move, stage_at
+from .rounds import begin_round, count_spent, end_round, hold_enabled, note_move, stage_at
 from .steering import (
     clear_archive,
     count_features,
@@ -180,7 +184,7 @@ def walk_batch(worker: Words, starts: Words, path: Words, archive: Words, table:
     left = WALK_BATCH
     while code == DONE and left > 0 and worker[WALK] < worker[LAST]:
         left -= 1
-        if worker[LENGTH] > worker[STEPS] or (archive[PHASED] and archive[IDLE_STEPS] > PATIENCE):
+        if worker[LENGTH] > worker[STEPS] or (archive[PHASED] and archive[IDLE_STEPS] > PATIENCE * patience(archive)):
             archive[IDLE_STEPS] = 0
             end_walk(worker)
         elif worker[DISTINCT] >= worker[STATE_LIMIT]:
@@ -191,6 +195,12 @@ def walk_batch(worker: Words, starts: Words, path: Words, archive: Words, table:
             code = advance_walk(worker, path, archive, table, mask)
     count_state(worker, table, mask)
     return code
+
+
+@kernel
+def patience(archive: Words) -> Word:
+    """Return the factor on the PATIENCE of the current walk."""
+    return 1 << STEADY_PATIENCE_BITS if HAS_MEMBERS and archive[IS_STEADY] else 1
 
 
 @kernel
@@ -215,6 +225,8 @@ def start_walk(worker: Words, starts: Words, path: Words, archive: Words, table:
     if archive[SEEKS_VALUES] and archive[IDLE_WALKS] > FRUITLESS_WALKS:
         end_walk(worker)
         return DONE
+    if HAS_MEMBERS and archive[PHASED] and archive[HELD_AT] == 0:
+        archive[IS_STEADY] = draw(worker, STEADY_SHARE) != 0
     if archive[HELD_AT]:
         begin_round(worker, archive)
     else:
@@ -245,7 +257,7 @@ def advance_walk(worker: Words, path: Words, archive: Words, table: Words, mask:
         if archive[HELD_AT]:
             end_round(worker, archive, path)
         elif archive[PHASED]:
-            archive[IDLE_STEPS] += 1
+            archive[IDLE_STEPS] += patience(archive)
             draw_weights(worker, archive)
         else:
             end_walk(worker)
@@ -286,6 +298,8 @@ def try_moves(worker: Words, archive: Words, here: Words) -> Word:
     m = at(worker, SCRATCH)
     ready(here, m)
     total = offer_moves(worker, archive)
+    if HAS_MEMBERS and archive[HELD_AT] and archive[ROUND_STEPS] == 0 and archive[GRADUAL] == 0:
+        hold_enabled(worker, archive, here)
     worker[ENTRY] = -1
     pruned = 0
     # Computing all entries would wake the processes that sleep, and favour the moves that stand for many steps.
@@ -427,11 +441,11 @@ def count_state(worker: Words, table: Words, mask: Word) -> Word:
 
 KERNELS = (
     *(walk, walk_batch, end_walk, start_walk, advance_walk, try_moves, choose, weigh, is_violating, take, arrive),
-    *(extend, count_state, without_guides),
+    *(patience, extend, count_state, without_guides),
     *(begin_gradual_round, draw_luck, draw_process, follow_turn, is_imitating, pass_turn, weigh_actions, find_in_lead),
     *(draw, draw_weights, draw_phase, weigh_move, offer_moves, draw_move, withdraw_move),
     *(follows_initiator, name_move, move_at, offer_actions, round_stage),
-    *(begin_round, end_round, note_move, is_in_round, keep_walk, stage_at, count_spent, update_digests),
+    *(begin_round, end_round, hold_enabled, note_move, is_in_round, keep_walk, stage_at, count_spent, update_digests),
     *(
         clear_archive,
         count_kind,
