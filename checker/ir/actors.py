@@ -51,7 +51,7 @@ class Contact(Enum):
     NONE = auto()
     """It has no peer."""
     EVENT = auto()
-    """It uses up a budget, as a fault or a client's request does. It follows from no other step, and its peer is none."""
+    """It uses up a budget, as a fault or a client's request does. It follows from no other step."""
     SEND = auto()
     """It only uses the state of the actor, as `request_vote(i, j)` does."""
     MEETING = auto()

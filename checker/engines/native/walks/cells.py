@@ -29,12 +29,13 @@ PHASE_STEPS = 10
 PATIENCE = 16
 """Number of steps without a new feature after which a phased walk ends."""
 STEADY_SHARE = 4
-"""Where members act, all but one in this many phased walks are steady: they omit only faults, requests and time.
-
-An election is then a chain of several actions and not one handler, and would hardly ever finish with half omitted.
-"""
+"""Where members act, all but one in this many phased walks are steady, and half of those are paced. See `members`."""
 STEADY_PATIENCE_BITS = 3
 """Base 2 logarithm of the factor on the PATIENCE of a steady walk, since each of those steps does less."""
+SPONTANEOUS_RARITY = 3
+"""The attempts for each success below which an action of one member counts as always enabled."""
+PACED_REPEATS = 4
+"""The mean number of times that a phase of a paced walk takes any other action."""
 FRUITLESS_WALKS = 2048
 """Number of walks in a row without a new feature after which a family that seeks values ends."""
 LOSSY_SHARE, LATE_SHARE = 2, 8
@@ -160,14 +161,18 @@ SKIPPED = 45
 WEIGHED_FOR = 46
 """The `round_stage` for which the fixed moves have their weights, or -1 if those are out of date."""
 IS_STEADY = 47
-"""Whether the current walk is a steady one."""
+"""Whether the current walk is a steady one. It may also be one that IS_PACED."""
 OPEN_MOVES = 48
 """The number of open moves in the current state."""
 CHAINED = 49
 """Set by the driver. Mask of the titles that a steady walk never omits."""
-LEAD = 50
+IS_PACED = 50
+LEAD = 51
 """For each step of the round's first turn, its title and, from bit ACTOR_AT, its random number."""
-DIGESTS = LEAD + MAX_TURN_STEPS
+ATTEMPTS = LEAD + MAX_TURN_STEPS
+"""Where members act, the attempts of each title in this family. SUCCESSES counts those that made progress."""
+SUCCESSES = ATTEMPTS + 64
+DIGESTS = SUCCESSES + 64
 GOAL_COUNTS = DIGESTS + 64
 ENTRY_LENGTHS = GOAL_COUNTS + STAGES
 """Per stage, the length of the shortest walk that reached it."""

@@ -16,8 +16,6 @@ from .....codegen.interfaces.packed_steps import (
     MOVE_AT,
     MOVE_TITLE,
     NAME_AT,
-    NAME_BITS,
-    SEND,
     SENDER_AT,
     TITLE_BITS,
     contact,
@@ -27,11 +25,9 @@ from .....codegen.interfaces.packed_steps import (
 )
 from ...base.cells import (
     ACTIONS,
-    FIRST,
     FULL_TOTALS,
     FULL_WEIGHTS,
     MOVES,
-    RANDOM,
     SCRATCH,
     SECTION_STARTS,
     SECTIONS,
@@ -41,7 +37,6 @@ from ...base.cells import (
     TOTALS,
     WEIGHTS,
 )
-from ...base.kernels import mix
 from ..cells import (
     ALL_LATE,
     ASLEEP,
@@ -54,7 +49,6 @@ from ..cells import (
     GRADUAL,
     HAS_MEMBERS,
     HELD_AT,
-    INITIATOR,
     IS_STEADY,
     LATE,
     LEAD,
@@ -71,13 +65,8 @@ from ..cells import (
     TURN,
     WEIGHED_FOR,
 )
-
-
-@kernel
-def draw(worker: Words, n: Word) -> Word:
-    """Return a uniform random integer in `range(n)`, using SplitMix64."""
-    worker[RANDOM] = worker[RANDOM] + FIRST
-    return urem(lshr(mix(worker[RANDOM]), 1), n)
+from .chance import draw
+from .members import hurry_rare_titles, may_follow, name_move
 
 
 @kernel
@@ -92,6 +81,8 @@ def draw_weights(worker: Words, archive: Words) -> Word:
         weight = 1 << draw(worker, spread)
         other = 1 << draw(worker, spread) if archive[archive[FAVOURED_AT] + title] else 0
         worker[TITLE_WEIGHTS + title] = weight if weight > other else other
+    if HAS_MEMBERS and archive[PHASED] and archive[GRADUAL] == 0 and draw(worker, 4):
+        hurry_rare_titles(worker, archive)
     if HAS_MEMBERS and archive[PHASED]:
         archive[SKIPPED] = draw(worker, 1 << 62) & draw(worker, 1 << 62)
     if archive[PHASED] and archive[HELD_AT] == 0:
@@ -188,7 +179,7 @@ def is_in_round(archive: Words, move: Word) -> Word:
         if archive[LATE] != ALL_LATE:
             archive[archive[HELD_AT] + name] = archive[ROUND]
         return name == 0 or archive[LATE] != 0
-    if HAS_MEMBERS and name == 0 and (move >> ACTOR_AT) & 63 and follows_initiator(archive, move):
+    if HAS_MEMBERS and name == 0 and (move >> ACTOR_AT) & 63 and may_follow(archive, move):
         name = name_move(move)
     if name == 0 or archive[archive[HELD_AT] + name] == archive[ROUND]:
         return 0
@@ -197,26 +188,6 @@ def is_in_round(archive: Words, move: Word) -> Word:
         silent = archive[ASLEEP]
     cut = lshr(archive[ASLEEP], (move >> ACTOR_AT) & 63) | lshr(silent, (move >> SENDER_AT) & 63)
     return archive[ROUND_STEPS] <= archive[CUT_FROM] or cut & 1 == 0
-
-
-@kernel
-def follows_initiator(archive: Words, move: Word) -> Word:
-    """Return whether a move that names no message belongs to the round: it links its initiator with a peer."""
-    actor = (move >> ACTOR_AT) & 63
-    peer = (move >> SENDER_AT) & 63
-    kind = contact(move & MOVE_TITLE)
-    is_skipped = lshr(archive[SKIPPED], urem(move & MOVE_TITLE, TITLE_BITS)) & 1
-    if peer == 0:
-        return is_skipped == 0 and archive[GRADUAL] == 0
-    if peer == actor or (kind != DELIVERY and is_skipped):
-        return 0
-    return actor == archive[INITIATOR] or (peer == archive[INITIATOR] and kind != SEND)
-
-
-@kernel
-def name_move(move: Word) -> Word:
-    """Return a hash of the title and actors of a move, which takes the place of the hash of a message."""
-    return lshr(mix(move & (1 << MOVE_AT) - 1), 64 - NAME_BITS) or 1
 
 
 @kernel

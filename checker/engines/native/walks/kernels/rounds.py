@@ -62,7 +62,9 @@ from ..cells import (
     UNSAVED,
     WEIGHED_FOR,
 )
-from .moves import draw, draw_weights, move_at, name_move
+from .chance import draw
+from .members import name_move
+from .moves import draw_weights, move_at
 from .novelty import count_values, update_digests
 from .steering import keep_walk
 

@@ -23,8 +23,10 @@ from .....codegen.interfaces.packed_steps import stale_timer
 from ...base.cells import LENGTH, WORDS
 from ...base.kernels import mix
 from ..cells import (
+    ATTEMPTS,
     CONTENDERS,
     DIGEST_COUNT,
+    DIGESTS,
     ENTRY_LENGTHS,
     FEATURE_STRIDE,
     FEATURES,
@@ -72,7 +74,7 @@ from ..cells import (
     VALUE_CONTENDERS,
     WINDOW,
 )
-from .moves import draw
+from .chance import draw
 from .novelty import count_feature, count_values, update_digests
 
 
@@ -82,6 +84,8 @@ def clear_archive(archive: Words) -> Word:
     if archive[NODE_COUNT]:
         for feature in range(archive[TABLE_SIZE] * archive[STAGES_USED]):
             archive[HITS + feature] = 0
+    for cell in range(ATTEMPTS, DIGESTS):
+        archive[cell] = 0
     archive[NODE_COUNT] = 0
     archive[TOP_STAGE] = 0
     archive[LONGEST_ROUND] = 0

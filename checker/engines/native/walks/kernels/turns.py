@@ -47,7 +47,8 @@ from ..cells import (
     TURN_STEPS,
     WAITING,
 )
-from .moves import draw, draw_weights, find_in_lead, move_at, weigh_actions
+from .chance import draw
+from .moves import draw_weights, find_in_lead, move_at, weigh_actions
 
 
 @kernel

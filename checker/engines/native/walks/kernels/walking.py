@@ -28,6 +28,7 @@ from .....codegen.interfaces.packed_steps import (
     LUCK_AT,
     MOVE_AT,
     MOVE_NUMBER,
+    MOVE_TITLE,
     NUMBER,
     NUMBER_AT,
     SAME,
@@ -36,6 +37,7 @@ from .....codegen.interfaces.packed_steps import (
     STATES_AT,
     STEP_ERROR,
     STEPS_AT,
+    TITLE_BITS,
     UNSURE,
     WITHIN,
     attempt,
@@ -97,6 +99,7 @@ from ...base.cells import (
 )
 from ...base.kernels import differ, fingerprint, insert, mix, reserve
 from ..cells import (
+    ATTEMPTS,
     CEILING,
     FAMILY_SIZE,
     FRUITLESS_WALKS,
@@ -105,7 +108,7 @@ from ..cells import (
     HELD_AT,
     IDLE_STEPS,
     IDLE_WALKS,
-    IS_STEADY,
+    IS_PACED,
     IS_TOO_HIGH,
     KINDS,
     MARK_ACTOR_AT,
@@ -121,21 +124,19 @@ from ..cells import (
     SKIPS_ERRORS,
     STATE_GUIDES,
     STATE_GUIDES_BROKEN,
-    STEADY_PATIENCE_BITS,
-    STEADY_SHARE,
     STEP_GUIDES,
     STEP_GUIDES_BROKEN,
 )
+from . import members
+from .chance import draw
+from .members import draw_manner, note_success, patience
 from .moves import (
-    draw,
     draw_move,
     draw_phase,
     draw_weights,
     find_in_lead,
-    follows_initiator,
     is_in_round,
     move_at,
-    name_move,
     offer_actions,
     offer_moves,
     round_stage,
@@ -198,12 +199,6 @@ def walk_batch(worker: Words, starts: Words, path: Words, archive: Words, table:
 
 
 @kernel
-def patience(archive: Words) -> Word:
-    """Return the factor on the PATIENCE of the current walk."""
-    return 1 << STEADY_PATIENCE_BITS if HAS_MEMBERS and archive[IS_STEADY] else 1
-
-
-@kernel
 def end_walk(worker: Words) -> Word:
     """Advance to the next walk."""
     worker[WALK] += 1
@@ -226,7 +221,7 @@ def start_walk(worker: Words, starts: Words, path: Words, archive: Words, table:
         end_walk(worker)
         return DONE
     if HAS_MEMBERS and archive[PHASED] and archive[HELD_AT] == 0:
-        archive[IS_STEADY] = draw(worker, STEADY_SHARE) != 0
+        draw_manner(worker, archive)
     if archive[HELD_AT]:
         begin_round(worker, archive)
     else:
@@ -257,7 +252,7 @@ def advance_walk(worker: Words, path: Words, archive: Words, table: Words, mask:
         if archive[HELD_AT]:
             end_round(worker, archive, path)
         elif archive[PHASED]:
-            archive[IDLE_STEPS] += patience(archive)
+            archive[IDLE_STEPS] += (patience(archive) + 1) >> 1
             draw_weights(worker, archive)
         else:
             end_walk(worker)
@@ -278,7 +273,7 @@ def advance_walk(worker: Words, path: Words, archive: Words, table: Words, mask:
         record_step(worker, archive, path, kind | (ctz(sections) if sections else 0) << MARK_ACTOR_AT, broken)
         if archive[GRADUAL]:
             follow_turn(worker, archive, here, after, (tag >> NUMBER_AT) & NUMBER)
-        if archive[PHASED] and archive[HELD_AT] == 0 and draw(worker, PHASE_STEPS) == 0:
+        if archive[PHASED] and archive[HELD_AT] == 0 and draw(worker, PHASE_STEPS << archive[IS_PACED]) == 0:
             draw_weights(worker, archive)
     return code
 
@@ -310,6 +305,8 @@ def try_moves(worker: Words, archive: Words, here: Words) -> Word:
         move = position if position < ACTIONS else worker[MOVES + position - ACTIONS] >> MOVE_AT & MOVE_NUMBER
         if SHUFFLES:
             move += draw_luck(worker, archive, position) << LUCK_AT
+        if HAS_MEMBERS:
+            archive[ATTEMPTS + urem(move_at(worker, position) & MOVE_TITLE, TITLE_BITS)] += 1
         archive[IS_TOO_HIGH] = 0
         worker[ENTRIES] = attempt(here, m, at(worker, STATES), at(worker, TAGS), 0, move)
         if worker[ENTRIES] != 0:
@@ -317,6 +314,8 @@ def try_moves(worker: Words, archive: Words, here: Words) -> Word:
             if worker[ENTRIES] < 0 or choose(worker, archive, here):
                 return 0
             if worker[ENTRY] >= 0:
+                if HAS_MEMBERS:
+                    note_success(worker, archive, move_at(worker, position))
                 if archive[HELD_AT]:
                     note_move(archive, move_at(worker, position))
                 return 1
@@ -441,22 +440,12 @@ def count_state(worker: Words, table: Words, mask: Word) -> Word:
 
 KERNELS = (
     *(walk, walk_batch, end_walk, start_walk, advance_walk, try_moves, choose, weigh, is_violating, take, arrive),
-    *(patience, extend, count_state, without_guides),
+    *(extend, count_state, without_guides),
     *(begin_gradual_round, draw_luck, draw_process, follow_turn, is_imitating, pass_turn, weigh_actions, find_in_lead),
-    *(draw, draw_weights, draw_phase, weigh_move, offer_moves, draw_move, withdraw_move),
-    *(follows_initiator, name_move, move_at, offer_actions, round_stage),
-    *(begin_round, end_round, hold_enabled, note_move, is_in_round, keep_walk, stage_at, count_spent, update_digests),
-    *(
-        clear_archive,
-        count_kind,
-        record_step,
-        count_features,
-        count_feature,
-        count_values,
-        save_walk,
-        resume_walk,
-        draw_stage,
-        rarest_goal,
-    ),
+    *(draw, draw_weights, draw_phase, weigh_move, offer_moves, offer_actions, draw_move, move_at, withdraw_move),
+    *(begin_round, end_round, hold_enabled, note_move, is_in_round, round_stage, stage_at, count_spent),
+    *(clear_archive, count_kind, record_step, count_features, count_feature, count_values, update_digests),
+    *(keep_walk, save_walk, resume_walk, draw_stage, rarest_goal),
+    *members.KERNELS,
 )
 """The kernels that only random walks need."""
