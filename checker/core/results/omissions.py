@@ -18,9 +18,10 @@ from ....traces import Trace
 from ....traces.display.encoded_values import format_encoded_step
 from ....traces.display.model_values import format_bounds, format_changes
 from ....traces.stored.steps import encode_step
-from ..run_kinds import SearchKind, WalkEngine
+from ..run_kinds import FallbackCause, SearchKind, WalkEngine
 from ..runs import MAX_MEMBERS, Log, Outcome, Scope, Search, Walks, covers, find_plateaus, is_within
 from .coverage import ANY, Coverage, Parameters
+from .search_result import SearchResult
 
 MAX_LISTED = 4
 """The most searches that a summary names. `-v` lists every run."""
@@ -190,18 +191,42 @@ def list_left_out(log: Log, scope: Scope, *, is_final: bool) -> Iterator[str]:
     for name, reached in dict(find_plateaus(log.results, scope.interchangeable)).items():
         if reached[name] < MAX_MEMBERS and all(parameters[name] <= reached[name] for parameters in explored):
             yield f"searches with more {name}, because {name}={reached[name]} added no state"
-    if missing := _unexplored(log, scope, explored):
+    by_cause: dict[str, list[str]] = {}
+    for text, searches in _unexplored(log, scope, explored).items():
+        by_cause.setdefault(_explain_unexplored(log, searches), []).append(text)
+    for cause, missing in by_cause.items():
         listed = "; ".join(missing[:MAX_LISTED])
         if len(missing) > MAX_LISTED:
             listed += f"; and {len(missing) - MAX_LISTED} more"
-        cause = "the check stopped early" if log.shortfall else "too large for this check"
         yield f"exhaustive searches at {listed} ({cause})"
     yield from _list_reduced_runs(log)
 
 
-def _unexplored(log: Log, scope: Scope, explored: Sequence[Parameters]) -> list[str]:
-    """Return the lowest planned searches beyond every explored one, each by the bounds that it raises."""
+def _explain_unexplored(log: Log, searches: Sequence[Parameters]) -> str:
+    """Return the reason that none of some planned searches has finished.
+
+    They are too large only if one of them, or a search at lower bounds, ran out of work. Others were skipped on a
+    prediction, or the budget had ended before their turn.
+    """
+    if log.shortfall:
+        return "the check stopped early"
+    for outcome in log.outcomes:
+        has_given_up = outcome.is_out_of_work or outcome.falls_back_for(FallbackCause.SLOW_ANALYSIS)
+        if not (isinstance(outcome.run, Search) and has_given_up):
+            continue
+        # One network may give up on bounds that another finishes.
+        is_finished = any(
+            other.is_exhaustive and other.run.parameters == outcome.run.parameters for other in log.outcomes
+        )
+        if not is_finished and any(is_within(outcome.run.parameters, parameters) for parameters in searches):
+            return "too large for this check"
+    return "not tried in this check"
+
+
+def _unexplored(log: Log, scope: Scope, explored: Sequence[Parameters]) -> dict[str, list[Parameters]]:
+    """Return the lowest planned searches beyond every explored one, grouped by the text of the bounds that they raise."""
     missing = dict(_list_uncovered_nearest(log, scope, explored))
+    searches = {text: [parameters] for text, parameters in missing.items()}
     skipped = [outcome.run.parameters for outcome in log.outcomes if outcome.invalid]  # these have a warning
     for planned in scope.planned:
         raised = {
@@ -211,13 +236,33 @@ def _unexplored(log: Log, scope: Scope, explored: Sequence[Parameters]) -> list[
         }
         alike = (other for other in skipped if all(other[name] == planned[name] for name in scope.clusters))
         is_skipped = any(is_within(other, planned) for other in alike)
-        if raised and not is_skipped and not any(_reaches(parameters, raised) for parameters in explored):
-            missing[format_bounds(raised)] = {**scope.declared, **raised}
-    lowest = []
+        if not raised or is_skipped or any(_reaches(parameters, raised) for parameters in explored):
+            continue
+        if not any(_adds_no_state(planned, result, scope) for result in log.results):
+            text = format_bounds(raised)
+            missing[text] = {**scope.declared, **raised}
+            searches.setdefault(text, []).extend([planned, missing[text]])
+    lowest = {}
     for text, bounds in missing.items():
         if not any(other is not bounds and is_within(other, bounds) for other in missing.values()):
-            lowest.append(text)
+            lowest[text] = searches[text]
     return lowest
+
+
+def _adds_no_state(planned: Parameters, search: SearchResult, scope: Scope) -> bool:
+    """Return whether a search at the `planned` bounds could find no state beyond those of a finished one.
+
+    That takes the evidence of a `complete` result: each higher bound pruned no step of that search, and the model uses
+    it for nothing but pruning. Equal state counts at two values are no evidence, since a guard may wait for a third.
+    """
+    if not search.exhaustive or search.violations:
+        return False
+    limiting = scope.limiting(search)
+    reached = dict(search.parameters)
+    for name, value in search.parameters.items():
+        if type(value) is int and name in scope.only_pruning and name not in limiting:
+            reached[name] = max(value, planned[name])
+    return covers(reached, planned, scope.only_pruning)
 
 
 def _list_uncovered_nearest(log: Log, scope: Scope, explored: Sequence[Parameters]) -> Iterator[tuple[str, Parameters]]:

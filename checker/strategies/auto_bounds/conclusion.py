@@ -16,7 +16,6 @@ from ...core.runs import TOO_MANY_STATES, Log, Outcome, Scope, Search, Walks
 from ..problem import CompiledProblem
 from ..query import SearchQuery
 from ..schedules import is_violation
-from .extended_budget import is_too_large
 from .initial import initial_outcomes
 from .long_walks import LongWalks
 from .too_large import describe_too_large
@@ -48,7 +47,7 @@ def build_result(
         result = replace(result, faults=tuple(faults))
 
     initial = initial_outcomes(log.outcomes)
-    if initial and is_too_large(initial[-1]) and not (result.violations or log.stop):
+    if initial and initial[-1].is_out_of_work and not (result.violations or log.stop):
         assert result.coverage is not None
         reason = Doubt(describe_too_large(result.coverage), StopReason.STATES)
         result = restate(result, [reason, *result.doubts], query.ignored)

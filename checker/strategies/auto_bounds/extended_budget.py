@@ -10,7 +10,7 @@ import math
 from dataclasses import replace
 
 from ....models.language import MessageSet
-from ...core import SearchResult, StopReason
+from ...core import SearchResult
 from ...core.run_kinds import Purpose, SearchKind
 from ...core.runs import Outcome, Search
 from ...core.trend import WINDOW_LEVELS, growth, remaining_states
@@ -50,21 +50,13 @@ def search_with_extension(run: Search, network: object = None) -> Series:
     return (yield from perform_run(longer))
 
 
-def is_too_large(outcome: Outcome) -> bool:
-    """Return whether a search ended at a limit of its own, and not at one of the user or the machine."""
-    result = outcome.result
-    if result is None or result.exhaustive or outcome.unfinished:
-        return False
-    return result.stop_reason is StopReason.STATES
-
-
 def is_worth_extending(outcome: Outcome) -> bool:
     """Return whether to retry a search with the extended budget.
 
     It must have run out of work. If its frontier suggests far more states than the extended budget allows, a retry
     only delays the inconclusive result.
     """
-    return outcome.result is not None and is_too_large(outcome) and not _is_hopeless(outcome.result)
+    return outcome.result is not None and outcome.is_out_of_work and not _is_hopeless(outcome.result)
 
 
 def _is_hopeless(result: SearchResult) -> bool:

@@ -18,7 +18,7 @@ from ..query import SearchQuery
 from ..schedules import perform_run
 from ..unbounded_network import has_messages, has_queues
 from .budget import Series
-from .extended_budget import INITIAL_SECONDS, is_too_large, is_worth_extending, search_with_extension
+from .extended_budget import INITIAL_SECONDS, is_worth_extending, search_with_extension
 from .raising import TIME_SHARE
 from .series import search_bounded
 
@@ -57,7 +57,7 @@ def search_initial(query: SearchQuery, bounds: Bounds, *, is_timed: bool) -> Ser
         return last
     own: Outcome = yield from search_bounded(replace(first, run=replace(run, parameters=first.run.parameters)))
     assert isinstance(last.run, Search)
-    if is_too_large(own) and last.run.is_unbounded_attempt and not is_timed and is_worth_extending(last):
+    if own.is_out_of_work and last.run.is_unbounded_attempt and not is_timed and is_worth_extending(last):
         # Neither network has finished, so the unbounded one may be the cheaper after all.
         longer = replace(last.run, purpose=Purpose.EXTENDED, allowance=SECOND_ATTEMPT_SECONDS, kind=SearchKind.EXTENDED)
         return (yield from perform_run(longer))

@@ -22,7 +22,7 @@ from ..bounds.facts import Bounds
 from ..network_levels import CAPACITY_FACTOR
 from ..schedules import perform_run
 from .budget import Series, ask_allowance, usual_allowance
-from .extended_budget import is_too_large, search_with_extension
+from .extended_budget import search_with_extension
 
 GROWTH = 12
 """The factor by which the next bounds multiply the work on an unbounded network. For Raft it is 8 to 17."""
@@ -89,7 +89,7 @@ class Known(NamedTuple):
         work = min(allowance, usual_allowance(run))
         for outcome in self.outcomes:
             done = outcome.run
-            has_run_out = is_too_large(outcome) or outcome.falls_back_for(FallbackCause.SLOW_ANALYSIS)
+            has_run_out = outcome.is_out_of_work or outcome.falls_back_for(FallbackCause.SLOW_ANALYSIS)
             if not (isinstance(done, Search) and has_run_out):
                 continue
             if (done.network, done.consumption) != (run.network, run.consumption) or done.capacity > run.capacity:
@@ -116,7 +116,7 @@ class Known(NamedTuple):
             ):
                 continue
             if (outcome.fallback and not outcome.consumption) or (
-                is_too_large(outcome) and run.limit <= 2 * done.limit
+                outcome.is_out_of_work and run.limit <= 2 * done.limit
             ):
                 return outcome
         return None
@@ -175,7 +175,7 @@ def descend(first: Outcome, *, may_bound: bool = True) -> Series:
 
 
 def _has_given_up(outcome: Outcome) -> bool:
-    return is_too_large(outcome) or (outcome.is_skipped and not outcome.run.left_out)
+    return outcome.is_out_of_work or (outcome.is_skipped and not outcome.run.left_out)
 
 
 def search_bounded(first: Outcome) -> Series:

@@ -32,7 +32,11 @@ def build_scope(bounds: Bounds) -> Scope:
     )
     reasons = dict(_explain_kept(bounds))
     return replace(
-        scope, literals=partial(_limiting_literals, bounds), reasons=reasons, interchangeable=bounds.interchangeable
+        scope,
+        literals=partial(_limiting_literals, bounds),
+        reasons=reasons,
+        interchangeable=bounds.interchangeable,
+        limiting=partial(_limiting_parameters, bounds),
     )
 
 
@@ -50,6 +54,10 @@ def _explain_kept(bounds: Bounds) -> Iterator[tuple[str, str]]:
     for name in bounds.names_with_role(ParameterRole.CLUSTER):
         if bounds.declared[name] == 1 and bounds.is_single(name):
             yield name, "a single process"
+
+
+def _limiting_parameters(bounds: Bounds, search: SearchResult) -> frozenset[str]:
+    return bounds.uses.limiting([name for name, times in search.cut.items() if times])
 
 
 def _limiting_literals(bounds: Bounds, search: SearchResult) -> tuple[str, ...]:
