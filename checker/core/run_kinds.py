@@ -43,6 +43,8 @@ class SearchKind(Enum):
 
     INITIAL = auto()
     """It has the declared bounds."""
+    SHORT_TURN = auto()
+    """It has the declared bounds on the own network, before an unbounded attempt. Only a violation counts."""
     EXTENDED = auto()
     """It repeats an initial search that ran out of work, with the extended budget."""
     AFTER_UNBOUNDED_ATTEMPTS = auto()
@@ -101,6 +103,7 @@ class BudgetAccount(Enum):
     CHECK_IF_FINISHED = auto()
     """An unfinished run is free, and so leaves its allowance to the search on the protocol's own network."""
     UNBOUNDED_ATTEMPTS = auto()
+    LOWER_BOUNDS = auto()
     NONE = auto()
     """The run has a limit of its own, and the later runs get no less because of it."""
 
@@ -113,3 +116,5 @@ class FallbackCause(Enum):
     TOO_MANY_STATES = auto()
     SLOW_ANALYSIS = auto()
     """The analysis of the processes used up the allowance before the search began."""
+    LARGE_TABLES = auto()
+    """Most states have a local state of their own, so the tables of local transitions only cost memory."""

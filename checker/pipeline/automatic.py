@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import partial
 
 from ...traces import Trace
 from ..core import ModelFailed, SearchResult, WalkOptions
@@ -14,6 +15,7 @@ from ..strategies.problem import CompiledProblem
 from ..strategies.query import SearchQuery
 from ..strategies.scheduler import Scheduler
 from ..strategies.simulation import run_simulation
+from .diagnosis.explosion import diagnose_early
 from .plan import Plan, SearchSettings
 from .request import BoundsMode
 from .rules import describe_later_error, find_earlier_violation
@@ -33,9 +35,10 @@ def search_automatically(
     budget = None if search.seconds is None else Deadline.after(search.seconds, query.options.limits.since)
     is_repeated = plan.safety is not None and search is not plan.safety
     walks_far = not (request.begin or is_repeated)  # long walks need bounds that a start state may not suit
+    diagnose = partial(diagnose_early, plan, compiled)
     try:
         return search_with_automatic_bounds(
-            scheduler, compiled, query, budget, seed, broken_rule=broken_rule, walks_far=walks_far
+            scheduler, compiled, query, budget, seed, broken_rule=broken_rule, walks_far=walks_far, diagnose=diagnose
         )
     except ModelFailed as error:
         if not walks_far or not (broken_rule := find_earlier_violation(error)):

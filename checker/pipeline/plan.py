@@ -50,6 +50,8 @@ class SearchSettings:
     shrink: bool
     optional: bool = False
     """Whether running into a limit gives a warning instead of an inconclusive result."""
+    has_short_turn: bool = False
+    """Whether a `Fifo` is searched briefly before the unbounded network, since the user did not ask for that one."""
 
 
 @dataclass(frozen=True)
@@ -90,6 +92,7 @@ def plan_searches(protocol: Protocol, request: CheckRequest, share: float = 1.0)
         seconds=share_seconds(request, share),
         scale=_scale(request) if bounds is BoundsMode.FIXED else None,
         shrink=request.bounds is None,
+        has_short_turn=network is NetworkMode.UNBOUNDED and request.network is not NetworkMode.UNBOUNDED,
     )
     safety = None
     needs_bounds = network is NetworkMode.BOTH or (main.unbounded_network and main.deadlock)

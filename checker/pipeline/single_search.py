@@ -49,5 +49,6 @@ def _explore(search: SearchSettings, compiled: CompiledProblem, options: Options
             lambda problem, given, _: explore(search.engine, problem, given),
             options,
             native=search.engine != "reference",
+            has_short_turn=search.has_short_turn,
         )
     return explore(search.engine, compiled, options)

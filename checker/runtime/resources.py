@@ -47,6 +47,18 @@ def memory_used() -> int:
     return _sample_memory(os.getpid(), time.monotonic() // SAMPLE_SECONDS) or peak_memory()
 
 
+def memory_with_descendants() -> int:
+    """Return the resident bytes of this process and of all that it has started. Shared pages count for each."""
+    processes = list_processes()
+    family = [os.getpid()]
+    for parent in family:  # the list grows during the loop
+        family += [process.pid for process in processes if process.parent == parent]
+    if not (PROC / "self/statm").exists():
+        return 1024 * sum(map(int, _output("ps", "-o", "rss=", "-p", ",".join(map(str, family))).split()))
+    sizes = [_read(PROC / f"{pid}/statm").split() for pid in family]
+    return resource.getpagesize() * sum(int(pages[1]) for pages in sizes if pages)  # a process may have ended
+
+
 @lru_cache(maxsize=1)
 def _sample_memory(pid: int, period: float) -> int:
     kibibytes = _output("ps", "-o", "rss=", "-p", str(pid))

@@ -3,6 +3,8 @@
 A server that counts votes in an integer fails on the unbounded network, which repeats a vote. If its own network never
 repeats one, that trace is spurious, and the next level delivers votes at most once. If that level fails too, the
 protocol's own network is searched, with room for as many messages as the trace had.
+
+A `Fifo` first gets a short turn on its own network, which is often far cheaper than the analysis for an unbounded one.
 """
 
 from __future__ import annotations
@@ -10,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 
+from ...models.language import Fifo
 from ..core import FinishedRun, NotReducible, Options, SearchResult, Statistics, Stop, StopReason, Verdict, decide
 from ..core.reduction.consumption import Consumption
 from ..core.results.verdict import doubt_unconfirmed
@@ -28,6 +31,18 @@ FIRST_ATTEMPT_SECONDS = 15.0
 SECOND_ATTEMPT_SECONDS = 120.0
 """The nominal seconds for a level that may cost more than the protocol's own network, before and after trying that."""
 
+SHORT_TURN_SECONDS = 1.0
+SHORT_TURN_STATES = 400_000
+"""The nominal seconds for a `Fifo` before the first attempt and, for code without a meter, the generated states."""
+
+OPTIONAL_ATTEMPT_SECONDS = 2.0
+"""The nominal seconds for a level after that turn has covered every execution of queues without a capacity.
+
+The attempt can then only show that the protocol does not rely on its queues. That is enough for a small model.
+"""
+
+OWN_IS_COMPLETE = "the queues have no capacity, and their search covered every execution far sooner"
+
 TRACING_FACTOR = 4
 """The multiple of its allowance that such a level may take, once it has a violation and looks for the trace."""
 
@@ -45,17 +60,25 @@ Run = Callable[[CompiledProblem, Options, str], SearchResult]
 
 
 def check_unbounded_with_fallback(
-    compiled: CompiledProblem, run: Run, options: Options, known_reason: str = "", *, native: bool = True
+    compiled: CompiledProblem,
+    run: Run,
+    options: Options,
+    known_reason: str = "",
+    *,
+    native: bool = True,
+    has_short_turn: bool = False,
 ) -> SearchResult:
     """Run `check_unbounded` on each level that applies, and then search the protocol's own network if need be.
 
-    A `known_reason` for that skips the unbounded network.
+    A `known_reason` for that skips the unbounded network. With `has_short_turn`, a `Fifo` is tried briefly first.
 
     Raises: `SpuriousTrace` if the options test every state, since only the caller can pass over it.
     """
     if known_reason or not has_messages(compiled.program):
         return replace(run(compiled, options, known_reason), bounded=known_reason)
     descent = _Descent(compiled, run, options, native)
+    if has_short_turn and (result := descent.take_short_turn()) is not None:
+        return result
     if (result := descent.search_unbounded(FIRST_ATTEMPT_SECONDS)) is not None:
         return result
     if descent.is_unfinished and not options.sharded:
@@ -79,6 +102,25 @@ class _Descent:
         self._spurious: SpuriousTrace | None = None
         self._reason = ""
         self.is_unfinished = False
+
+    def take_short_turn(self) -> SearchResult | None:
+        """Search a `Fifo` briefly, and return the result if that settles the bounds."""
+        options = self._options
+        network = self._compiled.program.network
+        if not isinstance(network, Fifo) or options.deadlock or options.go_on or options.is_target:
+            return None
+        # The machine code has no meter, so that a longer search of the queues can use it again.
+        limits = replace(options.limits, generated=SHORT_TURN_STATES, work=work_done() + SHORT_TURN_SECONDS)
+        own = self._run(self._compiled, replace(options, limits=limits, threads=1), "")
+        if own.violations or own.interrupted:
+            return own
+        if not own.exhaustive or network.capacity is not None:  # only the unbounded network covers longer queues
+            return None
+        unbounded = self.search_unbounded(OPTIONAL_ATTEMPT_SECONDS)
+        if unbounded is not None and (unbounded.exhaustive or unbounded.violations or unbounded.interrupted):
+            return unbounded
+        is_unfinished = self.is_unfinished or unbounded is not None
+        return replace(own, bounded=OWN_IS_COMPLETE if is_unfinished and self._spurious is None else self._reason)
 
     def search_unbounded(self, seconds: float) -> SearchResult | None:
         """Return the result of the first level that decides, or None. An attempt takes up to these nominal seconds."""

@@ -28,7 +28,8 @@ from ..core import (
     decide,
     verify_and_explain,
 )
-from ..core.run_kinds import SearchKind, WalkEngine
+from ..core.reduction.dead_messages import LargeTables
+from ..core.run_kinds import FallbackCause, SearchKind, WalkEngine
 from ..core.runs import SLOW_ANALYSIS, TOO_MANY_STATES, NetworkFallback, Outcome, Run, Search, Walks
 from ..engines.native.walks.linking import WALK_KERNELS
 from ..engines.native.walks.simulation import NativeWalker
@@ -147,6 +148,8 @@ def _attempt(query: SearchQuery, run: Run, end: float) -> Outcome | Dismissal:
         return spurious.outcome(run)
     except UnconfirmedTrace as stopped:
         return Outcome(run, stopped.result, is_untraced=True)
+    except LargeTables as reason:
+        return Outcome(run, fallback=NetworkFallback(str(reason), FallbackCause.LARGE_TABLES))
     except NotReducible as reason:
         return Outcome(run, fallback=NetworkFallback(str(reason)))
     except _NeedsReference:
@@ -192,7 +195,8 @@ def _confirm_on_declared_clusters(query: SearchQuery, run: Search, result: Searc
 
 def _search(run: Search, problem: CompiledProblem, options: Options) -> SearchResult:
     # `Limits.states` would record every path, and the cost of a distinct state varies too much.
-    options = replace(options, limits=replace(options.limits, generated=run.limit or None, patience=run.patience))
+    limits = replace(options.limits, generated=run.limit or None, patience=run.patience, table_values=run.table_values)
+    options = replace(options, limits=limits)
     if not run.any_messages:
         return explore("auto", with_room(problem, run.capacity), options)
     moves = MOVES_PER_STATE * run.limit if run.limit and not run.is_thorough else None

@@ -36,6 +36,10 @@ class NotReducible(Exception):
         return reason
 
 
+class LargeTables(NotReducible):
+    """The tables of local transitions grow faster than the search that they serve."""
+
+
 class UnsoundReduction(SelfCheckFailed):
     """A pruned or unexpected message affects the behaviour. A search without the reduction is still valid."""
 

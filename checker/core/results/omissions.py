@@ -224,7 +224,7 @@ def _explain_unexplored(log: Log, searches: Sequence[Parameters]) -> str:
 
 
 def _unexplored(log: Log, scope: Scope, explored: Sequence[Parameters]) -> dict[str, list[Parameters]]:
-    """Return the lowest planned searches beyond every explored one, grouped by the text of the bounds that they raise."""
+    """Return the lowest planned searches beyond every explored one, by the text of the bounds that they raise."""
     missing = dict(_list_uncovered_nearest(log, scope, explored))
     searches = {text: [parameters] for text, parameters in missing.items()}
     skipped = [outcome.run.parameters for outcome in log.outcomes if outcome.invalid]  # these have a warning

@@ -38,11 +38,23 @@ def diagnose(plan: Plan, compiled: CompiledProblem, result: SearchResult) -> Dia
     if not is_unfinished or result.violations or plan.request.walks:
         return None
     latest = None
-    deadline = time.monotonic() + MAX_SECONDS
-    with suppress(LimitExceeded, WorkerLost, OSError), ForkedWorker(lambda: _refine(plan, compiled, result)) as worker:
-        while worker.connection.poll(max(0.0, deadline - time.monotonic())) and (item := worker.receive()):
-            [latest] = item
+    with suppress(LimitExceeded):
+        for diagnosis in _receive_diagnoses(plan, compiled, result):
+            latest = diagnosis
     return latest if latest and str(latest) else None
+
+
+def diagnose_early(plan: Plan, compiled: CompiledProblem, result: SearchResult) -> Diagnosis | None:
+    """Return the diagnosis of a search while its check goes on. Raises: `LimitExceeded`, which must end that check."""
+    diagnoses = list(_receive_diagnoses(plan, compiled, result))
+    return diagnoses[-1] if diagnoses and str(diagnoses[-1]) else None
+
+
+def _receive_diagnoses(plan: Plan, compiled: CompiledProblem, result: SearchResult) -> Iterator[Diagnosis]:
+    deadline = time.monotonic() + MAX_SECONDS
+    with suppress(WorkerLost, OSError), ForkedWorker(lambda: _refine(plan, compiled, result)) as worker:
+        while worker.connection.poll(max(0.0, deadline - time.monotonic())) and (item := worker.receive()):
+            yield item[0]
 
 
 def _refine(plan: Plan, compiled: CompiledProblem, result: SearchResult) -> Iterator[Diagnosis]:

@@ -148,11 +148,8 @@ def within(seconds: float, series: Series, built: Mapping[str, float] | None = N
 
 def total_cost(outcomes: Iterable[Outcome]) -> float:
     """Return what the budget of the check has paid for some runs."""
-    paid = [
-        outcome
-        for outcome in outcomes
-        if _is_charged(outcome) and outcome.run.account is not BudgetAccount.UNBOUNDED_ATTEMPTS
-    ]
+    accounts = BudgetAccount.CHECK, BudgetAccount.CHECK_IF_FINISHED
+    paid = [outcome for outcome in outcomes if _is_charged(outcome) and outcome.run.account in accounts]
     return _pay(paid, {})
 
 

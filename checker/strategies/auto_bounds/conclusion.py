@@ -16,7 +16,7 @@ from ...core.runs import TOO_MANY_STATES, Log, Outcome, Scope, Search, Walks
 from ..problem import CompiledProblem
 from ..query import SearchQuery
 from ..schedules import is_violation
-from .initial import initial_outcomes
+from .initial import drop_preliminary, initial_outcomes
 from .long_walks import LongWalks
 from .too_large import describe_too_large
 
@@ -25,6 +25,7 @@ def build_result(
     query: SearchQuery, compiled: CompiledProblem, log: Log, scope: Scope, long_walks: LongWalks | None
 ) -> SearchResult:
     """Return a violation or else the main search, with the coverage of all runs. `long_walks` are those it took."""
+    log = replace(log, outcomes=drop_preliminary(log.outcomes, query.ignored))
     result = find_violated(log, query.ignored)
     if result is None:
         result = main_search(log.outcomes)

@@ -42,12 +42,17 @@ def search_with_extension(run: Search, network: object = None) -> Series:
     has_alternative = run.any_messages and not isinstance(network, MessageSet)
     if has_alternative and result.distinct_states >= MAX_UNBOUNDED_STATES:
         return outcome
-    longer = replace(run, purpose=Purpose.EXTENDED, allowance=EXTENDED_SECONDS, kind=SearchKind.EXTENDED)
+    longer = extend(run, EXTENDED_SECONDS)
     if not run.any_messages and result.generated_states:
         # The first attempt has measured the cost of a state. Without the meter, the search can use several threads.
         limit = int(result.generated_states * EXTENDED_SECONDS / INITIAL_SECONDS)
         longer = replace(longer, allowance=math.inf, limit=limit)
     return (yield from perform_run(longer))
+
+
+def extend(run: Search, seconds: float) -> Search:
+    """Return the repetition of a search with an extended budget."""
+    return replace(run, purpose=Purpose.EXTENDED, allowance=seconds, kind=SearchKind.EXTENDED)
 
 
 def is_worth_extending(outcome: Outcome) -> bool:

@@ -1,26 +1,32 @@
 """The searches at the declared bounds, from the unbounded network down to the protocol's own.
 
-A protocol with a `Fifo` first gets an attempt on the unbounded network. If a vote counts twice when it is repeated, the
-next attempt delivers votes at most once. If the protocol needs the order too, its own network decides.
+A protocol with a `Fifo` gets a short turn on its own network, which often finds a bug or finishes before the analysis
+for the unbounded one would. An attempt on the unbounded network follows in any case, since that covers more. If a vote
+counts twice when it is repeated, the next attempt delivers votes at most once. If the protocol needs the order too, its
+own network decides.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from ....models.language import MessageSet
-from ...core.run_kinds import Purpose, SearchKind, SearchNetwork
+from ...core.run_kinds import FallbackCause, Purpose, SearchKind, SearchNetwork
 from ...core.runs import Outcome, Search
 from ..bounds.facts import Bounds
-from ..network_levels import FIRST_ATTEMPT_SECONDS, SECOND_ATTEMPT_SECONDS
+from ..network_levels import FIRST_ATTEMPT_SECONDS, SECOND_ATTEMPT_SECONDS, SHORT_TURN_SECONDS
 from ..query import SearchQuery
-from ..schedules import perform_run
+from ..schedules import is_violation, perform_run
 from ..unbounded_network import has_messages, has_queues
+from . import extended_budget
 from .budget import Series
-from .extended_budget import INITIAL_SECONDS, is_worth_extending, search_with_extension
+from .extended_budget import INITIAL_SECONDS, extend, is_worth_extending, search_with_extension
 from .raising import TIME_SHARE
 from .series import search_bounded
+
+MAX_TABLE_VALUES = 4_000_000
+"""The local states and moves, about 1.3 GB, after which a `MessageSet` is searched without tables."""
 
 
 def search_initial(query: SearchQuery, bounds: Bounds, *, is_timed: bool) -> Series:
@@ -34,6 +40,9 @@ def search_initial(query: SearchQuery, bounds: Bounds, *, is_timed: bool) -> Ser
         run = replace(run, allowance=INITIAL_SECONDS)
     elif is_unbounded:  # leave the means to fall back to bounded messages
         run = replace(run, share=TIME_SHARE)
+    if is_unbounded and isinstance(network, MessageSet) and not is_timed:
+        # Both searches cover any number of messages here, so leaving the tables loses nothing.
+        run = replace(run, table_values=MAX_TABLE_VALUES)
 
     def as_attempt(search: Search) -> Search:
         allowance = search.allowance if is_timed else FIRST_ATTEMPT_SECONDS
@@ -48,6 +57,10 @@ def search_initial(query: SearchQuery, bounds: Bounds, *, is_timed: bool) -> Ser
         return not (outcome.unfinished or isinstance(network, MessageSet))
 
     is_unbounded_attempt = is_unbounded and has_queues(query.protocol)
+    # With `--all`, a first violation must not end the check. With deadlocks, the attempt gives up at once.
+    if is_unbounded_attempt and not (query.options.go_on or query.options.deadlock):
+        short = Search(bounds.declared, Purpose.INITIAL, kind=SearchKind.SHORT_TURN, allowance=SHORT_TURN_SECONDS)
+        yield from perform_run(short)
     first: Outcome = yield from search_with_extension(as_attempt(run) if is_unbounded_attempt else run, network)
     last = first
     if first.consumption is not None:
@@ -57,13 +70,38 @@ def search_initial(query: SearchQuery, bounds: Bounds, *, is_timed: bool) -> Ser
         return last
     own: Outcome = yield from search_bounded(replace(first, run=replace(run, parameters=first.run.parameters)))
     assert isinstance(last.run, Search)
-    if own.is_out_of_work and last.run.is_unbounded_attempt and not is_timed and is_worth_extending(last):
-        # Neither network has finished, so the unbounded one may be the cheaper after all.
-        longer = replace(last.run, purpose=Purpose.EXTENDED, allowance=SECOND_ATTEMPT_SECONDS, kind=SearchKind.EXTENDED)
-        return (yield from perform_run(longer))
+    if is_timed or not own.is_out_of_work:
+        return own
+    # Neither network has finished, so the unbounded one may be the cheaper after all.
+    if last.falls_back_for(FallbackCause.LARGE_TABLES):
+        unlimited = replace(last.run, table_values=None)
+        return (yield from perform_run(extend(unlimited, extended_budget.EXTENDED_SECONDS)))
+    if last.run.is_unbounded_attempt and is_worth_extending(last):
+        return (yield from perform_run(extend(last.run, SECOND_ATTEMPT_SECONDS)))
     return own
 
 
 def initial_outcomes(outcomes: Iterable[Outcome]) -> list[Outcome]:
     """Return the outcomes of the searches at the declared bounds."""
     return [outcome for outcome in outcomes if isinstance(outcome.run, Search) and outcome.run.is_initial]
+
+
+def drop_preliminary(outcomes: Sequence[Outcome], expected: str) -> list[Outcome]:
+    """Return the outcomes without those that only gave an early answer, unless they have an unexpected violation.
+
+    Those are the short turn, and the searches at lower bounds once the declared ones have finished. Without them, the
+    coverage and the warnings of a result do not depend on whether they ran.
+    """
+    later = [outcome for outcome in initial_outcomes(outcomes) if not _is_short_turn(outcome)]
+    is_decided = any(outcome.is_exhaustive for outcome in later)
+
+    def is_superseded(outcome: Outcome) -> bool:
+        if _is_short_turn(outcome):
+            return bool(later)
+        return is_decided and outcome.run.purpose is Purpose.LOWER_BOUNDS
+
+    return [outcome for outcome in outcomes if is_violation(outcome, expected) or not is_superseded(outcome)]
+
+
+def _is_short_turn(outcome: Outcome) -> bool:
+    return isinstance(outcome.run, Search) and outcome.run.kind is SearchKind.SHORT_TURN

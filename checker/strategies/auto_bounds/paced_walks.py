@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import math
 import mmap
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import replace
 
 from ...core import Statistics
@@ -51,8 +51,10 @@ class InitialProgress:
             return run.waits_for <= self._cells[_SECONDS]
         return True
 
-    def accompany(self, schedule: Schedule, walks: Iterator[Walks]) -> Schedule:
-        """Pass on the requests of a schedule, and add some of the `walks` beside each extended search."""
+    def accompany(
+        self, schedule: Schedule, walks: Iterator[Walks], before: Callable[[Search], Schedule] | None = None
+    ) -> Schedule:
+        """Pass on the requests of a schedule. Add the runs `before` each extended search, and `walks` beside it."""
         received: object = None
         while True:
             try:
@@ -60,6 +62,8 @@ class InitialProgress:
             except StopIteration as end:
                 return end.value
             if isinstance(step, Search) and step.kind is SearchKind.EXTENDED:
+                if before is not None:
+                    yield from before(step)
                 self._cells[_STATES] = self._cells[_SECONDS] = 0.0
                 ended: list[Outcome] = []
                 yield from in_parallel([self._search(step, ended), _keep_pace(step, ended, walks)])

@@ -23,7 +23,7 @@ from ....core import (
     failed_step,
     no_initial_state,
 )
-from ....core.reduction.dead_messages import Mispredicted, SecondCopy
+from ....core.reduction.dead_messages import LargeTables, Mispredicted, SecondCopy
 from ....core.stored_state import PlainReader, StoredState
 from ....runtime.stop import Stop
 from ..base.cancellation import run_cancellable
@@ -104,6 +104,7 @@ class TableSearch:
         self._accounted = len(model.tables.content)
         memory.use(self._accounted, "places")
         self._arena = Arena(region, region.size - margin, model.tables.content)
+        self._analysed_values = self._arena.cells[cells.INTERN_COUNT]
         moves = shared_moves(model.system, model.linked.layout.system)
         self._describe_steps([(move.number, self._titles.index(move.step.title)) for move in moves])
         self._describe_messages(mode)
@@ -301,7 +302,19 @@ class TableSearch:
         self._accounted = used
         self._options.limits.time.check(self._statistics)
         self._options.limits.check_counts(self._statistics.generated)
+        self._check_tables()
         self._report(self._statistics)
+
+    def _check_tables(self) -> None:
+        """Raise `LargeTables` if the tables have outgrown both their limit and the search.
+
+        Tables pay because many states share each local state. A local state is stored unpacked and is never freed, so
+        without that sharing a state takes over a kilobyte, which is 40 times as much as in the packed search.
+        """
+        limit = self._options.limits.table_values
+        added = self._arena.cells[cells.INTERN_COUNT] - self._analysed_values
+        if limit is not None and added > max(limit, self._statistics.distinct):
+            raise LargeTables("a process has about as many local states as the whole system has states")
 
     def _sweep(self) -> None:
         """Expand rank after rank. Only an uncounted crash leads back, so otherwise a finished rank is freed."""
