@@ -26,7 +26,7 @@ from .raising import TIME_SHARE
 from .series import search_bounded
 
 MAX_TABLE_VALUES = 4_000_000
-"""The local states and moves, about 1.3 GB, after which a `MessageSet` is searched without tables."""
+"""The local states and moves, about 1.5 GB, after which a `MessageSet` is searched without tables."""
 
 
 def search_initial(query: SearchQuery, bounds: Bounds, *, is_timed: bool) -> Series:

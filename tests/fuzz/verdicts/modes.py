@@ -21,10 +21,11 @@ from quorate.checker.engines.native.walks.cells import GRADUAL_FAMILY
 from quorate.checker.engines.native.walks.linking import WALK_KERNELS
 from quorate.checker.engines.native.walks.simulation import NativeWalker
 from quorate.checker.frontend import compile_model
-from quorate.checker.pipeline import goal_check, reviews, safety_check
+from quorate.checker.pipeline import goal_check, reviews, safety_check, single_search
 from quorate.checker.pipeline.real_time import without_impossible
 from quorate.checker.pipeline.reviews.vacuity import find_vacuous_properties
 from quorate.checker.runtime.meter import STEP_SECONDS
+from quorate.checker.strategies import network_levels
 from quorate.checker.strategies.auto_bounds import extended_budget, initial
 from quorate.checker.strategies.exhaustive import explore, run_on_engine
 from quorate.checker.strategies.problem import build_problem
@@ -96,6 +97,19 @@ def unbounded(case, bounds, engine="reference"):
     if result.verdict is Verdict.HOLDS and free:
         case.confirm_pass(case.raised(bounds, free, 1))
     return result.verdict.value
+
+
+def short_turn(case, bounds):
+    """Search the queues before the unbounded network. For half of the models, the attempt after that gets no work."""
+
+    def descend(compiled, run, options, native, has_short_turn):
+        return network_levels.check_unbounded_with_fallback(compiled, run, options, native=native, has_short_turn=True)
+
+    with (
+        patch.object(single_search, "check_unbounded_with_fallback", descend),
+        patch.object(network_levels, "OPTIONAL_ATTEMPT_SECONDS", 2.0 * (len(case.source) % 2)),
+    ):
+        return unbounded(case, bounds)
 
 
 def sweep(case, bounds):
@@ -273,6 +287,7 @@ def starved(case, _):
     seconds = STEP_SECONDS * len(case.truth({}).states) / 4
     with (
         patch.object(initial, "INITIAL_SECONDS", seconds),
+        patch.object(initial, "SHORT_TURN_SECONDS", seconds),
         patch.object(initial, "FIRST_ATTEMPT_SECONDS", seconds),
         patch.object(initial, "SECOND_ATTEMPT_SECONDS", 2 * seconds),
         patch.object(extended_budget, "INITIAL_SECONDS", seconds),
@@ -393,6 +408,7 @@ MODES = {
     "exactly": (exactly, _always),
     "symmetry": (symmetry, _has_groups),
     "unbounded": (unbounded, _has_messages),
+    "short-turn": (short_turn, lambda case: "Fifo(" in case.source and _has_messages(case)),
     "any-crashes": (any_crashes, _has_crash_bound),
     "recovery": (recovery, _has_goals),
     "recovery-unbounded": (partial(recovery, any_messages=True), lambda case: _has_goals(case) and _has_messages(case)),

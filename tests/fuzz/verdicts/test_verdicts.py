@@ -57,13 +57,20 @@ def test_the_gate_observes_the_values_of_all_states(tmp_path):
 
 
 def test_overtime_and_lower_bounds_match_the_oracle(tmp_path):
-    counts = run_seeds([0, 2, 7, 27], lambda _: ["starved"], tmp_path)
+    counts = run_seeds([0, 2, 4, 7, 27], lambda _: ["starved"], tmp_path)
     assert {name.removeprefix("starved: ") for name in counts if name.startswith("starved")} == {
+        "violated",
         "violated after overtime",
         "inconclusive after overtime",
         "holds after overtime",
         "too large, passes below",
     }
+
+
+def test_a_short_turn_on_the_queues_matches_the_oracle(tmp_path):
+    counts = run_seeds([1, 12, 45], lambda _: ["short-turn"], tmp_path)
+    assert counts["short-turn: holds"] >= 3
+    assert counts["short-turn: violated"] >= 2
 
 
 def test_every_mode_matches_the_oracle_on_a_few_models(monkeypatch, tmp_path):
