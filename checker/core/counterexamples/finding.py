@@ -73,6 +73,10 @@ def is_known_failure(tried: object, known: Place | None) -> bool:
     return raising_line(tried.cause) == Place(known.file, known.line)
 
 
+FindPath = Callable[[], Iterable[State]]
+"""Compute the states up to the source of a finding's last step."""
+
+
 class StopSearch(Exception):
     """Raised to stop a search at a finding."""
 
@@ -85,11 +89,11 @@ class Findings:
         self.known_assertion = known_assertion
         self.found: list[Finding] = []
 
-    def report(self, finding: Finding, path: Callable[[], Iterable[State]]) -> None:
-        """Record a finding. `path` computes the states up to `finding.before`. Raises: `StopSearch` to stop."""
+    def report(self, finding: Finding, path: FindPath | None) -> None:
+        """Record a finding, with its path if the search can tell that. Raises: `StopSearch` to stop."""
         finding = name_by_place(finding, self.known_assertion)
         if all(known.name != finding.name for known in self.found):
-            self.found.append(replace(finding, path=tuple(path())))
+            self.found.append(replace(finding, path=None if path is None else tuple(path())))
         if not self._keep_going or finding.kind == "error":
             raise StopSearch
 

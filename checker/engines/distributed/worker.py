@@ -77,7 +77,7 @@ class ShardWorker(KernelWorker):
 
     def expand(self, parents: BatchQueue, until: float) -> Rows:
         """Expand states until the outbox fills or time runs out. The result is valid until the next call."""
-        self.use(len(self._outbox), 0)
+        self.use(len(self._outbox))
         while (piece := parents.take()) is not None:
             done = self._run_kernel(self._program.expand_to_outbox, piece, self._outbox, self._recent)
             if done < len(piece):
@@ -89,7 +89,7 @@ class ShardWorker(KernelWorker):
     def find_predecessors(self, parents: Rows, targets: Rows) -> Rows:
         """Return the fingerprints of the parents that lead to a target, or to a violation if there are no targets."""
         predecessors = np.empty(len(parents), np.int64)
-        self.use(len(predecessors), 0)
+        self.use(len(predecessors))
         self._run_kernel(self._program.find_predecessors, parents, predecessors, targets, len(targets))
         return predecessors[: self.cells[FILLED]].copy()
 

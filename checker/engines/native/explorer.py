@@ -4,17 +4,18 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator
-from contextlib import contextmanager, nullcontext, suppress
+from contextlib import closing, contextmanager, nullcontext, suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from ...core import Finding, Findings, Options, SelfCheckFailed, Statistics, StopSearch, Usage, run_until_stopped
-from ...runtime.stop import Stop, StopReason
+from ...runtime.stop import COMPLETED, Stop, StopReason
 from .base.cancellation import run_cancellable
 from .base.collisions import collision_probability
 from .base.memory import SIZES, AllocationSizes, RegionAllocator
 from .base.model import NativeModel
 from .interned.choice import EncodingChoice
+from .packed.levels import Order
 from .packed.search import Restart
 
 if TYPE_CHECKING:
@@ -24,8 +25,8 @@ if TYPE_CHECKING:
 class NativeExplorer:
     """Multithreaded search with the same results as the reference engine, over fingerprints or else over tables.
 
-    After a violation, a second pass runs in the reference engine's order and records parents. The reference engine
-    confirms every finding.
+    Only a pass in the reference engine's order has paths. If the first has not kept that order up to a violation, a
+    second one follows. The reference engine confirms every finding.
     """
 
     def __init__(self, model: NativeModel | TableModel, options: Options, sizes: AllocationSizes = SIZES) -> None:
@@ -41,9 +42,9 @@ class NativeExplorer:
 
     @property
     def findings(self) -> list[Finding]:
-        """Findings in the reference engine's order, then any that an interrupted second pass left without a trace."""
+        """Findings in the reference engine's order, then any that an interrupted second pass has not reached."""
         names = {finding.name for finding in self._found.found}
-        return self._found.found + [replace(f, path=None) for f in self._seen.found if f.name not in names]
+        return self._found.found + [finding for finding in self._seen.found if finding.name not in names]
 
     @property
     def usage(self) -> Usage:
@@ -68,8 +69,12 @@ class NativeExplorer:
         needs_levels = needs_order and not isinstance(self._model, NativeModel)
         if limits.states is None and not needs_levels:
             ended = run_until_stopped(lambda: self._search(self._seen, logged=False))
+            if not isinstance(self._model, NativeModel):
+                self._seen.found[:] = [replace(finding, path=None) for finding in self._seen.found]
             if not self._seen.found or ended.reason is StopReason.INTERRUPTED:
                 return ended
+            if self._seen.found[0].path is not None and not self._options.go_on:
+                return COMPLETED
             self.statistics = Statistics(started=self.statistics.started)
             if (
                 not self._options.go_on
@@ -95,10 +100,12 @@ class NativeExplorer:
     def _search_levels(self, findings: Findings, *, logged: bool) -> None:
         assert self._encoding is not None
         assert isinstance(self._model, NativeModel)
+        order = Order.REQUIRED if logged else Order.WHILE_CHEAP
         while True:
             with self._allocator() as memory, suppress(Restart):
                 given = self._model, self._options, memory, self.statistics, findings
-                return run_cancellable(self._encoding.search(*given, logged=logged), self._options, self.statistics)
+                with closing(self._encoding.search(*given, order=order)) as search:
+                    return run_cancellable(search, self._options, self.statistics)
             self.statistics = Statistics(started=self.statistics.started)
 
     @contextmanager

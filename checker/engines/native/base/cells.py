@@ -62,7 +62,7 @@ FILLED = 10
 """Number of states in the output block, out of CAPACITY."""
 CAPACITY = 11
 TRAIL = 12
-"""Offset of the parent indices in the block, or 0 if they are not recorded."""
+"""Offset in this region of the gaps that `trail` describes, or 0 if they are not recorded."""
 DISTINCT = 13
 STATE_LIMIT = 14
 VERDICT = 15
@@ -95,6 +95,9 @@ ENDED_LENGTH = 31
 FREE = 32
 """Next free cell in the worker's arena chunk, which ends before FREE_END."""
 FREE_END = 33
+TRAIL_BYTES = 34
+"""Number of bytes at TRAIL. Walks have another use for this cell and the next."""
+LAST_ORIGIN = 35
 SUSPECT_KIND = 39
 """In a shard: BAD_STATE for a violation in the SUSPECT state, BAD_STEP for one in its steps."""
 KEEP_GOING = 40

@@ -74,6 +74,7 @@ class NativeProgram:
     canon: Kernel
     expand: Kernel = _missing
     admit: Kernel = _missing
+    prepare: Kernel = _missing
     probe: Kernel = _missing
     probe_batch: Kernel = _missing
     insert_initial: Kernel = _missing

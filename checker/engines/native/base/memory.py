@@ -53,6 +53,10 @@ class Region:
         """Return the same cells as one unsigned integer, with the first lowest."""
         return int.from_bytes(self._map[CELL * first : CELL * (first + count)], "little")
 
+    def read_bytes(self, first: int, count: int) -> bytes:
+        """Return `count` bytes starting at cell `first`."""
+        return self._map[CELL * first : CELL * first + count]
+
     def write(self, first: int, values: list[int]) -> None:
         """Write signed or unsigned values starting at `first`."""
         for i, value in enumerate(values):
@@ -139,6 +143,12 @@ class RegionAllocator:
             if self._held[purpose] + size * CELL > self._reserved[purpose]:
                 raise self._reached()
             self._note(size, purpose)
+
+    def count(self, size: int, purpose: str) -> None:
+        """Account for `size` bytes outside any region. Raises: `MemoryLimitExceeded`."""
+        with self._lock:
+            self._check(size)
+            self._note(-(-size // CELL), purpose)
 
     def _note(self, size: int, purpose: str) -> None:
         self._held[purpose] += size * CELL

@@ -72,7 +72,7 @@ class NativeModel(Problem):
             self.on_fallback(before, any(tag & KIND == FAILURE for tag, _ in entries))
             return entries
 
-    def step(self, before: State, number: int, wanted: type[T]) -> tuple[Step, T]:
+    def step(self, before: State | None, number: int, wanted: type[T]) -> tuple[Step, T]:
         """Return step `number` from `before`, and its outcome, on the reference engine.
 
         Raises: `SelfCheckFailed` if the step is missing or its outcome is not a `wanted`.
@@ -101,7 +101,7 @@ class NativeModel(Problem):
         return (WITHIN if within else 0) | mask_of(broken, self.code.properties) << STATES_AT
 
 
-def disagreement_error(native: str, reference: str, state: State) -> SelfCheckFailed:
+def disagreement_error(native: str, reference: str, state: State | None) -> SelfCheckFailed:
     """Build the error for a disagreement between the engines."""
     return SelfCheckFailed(
         f"the machine code found {native} but the reference engine found {reference}, in the state {state}"

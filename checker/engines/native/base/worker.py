@@ -16,18 +16,21 @@ from .cells import (
     ENTRIES,
     FILLED,
     LAST,
+    LAST_ORIGIN,
     LENGTH,
     PARENTS,
     PENDING,
     POSITION,
     STATE_LIMIT,
     TRAIL,
+    TRAIL_BYTES,
     UNSEEN,
     WALK,
 )
 from .frontier import Frontier, StateBlock, WorkItem
 from .linker import NativeProgram, worker_size
-from .memory import RegionAllocator, signed
+from .memory import CELL, RegionAllocator, signed
+from .trail import MAX_GAP_BYTES, Trail
 
 NO_LIMIT = 2**62
 
@@ -44,14 +47,20 @@ class CoverageSample(NamedTuple):
 
 
 class KernelWorker:
-    """One thread's counters and current batch."""
+    """One thread's counters and current batch. Its region ends with `spare` further cells."""
 
     def __init__(
-        self, program: NativeProgram, code: CodeText, memory: RegionAllocator, most: int | None, deadlocks: bool
+        self,
+        program: NativeProgram,
+        code: CodeText,
+        memory: RegionAllocator,
+        most: int | None,
+        deadlocks: bool,
+        spare: int = 0,
     ) -> None:
         self.code = code
         self._at = program.offsets
-        self.region = memory.take(worker_size(program, code), "desks")
+        self.region = memory.take(worker_size(program, code) + spare, "desks")
         self.cells = self.region.cells
         self.cells[STATE_LIMIT] = NO_LIMIT if most is None else min(most, NO_LIMIT)
         self.cells[DEADLOCKS] = deadlocks
@@ -62,9 +71,9 @@ class KernelWorker:
         self.cells[BASE] = item.block.first
         self.cells[POSITION], self.cells[END] = item.start, item.end
 
-    def use(self, capacity: int, trail: int) -> None:
+    def use(self, capacity: int) -> None:
         """Start an empty output block."""
-        self.cells[FILLED], self.cells[CAPACITY], self.cells[TRAIL] = 0, capacity, trail
+        self.cells[FILLED], self.cells[CAPACITY] = 0, capacity
 
     def begin_walks(self, first: int, last: int) -> None:
         """Start the walks in `range(first, last)`."""
@@ -145,7 +154,7 @@ class KernelWorker:
 
 
 class SearchWorker(KernelWorker):
-    """Search worker with an output block. The block carries over between levels if parents are recorded."""
+    """Search worker with an output block. With a `trail`, it must be the only one that appends states."""
 
     def __init__(
         self,
@@ -155,12 +164,19 @@ class SearchWorker(KernelWorker):
         frontier: Frontier,
         most: int | None,
         deadlocks: bool,
+        trail: Trail | None = None,
     ) -> None:
-        super().__init__(program, code, memory, most, deadlocks)
+        gap_cells = frontier.capacity * MAX_GAP_BYTES // CELL + 1 if trail else 0
+        super().__init__(program, code, memory, most, deadlocks, gap_cells)
         self._frontier = frontier
         self._block: StateBlock | None = None
-        self._since = 0
         self._full: list[WorkItem] = []
+        self._appended = 0
+        self._trail = trail
+        # The number of states whose gaps the trail has, and the origin of the last.
+        self._saved = self._saved_origin = 0
+        if trail:
+            self.cells[TRAIL] = worker_size(program, code)
 
     @property
     def block(self) -> StateBlock:
@@ -169,40 +185,45 @@ class SearchWorker(KernelWorker):
 
     def renew(self) -> StateBlock:
         """Replace a full output block. Raises: `MemoryLimitExceeded`."""
-        first = 0
-        if self._block is not None:
-            self._full += self._span(self._block)
-            first = self._block.first + self._block.filled
-        self._block = block = self._frontier.take(first)
-        self._since = 0
-        self.use(self._frontier.capacity, self._frontier.trail)
-        return block
+        self._close_block()
+        self._block = self._frontier.take(self._appended)
+        self.use(self._frontier.capacity)
+        return self._block
 
     def keep(self, words: list[int]) -> None:
         """Put an initial state in the block."""
         cells = self.cells
         if self._block is None or cells[FILLED] == self._frontier.capacity:
             self.renew()
-        n = cells[FILLED]
-        self.block.region.write(n * len(words), words)
-        if self._frontier.trail:
-            self.block.region.cells[self._frontier.trail + n] = -1
-        cells[FILLED] = n + 1
+        self.block.region.write(cells[FILLED] * len(words), words)
+        cells[FILLED] += 1
 
     def found(self) -> list[WorkItem]:
         """Return the states found since the last call: this thread's part of the next level."""
-        if self._block is not None:
-            self._full += self._span(self._block)
-            if self._since and not self._frontier.trail:
-                self._block = None
+        self._close_block()
         blocks, self._full = self._full, []
         return blocks
 
-    def _span(self, block: StateBlock) -> list[WorkItem]:
-        start, self._since = self._since, self.cells[FILLED]
-        block.filled = self._since
-        block.left += self._since - start
-        return [WorkItem(block, start, self._since)] if self._since > start else []
+    def _close_block(self) -> None:
+        block, filled = self._block, self.cells[FILLED]
+        if block is None or not filled:
+            return
+        block.left = filled
+        self._full.append(WorkItem(block, 0, filled))
+        self._appended += filled
+        self._block, self.cells[FILLED] = None, 0
+        self._save_trail()
+
+    def _save_trail(self) -> None:
+        cells = self.cells
+        if self._trail is None or not cells[TRAIL_BYTES]:
+            return
+        self._trail.add(self._saved, self._saved_origin, self.region.read_bytes(cells[TRAIL], cells[TRAIL_BYTES]))
+        self._saved, self._saved_origin, cells[TRAIL_BYTES] = self._appended, cells[LAST_ORIGIN], 0
+
+    def drop_trail(self) -> None:
+        """Record no more origins."""
+        self._trail, self.cells[TRAIL] = None, 0
 
 
 def _counter(names: Sequence[str], counts: Sequence[int]) -> Counter[str]:

@@ -21,6 +21,7 @@ from ..base.frontier import WorkItem
 from ..base.memory import RegionAllocator
 from ..base.model import NativeModel
 from ..base.selfcheck import SelfCheck
+from ..packed.levels import Order
 from ..packed.search import BreadthFirstSearch, Restart
 from . import tuning
 
@@ -76,16 +77,16 @@ class EncodingChoice:
         statistics: Statistics,
         findings: Findings,
         *,
-        logged: bool,
+        order: Order,
     ) -> BreadthFirstSearch:
         """Create the next search. Raises: `LimitExceeded`."""
         given = options, memory, statistics, findings
         self._background.close()
         # The order of the reference engine depends on its representatives, which are not those of interned states.
-        if not self._is_possible or (logged and model.symmetry.orbits):
-            return BreadthFirstSearch(model, *given, logged=logged)
+        if not self._is_possible or (order is Order.REQUIRED and model.symmetry.orbits):
+            return BreadthFirstSearch(model, *given, order=order)
         if not self._is_chosen:
-            packed = _PackedSearch(model, *given, logged=logged)
+            packed = _PackedSearch(model, *given, order=order)
             packed.review = partial(self._review_packed, statistics)
             return packed
         from .search import InternedSearch
@@ -96,11 +97,13 @@ class EncodingChoice:
             loaded = load_code(*shape.source(), self._options)
         except ModelError:  # LLVM has failed, but the packed code is there
             self._is_possible = False
-            return BreadthFirstSearch(model, *given, logged=logged)
+            return BreadthFirstSearch(model, *given, order=order)
         tables = Tables(model, shape, loaded.machine, memory)
         self._background.enter_context(BackgroundOptimiser(loaded.upgrades(tables.use), self._options))
+        if model.symmetry.orbits:
+            order = Order.ANY
         review = partial(self._review_interned, statistics)
-        return InternedSearch(tables, *given, logged=logged, earlier=self._earlier, review=review, overflow=self._widen)
+        return InternedSearch(tables, *given, order=order, earlier=self._earlier, review=review, overflow=self._widen)
 
     def _shape(self) -> Shape:
         from .linking import shape_of  # most searches are too short to need these modules

@@ -7,13 +7,15 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
 
-from ....codegen.interfaces.packed_steps import ModelCode
+from .....models.semantics import State
 from ....core import Findings, Options, SelfCheckFailed, Statistics
 from ..base.frontier import Frontier, WorkItem
 from ..base.linker import Kernel
-from ..base.memory import CELL, RegionAllocator
+from ..base.memory import CELL, Region, RegionAllocator
 from ..base.selfcheck import SelfCheck
+from ..base.trail import Trail
 from ..base.worker import CoverageSample, SearchWorker
+from ..packed.levels import Order
 from ..packed.search import BreadthFirstSearch, Restart
 from . import cells
 from .transitions import Tables, TablesFull
@@ -22,9 +24,11 @@ from .transitions import Tables, TablesFull
 class _Worker(SearchWorker):
     """A worker whose scratch memory is linked to the tables."""
 
-    def __init__(self, tables: Tables, memory: RegionAllocator, frontier: Frontier, options: Options) -> None:
+    def __init__(
+        self, tables: Tables, memory: RegionAllocator, frontier: Frontier, options: Options, trail: Trail | None
+    ) -> None:
         model = tables.model
-        super().__init__(model.program, model.code, memory, frontier, options.limits.states, options.deadlock)
+        super().__init__(model.program, model.code, memory, frontier, options.limits.states, options.deadlock, trail)
         self._tables = tables
         self._scratch = self._at["SCRATCH"]
         self.cells[self._scratch + cells.TABLES] = tables.address
@@ -61,7 +65,7 @@ class InternedSearch(BreadthFirstSearch):
         statistics: Statistics,
         findings: Findings,
         *,
-        logged: bool,
+        order: Order,
         earlier: SelfCheck | None,
         review: Callable[[int], None],
         overflow: Callable[[bool], None],
@@ -71,7 +75,7 @@ class InternedSearch(BreadthFirstSearch):
         self._overflow = overflow
         self._own: list[_Worker] = []
         self._thread = threading.local()
-        super().__init__(tables.model, options, memory, statistics, findings, logged=logged)
+        super().__init__(tables.model, options, memory, statistics, findings, order=order)
         program = self._model.program
         step, verdict, canon = map(self._in_worker, (program.step, program.state_verdict, program.canon))
         program = replace(program, step=step, state_verdict=verdict, canon=canon)
@@ -79,8 +83,8 @@ class InternedSearch(BreadthFirstSearch):
         if earlier:
             check.follow(earlier)
 
-    def _worker(self, options: Options, code: ModelCode, memory: RegionAllocator) -> SearchWorker:
-        self._own.append(_Worker(self._tables, memory, self._frontier, options))
+    def _worker(self, options: Options, memory: RegionAllocator, trail: Trail | None) -> SearchWorker:
+        self._own.append(_Worker(self._tables, memory, self._frontier, options, trail))
         return self._own[-1]
 
     def _in_worker(self, kernel: Kernel) -> Kernel:
@@ -118,13 +122,21 @@ class InternedSearch(BreadthFirstSearch):
         self._tables.check()
         return found
 
-    def _expand(self, number: int, item: WorkItem) -> bool:
+    def _stored_form(self, state: State) -> State:
+        return state  # with symmetry, this search keeps no order
+
+    def _prepare(self, thread: int, item: WorkItem, buffer: Region) -> int:
+        self._thread.number = 1 + thread
+        self._tables.link()
+        return super()._prepare(thread, item, buffer)
+
+    def _expand(self, number: int, item: WorkItem, buffer: Region) -> WorkItem | None:
         self._thread.number = number
         self._tables.link()
-        return super()._expand(number, item)
+        return super()._expand(number, item, buffer)
 
-    def _advance(self, worker: SearchWorker, item: WorkItem) -> int:
-        code = super()._advance(worker, item)
+    def _advance(self, worker: SearchWorker, item: WorkItem, buffer: Region) -> int:
+        code = super()._advance(worker, item, buffer)
         self._tables.check()
         return code
 

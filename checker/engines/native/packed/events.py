@@ -7,28 +7,32 @@ from collections.abc import Iterable, Iterator
 from .....models.semantics import Outcome, Property, PropertyFailed, State, StepFailed
 from ....codegen.interfaces.packed_steps import ERROR, STATES_AT, STEP_ERROR, STEPS_AT, names_in
 from ....core import Finding, Findings, failed_step
-from ....core.counterexamples.finding import FindingKind
+from ....core.counterexamples.finding import FindingKind, FindPath
 from ..base.cells import BAD_STATE, BAD_STEP, DEADLOCK, DEADLOCKS, ENTRY, FAILED, KNOWN, KNOWN_STEPS, PARENT, VERDICT
 from ..base.model import NativeModel, disagreement_error
 from ..base.worker import KernelWorker
 
 
-def confirm(model: NativeModel, worker: KernelWorker, path: list[list[int]], code: int, findings: Findings) -> None:
-    """Report the event at the end of `path` and advance the worker past it.
+def confirm(
+    model: NativeModel, worker: KernelWorker, source: list[int], path: FindPath | None, code: int, findings: Findings
+) -> None:
+    """Report an event in the steps from the packed state `source`, and advance the worker past it.
 
     Raises: `StopSearch` if the finding ends the search; `SelfCheckFailed`.
     """
-    _HANDLERS[code](_Event(model, worker, path, findings))
+    _HANDLERS[code](_Event(model, worker, source, path, findings))
 
 
 class _Event:
     """The source state and step of a kernel event."""
 
-    def __init__(self, model: NativeModel, worker: KernelWorker, path: list[list[int]], findings: Findings) -> None:
+    def __init__(
+        self, model: NativeModel, worker: KernelWorker, source: list[int], path: FindPath | None, findings: Findings
+    ) -> None:
         self.model = model
         self.worker = worker
         self.cells = worker.cells
-        self.before = model.code.decode(path[-1])
+        self.before = model.code.decode(source)
         self.number = self.cells[ENTRY] - worker.end_of(self.cells[PARENT] - 1)
         self.parent = model.symmetry.canonical(self.before)
         self._path = path
@@ -36,7 +40,7 @@ class _Event:
 
     def report(self, finding: Finding) -> None:
         """Report a finding with the path to the source state. Raises: `StopSearch`."""
-        self._findings.report(finding, lambda: map(self.model.canonical, self._path))
+        self._findings.report(finding, self._path)
 
     def confirm(self, sort: FindingKind, broken: Iterable[Property], after: State, claimed: list[str] | None) -> None:
         """Report the properties that the reference engine finds violated.

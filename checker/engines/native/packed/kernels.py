@@ -3,6 +3,8 @@
 Each batch has three passes, to hide memory latency: generate all entries, hash them and prefetch their slots, then
 insert them. A batch in which no step fails or breaks a step invariant is counted at once, and only the entries that can
 be new are looked at again. Any other is processed entry by entry. After an event, `expand` resumes in that way.
+
+Another thread can do the first two passes ahead of time, in `prepare`. `expand` then takes its batches from a buffer.
 """
 
 from __future__ import annotations
@@ -55,9 +57,11 @@ from ..base.cells import (
     IS_PLAIN,
     KNOWN,
     KNOWN_STEPS,
+    LAST_ORIGIN,
     LIMIT,
     LINE_SLOTS,
     MASK,
+    MAX_ENTRIES,
     OCCUPIED,
     PARENT,
     PARENTS,
@@ -71,15 +75,29 @@ from ..base.cells import (
     TABLE_FULL,
     TAGS,
     TRAIL,
+    TRAIL_BYTES,
     UNSEEN,
     VERDICT,
     WORDS,
 )
 from ..base.kernels import contains, fingerprint, insert, is_near_slot, record_witnesses, reserve
+from .cells import (
+    BATCH_CANDIDATES,
+    BATCH_ENDS,
+    BATCH_ENTRIES,
+    BATCH_IS_PLAIN,
+    BATCH_PARENTS,
+    BATCHES_END,
+    BUFFER_CELLS,
+    CANDIDATE_ENTRY,
+    CANDIDATE_FINGERPRINT,
+    CANDIDATE_STATE,
+    NEXT_BATCH,
+)
 
 
 @kernel
-def expand(shared: Words, worker: Words, parents: Words, block: Words, table: Words) -> Word:
+def expand(shared: Words, worker: Words, parents: Words, block: Words, table: Words, buffer: Words) -> Word:
     """Expand a work item until it is done or needs the driver. Return a status code."""
     code = DONE
     while code == DONE and (worker[PENDING] or worker[POSITION] < worker[END]):
@@ -87,6 +105,8 @@ def expand(shared: Words, worker: Words, parents: Words, block: Words, table: Wo
             code = process_batch(shared, worker, block, table)
         elif load(shared, STOP):
             code = STOPPED
+        elif buffer[NEXT_BATCH] < buffer[BATCHES_END]:
+            code = admit_prepared(shared, worker, table, buffer)
         elif generate(worker, parents) == 0:
             code = ASK
         else:
@@ -119,13 +139,21 @@ def generate(worker: Words, parents: Words) -> Word:
 
 @kernel
 def admit(shared: Words, worker: Words, table: Words) -> Word:
-    """Reserve block and table capacity for the batch, then hash its entries."""
+    """Begin the batch, and hash its entries."""
+    code = begin_batch(shared, worker)
+    if code == DONE:
+        hash_entries(worker, table, shared[MASK])
+    return code
+
+
+@kernel
+def begin_batch(shared: Words, worker: Words) -> Word:
+    """Reserve block and table capacity for the batch."""
     n = worker[ENTRIES]
     if worker[FILLED] + n > worker[CAPACITY]:
         return BLOCK_FULL
     if reserve(shared, n) == 0:
         return TABLE_FULL
-    hash_entries(worker, table, shared[MASK])
     worker[PENDING] = 1
     worker[PARENT] = 0
     worker[ENTRY] = 0
@@ -289,11 +317,93 @@ def append(worker: Words, block: Words, s: Words) -> Word:
     n = worker[FILLED]
     copy(at(block, n * WORDS), s, WORDS)
     if worker[TRAIL]:
-        find_parent(worker)
-        block[worker[TRAIL] + n] = worker[BASE] + worker[POSITION] + worker[PARENT]
+        record_origin(worker)
     worker[FILLED] = n + 1
     worker[DISTINCT] += 1
     return 0
+
+
+@kernel
+def record_origin(worker: Words) -> Word:
+    """Add the current entry to the trail."""
+    find_parent(worker)
+    parent = worker[BASE] + worker[POSITION] + worker[PARENT]
+    origin = parent * MAX_ENTRIES + worker[ENTRY] - worker[ENDS + worker[PARENT]]
+    gap = origin - worker[LAST_ORIGIN]
+    worker[LAST_ORIGIN] = origin
+    while gap >= 0:
+        byte = gap & 0x7F
+        gap = gap >> 7 if gap > 0x7F else -1
+        cell = worker[TRAIL] + (worker[TRAIL_BYTES] >> 3)
+        shift = (worker[TRAIL_BYTES] & 7) << 3
+        worker[cell] = worker[cell] & (1 << shift) - 1 | (byte | (gap >= 0) << 7) << shift
+        worker[TRAIL_BYTES] += 1
+    return 0
+
+
+@kernel
+def prepare(shared: Words, worker: Words, parents: Words, table: Words, buffer: Words) -> Word:
+    """Put the batches of a work item in a buffer, until it is full or a parent needs the reference engine."""
+    while worker[POSITION] < worker[END] and load(shared, STOP) == 0 and generate(worker, parents):
+        hash_entries(worker, table, shared[MASK])
+        drop_known(worker, table, shared[MASK])
+        count = 0
+        while worker[HASHED + count] >= 0:
+            count += 1
+        size = BATCH_ENDS + worker[PARENTS] + worker[ENTRIES] + count * (CANDIDATE_STATE + WORDS)
+        if buffer[BATCHES_END] + size > buffer[BUFFER_CELLS]:
+            return 0
+        save_batch(worker, at(buffer, buffer[BATCHES_END]), count)
+        buffer[BATCHES_END] += size
+        worker[POSITION] += worker[PARENTS]
+    return 0
+
+
+@kernel
+def save_batch(worker: Words, batch: Words, count: Word) -> Word:
+    """Write a batch with `count` listed entries. Every tag gets SAME, which says that the entry cannot be new."""
+    batch[BATCH_PARENTS] = worker[PARENTS]
+    batch[BATCH_ENTRIES] = worker[ENTRIES]
+    batch[BATCH_CANDIDATES] = count
+    batch[BATCH_IS_PLAIN] = worker[IS_PLAIN]
+    copy(at(batch, BATCH_ENDS), at(worker, ENDS + 1), worker[PARENTS])
+    tags = at(batch, BATCH_ENDS + worker[PARENTS])
+    for j in range(worker[ENTRIES]):
+        tags[j] = worker[TAGS + j] | SAME
+    for i in range(count):
+        j = worker[HASHED + i]
+        candidate = at(tags, worker[ENTRIES] + i * (CANDIDATE_STATE + WORDS))
+        candidate[CANDIDATE_ENTRY] = j
+        candidate[CANDIDATE_FINGERPRINT] = worker[FINGERPRINTS + j]
+        copy(at(candidate, CANDIDATE_STATE), at(worker, STATES + j * WORDS), WORDS)
+    return 0
+
+
+@kernel
+def admit_prepared(shared: Words, worker: Words, table: Words, buffer: Words) -> Word:
+    """Begin the next batch of a buffer, and list its candidates as `hash_entries` would."""
+    batch = at(buffer, buffer[NEXT_BATCH])
+    worker[PARENTS] = batch[BATCH_PARENTS]
+    worker[ENTRIES] = batch[BATCH_ENTRIES]
+    code = begin_batch(shared, worker)
+    if code != DONE:
+        return code
+    count = batch[BATCH_CANDIDATES]
+    tags = at(batch, BATCH_ENDS + worker[PARENTS])
+    copy(at(worker, ENDS + 1), at(batch, BATCH_ENDS), worker[PARENTS])
+    copy(at(worker, TAGS), tags, worker[ENTRIES])
+    for i in range(count):
+        candidate = at(tags, worker[ENTRIES] + i * (CANDIDATE_STATE + WORDS))
+        j = candidate[CANDIDATE_ENTRY]
+        prefetch(table, candidate[CANDIDATE_FINGERPRINT] & shared[MASK])
+        worker[HASHED + i] = j
+        worker[TAGS + j] ^= SAME
+        worker[FINGERPRINTS + j] = candidate[CANDIDATE_FINGERPRINT]
+        copy(at(worker, STATES + j * WORDS), at(candidate, CANDIDATE_STATE), WORDS)
+    worker[HASHED + count] = -1
+    worker[IS_PLAIN] = batch[BATCH_IS_PLAIN] != 0 and worker[DISTINCT] + count < worker[STATE_LIMIT]
+    buffer[NEXT_BATCH] += BATCH_ENDS + worker[PARENTS] + worker[ENTRIES] + count * (CANDIDATE_STATE + WORDS)
+    return DONE
 
 
 @kernel
@@ -335,4 +445,5 @@ def insert_initial(shared: Words, worker: Words, table: Words) -> Word:
 KERNELS = (
     *(expand, generate, admit, hash_entries, process_batch, process_plain, drop_known, find_parent),
     *(process_parent, process_entry, add_state, append, record_witnesses, probe, probe_batch, insert_initial),
+    *(begin_batch, record_origin, prepare, save_batch, admit_prepared),
 )

@@ -4,16 +4,18 @@ from __future__ import annotations
 
 from ..base.kernels import contains, fingerprint, insert, is_near_slot, mix, rehash, reserve
 from ..base.linker import SearchKernels
-from . import kernels
+from . import cells, kernels
 
 PACKED_KERNELS = SearchKernels(
     kernels=(mix, fingerprint, insert, contains, is_near_slot, rehash, reserve, *kernels.KERNELS),
     entry_points={
         "expand": kernels.expand,
         "admit": kernels.admit,
+        "prepare": kernels.prepare,
         "probe": kernels.probe,
         "probe_batch": kernels.probe_batch,
         "insert_initial": kernels.insert_initial,
         "rehash": rehash,
     },
+    layouts=(cells,),
 )

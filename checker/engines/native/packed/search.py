@@ -19,6 +19,7 @@ from ..base.cells import (
     STOPPED,
 )
 from ..base.frontier import WorkItem
+from ..base.memory import Region
 from ..base.worker import SearchWorker
 from .events import confirm
 from .levels import LevelSearch
@@ -29,19 +30,21 @@ class Restart(Exception):
 
 
 class BreadthFirstSearch(LevelSearch):
-    """Exhaustive search. With `logged`, it visits states in the reference engine's order."""
+    """Exhaustive search."""
 
     _found_new = False
     _known_failures: tuple[list[int], frozenset[int]] = ([], frozenset())
     """The last state with a failing step, and the numbers of its steps that fail the known assertion."""
 
-    def _enter(self, state: State) -> None:
+    def _enter(self, state: State, number: int) -> None:
         words = self._insert(state)
         if words:
             left_out = self._model.system.left_out(state)
             if left_out is None:
                 self._workers[0].keep(words)
                 self._workers[0].enter(None)
+                if self._trail is not None:
+                    self._trail.add_initial(number)
             else:
                 self._initial.cut[left_out] += 1
             for p in self._model.evaluator.of_state(state):
@@ -74,9 +77,9 @@ class BreadthFirstSearch(LevelSearch):
             state = self._model.code.decode(self._words_of(item, item.start))
             return unbounded_network(self._model.system, state)
 
-    def _advance(self, worker: SearchWorker, item: WorkItem) -> int:
+    def _advance(self, worker: SearchWorker, item: WorkItem, buffer: Region) -> int:
         region, block = worker.region, worker.block.region
-        return self._model.program.expand(self._shared, region, item.block.region, block, self._table.region)
+        return self._model.program.expand(self._shared, region, item.block.region, block, self._table.region, buffer)
 
     def _handle_status(self, worker: SearchWorker, item: WorkItem, code: int) -> bool:
         if code == ASK:
@@ -86,10 +89,11 @@ class BreadthFirstSearch(LevelSearch):
 
     def _confirm(self, worker: SearchWorker, item: WorkItem, code: int) -> None:
         index = worker.cells[POSITION] + worker.cells[PARENT]
-        if code == FAILED and self._is_known_failure(worker, self._words_of(item, index)):
+        source = self._words_of(item, index)
+        if code == FAILED and self._is_known_failure(worker, source):
             worker.cells[ENTRY] += 1
         else:
-            confirm(self._model, worker, self._frontier.path(item.block, index), code, self._findings)
+            confirm(self._model, worker, source, self._find_path(item, index), code, self._findings)
 
     def _is_known_failure(self, worker: SearchWorker, words: list[int]) -> bool:
         """Return whether a worker's entry fails the known assertion, and that has been reported already."""
