@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import math
 import signal
 import sys
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from dataclasses import replace
 from types import FrameType
 
 import click
@@ -24,6 +26,9 @@ STARTUP_SECONDS = 1.0
 
 GRACE_SECONDS = 3.0
 """Time that an interrupted search gets to clean up and reconstruct its traces."""
+
+AFTER_TRACE_SECONDS = 20.0
+"""Time in which a check shrinks and reports a trace that it has found after its budget."""
 
 
 def command_limits(depth: int | None, states: int | None, seconds: float | None, memory: int | None) -> Limits:
@@ -54,6 +59,8 @@ class Watchdog:
     def __init__(self, limits: Limits) -> None:
         self._limits = Limits(seconds=limits.seconds, memory=limits.memory, since=limits.since)
         self._stillness = limits.stillness
+        self._is_budget = limits.is_budget
+        self._traced = -math.inf
         self._statistics = Statistics()
         self._due = time.monotonic() + STARTUP_SECONDS
         self._cause: BaseException | None = None
@@ -91,11 +98,17 @@ class Watchdog:
             return
         if self._cause is not None:
             self._interrupt(self._cause)
+        limits = self._limits
+        if self.pulse.tracing is not None:
+            self._traced = time.monotonic()
+        if self._is_budget and time.monotonic() < self._traced + AFTER_TRACE_SECONDS:
+            limits = replace(limits, seconds=None)
+            self.pulse.reset()
         if self._stillness is not None and self.pulse.still_seconds() > self._stillness:
             stop = Stop(f"the check made no progress for {self._stillness:g} s", StopReason.TIME)
             self._interrupt(LimitExceeded(stop))
         try:
-            self._limits.check_resources(self._statistics)
+            limits.check_resources(self._statistics)
         except LimitExceeded as reached:
             self._interrupt(reached)
 

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 
-from ..runtime.pulse import note_progress
+from ..runtime.pulse import current_tracing, note_progress
 from ..runtime.stop import LimitExceeded
 from .statistics import Progress, Statistics
 
@@ -42,7 +42,7 @@ class StageReporter:
             return
         self._calls += 1
         note_progress(self._calls)
-        statistics.stage, statistics.news = self.stage, self.news
+        statistics.stage, statistics.news = self.stage, self.news or current_tracing() or ""
         try:
             self._progress(statistics)
         except Exception as failure:

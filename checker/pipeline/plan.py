@@ -247,7 +247,8 @@ def hard_limits(request: CheckRequest) -> Limits:
     """Return the limits at which a watchdog should abort the whole check, model loading included."""
     if request.walks or choose_bounds(request) is BoundsMode.FIXED:
         return _limits(request)
-    return replace(_limits(request), seconds=watchdog_seconds(request), stillness=scheduler.RUN_SECONDS)
+    limits = replace(_limits(request), is_budget=request.time_limit is None)
+    return replace(limits, seconds=watchdog_seconds(request), stillness=scheduler.RUN_SECONDS)
 
 
 def _adds_retransmissions(protocol: Protocol, request: CheckRequest) -> bool:

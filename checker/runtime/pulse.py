@@ -1,4 +1,4 @@
-"""Tell a process that hangs from one that is only slow, or whose machine was paused."""
+"""Tell a process that hangs from one that is only slow, or whose machine was paused, or that is finding a trace."""
 
 from __future__ import annotations
 
@@ -10,19 +10,23 @@ from contextlib import contextmanager
 LONGEST_LOOK = 1.0
 """The most seconds that count between two looks at a worker. After a longer gap, it probably could not run either."""
 
+_NEWS_BYTES = 1024
+
 
 class Pulse:
-    """A number in memory that a forked worker shares with its parent. The worker changes it as its search goes on."""
+    """Memory that a forked worker shares with its parent. The worker changes a number there as its search goes on."""
 
     def __init__(self) -> None:
         self._cell = memoryview(mmap.mmap(-1, 8)).cast("q")
+        self._tracing = mmap.mmap(-1, _NEWS_BYTES)
         self._seen = 0
         self._looked = time.monotonic()
         self._still_seconds = 0.0
 
     def adopt(self) -> None:
-        """Let `note_progress` in this process write to this pulse."""
-        _own[:] = [self._cell]
+        """Let `note_progress` and `note_tracing` in this process write to this pulse."""
+        _own[:] = [self]
+        _tracing[0] = None  # a worker may be forked while its parent passes on the news of another
 
     @contextmanager
     def watching_this_process(self) -> Iterator[None]:
@@ -47,11 +51,46 @@ class Pulse:
             self._seen, self._still_seconds = self._cell[0], 0.0
         return self._still_seconds
 
+    @property
+    def tracing(self) -> str | None:
+        """The news of the violation whose trace the process is finding, which may be empty. None at any other time."""
+        if not self._tracing[0]:
+            return None
+        return self._tracing[1:].partition(b"\0")[0].decode(errors="ignore")
 
-_own: list[memoryview] = []
+
+_own: list[Pulse] = []
 
 
 def note_progress(count: int) -> None:
     """Show a count of the work done so far, if this process has a pulse."""
-    for cell in _own:
-        cell[0] = count
+    for pulse in _own:
+        pulse._cell[0] = count
+
+
+_tracing: list[str | None] = [None]
+
+
+def current_tracing() -> str | None:
+    """Return `Pulse.tracing` for this process, which need not have a pulse."""
+    return _tracing[0]
+
+
+def note_tracing(news: str | None) -> None:
+    """Set `Pulse.tracing` for this process."""
+    _tracing[0] = news
+    for pulse in _own:
+        if news is not None:
+            pulse._tracing[1:] = news.encode()[: _NEWS_BYTES - 1].ljust(_NEWS_BYTES - 1, b"\0")
+        pulse._tracing[0] = news is not None
+
+
+@contextmanager
+def finding_trace(news: str = "") -> Iterator[None]:
+    """Mark a block that finds the trace of a violation. No time budget ends it, and progress lines show the news."""
+    earlier = current_tracing()
+    note_tracing(news or earlier or "")
+    try:
+        yield
+    finally:
+        note_tracing(earlier)

@@ -136,7 +136,8 @@ def _attempt(query: SearchQuery, run: Run, end: float) -> Outcome | Dismissal:
     try:
         problem = query.problem_at(run.parameters)
         left = Deadline.until(end)
-        limits = replace(query.options.limits, seconds=left.seconds, since=left.since)
+        is_budget = query.options.limits.seconds is None  # `end` does not come from a limit of the user's
+        limits = replace(query.options.limits, seconds=left.seconds, since=left.since, is_budget=is_budget)
         options = replace(query.options, limits=limits, brief=_is_brief(run))
         if isinstance(run, Search):
             result = _search(run, problem, options)

@@ -16,6 +16,7 @@ from dataclasses import replace
 from ....traces.display.model_values import pluralise
 from ..results.search_result import SearchResult, Violation
 from ..stages import report_news
+from .finding import Finding
 
 
 class Kept:
@@ -71,6 +72,19 @@ def keep_violation(violation: Violation) -> None:
     kept.violations[violation.name] = violation
     if kept.is_reported:
         report_news(f"found a counterexample to {violation.name} of {pluralise(violation.length, 'step')}")
+
+
+def describe_untraced(finding: Finding, activity: str, *, is_on_unbounded_network: bool) -> str:
+    """Return the news of a finding that has no trace yet, or "" if it would not be reported as a violation."""
+    kept = _kept.get()
+    if finding.kind == "run" or (kept is not None and not kept.is_reported):
+        return ""
+    what = f"an error in {finding.name}" if finding.kind == "error" else f"a violation of {finding.name}"
+    if finding.kind in ("deadlock", "assertion"):
+        what = "a deadlock" if finding.kind == "deadlock" else "a failed assertion"
+    if is_on_unbounded_network:  # only its trace tells whether the protocol's own network allows it
+        what += " on the unbounded network"
+    return f"found {what}; {activity}"
 
 
 def find_kept_violation() -> Violation | None:

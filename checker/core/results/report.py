@@ -14,6 +14,7 @@ from ....models.semantics import System
 from ....models.semantics.network import StandIn
 from ....models.semantics.timers.timing import describe_assumption
 from ....traces import Trace
+from ...runtime.pulse import finding_trace
 from ...runtime.stop import LimitExceeded, Stop, StopReason, despite_stop
 from ..counterexamples.finding import Finding
 from ..counterexamples.reconstruction import reconstruct_trace
@@ -152,7 +153,7 @@ class FinishedRun:
         if finding.trace is not None or finding.path is None:
             return finding.trace
         attempts = 1 if self.ended else 2  # If a limit is first reached here, retry in its grace period.
-        with suppress(KeyboardInterrupt):
+        with suppress(KeyboardInterrupt), finding_trace():
             for _ in range(attempts):
                 with suppress(LimitExceeded):
                     return reconstruct_trace(finding, self.problem)

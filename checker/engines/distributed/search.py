@@ -7,6 +7,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 
 from ...core import LimitExceeded, Limits, Statistics, no_initial_state, unbounded_network
+from ...runtime.pulse import finding_trace
 from ...runtime.stop import Stop
 from ..native.base.linker import is_unbounded
 from ..native.base.selfcheck import SelfCheck, is_sampled
@@ -18,6 +19,8 @@ from .oracle import PackedSuccessors, ReferenceOracle
 from .rows import Rows, concatenate_rows
 from .shard import Shard
 from .tracing import TraceBuilder
+
+TRACING = "found a violation; finding its trace"
 
 
 @dataclass
@@ -71,7 +74,7 @@ class ShardedSearch:
         self._before += level.tally
         self.oracle.witness(level.tally.witnesses.values())
         if self.suspect:
-            with self._doing("reconstructing the counterexample"):
+            with self._doing(TRACING), finding_trace(TRACING):
                 levels = self.ledger.levels[:depth]
                 shortest = not any(map(self._has_bands, levels))
                 TraceBuilder(self.group, self.oracle, levels, shortest, self.poll).explain(self.suspect)

@@ -9,6 +9,8 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from ...core import Finding, Findings, Options, SelfCheckFailed, Statistics, StopSearch, Usage, run_until_stopped
+from ...core.counterexamples.keeping import describe_untraced
+from ...runtime.pulse import finding_trace
 from ...runtime.stop import COMPLETED, Stop, StopReason
 from .base.cancellation import run_cancellable
 from .base.collisions import collision_probability
@@ -63,49 +65,68 @@ class NativeExplorer:
             return self._run_passes()
 
     def _run_passes(self) -> Stop:
-        limits = self._options.limits
+        options = self._options
         # The first pass over tables is not breadth-first.
-        needs_order = limits.depth is not None or self._options.tests_every_state
+        needs_order = options.limits.depth is not None or options.tests_every_state
         needs_levels = needs_order and not isinstance(self._model, NativeModel)
-        if limits.states is None and not needs_levels:
-            ended = run_until_stopped(lambda: self._search(self._seen, logged=False))
-            if not isinstance(self._model, NativeModel):
-                self._seen.found[:] = [replace(finding, path=None) for finding in self._seen.found]
-            if not self._seen.found or ended.reason is StopReason.INTERRUPTED:
-                return ended
-            if self._seen.found[0].path is not None and not self._options.go_on:
-                return COMPLETED
-            self.statistics = Statistics(started=self.statistics.started)
-            if (
-                not self._options.go_on
-            ):  # The second pass ends at the violation, which the counts of the first must not prevent.
-                self._options = replace(self._options, limits=limits.uncounted)
-        ended = run_until_stopped(lambda: self._search(self._found, logged=True))
+        if options.limits.states is not None or needs_levels:
+            return self._run_pass(options, self._found, ordered=True)
+        ended = self._run_pass(options, self._seen, ordered=False)
+        if not isinstance(self._model, NativeModel):
+            self._seen.found[:] = [replace(finding, path=None) for finding in self._seen.found]
+        if not self._seen.found or ended.reason is StopReason.INTERRUPTED:
+            return ended
+        if not options.go_on:
+            return self._find_trace()
+        # This pass goes on past the violation, so the budget has to end it.
+        with finding_trace(self._describe_first_finding("searching for more")):
+            ended = self._run_again(options, self._found)
+        if ended.reason is StopReason.TIME and options.limits.is_budget and not self._found.found:
+            return self._find_trace() or ended
+        return ended
+
+    def _find_trace(self) -> Stop:
+        """Give the finding of the first pass a path. That pass may have used up the counted work and the budget."""
+        if self._seen.found[0].path is not None:
+            return COMPLETED
+        self._found = Findings(go_on=False, known_assertion=self._options.known_assertion)
+        with finding_trace(self._describe_first_finding("finding its trace")):
+            return self._run_again(replace(self._options, limits=self._options.limits.for_trace), self._found)
+
+    def _describe_first_finding(self, activity: str) -> str:
+        is_unbounded = not isinstance(self._model, NativeModel)
+        return describe_untraced(self._seen.found[0], activity, is_on_unbounded_network=is_unbounded)
+
+    def _run_again(self, options: Options, findings: Findings) -> Stop:
+        self.statistics = Statistics(started=self.statistics.started)
+        ended = self._run_pass(options, findings, ordered=True)
         if not ended:
-            if self._seen.found and not self._found.found:
+            if not findings.found:
                 raise SelfCheckFailed("the machine code could not reproduce its finding in the second pass")
             self._seen.found.clear()
         return ended
 
-    def _search(self, findings: Findings, *, logged: bool) -> None:
-        with suppress(StopSearch):
-            if not isinstance(self._model, NativeModel):
-                from .tables.passes import search_tables  # Other searches need not import its kernels.
+    def _run_pass(self, options: Options, findings: Findings, *, ordered: bool) -> Stop:
+        def search() -> None:
+            with suppress(StopSearch):
+                if isinstance(self._model, NativeModel):
+                    self._search_levels(options, findings, Order.REQUIRED if ordered else Order.WHILE_CHEAP)
+                else:
+                    from .tables.passes import search_tables  # Other searches need not import its kernels.
 
-                search_tables(self._model, self._options, self._allocator, self.statistics, findings, ordered=logged)
-            else:
-                self._search_levels(findings, logged=logged)
-            self.statistics.complete = True
+                    search_tables(self._model, options, self._allocator, self.statistics, findings, ordered=ordered)
+                self.statistics.complete = True
 
-    def _search_levels(self, findings: Findings, *, logged: bool) -> None:
+        return run_until_stopped(search)
+
+    def _search_levels(self, options: Options, findings: Findings, order: Order) -> None:
         assert self._encoding is not None
         assert isinstance(self._model, NativeModel)
-        order = Order.REQUIRED if logged else Order.WHILE_CHEAP
         while True:
             with self._allocator() as memory, suppress(Restart):
-                given = self._model, self._options, memory, self.statistics, findings
+                given = self._model, options, memory, self.statistics, findings
                 with closing(self._encoding.search(*given, order=order)) as search:
-                    return run_cancellable(search, self._options, self.statistics)
+                    return run_cancellable(search, options, self.statistics)
             self.statistics = Statistics(started=self.statistics.started)
 
     @contextmanager

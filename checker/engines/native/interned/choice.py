@@ -94,7 +94,7 @@ class EncodingChoice:
 
         shape = self._shape()
         try:
-            loaded = load_code(*shape.source(), self._options)
+            loaded = load_code(*shape.source(), options)
         except ModelError:  # LLVM has failed, but the packed code is there
             self._is_possible = False
             return BreadthFirstSearch(model, *given, order=order)
