@@ -7,7 +7,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from quorate.checker.cli import watchdog
+from quorate.checker.core import watchdog
 from quorate.checker.nodes import program
 from quorate.checker.pipeline import automatic, budget, recovery
 from quorate.checker.pipeline.diagnosis import explosion

@@ -16,7 +16,7 @@ from click.core import ParameterSource
 from ..reporting.console import escape_commands, escape_unencodable, has_lost_output, wants_colour
 from ..runtime.cache import caching_on_disk
 from ..runtime.exit_status import ExitStatus
-from .signals import interruptible
+from ..runtime.signals import interruptible
 
 _TRACEBACK = "quorate.traceback"
 _NO_CACHE = "quorate.no_cache"

@@ -22,10 +22,9 @@ from . import options
 from .command import Subcommand
 from .compare_json import as_json
 from .compare_text import STATUSES, describe_weakenings, report, summary
-from .driver import CHECK_RENDERER, OutputOptions, ResultRenderer, run_and_report
+from .driver import CHECK_RENDERER, OutputOptions, ResultRenderer, command_limits, run_and_report
 from .progress import ProgressMeter
 from .quantities import as_seconds
-from .watchdog import command_limits
 
 GRACE_SECONDS = 20.0
 """Time allowed for reporting after the comparison's budget expires."""

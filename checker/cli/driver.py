@@ -25,6 +25,7 @@ from ...models.language.diagnostics import (
 from ...traces import Trace
 from ...traces.display.model_values import pluralise
 from ..core import LimitExceeded, Limits, ModelFailed, Result, Stop
+from ..core.watchdog import enforce_limits
 from ..loading.model import ModelSpec
 from ..reporting import brief, text, trace_files
 from ..reporting.console import keep_verdict, print_stderr, print_stdout
@@ -33,11 +34,10 @@ from ..reporting.result_json import as_json
 from ..reporting.trace_files import traces
 from ..reporting.verdicts import has_begun, is_unfinished, status
 from ..reporting.wrapping import fit_terminal
+from ..runtime.signals import ignoring_first_stop
 from .failures import ExitStatus, classify_failure
 from .progress import ProgressMeter, Style, show_progress
 from .reporting import ReportTarget, reject_annotations_in_json, report_error, report_result, reproduction_command
-from .signals import ignoring_first_stop
-from .watchdog import enforce_limits
 
 M = TypeVar("M")
 M_co = TypeVar("M_co", covariant=True)
@@ -101,6 +101,11 @@ class ResultRenderer(Generic[R]):
     """The text without `--verbose`, if it is shorter than `report`."""
     with_warnings: Callable[[R, tuple[Diagnostic, ...]], R] | None = field(default=None, kw_only=True)
     """Replace the warnings, for a command that has `--accept`."""
+
+
+def command_limits(depth: int | None, states: int | None, seconds: float | None, memory: int | None) -> Limits:
+    """Return limits whose clock starts at process start."""
+    return Limits(depth, states, seconds, memory, click.get_current_context().obj).begun()
 
 
 def run(

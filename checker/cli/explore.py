@@ -17,11 +17,11 @@ from ...models.language import ModelError
 from ..loading.model import ModelSpec
 from ..reporting.console import print_stderr, print_stdout
 from ..runtime.job_control import forward_suspension
+from ..runtime.signals import handle_signals
 from ..workflows.explorer import ExplorerServer, ExplorerService, SearchLauncher
 from ..workflows.saved_traces import read_trace_prefix
 from . import options
 from .command import Subcommand, current_command_line
-from .signals import handle_signals
 
 
 @click.command("explore", cls=Subcommand)

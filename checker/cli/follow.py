@@ -17,10 +17,9 @@ from ..loading.model import ModelSpec
 from ..reporting.output import require_not_input
 from . import options
 from .command import Subcommand
-from .driver import OutputOptions, run_and_report
+from .driver import OutputOptions, command_limits, run_and_report
 from .follow_text import RENDERER
 from .progress import ProgressMeter
-from .watchdog import command_limits
 
 
 @click.command("follow", cls=Subcommand)

@@ -13,6 +13,7 @@ from ...models.language.external import Implementation
 from ...traces import Replay, Replayed, write
 from ...traces.display.model_values import format_bounds, pluralise
 from .. import Limits, Violation, shrink
+from ..core.watchdog import Watchdog, enforce_limits
 from ..loading.parameters import parameter_to_json
 from ..reporting import trace_files
 from ..reporting.console import print_stdout
@@ -24,9 +25,9 @@ from ..runtime.exit_status import ExitStatus
 from ..workflows.saved_traces import ModelResolver, read_saved_trace
 from . import options
 from .command import Subcommand
+from .driver import command_limits
 from .progress import show_progress as in_progress
 from .quantities import as_seconds
-from .watchdog import Watchdog, command_limits, enforce_limits
 
 SCHEMA = "quorate.shrink/1"
 """The name and version of the format."""

@@ -10,6 +10,7 @@ from dataclasses import replace
 from ...models.language.external import is_external
 from ..core import ModelFailed, Progress, SearchResult, TracePrefix
 from ..core.counterexamples.keeping import keep
+from ..core.watchdog import enforce_time_limit
 from ..strategies.problem import CompiledProblem, compile_problem
 from ..strategies.query import SearchQuery
 from ..strategies.scheduler import Scheduler
@@ -34,7 +35,8 @@ def check_safety(
 
         return check_external(phase, plan, search_options(plan, phase.search, progress))
     search = phase.search
-    compiled = compile_plan(plan)
+    with enforce_time_limit(search.limits):
+        compiled = compile_plan(plan)
     is_second = phase.kind is PhaseKind.DEADLOCK
     if is_second and search.bounds is BoundsMode.AUTOMATIC:  # each search has its own budget
         search = replace(search, limits=replace(search.limits, since=None))

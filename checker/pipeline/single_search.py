@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ..core import Options, Progress, SearchResult
+from ..core.watchdog import enforce_time_limit
 from ..runtime.meter import measuring
 from ..strategies.exhaustive import explore
 from ..strategies.network_levels import check_unbounded_with_fallback
@@ -30,10 +31,11 @@ def search_options(plan: Plan, search: SearchSettings, progress: Progress) -> Op
 
 def explore_fixed_bounds(search: SearchSettings, compiled: CompiledProblem, options: Options) -> SearchResult:
     """Explore the state space within fixed bounds."""
-    if search.optional:  # it ends at a reading of the meter, which is exact only with one thread
-        with measuring():
-            return _explore(search, compiled, replace(options, is_metered=True, threads=1))
-    return _explore(search, compiled, options)
+    with enforce_time_limit(options.limits):
+        if search.optional:  # it ends at a reading of the meter, which is exact only with one thread
+            with measuring():
+                return _explore(search, compiled, replace(options, is_metered=True, threads=1))
+        return _explore(search, compiled, options)
 
 
 def _explore(search: SearchSettings, compiled: CompiledProblem, options: Options) -> SearchResult:

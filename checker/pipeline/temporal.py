@@ -9,6 +9,7 @@ from ...models.semantics import System
 from ...models.semantics.temporal import TemporalSpecification, mentions_temporal
 from .. import ir
 from ..core import Limits, Options, Parameters, Progress, SearchResult, TracePrefix
+from ..core.watchdog import enforce_time_limit
 from ..frontend import compile_model
 from ..strategies.bounds.choices import Bounds
 from ..strategies.problem import build_problem
@@ -64,7 +65,8 @@ def check_temporal_properties(planned: Plan, names: Sequence[str], share: float,
         return check_temporal(request.engine, compiled, selected, options, follows_up_to)
 
     if planned.main.bounds is BoundsMode.FIXED:
-        return check(planned.protocol.parameters, names, limits)
+        with enforce_time_limit(limits):
+            return check(planned.protocol.parameters, names, limits)
     bounds = Bounds.of(program, planned.protocol, grows=begin is None)
     budget = temporal_budget(request, share)
     return TemporalSearch(check, bounds, names, limits, budget, keep_going, request.state_limit).run()

@@ -13,8 +13,8 @@ from typing import Any
 import pytest
 
 from quorate.checker import Limits
-from quorate.checker.cli import check, watchdog
-from quorate.checker.core import LimitExceeded
+from quorate.checker.cli import check
+from quorate.checker.core import LimitExceeded, watchdog
 from quorate.checker.core.results import report
 from quorate.checker.engines.native.packed.search import BreadthFirstSearch
 from quorate.checker.runtime.pulse import note_progress

@@ -10,8 +10,8 @@ from typing import Any, cast
 import pytest
 
 from quorate.checker.cli.progress import LiveMeter, PlainMeter, ProgressMeter, format_progress, show_progress, sparkline
-from quorate.checker.cli.watchdog import enforce_limits
 from quorate.checker.core import Limits, Statistics
+from quorate.checker.core.watchdog import enforce_limits
 from quorate.checker.reporting.console import is_interactive, wants_colour
 
 from ..budgets import wait_until

@@ -11,8 +11,8 @@ from pathlib import Path
 
 import pytest
 
-from quorate.checker.cli.watchdog import enforce_limits
 from quorate.checker.core import Limits
+from quorate.checker.core.watchdog import enforce_limits
 from quorate.checker.runtime.pool import WorkerPool, map_unordered, run_forked
 from quorate.checker.runtime.supervisor import WorkerLost
 

@@ -21,7 +21,8 @@ from ....traces import Trace
 from ....traces.display.encoded_values import format_encoded_step
 from ....traces.display.model_values import format_bounds, pluralise
 from ....traces.stored.steps import encode_step
-from ...core import Limits, ModelFailed, SearchResult
+from ...core import LimitExceeded, Limits, ModelFailed, SearchResult
+from ...core.watchdog import enforce_time_limit
 from ...pipeline.plan import choose_bounds, choose_network, is_exact, message_parameters
 from ...pipeline.request import BoundsMode, CheckRequest, NetworkMode
 from ...strategies.vacuity.mappings import NeverTaken, list_unmatched_actions
@@ -67,7 +68,13 @@ def find_losses(pair: Pair, lockstep: Lockstep, request: CheckRequest, *, with_g
     found: dict[str, Weakening] = {}
 
     def compare(method: Method) -> list[Diagnostic]:
-        return _LossFinder(pair, method, found, with_ghosts=with_ghosts).find()
+        # The short search has only a limit on states, but it needs the same preparation as the others.
+        clock = method.limits if method.is_reduced else _choose_limits(request)
+        try:
+            with enforce_time_limit(clock):
+                return _LossFinder(pair, method, found, with_ghosts=with_ghosts).find()
+        except LimitExceeded as reached:
+            return [_warn(reached.stop)]
 
     notes: list[str] = []
     warnings: list[Diagnostic] = []

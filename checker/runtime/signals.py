@@ -1,4 +1,4 @@
-"""Signal handling for subcommands."""
+"""Temporary signal handlers."""
 
 from __future__ import annotations
 

@@ -3,20 +3,21 @@
 from __future__ import annotations
 
 import math
+import os
 import signal
 import sys
+import threading
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
 from types import FrameType
 
-import click
-
-from ..core import LimitExceeded, Limits, Statistics, Stop, StopReason
 from ..runtime.pulse import Pulse
-from ..runtime.stop import repeating_lost_stops
-from .signals import STOP_SIGNALS, handle_signals
+from ..runtime.signals import STOP_SIGNALS, handle_signals
+from ..runtime.stop import LimitExceeded, Stop, StopReason, repeating_lost_stops
+from .limits import Limits
+from .statistics import Statistics
 
 POLL_SECONDS = 0.05
 """Interval between limit checks."""
@@ -29,11 +30,6 @@ GRACE_SECONDS = 3.0
 
 AFTER_TRACE_SECONDS = 20.0
 """Time in which a check shrinks and reports a trace that it has found after its budget."""
-
-
-def command_limits(depth: int | None, states: int | None, seconds: float | None, memory: int | None) -> Limits:
-    """Return limits whose clock starts at process start."""
-    return Limits(depth, states, seconds, memory, click.get_current_context().obj).begun()
 
 
 @contextmanager
@@ -53,10 +49,37 @@ def enforce_limits(limits: Limits) -> Iterator[Watchdog]:
             signal.setitimer(signal.ITIMER_REAL, 0)
 
 
-class Watchdog:
-    """The signal handlers of `enforce_limits`."""
+@contextmanager
+def enforce_time_limit(limits: Limits) -> Iterator[None]:
+    """Interrupt a stage that has passed its time limit without noticing, as one on a huge state may.
 
-    def __init__(self, limits: Limits) -> None:
+    That needs the timer's signal. So it does nothing outside the main thread, or if the program has its own use for
+    that signal. Raises: `LimitExceeded`.
+    """
+    handler = signal.getsignal(signal.SIGALRM)
+    outer = getattr(handler, "__self__", None)
+    is_ours = isinstance(outer, Watchdog)
+    is_free = is_ours or (handler is signal.SIG_DFL and not signal.getitimer(signal.ITIMER_REAL)[0])
+    if limits.seconds is None or not is_free or threading.current_thread() is not threading.main_thread():
+        yield
+        return
+    watchdog = Watchdog(limits.time.begun(), outer if is_ours else None)
+    was_polling = bool(signal.getitimer(signal.ITIMER_REAL)[1])
+    with handle_signals({signal.SIGALRM: watchdog.poll}), repeating_lost_stops(watchdog.end_grace):
+        watchdog.start_timer()
+        try:
+            yield
+        finally:
+            if not (was_polling or watchdog.has_stopping_outer):
+                signal.setitimer(signal.ITIMER_REAL, 0)
+
+
+class Watchdog:
+    """The signal handlers of `enforce_limits`. It also polls for the `outer` one, whose handler it has replaced."""
+
+    def __init__(self, limits: Limits, outer: Watchdog | None = None) -> None:
+        self._process = os.getpid()
+        self._outer = outer if outer is not None and outer._process == self._process else None
         self._limits = Limits(seconds=limits.seconds, memory=limits.memory, since=limits.since)
         self._stillness = limits.stillness
         self._is_budget = limits.is_budget
@@ -77,6 +100,11 @@ class Watchdog:
         finally:
             self._refresh = None
 
+    @property
+    def has_stopping_outer(self) -> bool:
+        """Whether an outer watchdog needs the timer to repeat its stop."""
+        return self._outer is not None and self._outer._cause is not None
+
     def start_timer(self) -> None:
         """Begin to poll."""
         signal.setitimer(signal.ITIMER_REAL, POLL_SECONDS, POLL_SECONDS)
@@ -91,6 +119,8 @@ class Watchdog:
 
     def poll(self, number: int, frame: FrameType | None) -> None:
         """Refresh the display, and raise the stop that is due, if any."""
+        if self._outer is not None:
+            self._outer.poll(number, frame)
         if self._refresh is not None and _may_draw(frame):
             self._refresh()
         # A search that detected the limit itself gets the grace period to report its result.
