@@ -1,6 +1,6 @@
 """Compare this checkout's speed with that of another one.
 
-    python -m benchmarks.baseline OTHER [--only NAME] [--all] [--defaults] [--twins] [--runs N]
+    python -m benchmarks.baseline OTHER [--only NAME] [--all] [--defaults] [--twins] [--command ARGUMENTS] [--runs N]
 
 OTHER is a checkout with a `.venv`, or a `quorate` executable. Each case runs on both in turn, first with an empty cache
 (cold) and then, if it has warm measures, again with that cache. Every gain is the median over the pairs, and is above 1
@@ -12,6 +12,7 @@ from __future__ import annotations
 import argparse
 import json
 import os
+import shlex
 import statistics
 import sys
 import tempfile
@@ -153,7 +154,7 @@ def default_checks(other: Path) -> list[Case]:
 
 def run_case(python: Path, case: Case) -> Series:
     """Run a case in an empty folder. Raises: `SystemExit` if it gives no result."""
-    arguments = case.command.split()
+    arguments = shlex.split(case.command)
     if case.model is not None:
         arguments.append(str(case.model))
     runs = []
@@ -227,6 +228,7 @@ def main() -> int:
     parser.add_argument("--all", action="store_true", help="add simulation and Raft's extensions")
     parser.add_argument("--defaults", action="store_true", help="run the default check of each protocol that both have")
     parser.add_argument("--twins", action="store_true", help="run the default check of ten models like those of users")
+    parser.add_argument("--command", metavar="ARGUMENTS", help="measure only this command; give files by full path")
     parser.add_argument("--runs", type=int, default=1, metavar="N", help="report the median of N pairs")
     args = parser.parse_args()
     other = (args.other / ".venv" / "bin" if args.other.is_dir() else args.other.parent).absolute() / "python"
@@ -235,7 +237,9 @@ def main() -> int:
     print("| case | measure | here | baseline | gain | result here | result of baseline |", f"|{'---|' * 7}", sep="\n")
     differing = []
     chosen: Sequence[Case] = CASES
-    if args.only:
+    if args.command:
+        chosen = [Case("command", args.command, ("cold wall s", "warm wall s", "warm CPU s", "peak MiB"), warm_runs=1)]
+    elif args.only:
         chosen = [case for case in known if case.name in args.only]
     elif args.twins:
         chosen = twins

@@ -90,9 +90,12 @@ def report_error(model: str, failure: BaseException, reports: Sequence[ReportTar
 
 
 def reproduction_command(result: Result) -> str:
-    """Return the reproduction command, with automatic bounds replaced by those of the violation."""
-    trace = result.violation and result.violation.found
-    if not (trace and result.coverage and click.get_current_context().info_name in ("check", "watch")):
+    """Return the reproduction command, with automatic bounds replaced by those of the violation.
+
+    If a limit has cost the trace, it is the command that gets it.
+    """
+    is_other = result.violation is not None and (result.coverage is not None or result.violation.found is None)
+    if not (is_other and click.get_current_context().info_name in ("check", "watch")):
         return current_command_line(_PRESENTATION_OPTIONS)
     from ..reporting import coverage_text  # imports the engines, which `quorate list` does not need
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import math
 import os
 import signal
 import sys
@@ -13,7 +12,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 from types import FrameType
 
-from ..runtime.pulse import Pulse
+from ..runtime.pulse import Pulse, last_traced
 from ..runtime.signals import STOP_SIGNALS, handle_signals
 from ..runtime.stop import LimitExceeded, Stop, StopReason, repeating_lost_stops
 from .limits import Limits
@@ -63,7 +62,8 @@ def enforce_time_limit(limits: Limits) -> Iterator[None]:
     if limits.seconds is None or not is_free or threading.current_thread() is not threading.main_thread():
         yield
         return
-    watchdog = Watchdog(limits.time.begun(), outer if is_ours else None)
+    # A stage that has got as far as a violation must not lose it here. Its engine still obeys the limit.
+    watchdog = Watchdog(replace(limits.time.begun(), is_budget=True), outer if is_ours else None)
     was_polling = bool(signal.getitimer(signal.ITIMER_REAL)[1])
     with handle_signals({signal.SIGALRM: watchdog.poll}), repeating_lost_stops(watchdog.end_grace):
         watchdog.start_timer()
@@ -83,7 +83,7 @@ class Watchdog:
         self._limits = Limits(seconds=limits.seconds, memory=limits.memory, since=limits.since)
         self._stillness = limits.stillness
         self._is_budget = limits.is_budget
-        self._traced = -math.inf
+        self._started = time.monotonic()
         self._statistics = Statistics()
         self._due = time.monotonic() + STARTUP_SECONDS
         self._cause: BaseException | None = None
@@ -129,9 +129,7 @@ class Watchdog:
         if self._cause is not None:
             self._interrupt(self._cause)
         limits = self._limits
-        if self.pulse.tracing is not None:
-            self._traced = time.monotonic()
-        if self._is_budget and time.monotonic() < self._traced + AFTER_TRACE_SECONDS:
+        if self._is_budget and last_traced() > max(self._started, time.monotonic() - AFTER_TRACE_SECONDS):
             limits = replace(limits, seconds=None)
             self.pulse.reset()
         if self._stillness is not None and self.pulse.still_seconds() > self._stillness:

@@ -97,9 +97,20 @@ def suggest_commands(plan: Plan, request: CheckRequest, result: SearchResult) ->
 
 def follow_up_arguments(plan: Plan, result: SearchResult) -> tuple[str, ...]:
     """Return the arguments that reproduce a result's violations at fixed bounds, or else search for longer."""
+    if plan.main.scale is not None and any(violation.found is None for violation in result.violations):
+        return _resuming_arguments(plan, result)
     if result.violations:
         return _reproducing_arguments(plan, result)
     return _longer_arguments(plan, result)
+
+
+def _resuming_arguments(plan: Plan, result: SearchResult) -> tuple[str, ...]:
+    """Return the arguments that get the trace of a search which needs its disk, its cluster or its checkpoint."""
+    given = plan.request
+    request = replace(given, time_limit=None, resume=bool(given.checkpoint), exactly=given.exactly or given.preset)
+    if not given.disk:  # with one, that limit only says when to spill
+        request = replace(request, memory_limit=None)
+    return tuple(to_arguments(request, _parameters(plan, replace(result, parameters=plan.protocol.parameters))))
 
 
 def _longer_arguments(plan: Plan, result: SearchResult) -> tuple[str, ...]:

@@ -324,7 +324,7 @@ _MAY_REPEAT = "on a network that may repeat any message"
 
 _NO_TRACE = """\
   the search stopped before the trace was reconstructed
-  to get it, allow more memory or time, lower the bounds, or try quorate simulate"""
+  to get it, rerun the search without a limit; if memory runs out, lower the bounds or add --disk FOLDER"""
 
 
 def format_titled_trace(title: str, trace: Trace) -> str:

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import math
 import mmap
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
+from dataclasses import dataclass
 
 LONGEST_LOOK = 1.0
 """The most seconds that count between two looks at a worker. After a longer gap, it probably could not run either."""
@@ -26,7 +28,7 @@ class Pulse:
     def adopt(self) -> None:
         """Let `note_progress` and `note_tracing` in this process write to this pulse."""
         _own[:] = [self]
-        _tracing[0] = None  # a worker may be forked while its parent passes on the news of another
+        _trace_work.news = None  # a worker may be forked while its parent passes on the news of another
 
     @contextmanager
     def watching_this_process(self) -> Iterator[None]:
@@ -68,17 +70,28 @@ def note_progress(count: int) -> None:
         pulse._cell[0] = count
 
 
-_tracing: list[str | None] = [None]
+@dataclass
+class _TraceWork:
+    news: str | None = None
+    ended: float = -math.inf
+
+
+_trace_work = _TraceWork()
 
 
 def current_tracing() -> str | None:
     """Return `Pulse.tracing` for this process, which need not have a pulse."""
-    return _tracing[0]
+    return _trace_work.news
+
+
+def last_traced() -> float:
+    """Return the latest `time.monotonic` at which this process was finding a trace."""
+    return _trace_work.ended if _trace_work.news is None else time.monotonic()
 
 
 def note_tracing(news: str | None) -> None:
     """Set `Pulse.tracing` for this process."""
-    _tracing[0] = news
+    _trace_work.ended, _trace_work.news = last_traced(), news
     for pulse in _own:
         if news is not None:
             pulse._tracing[1:] = news.encode()[: _NEWS_BYTES - 1].ljust(_NEWS_BYTES - 1, b"\0")

@@ -9,6 +9,7 @@ from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
+from unittest.mock import patch
 
 import pytest
 
@@ -16,6 +17,8 @@ from quorate.checker import Limits
 from quorate.checker.cli import check
 from quorate.checker.core import LimitExceeded, watchdog
 from quorate.checker.core.results import report
+from quorate.checker.engines.distributed.tracing import TraceBuilder
+from quorate.checker.engines.native.packed.levels import Order
 from quorate.checker.engines.native.packed.search import BreadthFirstSearch
 from quorate.checker.runtime.pulse import note_progress
 from quorate.checker.runtime.stop import Stop
@@ -32,12 +35,12 @@ def aborted_reconstruction(request: pytest.FixtureRequest, monkeypatch: pytest.M
 
     start = BreadthFirstSearch.__init__
 
-    def start_unless_logged(*given: Any, logged: bool) -> None:
-        if logged:
+    def start_without_order(*given: Any, order: Order) -> None:
+        if order is Order.REQUIRED:
             raise request.param
-        start(*given, logged=logged)
+        start(*given, order=Order.ANY)
 
-    monkeypatch.setattr(BreadthFirstSearch, "__init__", start_unless_logged)
+    monkeypatch.setattr(BreadthFirstSearch, "__init__", start_without_order)
     return REASONS[STOPS.index(request.param)]
 
 
@@ -47,8 +50,26 @@ def test_violation_counts_even_without_a_trace(quorate: Quorate, aborted_reconst
     )
     assert (result.exit_code, result.stderr) == (1, "")
     assert result.stdout.startswith("VIOLATED      counter.py  limit=6\n  VIOLATED      small\n")
-    assert mentions(result.stdout, "counterexample to small", "quorate simulate", "covered", aborted_reconstruction)
+    assert mentions(
+        result.stdout, "counterexample to small", "rerun", "quorate check counter.py", "covered", aborted_reconstruction
+    )
     assert not Path("it.json").exists()
+
+
+@pytest.mark.usefixtures("aborted_reconstruction")
+def test_the_command_for_a_missing_trace_has_no_limits(quorate: Quorate) -> None:
+    result = quorate("check", "counter.py", "-p", "limit=6", "--time-limit", "10m", "--memory-limit", "64G")
+    [command] = [line.split()[2:] for line in result.stdout.splitlines() if line.startswith("rerun")]
+    assert command == ["check", "counter.py", "-p", "limit=6", "--property", "small"]
+
+
+def test_the_command_for_a_missing_trace_resumes_the_checkpoint(quorate: Quorate) -> None:
+    with patch.object(TraceBuilder, "explain", side_effect=LimitExceeded(Stop.at_time(600))):
+        result = quorate("check", "counter.py", "-p", "limit=6", "--time-limit", "10m", "--checkpoint", "saved")
+    [command] = [line.split()[2:] for line in result.stdout.splitlines() if line.startswith("rerun")]
+    assert command == ["check", "counter.py", "-p", "limit=6", "--checkpoint", "saved", "--resume"]
+    again = json.loads(quorate(*command, "--format", "json").stdout)
+    assert again["violation"]["trace"] is not None
 
 
 @pytest.mark.usefixtures("aborted_reconstruction")

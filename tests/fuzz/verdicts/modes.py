@@ -46,6 +46,7 @@ from .command import command
 from .limits import modes as limit_modes
 from .oracle.search import MAX_STATES
 from .oracle.system import ERROR, marked
+from .paths import compare_paths
 from .recovery.claims import confirm_goals
 from .shrinking import shrink_automatic
 from .values import iterate_states, observed_values
@@ -433,6 +434,7 @@ MODES = {
     "sparse-recovery": (partial(sparse, native_recovery), lambda case: _has_collections(case) and _has_goals(case)),
     "sparse-walks": (partial(sparse, walks), _has_collections),
     "values": (observed_values, _always),
+    "paths": (compare_paths, _always),
     **limit_modes.MODES,
     "command": (command, _has_violation),
     "command-pass": (command, lambda case: not case.truth({}).findings and _stays_small(case)),

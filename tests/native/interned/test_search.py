@@ -49,6 +49,7 @@ from quorate.models.language import (
 from ...crosscheck.planted import SITES, Deep, mistranslate
 from ...tiers import thin
 from ...zoo.agreement import check, comparable_fields
+from ..packed.forcing import spread
 from .forcing import FORCED, tuned
 
 
@@ -208,7 +209,14 @@ LARGE_CACHES = FORCED._replace(widths=Widths())
 @pytest.mark.parametrize("broken", [Unanswered, Counted, Deaf, Lonely, Overtaken], ids=lambda each: each.__name__)
 def test_a_cached_verdict_hides_no_violation(broken):
     result, searches = agree(broken(), LARGE_CACHES)
-    assert (result.verdict, searches) == (Verdict.VIOLATED, ["interned", "interned"])
+    assert (result.verdict, searches) == (Verdict.VIOLATED, ["interned"])
+
+
+@pytest.mark.parametrize(("keeps_order", "passes"), [(True, 1), (False, 2)])
+def test_a_search_on_several_threads_has_the_same_trace(keeps_order, passes):
+    with spread(keeps_order=keeps_order):
+        result, searches = agree(Lonely(), threads=(3,))
+    assert (result.verdict, searches) == (Verdict.VIOLATED, ["interned"] * passes)
 
 
 def test_the_second_pass_under_symmetry_is_on_packed_states():
