@@ -45,9 +45,12 @@ def _format_searches(result: Result) -> str:
 
 
 def _format_with_command(result: Result, violation: Violation) -> str:
-    command = coverage_text.command(replace(result, follow_up=violation.follow_up))
+    arguments = violation.follow_up
+    if violation.found is None and result.coverage is None:  # with automatic bounds, the summary has this command
+        arguments = arguments or result.follow_up
+    command = coverage_text.command(replace(result, follow_up=arguments))
     counterexample = format_counterexample(violation, EXPORTERS["tests"])
-    return counterexample + (f"\n\nrerun     {command}" if violation.follow_up else "")
+    return counterexample + (f"\n\nrerun     {command}" if arguments else "")
 
 
 def _format_verdicts(result: Result) -> str:
