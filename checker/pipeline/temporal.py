@@ -11,7 +11,7 @@ from .. import ir
 from ..core import Limits, Options, Parameters, Progress, SearchResult, TracePrefix
 from ..core.watchdog import enforce_time_limit
 from ..frontend import compile_model
-from ..strategies.bounds.choices import Bounds
+from ..strategies.bounds.facts import Bounds
 from ..strategies.problem import build_problem
 from .budget import temporal_budget
 from .plan import Plan
