@@ -5,9 +5,12 @@ from __future__ import annotations
 import math
 import mmap
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
+from typing import TypeVar
+
+Key = TypeVar("Key")
 
 LONGEST_LOOK = 1.0
 """The most seconds that count between two looks at a worker. After a longer gap, it probably could not run either."""
@@ -96,6 +99,13 @@ def note_tracing(news: str | None) -> None:
         if news is not None:
             pulse._tracing[1:] = news.encode()[: _NEWS_BYTES - 1].ljust(_NEWS_BYTES - 1, b"\0")
         pulse._tracing[0] = news is not None
+
+
+def pass_on_tracing(pulses: Mapping[Key, Pulse]) -> list[Key]:
+    """Show in this process that its workers are finding traces, and return the keys of those that are."""
+    tracing = {key: news for key, pulse in pulses.items() if (news := pulse.tracing) is not None}
+    note_tracing(max(tracing.values(), key=bool, default=None))
+    return list(tracing)
 
 
 @contextmanager

@@ -30,6 +30,7 @@ from ..core import (
 )
 from ..core.run_kinds import SearchKind, WalkEngine
 from ..core.runs import SLOW_ANALYSIS, TOO_MANY_STATES, NetworkFallback, Outcome, Run, Search, Walks
+from ..core.watchdog import enforce_time_limit
 from ..engines.native.walks.linking import WALK_KERNELS
 from ..engines.native.walks.simulation import NativeWalker
 from ..engines.reference import Walker
@@ -139,11 +140,14 @@ def _attempt(query: SearchQuery, run: Run, end: float) -> Outcome | Dismissal:
         is_budget = query.options.limits.seconds is None  # `end` does not come from a limit of the user's
         limits = replace(query.options.limits, seconds=left.seconds, since=left.since, is_budget=is_budget)
         options = replace(query.options, limits=limits, brief=_is_brief(run))
-        if isinstance(run, Search):
-            result = _search(run, problem, options)
-            share = 1.0
-        else:
-            result, share = _walk(run, problem, options)
+        with enforce_time_limit(query.options.limits):
+            if isinstance(run, Search):
+                result = _search(run, problem, options)
+                share = 1.0
+            else:
+                result, share = _walk(run, problem, options)
+    except LimitExceeded as reached:
+        return Outcome(run, stop=reached.stop)
     except SpuriousTrace as spurious:
         return spurious.outcome(run)
     except UnconfirmedTrace as stopped:

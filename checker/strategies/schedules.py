@@ -15,10 +15,11 @@ from collections.abc import Callable, Generator, Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ..core import COMPLETED, Stop
+from ..core import COMPLETED, Options, Stop
 from ..core.runs import Outcome, Run
 from ..runtime.deadline import Deadline
 from ..runtime.pool import ReusableWorker
+from ..runtime.resources import divide_memory
 
 Schedule = Generator["Run | Sequence[Schedule]", Any, Any]
 
@@ -47,6 +48,11 @@ def in_parallel(schedules: Sequence[Schedule]) -> Generator[Sequence[Schedule], 
     return outcomes
 
 
+def count_workers(options: Options) -> int:
+    """Return as many workers as the memory suffices for, but two at least, so that no search can block the walks."""
+    return divide_memory(options.limits.memory, options.workers, at_least=2).workers
+
+
 def is_violation(report: object, expected: str = "") -> bool:
     """Return whether a report is an outcome with a violation, other than the `expected` one."""
     result = report.result if isinstance(report, Outcome) else None
@@ -67,12 +73,19 @@ class Work:
     """Whether the worker that calls it after a run may do another. It misses what has changed here since its fork."""
     is_due: Callable[[Run], bool] = lambda run: True
     """Whether a run may start. If not, that must be for the progress of another run of this schedule."""
+    awaits_traces: bool = False
+    """Whether its budget only buys search, so that a run with a violation may take any time to find the trace."""
     idle: list[ReusableWorker] = field(default_factory=list, init=False)
     outcomes: dict[tuple[int, ...], Outcome] = field(default_factory=dict, init=False)
     stop: Stop = field(default=COMPLETED, init=False)
     error: Exception | None = field(default=None, init=False)
     is_begun: bool = field(default=False, init=False)
     is_ended: bool = field(default=False, init=False)
+
+    def stop_idle_workers(self) -> None:
+        """Stop the workers that wait for another of its runs."""
+        while self.idle:
+            self.idle.pop().stop()
 
     def logged(self, prefix: tuple[int, ...] = ()) -> list[Outcome]:
         """Return the outcomes of a part of the schedule, in its own order."""

@@ -4,6 +4,7 @@ import json
 import shutil
 import subprocess
 import sys
+import time
 from pathlib import Path
 
 import pytest
@@ -273,6 +274,17 @@ def test_an_undecided_loss_fails_a_strict_gate_unless_it_is_accepted(quorate, of
     commit()
     edit("self.newest < m.ticket", "m.ticket > self.newest")
     expect(quorate(*GATE), 0, "accepted", "no weakening")
+
+
+def test_the_search_for_losses_obeys_the_time_limit_in_its_preparation(quorate, office, monkeypatch):
+    monkeypatch.setattr("quorate.checker.workflows.ci.gate.LOCKSTEP_STATES", 2)
+    monkeypatch.setattr("quorate.checker.workflows.compare.reach.Reach.__init__", lambda *_, **__: time.sleep(60))
+    monkeypatch.setattr("quorate.checker.core.watchdog.STARTUP_SECONDS", 0.0)
+    monkeypatch.setattr("quorate.checker.core.watchdog.GRACE_SECONDS", 0.2)
+    configure(LAST, f"{LAST}time-limit = 0.1\n")
+    commit()
+    edit("m.ticket > self.newest", "self.newest < m.ticket")
+    expect(quorate(*QUICK), 2, "is not known", "the time limit of 0.2 s was reached", "[unknown-loss]")
 
 
 RESPELL = "if ticket > 0 and ticket in self.printed", "if ticket in self.printed and 0 < ticket"

@@ -3,18 +3,21 @@
 from __future__ import annotations
 
 import signal
+import sys
 import threading
 import time
 from typing import Annotated
 
 import pytest
 
-from quorate.checker import Limits, Verdict, check, check_for
+from quorate.checker import Limits, Verdict, check
 from quorate.checker.cli import progress
 from quorate.checker.core import LimitExceeded, Statistics, StopReason, watchdog
 from quorate.checker.engines.native.tables.local_tables import LocalTables
-from quorate.checker.pipeline import huge_models, safety_check
+from quorate.checker.pipeline import safety_check
+from quorate.checker.pipeline.execute import run_check
 from quorate.checker.pipeline.huge_models import describe_huge_model
+from quorate.checker.pipeline.request import CheckRequest
 from quorate.checker.runtime.deadline import Deadline
 from quorate.checker.runtime.pulse import finding_trace
 from quorate.models.language import (
@@ -33,6 +36,8 @@ from quorate.models.language import (
     shared,
 )
 from quorate.models.raft import Raft
+
+from ..budgets import wait_until
 
 Key = Annotated[int, Range(1, "keys")]
 
@@ -106,12 +111,16 @@ def test_only_the_cluster_of_a_huge_raft_is_to_be_lowered():
     assert describe_huge_model(Raft(servers=1000)).endswith(": lower servers=1000 with -p")
 
 
-def test_a_huge_model_is_still_checked_and_gets_no_warning(monkeypatch):
-    monkeypatch.setattr(huge_models, "MANY_VALUES", 4)
+def test_a_huge_model_is_still_checked_and_gets_no_warning():
     reports = []
-    result = check(Flags(keys=9), engine="reference", exactly=True, progress=lambda statistics: reports.append(statistics.notice))
+    result = check(
+        Flags(keys=50_000),
+        engine="reference",
+        exactly=True,
+        progress=lambda statistics: reports.append(statistics.notice),
+    )
     assert (result.verdict, result.warnings) == (Verdict.HOLDS, ())
-    assert reports[0].endswith("lower keys=9 with -p")
+    assert reports[0].endswith("lower keys=50000 with -p")
 
 
 def test_the_notice_is_shown_once_if_the_check_lasts(monkeypatch, capsys):
@@ -154,15 +163,24 @@ def test_a_limit_ends_the_construction_of_the_system(monkeypatch):
 @pytest.mark.usefixtures("prompt_watchdog")
 def test_a_limit_ends_the_planning_of_automatic_bounds(monkeypatch):
     monkeypatch.setattr("quorate.checker.strategies.auto_bounds.driver.AutomaticCheck.__init__", hang)
-    result = check_for(Flags(), limits=Limits(seconds=0.5))
+    result = run_check(Flags(), CheckRequest(time_limit=0.5))
     assert (result.verdict, result.stop_reason) == (Verdict.INCONCLUSIVE, StopReason.TIME)
 
 
-@pytest.mark.usefixtures("prompt_watchdog")
 def test_a_limit_ends_the_preparation_of_tables(monkeypatch):
-    monkeypatch.setattr(LocalTables, "letters", property(hang))
-    result = check(Raft(servers=2, terms=1), any_messages=True, limits=Limits(seconds=2))
-    assert (result.verdict, result.stop_reason) == (Verdict.INCONCLUSIVE, StopReason.TIME)
+    """That runs in another thread, which no signal reaches."""
+    decoded, decode = [], LocalTables._envelope
+
+    def decode_slowly(tables, code):
+        if sys._getframe(1).f_code.co_qualname.startswith("LocalTables.letters"):
+            decoded.append(code)
+            monkeypatch.setattr("time.monotonic", lambda: 10.0**9)
+            wait_until(lambda: threading.current_thread().cancellation)
+        return decode(tables, code)
+
+    monkeypatch.setattr(LocalTables, "_envelope", decode_slowly)
+    result = check(Raft(servers=2, terms=1), any_messages=True, limits=Limits(seconds=3600))
+    assert (result.verdict, result.stop_reason, len(decoded)) == (Verdict.INCONCLUSIVE, StopReason.TIME, 1)
 
 
 @pytest.mark.usefixtures("prompt_watchdog")

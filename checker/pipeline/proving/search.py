@@ -37,7 +37,8 @@ from ...strategies.bounds.facts import Bounds
 from ...strategies.exhaustive import explore
 from ...strategies.problem import CompiledProblem
 from ...strategies.query import SearchQuery
-from ...strategies.scheduler import Scheduler, count_workers
+from ...strategies.scheduler import Scheduler
+from ...strategies.schedules import count_workers
 from ...strategies.traces.shrinking import shrink_violation
 from .goal import ProofGoal
 

@@ -4,13 +4,23 @@ from __future__ import annotations
 
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
-from typing import Protocol
+from typing import Protocol, TypeVar
 
 from ....core import LimitExceeded, Options, Statistics
 
+T = TypeVar("T")
+
 _POLL_SECONDS = 0.05
+
+
+class _Serving(threading.local):
+    thread: _WorkThread | None = None
+    """The thread whose work the current one does."""
+
+
+_serving = _Serving()
 
 
 class CancellableTask(Protocol):
@@ -50,9 +60,27 @@ def run_cancellable(work: CancellableTask, options: Options, statistics: Statist
 
 def check_cancellation() -> None:
     """Raise the exception that has cancelled the work of this thread, if any. It is for long callbacks of a search."""
-    thread = threading.current_thread()
-    if isinstance(thread, _WorkThread) and thread.cancellation is not None:
+    thread = _serving.thread
+    if thread is not None and thread.cancellation is not None:
         raise thread.cancellation
+
+
+def until_cancelled(items: Iterable[T]) -> Iterator[T]:
+    """Yield the items of a long loop in Python, which no signal interrupts outside the main thread."""
+    for item in items:
+        check_cancellation()
+        yield item
+
+
+def share_cancellation(work: Callable[[int], None]) -> Callable[[int], None]:
+    """Return work for a helper thread that is cancelled along with that of this thread."""
+    thread = _serving.thread
+
+    def help_with(number: int) -> None:
+        _serving.thread = thread
+        work(number)
+
+    return help_with
 
 
 def _throttle(poll: Callable[[], None]) -> Callable[[], None]:
@@ -93,6 +121,7 @@ class _WorkThread(threading.Thread):
         self.cancellation: BaseException | None = None
 
     def run(self) -> None:
+        _serving.thread = self
         try:
             self._work()
         except BaseException as failure:

@@ -25,6 +25,7 @@ from ....codegen.interfaces.packed_steps import (
 )
 from ....core import Problem, SelfCheckFailed
 from ....core.limits import charge_state
+from .cancellation import until_cancelled
 from .linker import NativeProgram
 from .worker import Entry
 
@@ -65,7 +66,7 @@ class NativeModel(Problem):
         """Compute a state's entries on the reference engine. Raises: `FallbackRequired`."""
         with self.lock:
             before = self.code.decode(words)
-            entries = [self.entry(before, *attempt) for attempt in self.system.attempts(before)]
+            entries = [self.entry(before, *attempt) for attempt in until_cancelled(self.system.attempts(before))]
             charge_state(self.system, len(entries))
             if len(entries) > self.code.out:
                 raise FallbackRequired(f"a state has more than {self.code.out} steps")

@@ -29,6 +29,7 @@ from ....core import SelfCheckFailed
 from ....core.limits import charge_state
 from ....runtime.meter import uncounted
 from ....runtime.shared_store import SharedStore
+from .cancellation import until_cancelled
 from .frontier import WorkItem
 from .linker import Kernel, is_for_walks
 from .memory import Region, RegionAllocator, signed
@@ -183,7 +184,7 @@ class _Comparison:
         self._entries = memory.take(self._code.out * self._code.words + 1, "desks")
         self._tags = memory.take(self._code.out + 1, "desks")
         # Samples share many states. The machine code still runs for each, because its scratch memory has a history.
-        self._attempts = lru_cache(_REMEMBERED)(lambda state: list(model.system.attempts(state)))
+        self._attempts = lru_cache(_REMEMBERED)(lambda state: list(until_cancelled(model.system.attempts(state))))
         self._expected_verdict = lru_cache(_REMEMBERED)(model.verdict)
 
     def compare(self, words: list[int], *, with_symmetry: bool) -> None:
@@ -209,7 +210,7 @@ class _Comparison:
         if count >= 0:
             _require_equal("the number of steps", [step.title for step, _ in attempts], count, before, len(attempts))
         last = None
-        for j, (step, tried) in enumerate(attempts):
+        for j, (step, tried) in enumerate(until_cancelled(attempts)):
             if count < 0 and self._tags.cells[j] == -1:
                 break  # from here on the machine code defers to the reference engine
             native = self._entry(j, words)

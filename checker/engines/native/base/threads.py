@@ -8,6 +8,8 @@ from concurrent.futures import ThreadPoolExecutor
 from types import TracebackType
 from typing import TypeVar
 
+from .cancellation import share_cancellation
+
 Task = TypeVar("Task")
 
 
@@ -21,7 +23,7 @@ class ThreadPool:
     def all(self, work: Callable[[int], None], threads: int) -> None:
         """Call `work(number)` on up to `threads` threads. Wait for all, then raise the first error."""
         numbers = range(1, min(self.threads, threads))
-        waiting = [self._helpers.submit(work, n) for n in numbers] if self._helpers else []
+        waiting = [self._helpers.submit(share_cancellation(work), n) for n in numbers] if self._helpers else []
         try:
             work(0)
         finally:

@@ -22,6 +22,7 @@ from ....codegen.interfaces.packed_steps import (
 )
 from ....core.reduction.dead_messages import Sampling
 from ....core.reduction.local_moves import IsolatedProcess, fullest_inboxes
+from ..base.cancellation import until_cancelled
 from ..base.memory import Region
 from . import cells
 from .arena import Cells, linked_list, payload, process_row
@@ -66,7 +67,7 @@ class LocalTables:
     def letters(self) -> dict[int, Envelope]:
         """Every message that can be sent or forged, and every echo, by the address of its letter."""
         listed = linked_list(self.content, self.content[cells.FIRST_LETTER], cells.NEXT_LETTER)
-        return {letter: self._envelope(self.content[letter + cells.PAYLOAD]) for letter in listed}
+        return {letter: self._envelope(self.content[letter + cells.PAYLOAD]) for letter in until_cancelled(listed)}
 
     def _envelope(self, code: int) -> Envelope:
         envelope: Envelope = self.linked.layout.envelopes.envelope(max(code, ~code))
