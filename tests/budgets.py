@@ -1,5 +1,6 @@
 """Fixtures that keep the checker's time limits, and so the machine's load, out of test outcomes."""
 
+import math
 import time
 from contextlib import suppress
 from dataclasses import replace
@@ -7,11 +8,12 @@ from types import SimpleNamespace
 
 import pytest
 
-from quorate.checker.core import watchdog
+from quorate.checker.core import LimitExceeded, watchdog
 from quorate.checker.nodes import program
 from quorate.checker.pipeline import automatic, budget, recovery
 from quorate.checker.pipeline.diagnosis import explosion
 from quorate.checker.pipeline.recovery import is_checked_by_default
+from quorate.checker.runtime import pulse
 from quorate.checker.runtime.deadline import Deadline
 from quorate.checker.strategies import scheduler
 from quorate.checker.strategies.auto_bounds import driver, higher_bounds, raising, required
@@ -50,6 +52,13 @@ def ample_time():
 def no_watchdog(monkeypatch):
     """Leave a limit to the search itself, however long the model takes to load."""
     monkeypatch.setattr(watchdog, "STARTUP_SECONDS", AMPLE)
+
+
+@pytest.fixture
+def no_earlier_stops(monkeypatch):
+    """Keep the watchdog from waiting for the stops and traces of other tests, whose clocks may have been far ahead."""
+    monkeypatch.setattr(LimitExceeded, "latest", -math.inf)
+    monkeypatch.setattr(pulse, "_trace_work", pulse._TraceWork())
 
 
 def nothing(*_, **__):

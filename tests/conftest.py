@@ -22,6 +22,7 @@ from .budgets import (  # noqa: F401
     a_few_bounds,
     ample_time,
     given_bounds,
+    no_earlier_stops,
     no_second_level,
     no_walks,
     no_watchdog,

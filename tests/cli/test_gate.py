@@ -276,6 +276,7 @@ def test_an_undecided_loss_fails_a_strict_gate_unless_it_is_accepted(quorate, of
     expect(quorate(*GATE), 0, "accepted", "no weakening")
 
 
+@pytest.mark.usefixtures("no_earlier_stops")
 def test_the_search_for_losses_obeys_the_time_limit_in_its_preparation(quorate, office, monkeypatch):
     monkeypatch.setattr("quorate.checker.workflows.ci.gate.LOCKSTEP_STATES", 2)
     monkeypatch.setattr("quorate.checker.workflows.compare.reach.Reach.__init__", lambda *_, **__: time.sleep(60))

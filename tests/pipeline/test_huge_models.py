@@ -142,7 +142,7 @@ def hang(*_, **__):
 
 
 @pytest.fixture
-def prompt_watchdog(monkeypatch):
+def prompt_watchdog(monkeypatch, no_earlier_stops):
     """Remove the watchdog's delays, and free its signal."""
     monkeypatch.setattr(watchdog, "STARTUP_SECONDS", 0.0)
     monkeypatch.setattr(watchdog, "GRACE_SECONDS", 0.3)
@@ -167,6 +167,7 @@ def test_a_limit_ends_the_planning_of_automatic_bounds(monkeypatch):
     assert (result.verdict, result.stop_reason) == (Verdict.INCONCLUSIVE, StopReason.TIME)
 
 
+@pytest.mark.usefixtures("no_earlier_stops")
 def test_a_limit_ends_the_preparation_of_tables(monkeypatch):
     """That runs in another thread, which no signal reaches."""
     decoded, decode = [], LocalTables._envelope

@@ -62,6 +62,7 @@ def test_progress_names_the_violation_while_its_trace_is_missing(monkeypatch, tm
     assert (result.verdict, result.violation.length, announced.exists()) == (Verdict.VIOLATED, 6, True)
 
 
+@pytest.mark.usefixtures("no_earlier_stops")
 @pytest.mark.parametrize("is_budget", [True, False])
 def test_the_watchdog_waits_for_a_trace_only_after_a_budget(monkeypatch, is_budget):
     monkeypatch.setattr(watchdog, "STARTUP_SECONDS", 0.0)

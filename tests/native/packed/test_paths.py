@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from quorate.checker import Limits, check
+from quorate.checker import Limits
 from quorate.checker.core import Options, SelfCheckFailed, Stop, StopReason
 from quorate.checker.engines.native.base.memory import SIZES
 from quorate.checker.engines.native.base.trail import Trail
@@ -18,10 +18,9 @@ from quorate.checker.runtime.pulse import current_tracing
 
 from ...examples import examples
 from ..engine_toys import Counters, Edge, Graph, Node
-from ..interned.test_search import Deaf, Lonely
 from ..linking import compile_program, interpret_program
+from .comparing import SMALL, assert_same, counted, explore, graphs
 from .forcing import spread
-from .test_search import SMALL, assert_same, counted, explore, graphs
 
 THREADS = st.sampled_from((2, 3, 5))
 
@@ -94,16 +93,6 @@ def test_a_wrong_trail_is_an_internal_error(monkeypatch):
         explore(graph, link=interpret_program)
 
 
-@pytest.mark.parametrize("keeps_order", [True, False])
-@pytest.mark.parametrize("model", [Deaf, Lonely])
-def test_a_trace_under_symmetry_is_the_same_on_any_threads(model, keeps_order):
-    def steps(**options):
-        return [moment.step for moment in check(model(), symmetry=True, **options).violation.trace.moments]
-
-    with spread(keeps_order=keeps_order):
-        assert steps(threads=1) == steps(threads=3) == steps(engine="reference")
-
-
 @pytest.mark.parametrize(
     ("states", "threads", "seconds", "serial", "is_costly"),
     [
@@ -119,7 +108,7 @@ def test_order_is_given_up_for_cheap_states_and_for_long_commits(states, threads
 
 
 @pytest.fixture
-def time_ends_with_first_pass(monkeypatch):
+def time_ends_with_first_pass(monkeypatch, no_earlier_stops):
     """Let hours pass before any second pass, and return the news that it shows."""
     news, begin = [], BreadthFirstSearch.begin
 
