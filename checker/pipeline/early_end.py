@@ -1,4 +1,4 @@
-"""The result of a check that a limit, an interrupt or an internal error has ended between its searches."""
+"""The result of a check that a limit, an interrupt or an internal error has ended after a confirmed violation."""
 
 from __future__ import annotations
 
@@ -9,7 +9,6 @@ from ...models.language.diagnostics import Code, Diagnostic
 from ...models.language.excuses import describe_internal_error
 from ...models.language.external import is_external
 from ..core import INTERRUPTED, Doubt, LimitExceeded, SearchResult, Stop, StopReason, decide
-from ..core.results.verdict import UNDECIDED
 from ..core.stages import EXPLAINING, SHRINKING, StageReporter
 from .commands import suggest_commands
 from .phases import CheckLog
@@ -63,27 +62,6 @@ def end_early(log: CheckLog, request: CheckRequest, cause: BaseException, stages
         warnings=(*result.warnings, warning),
     )
     return replace(log, result=decide(result, [Doubt(stop, stop.reason)], expected=request.expected))
-
-
-def log_stopped_check(protocol: Protocol, stop: Stop, seconds: float) -> CheckLog:
-    """Return the log of a check that a limit has ended outside a search. It builds nothing, which may take as long."""
-    result = SearchResult(
-        model=type(protocol).__name__,
-        parameters=dict(protocol.parameters),
-        engine="native",
-        verdict=UNDECIDED,
-        reason=stop,
-        distinct_states=0,
-        generated_states=0,
-        depth=0,
-        cut={},
-        elapsed_seconds=seconds,
-        properties={},
-        violations=(),
-        actions={},
-        stop_reason=stop.reason,
-    )
-    return CheckLog(decide(result, [Doubt(stop, stop.reason)]))
 
 
 def log_kept_result(protocol: Protocol, request: CheckRequest, result: SearchResult) -> CheckLog:

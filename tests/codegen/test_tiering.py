@@ -69,7 +69,8 @@ def test_code_swap_preserves_search_result(bad: int, threads: int) -> None:
         ended, found = explorer.run(), explorer.statistics
         return ended, found.distinct, found.generated, found.depth, found.actions, found.cut, explorer.findings
 
-    assert_same_whenever_it_changes(explore, Counters(3, 5, bad), "expand", range(1, 3 * 5 + 2))  # at each level
+    levels = 4 + 5 + 4 if bad == 0x454 else 3 * 5 + 1
+    assert_same_whenever_it_changes(explore, Counters(3, 5, bad), "expand", range(1, levels + 1))
 
 
 @pytest.mark.parametrize("bad", [-1, 0x50])

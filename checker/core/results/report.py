@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from functools import cached_property, partial
 from typing import Any, Protocol
 
+from ....models import language
 from ....models.language import Crash, Fifo, LostDisk, RestoredDisk
 from ....models.language.diagnostics import Code, Diagnostic
 from ....models.semantics import System
@@ -239,6 +240,27 @@ class FinishedRun:
         # With a start state, an action may have been needed only in the trace prefix.
         idle = [] if self.problem.beginning else idle_steps(self._actions())
         return [*map(describe_idle, idle), *map(describe_vacuous, self.problem.evaluator.vacuous())]
+
+
+def stopped_result(protocol: language.Protocol, stop: Stop, seconds: float) -> SearchResult:
+    """Return the result of a check that a limit has ended outside a search. It builds nothing, which may take as long."""
+    result = SearchResult(
+        model=type(protocol).__name__,
+        parameters=dict(protocol.parameters),
+        engine="native",
+        verdict=UNDECIDED,
+        reason=stop,
+        distinct_states=0,
+        generated_states=0,
+        depth=0,
+        cut={},
+        elapsed_seconds=seconds,
+        properties={},
+        violations=(),
+        actions={},
+        stop_reason=stop.reason,
+    )
+    return decide(result, [Doubt(stop, stop.reason)])
 
 
 def _disk_loss_warnings(system: System, violations: Sequence[Violation]) -> Iterator[Diagnostic]:
