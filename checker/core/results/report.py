@@ -243,7 +243,7 @@ class FinishedRun:
 
 
 def stopped_result(protocol: language.Protocol, stop: Stop, seconds: float) -> SearchResult:
-    """Return the result of a check that a limit has ended outside a search. It builds nothing, which may take as long."""
+    """Return the result of a check that a limit has ended outside a search. It needs no `System`."""
     result = SearchResult(
         model=type(protocol).__name__,
         parameters=dict(protocol.parameters),
