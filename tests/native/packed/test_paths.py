@@ -100,6 +100,7 @@ def test_a_wrong_trail_is_an_internal_error(monkeypatch):
         (10**6, 1, 0.3, 0.0, True),
         (10**6, 2, 3.0, 1.0, True),
         (10**6, 32, 3.0, 0.2, True),
+        (10**4, 2, 0.03, 0.02, False),
         (JUDGED_STATES - 1, 2, 0.001, 0.001, False),
     ],
 )

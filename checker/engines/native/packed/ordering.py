@@ -23,8 +23,11 @@ from .cells import BATCHES_END, BUFFER_CELLS, FIRST_BATCH, NEXT_BATCH
 BUFFERS_PER_THREAD = 3
 """How far preparation may run ahead of the commits. With fewer, a thread that the system pauses holds up the others."""
 
-JUDGED_STATES = 50_000
+JUDGED_STATES = 5_000
 """The size of a level from which its time says what the order costs."""
+
+JUDGED_SECONDS = 0.2
+"""The CPU time of a level from which one slow commit, such as that of a cross-check, does not decide about it."""
 
 LEAST_STATE_SECONDS = 1e-6
 """The CPU time for each state at which the copies and the trail add a few per cent."""
@@ -43,7 +46,9 @@ def is_order_costly(states: int, threads: int, seconds: float, serial_seconds: f
     """Return whether a level that took these CPU times, in all and in commits, would be faster in any order."""
     if states < JUDGED_STATES:
         return False
-    return seconds < LEAST_STATE_SECONDS * states or serial_seconds > MOST_SERIAL_LOAD * seconds / threads
+    if seconds < LEAST_STATE_SECONDS * states:
+        return True
+    return seconds >= JUDGED_SECONDS and serial_seconds > MOST_SERIAL_LOAD * seconds / threads
 
 
 @dataclass(eq=False)
