@@ -26,6 +26,9 @@ class FieldPosition(NamedTuple):
 class StateReader(ABC):
     """The parts of one search's states that matter once faults stop. Equal keys stand for equal parts."""
 
+    is_listing = False
+    """Whether its states come from `Options.listing`, and so lack their messages and are not in breadth-first order."""
+
     @abstractmethod
     def decode(self, stored: Any) -> State:
         """Return the whole state."""

@@ -38,8 +38,8 @@ class StuckDetector:
     Undecided states have `patience` of their own, so that they do not take the work of the others.
 
     `states` counts those that met the precondition. States that differ only in what recovery ignores count as one.
-    `unknown` counts those that need higher bounds, with which their fields are not known. `stuck` is the state at which
-    the latest search ended.
+    `unknown` counts those that need higher bounds, with which their fields are not known. `stuck` is the latest
+    state that it has accepted, and `failure` the error of the goal in that state, if any.
     """
 
     def __init__(
@@ -61,12 +61,12 @@ class StuckDetector:
         self.offered = 0
         self.unknown = 0
         self.stuck: State | None = None
+        self.is_stuck_in_listing = False
         self.passes_over: Callable[[State], bool] = lambda _: False
         """Whether a stuck state is known not to end the search. Raises: as `RecoveryChecker.find_stuck`."""
         self.undecided: set[tuple[object, ...]] = set()
         self.example = ""
-        self.example_number = 0
-        """The first undecided state as text, and its number among those offered."""
+        """The first undecided state as text."""
         self.example_state: State | None = None
         self.failure: PropertyFailed | None = None
         self._reader: StateReader | None = None
@@ -80,6 +80,11 @@ class StuckDetector:
         if not (self._is_repetition and self.undecided):
             return len(self.undecided) >= MAX_UNDECIDED
         return len(self.undecided) >= MAX_REPEATED_UNDECIDED or self._patience.is_low
+
+    @property
+    def is_listing(self) -> bool:
+        """Whether the latest states came from a listing."""
+        return self._reader is not None and self._reader.is_listing
 
     @property
     def is_spent(self) -> bool:
@@ -104,8 +109,6 @@ class StuckDetector:
             self._checked = set()
             self._starts = {}
             self.unknown = 0
-            self.stuck = None
-            self.failure = None
             self._local_states = [set() for _ in state.reader.parts(state.stored)]
         is_sample = self._is_sample or len(self.undecided) >= MANY_UNDECIDED
         if is_sample and not self._has_new_local_state(state) and self.offered % SAMPLE_INTERVAL:
@@ -159,6 +162,7 @@ class StuckDetector:
         applied = checker.applied
         started = work_done()
         is_stuck = False
+        failure = None
         charge(2 * SECONDS_PER_STEP)
         try:
             with allowing(self._patience.seconds) as allowance:
@@ -168,13 +172,15 @@ class StuckDetector:
         except UnknownStart:
             self.unknown += 1
         except PropertyFailed as failed:
-            self.failure = failed
+            failure = failed
             is_stuck = True
         except Undecided as undecided:
             self._note_undecided(state, undecided.down, work_done() - started)
         self.states += checker.applied > applied
         if is_stuck:
             self.stuck = state
+            self.failure = failure
+            self.is_stuck_in_listing = self.is_listing
         elif self.has_given_up:
             raise LimitExceeded(Stop("too many states are undecided", StopReason.STATES))
         return is_stuck
@@ -182,7 +188,6 @@ class StuckDetector:
     def _note_undecided(self, state: State, down: Down, seconds: float) -> None:
         if not self.undecided:
             self.example = describe_state(self.checker.system, state, down)
-            self.example_number = self.offered
             self.example_state = state
         self.undecided.add((state.shared, state.processes, state.network if self._reads_network else None))
         self._patience.note_undecided(seconds)

@@ -17,6 +17,7 @@ from ....traces import Trace
 from ...core import (
     COMPLETED,
     LimitExceeded,
+    Limits,
     ModelFailed,
     Options,
     SearchResult,
@@ -51,6 +52,9 @@ SETUP_SECONDS = 0.1
 LEAST_SECONDS = 0.2
 """The work that a run does however short the user's time budget is."""
 
+SHORTER_TRACE_STATES = 10_000
+"""The further states in which a breadth-first search may look for an undecided state of a listing."""
+
 
 class Checked(NamedTuple):
     """The `detail` of a run: the numbers of its start states, and the trace to a stuck one if it `found` any."""
@@ -80,6 +84,8 @@ class Checked(NamedTuple):
     """The error that the goal raised or, at raised bounds, a step."""
     raised: frozenset[str] = frozenset()
     """The bounds that the searches for a recovery have raised."""
+    is_listing: bool = False
+    """Whether the states came from a listing, whose order is not that of a breadth-first search."""
 
 
 @dataclass(frozen=True)
@@ -124,6 +130,8 @@ class GoalRunner:
         searches = MachineSearches(self.query.protocol, options, is_running=not is_initial)
         make_search = MeteredSearch if self.engine == "reference" else searches.make
         checker = RecoveryChecker(System(problem.problem.system.protocol), self.goal, self.scope, make_search)
+        if isinstance(run, Search) and not checker.reads_network:
+            options = replace(options, listing=self._limit_listing(run, options.limits))
         detector = StuckDetector(
             checker,
             partial(self._is_spent, run),
@@ -155,6 +163,7 @@ class GoalRunner:
             unknown=detector.unknown,
             capacity=explored.capacity,
             raised=checker.raised,
+            is_listing=detector.is_listing,
         )
         if explored.unrefuted is not None:
             trace = replace(explored.unrefuted, violated=explored.unrefuted.violated or self.goal.name)
@@ -218,6 +227,17 @@ class GoalRunner:
         focus = run.focus if isinstance(run, Walks) and run.focus else options.focus
         return replace(options, ceiling=ceiling, is_metered=True, threads=1, limits=limits, focus=focus)
 
+    def _limit_listing(self, run: Search, limits: Limits) -> Limits | None:
+        """Return the work and time of a search that may list its states. The user's limits on them ask for an order."""
+        if limits.states is not None or limits.depth is not None:
+            return None
+        deadline = self.schedule.deadline if self.schedule else None
+        if deadline is None:
+            return replace(limits.time, work=run.allowance if math.isfinite(run.allowance) else None)
+        if run.earlier_work:  # it goes on after the deadline
+            return Limits(work=2 * run.earlier_work)
+        return Limits(seconds=deadline.seconds, since=deadline.since)
+
     def _seconds_for_undecided(self, run: Search | Walks) -> float:
         if not run.earlier_work:
             return QUICK_SECONDS
@@ -242,13 +262,19 @@ class GoalRunner:
     def _find_trace(self, run: Search | Walks, detector: StuckDetector, options: Options) -> Trace | None:
         """Repeat a run up to its first undecided state, and return the trace to that."""
         numbers = count(1)
-        wanted = detector.example_state
+        assert detector.example_state is not None
+        identify = detector.checker.identify
+        wanted = identify(detector.example_state)
+        # A listing is followed by a breadth-first search for a shorter trace, which offers the states again.
+        most = detector.offered + (SHORTER_TRACE_STATES if detector.is_listing else 0)
 
         def is_target(state: StoredState) -> bool:
-            if next(numbers) > detector.example_number:
-                raise LimitExceeded(Stop.at_states(detector.example_number))
-            return state.decode() == wanted
+            if next(numbers) > most:
+                raise LimitExceeded(Stop.at_states(most))
+            return identify(state.decode()) == wanted
 
+        if options.listing is not None:  # what is left of the work or the time must not decide the order
+            options = replace(options, listing=Limits() if detector.is_listing else None)
         options = _with_paths(run, replace(options, is_target=is_target, limits=options.limits.uncounted))
         try:
             result = self._explore(run, self.query.problem_at(run.parameters), options)

@@ -50,12 +50,17 @@ def explore_start_states(
         return Explored(first(problem, options), detector.states)
     except SpuriousTrace as error:
         spurious = error
-        stuck = detector.stuck
+    stuck = _stuck_state(spurious, detector)
     explored = _search_own_network(engine, problem, options, detector, spurious)
     is_settled = explored.result.exhaustive and explored.capacity is None
     if is_settled or explored.result.violations or explored.result.interrupted:
         return explored
     return _search_past(first, problem, options, detector, spurious, stuck) or explored
+
+
+def _stuck_state(spurious: SpuriousTrace, detector: StuckDetector) -> State | None:
+    """Return the state at which a search has just ended, unless a step has failed."""
+    return detector.stuck if spurious.trace.kind == "run" else None
 
 
 def _search_own_network(
@@ -124,7 +129,7 @@ def _search_past(
                 result = first(problem, options)
             except SpuriousTrace as error:
                 spurious = error
-                stuck = detector.stuck
+                stuck = _stuck_state(spurious, detector)
             else:
                 return Explored(result, detector.states) if result.violations or result.interrupted else None
         return None

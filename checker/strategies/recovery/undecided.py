@@ -97,6 +97,8 @@ def _choose(first: Outcome, repetition: Outcome) -> Outcome:
         return repetition
     if is_undecided(repetition) or repetition.detail.stop or repetition.result is None:
         return replace(first, detail=first.detail._replace(stop=repetition.detail.stop, error=repetition.detail.error))
+    if not repetition.is_exhaustive and repetition.detail.is_listing != first.detail.is_listing:
+        return first  # in another order, it may not have met the undecided states
     return repetition
 
 

@@ -91,6 +91,8 @@ CUT_TITLES = 121
 SURPRISE, COPIED = 122, 123
 REPORTS_PARTS = 124
 """Whether the driver is told of each control state that has a local or shared state for the first time."""
+IS_LISTING = 125
+"""Whether the sweep lists its control states, and gives each message set an item that tells how it was reached."""
 HEADER = 128
 
 # A row of PROCESS_TABLE. Interchangeable processes share the analysis of their representative.
@@ -192,9 +194,10 @@ ADDRESS_BITS = 40
 
 # A control state has these cells, its key, its union of observed messages, and the first node of its antichain.
 # A key is a local state per process and the shared state. A node is a link, with the flag EXPANDED, and a set.
+# In a listing, the address of the set's item follows.
 FLAGS, QUEUE_NEXT, KEY = range(3)
 QUEUED, OPENED, OUTSIDE, FLAG_BITS = 1, 2, 4, 3
-"""Only an ordered search notes that a state is OUTSIDE the constraints.
+"""Only an ordered search or a listing notes that a state is OUTSIDE the constraints.
 
 Above these flags is the address of a node with the messages whose steps have been counted.
 
@@ -203,13 +206,15 @@ In a model that uses `heard`, that node links to a copy of each set that has bee
 EXPANDED = 1
 
 # A successor waits with these cells, its key and its messages, so that the cache misses of several overlap.
-WAITING_BUCKET, WAITING_HASH, WAITING_KEY = range(3)
+WAITING_BUCKET, WAITING_HASH, WAITING_PARENT, WAITING_KEY = range(4)
 MAX_WAITING = 32
 MAX_TODO = 16
 """The number of message sets of a control state that are expanded together."""
 
 # An item of the breadth-first search.
 NEXT_ITEM, PARENT_ITEM, CONTROL, MESSAGES = range(4)
+PATH_LENGTH = MESSAGES
+"""An item of a listing has this in place of messages. Only the first item of each control state is in the list."""
 
 # A step that was gathered: its entry, the mask of the sets that enable it, how often to count it, and its column.
 ENTRY, ENABLED, NEW, ORIGIN = range(4)
@@ -222,9 +227,12 @@ COUNTDOWN, IS_SAMPLING, IS_NEW_BRANCH = range(14, 17)
 ITEM, ITEMS_LEFT, LAST_ITEM, ITEMS_FOUND = range(17, 21)
 EARLIER, CUT = 21, 22
 """The sets with which the control state was expanded before, and the way in which the current step is cut short."""
+SOURCE_ITEM = 23
 FREE_TABLES = 24
 """A free list of slot arrays for each size."""
-WORKER_HEAD = 72
+TODO_ITEMS = 72
+"""In a listing, the item of each set that is expanded. SOURCE_ITEM is the one whose successor is offered."""
+WORKER_HEAD = TODO_ITEMS + MAX_TODO
 
 # Cells of the arena of the per-process analysis, after the allocator's.
 FIRST_NODE, LAST_NODE, NODE_COUNT, CURSOR, MOVES, STAMP, EFFECTS, CURRENT, OTHER, LABELS, MARKS, ORDER = range(32, 44)

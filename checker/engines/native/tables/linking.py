@@ -27,7 +27,7 @@ _NOT_INLINED = {
     *("intern_shared", "intern_letter", "grow_bucket", "remember_tried", "saturate", "flush", "take_shared_move"),
     *("load_state", "judge", "conclude", "send_stacked", "refill", "evaluate", "expand", "merge", "route_letters"),
     *("run_model", "run_cut", "run_to_query", "record_move", "effect_of", "grow_guard", "add_demand", "intern_query"),
-    *("keep_essential", "passes_guard", "deliver", "sample", "projection_of", "is_predicted_move"),
+    *("keep_essential", "passes_guard", "deliver", "sample", "projection_of", "is_predicted_move", "note_path"),
 }
 """These are exported, which keeps them from being inlined. Copies of them would multiply the time to compile."""
 

@@ -1,4 +1,4 @@
-"""Reading the states of an ordered table search, each given by the address of its item."""
+"""Reading the states of an ordered table search or a listing, each given by the address of its item."""
 
 from __future__ import annotations
 
@@ -41,3 +41,12 @@ class ItemReader(StateReader):
 
     def messages(self, packet: Envelope) -> Iterable[Envelope]:
         return (packet,)
+
+
+class ListingReader(ItemReader):
+    """The reader of the items of a listing, whose states have no messages."""
+
+    is_listing = True
+
+    def decode(self, stored: int) -> State:
+        return self._model.control_state(self._memory, self._key(stored))

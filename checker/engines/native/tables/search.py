@@ -62,6 +62,8 @@ class Mode(Enum):
     """The messages that properties read are kept in one union per control state, which over-approximates."""
     SWEEP = auto()
     """They are part of each message set. A state that a constraint prunes still takes its send-only steps."""
+    LISTING = auto()
+    """The same on one thread, with a list of the control states and a path to each."""
     ORDERED = auto()
     """Breadth-first on one thread, without classes of messages, and with the path to each state."""
 
@@ -91,9 +93,10 @@ class TableSearch:
         self._statistics = statistics
         self._findings = findings
         self._is_ordered = mode is Mode.ORDERED
+        self._is_listing = mode is Mode.LISTING
         self._initial = Statistics()
         self._starts: list[State] = []
-        self._pool = ThreadPool(1 if self._is_ordered else options.workers)
+        self._pool = ThreadPool(1 if self._is_ordered or self._is_listing else options.workers)
         self._reporting = threading.Lock()
         self._titles = [title for title in model.system.titles() if model.system.takes(title)]
         self._bounds = list(dict.fromkeys((*model.linked.code.bounds, *model.tables.bounds)))
@@ -196,6 +199,7 @@ class TableSearch:
                 cells.OBSERVED_COUNT: len(codes),
                 cells.IS_APART: mode is Mode.UNION,
                 cells.IS_ORDERED: mode is Mode.ORDERED,
+                cells.IS_LISTING: mode is Mode.LISTING,
             }
         )
 
@@ -207,6 +211,7 @@ class TableSearch:
         span = header[cells.PROCESSES] * (header[cells.MAX_DEPTH] >> shift) + crash
         ring = 1 if self._is_ordered else 1 << span.bit_length()
         shards = 1 if threads == 1 else 1 << (SHARDS_PER_THREAD * threads - 1).bit_length()
+        may_return = bool(self._model.reduction and self._model.reduction.uncounted)
         self._arena.set(
             {
                 cells.RANK_SHIFT: shift,
@@ -214,7 +219,7 @@ class TableSearch:
                 cells.RING: ring,
                 cells.SHARDS: shards,
                 cells.BUCKETS: self._arena.allocate(ring * shards * cells.BUCKET_CELLS),
-                cells.RETIRES: not self._is_ordered and not (self._model.reduction and self._model.reduction.uncounted),
+                cells.RETIRES: not (self._is_ordered or self._is_listing or may_return),
             }
         )
 
@@ -258,14 +263,18 @@ class TableSearch:
                 worker.write(header[cells.SCRATCH_AT], self._model.linked.layout.flatten(state))
                 self._call("enter", worker.address)
             with self._pool:
-                if self._is_ordered:
-                    self._descend(root)
-                else:
-                    self._sweep()
+                self._traverse(root)
         finally:
             self._count()
         if not self._statistics.distinct and not self._findings.found:
             raise no_initial_state(self._model.system)
+
+    def _traverse(self, root: int) -> None:
+        """Expand all states, given the item before the first."""
+        if self._is_ordered:
+            self._descend(root)
+        else:
+            self._sweep()
 
     def _call(self, kernel: str, *arguments: int) -> int:
         result = self._caller.call(kernel, *arguments)

@@ -20,6 +20,7 @@ from ..cells import (
     FULL,
     HEAD,
     HEARS,
+    IS_LISTING,
     IS_ORDERED,
     ITEM,
     ITEMS_FOUND,
@@ -30,6 +31,7 @@ from ..cells import (
     NEXT_ITEM,
     OPENED,
     PARENT_ITEM,
+    PATH_LENGTH,
     PROCESSES,
     QUEUE_LENGTH,
     QUEUE_NEXT,
@@ -49,6 +51,7 @@ from ..cells import (
     WAITING_BUCKET,
     WAITING_HASH,
     WAITING_KEY,
+    WAITING_PARENT,
 )
 from .guards import keep_essential
 from .interning import acquire, allocate, clear, differ, halt, hash_cells, slot_mask
@@ -81,6 +84,12 @@ def unite(messages: Words, others: Words, words: Word) -> Word:
 def first_node(a: Words, control: Word) -> Word:
     """Return the node that lies inside a control state."""
     return control + KEY + a[PROCESSES] + 1 + a[SEEN_WORDS]
+
+
+@kernel
+def node_size(a: Words) -> Word:
+    """Return the number of cells in a node."""
+    return 1 + a[SET_WORDS] + a[IS_LISTING]
 
 
 @kernel
@@ -152,8 +161,9 @@ def store_successor(a: Words, w: Words, waiting: Words) -> Word:
         return 0
     slot = find_slot(a, a[bucket + SLOTS], waiting[WAITING_HASH], at(waiting, WAITING_KEY))
     control = a[slot] & ADDRESS
-    if control == 0:
-        control = reuse(a, w, FREE_CONTROLS, first_node(a, 0) + 1 + words)
+    is_new = control == 0
+    if is_new:
+        control = reuse(a, w, FREE_CONTROLS, first_node(a, 0) + node_size(a))
         a[slot] = waiting[WAITING_HASH] & ~ADDRESS | control
         a[bucket + COUNT] += 1
         a[control + FLAGS] = 0
@@ -163,6 +173,8 @@ def store_successor(a: Words, w: Words, waiting: Words) -> Word:
         copy(at(a, first_node(a, control) + 1), messages, words)
     elif merge(a, w, control, messages) == 0:
         return 0
+    if a[IS_LISTING]:
+        note_path(a, w, control, waiting, is_new)
     if a[IS_ORDERED]:
         append_item(a, w, control, whole)
     elif a[control + FLAGS] & QUEUED == 0:
@@ -257,7 +269,7 @@ def replace_subsets(a: Words, w: Words, first: Word, messages: Words) -> Word:
             release(a, w, FREE_NODES, node)
         node = following
     if place == 0:
-        place = reuse(a, w, FREE_NODES, 1 + words)
+        place = reuse(a, w, FREE_NODES, node_size(a))
         a[place] = 0
         a[last] |= place << 1
     a[place] &= ~EXPANDED
@@ -269,7 +281,7 @@ def replace_subsets(a: Words, w: Words, first: Word, messages: Words) -> Word:
 def remember_tried(a: Words, w: Words, control: Word) -> Word:
     """Keep the union of the expanded sets, so that a second expansion does not count their steps again."""
     words = a[SET_WORDS]
-    tried = reuse(a, w, FREE_NODES, 1 + words)
+    tried = reuse(a, w, FREE_NODES, node_size(a))
     clear(at(a, tried), 1 + words)
     node = first_node(a, control)
     while node != 0:
@@ -285,7 +297,7 @@ def add_tried(a: Words, w: Words, tried: Word, messages: Words) -> Word:
     """Note that a set is expanded. A quorum guard may pass on the union but on no set, so guards need each of them."""
     unite(at(a, tried + 1), messages, a[SET_WORDS])
     if a[HEARS]:
-        node = reuse(a, w, FREE_NODES, 1 + a[SET_WORDS])
+        node = reuse(a, w, FREE_NODES, node_size(a))
         copy(at(a, node + 1), messages, a[SET_WORDS])
         a[node] = a[tried]
         a[tried] = node
@@ -313,6 +325,26 @@ def append_item(a: Words, w: Words, control: Word, messages: Words) -> Word:
     a[w[LAST_ITEM] + NEXT_ITEM] = item
     w[LAST_ITEM] = item
     w[ITEMS_FOUND] += 1
+    return 0
+
+
+@kernel
+def note_path(a: Words, w: Words, control: Word, waiting: Words, is_new: Word) -> Word:
+    """Give the set of a successor that has just been stored its item, and list the control state if it `is_new`."""
+    words = a[SET_WORDS]
+    parent = waiting[WAITING_PARENT]
+    item = allocate(a, w, PATH_LENGTH + 1)
+    a[item + PARENT_ITEM] = parent
+    a[item + CONTROL] = control
+    a[item + PATH_LENGTH] = a[parent + PATH_LENGTH] + 1 if parent else 0
+    node = first_node(a, control)
+    while node != 0:
+        if not differ(at(a, node + 1), at(waiting, WAITING_KEY + a[PROCESSES] + 1), words):
+            a[node + 1 + words] = item
+        node = a[node] >> 1
+    if is_new:
+        a[w[LAST_ITEM] + NEXT_ITEM] = item
+        w[LAST_ITEM] = item
     return 0
 
 

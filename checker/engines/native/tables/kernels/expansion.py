@@ -99,6 +99,7 @@ from ..cells import (
     SHARED_MOVES,
     SIZE_AT,
     SOURCE,
+    SOURCE_ITEM,
     STACK,
     STACK_AT,
     STATUS,
@@ -112,6 +113,7 @@ from ..cells import (
     TITLES,
     TODO,
     TODO_AT,
+    TODO_ITEMS,
     TRIED_AT,
     UNDECIDED,
     UNSEEN,
@@ -454,6 +456,7 @@ def offer_successors(a: Words, w: Words, p: Word, move: Word, enabled: Word) -> 
     w[PERMUTATION] = canonicalise(a, w)
     while enabled != 0 and load(a, STOP) == 0:
         messages = at(w, todo_at(a, ctz(enabled)))
+        w[SOURCE_ITEM] = w[TODO_ITEMS + ctz(enabled)]
         enabled &= enabled - 1
         if move == 0:
             saturate(a, w, messages, replies)

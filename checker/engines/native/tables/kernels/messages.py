@@ -46,6 +46,7 @@ from ..cells import (
     SIZE_AT,
     SIZE_BITS,
     SLOTS,
+    SOURCE_ITEM,
     STACK,
     STACK_AT,
     TAG,
@@ -55,6 +56,7 @@ from ..cells import (
     WAITING_BUCKET,
     WAITING_HASH,
     WAITING_KEY,
+    WAITING_PARENT,
 )
 from .antichains import bucket_at, flush, home_slot, waiting_at
 from .guards import passes_guard
@@ -225,6 +227,7 @@ def offer(a: Words, w: Words) -> Word:
     prefetch(a, (table >> SIZE_BITS) + home_slot(h, slot_mask(table)))
     waiting[WAITING_BUCKET] = bucket
     waiting[WAITING_HASH] = h
+    waiting[WAITING_PARENT] = w[SOURCE_ITEM]
     copy(at(waiting, WAITING_KEY), key, n + 1)
     if w[PERMUTATION] == 0:
         copy(at(waiting, WAITING_KEY + n + 1), at(w, a[NEXT_AT]), a[SET_WORDS] + a[SEEN_WORDS])

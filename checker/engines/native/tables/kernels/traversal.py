@@ -13,6 +13,7 @@ from ..cells import (
     FLAG_BITS,
     FLAGS,
     HEAD,
+    IS_LISTING,
     IS_ORDERED,
     ITEM,
     ITEMS_LEFT,
@@ -45,6 +46,7 @@ from ..cells import (
     STOP,
     TODO,
     TODO_AT,
+    TODO_ITEMS,
     TRIED_AT,
     WAITING,
 )
@@ -109,6 +111,8 @@ def sweep(a: Words, w: Words, budget: Word) -> Word:
             is_first = flags & OPENED == 0
             if evaluate(a, w, is_first, 1):
                 expand(a, w, is_first)
+            elif a[IS_LISTING]:
+                a[a[w[TODO_ITEMS] + CONTROL] + FLAGS] |= OUTSIDE
             budget -= 1
             idle = 0
             turn += 1
@@ -151,6 +155,8 @@ def take_control(a: Words, w: Words, bucket: Word) -> Word:
                 a[node] |= EXPANDED
                 copy(at(w, todo_at(a, count)), at(a, node + 1), words)
                 copy(at(w, todo_at(a, count) + words), at(a, first_node(a, control) - a[SEEN_WORDS]), a[SEEN_WORDS])
+                if a[IS_LISTING]:
+                    w[TODO_ITEMS + count] = a[node + 1 + words]
                 if tried:
                     add_tried(a, w, tried, at(a, node + 1))
                 count += 1
