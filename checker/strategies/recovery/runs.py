@@ -34,7 +34,7 @@ from ...engines.native.walks.simulation import NativeWalker
 from ...engines.reference import Walker
 from ...runtime.meter import charge, measuring
 from ..bounds.choices import Bounds
-from ..bounds.failures import Dismissal, FailureJudge
+from ..bounds.failures import Dismissal, FailureJudge, replay_on_declared_clusters
 from ..exhaustive import Engine, run_on_engine
 from ..problem import CompiledProblem
 from ..query import SearchQuery
@@ -84,6 +84,8 @@ class Checked(NamedTuple):
     """The error that the goal raised or, at raised bounds, a step."""
     raised: frozenset[str] = frozenset()
     """The bounds that the searches for a recovery have raised."""
+    is_stuck_below: bool = False
+    """Whether a smaller cluster has a stuck state, to which the same steps do not lead in the declared one."""
     is_listing: bool = False
     """Whether the states came from a listing, whose order is not that of a breadth-first search."""
 
@@ -109,6 +111,8 @@ class GoalRunner:
                 if isinstance(run, Search) and run.is_initial:
                     raise
                 outcome = self._after_error(run, error)
+            if isinstance(run, Search) and run.stands_for is not None:
+                outcome = _judge_smaller_cluster(run, outcome)
         return replace(outcome, cost=cost)
 
     @property
@@ -288,6 +292,20 @@ def _with_paths(run: Search | Walks, options: Options) -> Options:
     if isinstance(run, Walks):
         return options
     return replace(options, limits=replace(options.limits, states=options.limits.states or 2**62))
+
+
+def _judge_smaller_cluster(run: Search, outcome: Outcome) -> Outcome:
+    """Keep only what counts for the declared cluster. A correct protocol may well be stuck with too few processes."""
+    checked: Checked = outcome.detail
+    if checked.found is not None and not outcome.invalid:
+        if found := replay_on_declared_clusters(run, checked.found):
+            assert outcome.result is not None
+            violations = tuple(replace(violation, shortest=False) for violation in outcome.result.violations)
+            return Outcome(run, replace(outcome.result, violations=violations), detail=checked._replace(found=found))
+        return Outcome(run, detail=Checked(is_stuck_below=True))
+    if outcome.is_exhaustive and checked.states and not (checked.undecided or checked.unknown or checked.warning):
+        return outcome
+    return Outcome(run, detail=Checked(stop=checked.stop, has_run_out=checked.has_run_out))
 
 
 def _skip_bounds(run: Search | Walks, dismissal: Dismissal, checked: Checked) -> Outcome:

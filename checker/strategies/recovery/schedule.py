@@ -19,6 +19,7 @@ from ..auto_bounds.corners import Corner, is_costly
 from ..auto_bounds.required import plan_walks
 from ..auto_bounds.table import ROUNDS, VALUES, WalkRow
 from ..bounds.choices import Bounds
+from ..bounds.smaller_clusters import list_smaller_clusters
 from ..scheduler import Schedule
 from .undecided import is_undecided, merge_repetitions, repeat_if_undecided
 
@@ -79,7 +80,8 @@ class RecoverySchedule:
         if isinstance(run, Walks):
             return self._walk_ceiling
         # Each state of such a search would be as wide as the messages of the highest bounds.
-        return self._own_ceiling if run.is_initial and reads_network else self._search_ceiling
+        is_raised = not run.is_initial and run.stands_for is None
+        return self._own_ceiling if reads_network and not is_raised else self._search_ceiling
 
     def schedule(self, goal: str) -> Schedule:
         """Yield the searches and, beside them, the walks."""
@@ -110,6 +112,9 @@ class RecoverySchedule:
         allowance = RECOVERY_INITIAL_SECONDS if self.deadline is None else math.inf
         first = yield Search(self._bounds.given, goal, kind=SearchKind.INITIAL, allowance=allowance)
         best: Outcome = yield from repeat_if_undecided(first)
+        if best.detail is not None and best.detail.has_run_out and not is_undecided(best) and self.deadline is None:
+            yield from self._search_smaller_clusters(goal)
+            return
         outcomes = [best]
         too_large = list[str]()
         last = total_cost(outcomes) + RECOVERY_RAISING_SECONDS / self._goals
@@ -129,6 +134,22 @@ class RecoverySchedule:
                     best = outcomes[-1]
                 else:
                     too_large.append(name)
+
+    def _search_smaller_clusters(self, goal: str) -> Schedule:
+        """Spend the share of higher bounds on the largest smaller cluster that it suffices for."""
+        given = self._bounds.given
+        smaller = list(list_smaller_clusters(self._bounds, given))
+        outcomes: list[Outcome] = []
+        for parameters in smaller:
+            left = RECOVERY_RAISING_SECONDS / self._goals - total_cost(outcomes)
+            # The smallest cluster is the likeliest to finish, so it gets a turn even if the others have left nothing.
+            allowance = max(left, LEAST_SEARCH_SECONDS) if parameters is smaller[-1] else left / 2
+            if allowance < LEAST_SEARCH_SECONDS:
+                continue
+            outcome = yield Search(parameters, goal, allowance=allowance, stands_for=given)
+            outcomes.append(outcome)
+            if outcome.detail is None or not outcome.detail.has_run_out:
+                return
 
     def _list_raises(self) -> Iterator[tuple[str, int]]:
         for _ in range(1 if self.deadline is None else TIMED_TURNS):

@@ -2,7 +2,7 @@
 
 One stuck state, in any run, violates the goal. One state that stays undecided makes the check inconclusive, and so does
 a precondition that no state meets. Otherwise the goal holds, with a warning if the budget ended before all states at
-the declared bounds were tested.
+the declared bounds were tested. A smaller cluster then takes the place of the higher bounds.
 """
 
 from __future__ import annotations
@@ -12,6 +12,7 @@ from dataclasses import replace
 
 from ....models.language.diagnostics import ENGINE_FALLBACKS, Code, Diagnostic, distinct_causes, select_warnings
 from ....models.language.limits import declared_bounds
+from ....models.language.parameters import without_derived
 from ....models.semantics import System
 from ....models.semantics.recovery.checker import HEADROOM
 from ....traces import Trace
@@ -184,6 +185,29 @@ class StuckSearch:
         query = self._runner.query
         return bool(Symmetry(System(query.protocol), query.program.asymmetric).orbits)
 
+    def _describe_partial(self, outcomes: Sequence[Outcome]) -> str:
+        """Say what a check covers that did not finish the declared bounds. Its only command is one that has ended."""
+        states = _checked(outcomes[0]).states
+        text = f"{self._name} was checked in only the first {states:,} states within the initial bounds"
+        for outcome in outcomes:
+            if not isinstance(outcome.run, Search) or outcome.run.stands_for is None:
+                continue
+            options = self._format_options(outcome.run)
+            if _checked(outcome).is_stuck_below:
+                text += f"; a smaller cluster, which may be too small for the protocol, is stuck: see {options}"
+            elif outcome.is_exhaustive:
+                text += f", and in all {_checked(outcome).states:,} of a smaller cluster, as with {options}"
+        return f"{text}; a longer --time checks more of the initial bounds"
+
+    def _format_options(self, run: Search) -> str:
+        """Return the options that repeat the search of a smaller cluster."""
+        protocol = self._runner.query.protocol
+        own = without_derived(type(protocol), run.parameters)
+        options = [f"-p {name}={value}" for name, value in own.items() if value != protocol.parameters[name]]
+        if self._has_symmetry():
+            options.append("--symmetry")
+        return " ".join([*options, "--property", self._name])
+
     def _list_caveats(self, outcomes: Sequence[Outcome]) -> Iterator[Diagnostic]:
         """Yield the warnings for a pass."""
         name = self._name
@@ -192,12 +216,7 @@ class StuckSearch:
         if schedule is not None and schedule.is_cut_short(outcomes):
             yield Diagnostic(_SHORT_WARNING, Code.UNFINISHED_SEARCH, name)
         elif initial.has_run_out:
-            options = "--exactly --symmetry --recovery" if self._has_symmetry() else "--exactly --recovery"
-            text = (
-                f"{name} was checked in only the first {initial.states:,} states within the initial bounds; "
-                f"to check all, add {options}, or give a longer --time"
-            )
-            yield Diagnostic(text, Code.PARTIAL_RECOVERY, name, detail="budget")
+            yield Diagnostic(self._describe_partial(outcomes), Code.PARTIAL_RECOVERY, name, detail="budget")
         if initial.unknown:
             text = (
                 f"{name} was not checked in {pluralise(initial.unknown, 'state')} that need higher bounds to recover: "

@@ -50,6 +50,14 @@ def explore_start_states(
         return Explored(first(problem, options), detector.states)
     except SpuriousTrace as error:
         spurious = error
+    if _stuck_state(spurious, detector) and detector.is_stuck_in_listing:
+        # The sweep gathers messages on its way, so its path may need a duplicate where a shortest one does not.
+        try:
+            result = first(problem, replace(options, listing=None))
+            if result.violations or result.interrupted:
+                return Explored(result, detector.states)
+        except SpuriousTrace as error:
+            spurious = error
     stuck = _stuck_state(spurious, detector)
     explored = _search_own_network(engine, problem, options, detector, spurious)
     is_settled = explored.result.exhaustive and explored.capacity is None
