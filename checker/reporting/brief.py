@@ -195,7 +195,7 @@ def _larger_bounds_rows(result: Result, coverage: Coverage) -> Rows:
         yield "not raised", coverage_text.describe_kept(coverage)
     if result.passing:
         yield "passes", coverage_text.command(replace(result, follow_up=result.passing))
-    if result.verdict is not Verdict.HOLDS and not coverage.is_final:
+    if result.verdict is not Verdict.HOLDS and not (coverage.is_final or coverage_text.shows_loop(result)):
         yield "continue", coverage_text.command(result)
 
 

@@ -127,6 +127,14 @@ def _pad(column: Sequence[str], justified: Callable[[str, int], str]) -> list[st
     return [justified(cell, width) for cell in column]
 
 
+def shows_loop(result: Result) -> bool:
+    """Return whether a result has the trace of a loop that leaves a temporal property undecided, whatever the time."""
+    trace = result.unconfirmed
+    if trace is None or result.temporal is None:
+        return False
+    return trace.kind == "run" and trace.violated in result.temporal.undecided
+
+
 def command(result: Result, *options: str) -> str:
     """Return the command that reproduces a result's violations or, without any, searches for longer.
 

@@ -10,7 +10,7 @@ from dataclasses import replace
 import click
 
 from ...traces import EXPORTERS, Trace, needs
-from ...traces.display.model_values import format_bounds, pluralise
+from ...traces.display.model_values import format_bounds, pluralise, printable
 from ...traces.display.summaries import property_summaries
 from ...traces.replaying.lasso import describe_loop
 from ...traces.replaying.network_usage import find_repeats
@@ -249,7 +249,8 @@ def _automatic_bounds_rows(result: Result, coverage: Coverage) -> Iterator[tuple
             yield "simulated", f"no violation in {coverage.walked:,} random steps{there} (not exhaustive){sizes}"
         if result.passing:
             yield "passes", coverage_text.command(replace(result, follow_up=result.passing))
-        yield "continue", coverage_text.command(result)
+        if not coverage_text.shows_loop(result):
+            yield "continue", coverage_text.command(result)
     if coverage.up_to and not result.violations:
         yield "up to", coverage_text.describe_lower(coverage)
     if coverage.reasons and not result.violations:
@@ -306,14 +307,18 @@ def format_counterexample(violation: Violation, render: Callable[[Trace], str] =
 
 
 def format_unconfirmed(result: Result, render: Callable[[Trace], str] = EXPORTERS["text"]) -> str:
-    """Format the counterexample that only the unbounded network is known to allow, if there is one."""
+    """Format the trace of what has been neither confirmed nor ruled out, if there is one."""
     if result.unconfirmed is None:
         return ""
     why = "without real times" if result.unconfirmed.is_impossible else _MAY_REPEAT
-    if result.unconfirmed.kind == "run":
+    if coverage_text.shows_loop(result):
+        why = f"to a loop that may violate {result.unconfirmed.violated}"
+    elif result.unconfirmed.kind == "run":
         why = "to a state from which no recovery was found"
     title = click.style(f"unconfirmed counterexample, {why}", bold=True)
     text = f"{title}\n\n{render(result.unconfirmed).rstrip()}"
+    if coverage_text.shows_loop(result):
+        text += "\n" + "".join(f"\n      {printable(reason.summary)}" for reason in result.unconfirmed.why)
     if why is _MAY_REPEAT and (repeats := find_repeats(result.unconfirmed)):
         text += f"\n\n  a message is repeated in {' and '.join(f'step {number}' for number in repeats)}"
     return text

@@ -6,12 +6,12 @@ steps after `loop` forever, or stutters forever if there are none.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator, Sequence
 
 from ...models.language import ModelError
 from ...models.language.errors import place_of, suggest_names
 from ...models.language.temporal import Operator
-from ...models.semantics import Kind, Outcome, State, Step
+from ...models.semantics import Kind, Outcome, State, Step, System
 from ...models.semantics.temporal import Atom, Condition, Formula, TemporalSpecification
 from ..data import TraceData
 from ..display.encoded_values import format_encoded_step
@@ -111,14 +111,23 @@ class Lasso:
         return (summary, *explain_call(method, protocol, *goal.arguments), *self._explain_fairness())
 
     def _explain_fairness(self) -> Iterator[Reason]:
-        system, taken = self._trace.system, set(self._taken())
-        enabled = dict.fromkeys(step for state in self._states[self._loop :] for step in self._enabled(state))
-        starved = [step for step in enabled if step not in taken and step.kind in _CAN_BE_FAIR]
-        starved = [step for step in starved if step.title not in self._specification.expiries]
-        if starved:
-            shown = "; ".join(format_encoded_step(encode_step(system, step)) for step in starved[:_MAX_SHOWN])
-            more = f"; and {len(starved) - _MAX_SHOWN} more" if len(starved) > _MAX_SHOWN else ""
-            yield Reason(f"no fairness forces a step that the loop enables: {shown}{more}", "", 0)
+        enabled = (step for state in self._states[self._loop :] for step in self._enabled(state))
+        return explain_starved(self._trace.system, list_starved(self._specification, enabled, self._taken()))
+
+
+def list_starved(specification: TemporalSpecification, enabled: Iterable[Step], taken: Iterable[Step]) -> list[Step]:
+    """Return the steps that a loop enables and does not take, if a fairness declaration could force them."""
+    in_loop = set(taken)
+    starved = [step for step in dict.fromkeys(enabled) if step not in in_loop and step.kind in _CAN_BE_FAIR]
+    return [step for step in starved if step.title not in specification.expiries]
+
+
+def explain_starved(system: System, starved: Sequence[Step]) -> Iterator[Reason]:
+    """Yield the reason that names the first of these steps, if there are any."""
+    if starved:
+        shown = "; ".join(format_encoded_step(encode_step(system, step)) for step in starved[:_MAX_SHOWN])
+        more = f"; and {len(starved) - _MAX_SHOWN} more" if len(starved) > _MAX_SHOWN else ""
+        yield Reason(f"no fairness forces a step that the loop enables: {shown}{more}", "", 0)
 
 
 def _describe_violation(formula: Formula, since: int, missed: int) -> str:

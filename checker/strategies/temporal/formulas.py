@@ -27,6 +27,7 @@ from ...ir.parameter_uses import Use
 from ...ir.roles import ParameterRole, byzantine_thresholds, time_constants
 from ..bounds.choices import Bounds
 from .beyond_bounds import BeyondBounds, Continuation
+from .suspected_loop import SuspectedLoop
 
 FOLLOWED_STATES = 20_000
 """The largest graph in which disabled steps are followed beyond the bounds, or any steps beyond raised ones."""
@@ -35,20 +36,26 @@ SAMPLED_NODES = 5_000
 """The most nodes that are tested for a step which a bound disables."""
 
 
-class _Loop(Enum):
-    """Whether a violating loop appears when the behaviours continue past the bounds."""
+class _NoLoop(Enum):
+    """The reason that no violating loop appears when the behaviours continue past the bounds."""
 
-    FOUND = auto()
     ABSENT = auto()
     UNKNOWN = auto()
+
+
+class _ExtendedLasso(NamedTuple):
+    """A lasso in a graph with further edges, and the step of each label."""
+
+    lasso: LassoPath
+    steps: Mapping[int, Step]
 
 
 class FormulaVerdict(NamedTuple):
     """The outcome for a formula, which holds unless it has a `lasso` or is `undecided`."""
 
     lasso: LassoPath | None = None
-    is_suspect: bool = False
-    """Whether it is undecided because of a loop or stall, which a pass at lower bounds does not outweigh."""
+    suspect: SuspectedLoop | None = None
+    """The loop or stall because of which it is undecided, and which a pass at lower bounds does not outweigh."""
     undecided: str = ""
     warning: str = ""
     """A caveat, to follow the property's name."""
@@ -59,7 +66,7 @@ class FormulaVerdict(NamedTuple):
 
     def gravity(self) -> tuple[bool, ...]:
         """Return a key that is highest for the outcome that a property with several formulas should report."""
-        return bool(self.lasso), self.is_suspect, bool(self.undecided), bool(self.warning), bool(self.ended_by)
+        return bool(self.lasso), bool(self.suspect), bool(self.undecided), bool(self.warning), bool(self.ended_by)
 
 
 class FormulaChecker:
@@ -112,7 +119,7 @@ class FormulaChecker:
         disabled = {step for node in sample for step in self._view(bounds).disabled(node)}
         if not disabled:
             return verdict
-        if len(self._graph) <= FOLLOWED_STATES and self._find_loop_beyond(goal, pattern, bounds) is _Loop.ABSENT:
+        if len(self._graph) <= FOLLOWED_STATES and self._find_loop_beyond(goal, pattern, bounds) is _NoLoop.ABSENT:
             return verdict
         return verdict._replace(ended_by=tuple(sorted(self._behind(bounds, disabled))))
 
@@ -127,10 +134,9 @@ class FormulaChecker:
         if not self._cycles.is_pruned_while_pending(pattern):
             return FormulaVerdict()
         match self._find_loop_beyond(goal, pattern, ()):
-            case _Loop.FOUND:
-                why = f"a fair behaviour may repeat its steps forever without satisfying it, but exceeds {bounds}"
-                return FormulaVerdict(undecided=why, is_suspect=True)
-            case _Loop.UNKNOWN:
+            case SuspectedLoop() as loop:
+                return FormulaVerdict(undecided=_describe_suspicion(loop, bounds), suspect=loop)
+            case _NoLoop.UNKNOWN:
                 return FormulaVerdict(undecided=f"some behaviours exceed {bounds} before they satisfy it")
         return FormulaVerdict(warning=f"is not checked on the behaviours that exceed {bounds} before they satisfy it")
 
@@ -149,11 +155,13 @@ class FormulaChecker:
                 *((step, PRUNED) for step in filter(self._was_fair, beyond.blocked(node))),
             ]
         if other := self._find_lasso(Continuation([], edges), pattern):
-            return FormulaVerdict(other)
+            return FormulaVerdict(other.lasso)
         stall = self._describe(bounds, steps)
-        if self._find_loop_beyond(goal, pattern, bounds) is _Loop.FOUND:
+        if isinstance(self._find_loop_beyond(goal, pattern, bounds), SuspectedLoop):
             return FormulaVerdict(lasso, warning=f"is violated {stall}")
-        return FormulaVerdict(undecided=f"it is violated only {stall}", is_suspect=True)
+        loop = SuspectedLoop.of(self._graph, lasso, self._graph.steps, self._graph.system)
+        # The step that starves is the one that the bound disables, which the reason names.
+        return FormulaVerdict(undecided=f"it is violated only {stall}", suspect=loop._replace(starved=()))
 
     def _caveat(self, lasso: LassoPath) -> str:
         """Return a warning if higher values of any parameters would enable a fair step, or change one that is taken."""
@@ -167,18 +175,21 @@ class FormulaChecker:
             return f"is violated {self._describe(names, changed, 'affects the step')}"
         return ""
 
-    def _find_loop_beyond(self, goal: Atom, pattern: Pattern, unblocked: Collection[str]) -> _Loop:
+    def _find_loop_beyond(self, goal: Atom, pattern: Pattern, unblocked: Collection[str]) -> SuspectedLoop | _NoLoop:
         if not self._follows:
-            return _Loop.UNKNOWN
+            return _NoLoop.UNKNOWN
         beyond = self._view({*unblocked, *self._integers(self._bounds.uses.behind(self._graph.statistics.cut))})
         continuation = beyond.follow(
             goal, pattern.allowed, self._cycles.pending_nodes(pattern), unblocks=bool(unblocked)
         )
         if continuation is None:
-            return _Loop.UNKNOWN
-        return _Loop.ABSENT if self._find_lasso(continuation, pattern) is None else _Loop.FOUND
+            return _NoLoop.UNKNOWN
+        found = self._find_lasso(continuation, pattern)
+        if found is None:
+            return _NoLoop.ABSENT
+        return SuspectedLoop.of(self._graph, found.lasso, found.steps, beyond.system)
 
-    def _find_lasso(self, added: Continuation, pattern: Pattern) -> LassoPath | None:
+    def _find_lasso(self, added: Continuation, pattern: Pattern) -> _ExtendedLasso | None:
         with (
             closing(ExtendedGraph(self._graph, added.marks, added.edges, self._memory)) as graph,
             closing(CycleSearch(graph, self._memory, self._kernels)) as cycles,
@@ -187,7 +198,8 @@ class FormulaChecker:
             self._cycles = cycles
             try:
                 self._poll()
-                return cycles.find_lasso(pattern)
+                lasso = cycles.find_lasso(pattern)
+                return None if lasso is None else _ExtendedLasso(lasso, graph.steps)
             finally:
                 self._cycles = original
 
@@ -246,3 +258,10 @@ class FormulaChecker:
         given = self._graph.system.protocol.parameters
         values = " or ".join(f"{name}={given[name]}" for name in sorted(self._behind(names, steps)))
         return f"where {values} {effect} {' and '.join(sorted({step.title for step in steps}))}"
+
+
+def _describe_suspicion(loop: SuspectedLoop, bounds: str) -> str:
+    """Say why a loop beyond the bounds decides nothing, and what would. Higher bounds only repeat it more often."""
+    course = f"repeat {loop.titles} forever" if loop.titles else "stop"
+    advice = f"assume fairness of {loop.starved[0].title}" if loop.starved else "change the protocol"
+    return f"a fair behaviour may {course} without satisfying it, but exceeds {bounds}; to rule that out, {advice}"

@@ -76,6 +76,7 @@ class TemporalSearch:
         loops = [warning for warning in loops if best.properties.get(warning.subject) is Verdict.HOLDS]
         own = [warning for warning in best.warnings if warning.code is not Code.UNTESTED_LOOP]
         best = replace(best, warnings=distinct_causes((*own, *loops, *warnings)), elapsed_seconds=seconds)
+        best = _with_first_trace(best, log.results)
         outcomes = [
             _as_main(outcome) if any(outcome.result is one for one in self._adopted) else outcome
             for outcome in log.outcomes
@@ -164,6 +165,14 @@ class TemporalSearch:
             yield Outcome(run, result, capped=Stop.at_states(self._state_limit))
         else:
             yield Outcome(run, result)
+
+
+def _with_first_trace(best: SearchResult, results: Sequence[SearchResult]) -> SearchResult:
+    """Show a suspected loop at the lowest bounds that have it. At higher ones it only takes more turns."""
+    if best.unconfirmed is None:
+        return best
+    first = next(result for result in (*results, best) if result.unconfirmed and result.reason == best.reason)
+    return replace(best, doubts=first.doubts, unconfirmed=first.unconfirmed)
 
 
 def _as_main(outcome: Outcome) -> Outcome:

@@ -51,6 +51,7 @@ from ..bounds.retransmission_bound import can_flood, limit_network
 from ..exhaustive import Engine, aborted_run, describe_engine_fallback
 from ..problem import CompiledProblem
 from .formulas import FormulaChecker, FormulaVerdict
+from .suspected_loop import SuspectedLoop
 
 
 def check_temporal(
@@ -124,7 +125,7 @@ class _TemporalSearch:
         self._undecided: dict[str, str] = {}
         self._kernels: Mapping[str, Kernel] | None = None
         self._checker: FormulaChecker | None = None
-        self._is_suspect = False
+        self._suspects: dict[str, Trace] = {}
         self._cancellation: BaseException | None = None
         self.memory = RegionAllocator(options.limits.memory)
         self.warnings = list(compiled.warnings)
@@ -200,7 +201,8 @@ class _TemporalSearch:
         if worst.lasso:
             self._report(name, self._trace("temporal", name, *worst.lasso))
             return
-        self._is_suspect |= worst.is_suspect
+        if worst.suspect:
+            self._suspects[name] = self._trace_to_loop(name, worst.suspect)
         if worst.undecided:
             self._undecided[name] = worst.undecided
             self._verdicts[name] = Verdict.INCONCLUSIVE
@@ -258,6 +260,10 @@ class _TemporalSearch:
         skipped = start.run.length if start else 0
         return verify_and_explain(replace(trace, loop=None if loop is None else loop + skipped))
 
+    def _trace_to_loop(self, name: str, loop: SuspectedLoop) -> Trace:
+        trace = self._trace("run", name, loop.nodes, loop.labels)
+        return replace(trace, why=tuple(loop.explain(skipped=trace.length - len(loop.labels))))
+
     def result(self, engine: str, stop: Stop) -> SearchResult:
         """Return the result of the run."""
         usage = Usage(memory=dict(self.memory.peak) if engine == "native" else {})
@@ -269,6 +275,7 @@ class _TemporalSearch:
         if result.verdict is Verdict.INCONCLUSIVE and result.exhaustive:  # The model takes no step.
             verdicts = dict.fromkeys(verdicts, Verdict.INCONCLUSIVE)
         open_names = [name for name, verdict in verdicts.items() if verdict is Verdict.INCONCLUSIVE]
+        open_names.sort(key=lambda name: name not in self._suspects)  # the reason goes with the trace
         undecided = {name: self._undecided.get(name, str(result.reason)) for name in open_names}
         coverage = TemporalCoverage(
             properties=tuple(verdicts),
@@ -277,12 +284,13 @@ class _TemporalSearch:
             distinct_states=result.distinct_states,
             undecided=undecided,
             finished=self._checker is not None and not stop,
-            suspect=self._is_suspect,
+            suspect=bool(self._suspects),
         )
         result = replace(result, properties=verdicts, temporal=coverage)
         if result.verdict is not Verdict.HOLDS:
             return result
         if coverage.reason:
-            return decide(result, [Doubt(coverage.reason, is_partial=True)])
+            trace = next(iter(self._suspects.values()), None)
+            return decide(result, [Doubt(coverage.reason, is_partial=True, trace=trace)])
         vacuous = (describe_vacuous(name, f"is vacuous: {VACUOUS}") for name in undecided)
         return replace(result, warnings=(*result.warnings, *vacuous))
