@@ -1,11 +1,15 @@
 """A bound neither hides a loop nor looks like a stall."""
 
+import re
+
 import pytest
 
 from quorate.checker import Verdict, check, check_for
 from quorate.checker.strategies.temporal import beyond_bounds
+from quorate.traces import verify
 
 from ..codegen.lower.harness import load
+from ..support.commands import quorate
 from ..tiers import thin
 from . import bounded
 
@@ -113,3 +117,19 @@ class Model(Protocol):
 def test_a_map_that_was_filled_enables_no_step_at_higher_bounds(tmp_path):
     result = explore(load(tmp_path, SEALED).Model())
     assert (result.verdict, [warning for warning in result.warnings if "disables" in warning]) == ("violated", [])
+
+
+@pytest.mark.parametrize("protocol", [*CUT_OFF, *STALLED], ids=name)
+def test_an_undecided_loop_has_a_real_run_and_the_rest_in_words(protocol):
+    trace = explore(protocol).unconfirmed
+    verify(trace)
+    assert (trace.kind, trace.system.protocol.parameters) == ("run", protocol.parameters)
+    assert re.match("the loop|the last state|the run goes on", trace.why[0].summary)
+
+
+def test_a_loop_beyond_the_bounds_names_the_step_that_starves_and_needs_no_more_time():
+    outcome = quorate(f"check {bounded.__name__}:RealCounter")
+    assert outcome.exit_code == 3
+    assert "to a loop that may violate" in outcome.stdout
+    assert "no fairness forces a step that the loop enables: " in outcome.stdout
+    assert "--time" not in outcome.stdout

@@ -261,7 +261,9 @@ class FormulaChecker:
 
 
 def _describe_suspicion(loop: SuspectedLoop, bounds: str) -> str:
-    """Say why a loop beyond the bounds decides nothing, and what would. Higher bounds only repeat it more often."""
+    """Say why a loop beyond the bounds decides nothing, and which step it starves."""
     course = f"repeat {loop.titles} forever" if loop.titles else "stop"
-    advice = f"assume fairness of {loop.starved[0].title}" if loop.starved else "change the protocol"
-    return f"a fair behaviour may {course} without satisfying it, but exceeds {bounds}; to rule that out, {advice}"
+    text = f"a fair behaviour may {course} without satisfying it, but exceeds {bounds}"
+    if loop.starved:
+        text += f"; it starves {loop.starved[0].title}, so more fairness may rule it out"
+    return text

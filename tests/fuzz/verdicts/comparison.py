@@ -127,7 +127,7 @@ def choose_modes(seed):
     """Return the modes for a seed. Machine code takes longer to compile than all the others take to run."""
     native = [mode for mode in MODES if mode.startswith("native")]
     sparse = [mode for mode in MODES if mode.startswith("sparse")]
-    costly = "native", "sparse", "command", "starved", "limits", "values", *RECOVERY_MODES
+    costly = "native", "sparse", "command", "starved", "limits", "values", "recovery-listed", *RECOVERY_MODES
     cheap = [mode for mode in MODES if not mode.startswith(costly)]
     return [*cheap, *VARIANTS, *[*native, "starved", *sparse, "values"][seed % 24 :][:1]]
 
@@ -137,6 +137,8 @@ def choose_recovery_modes(seed):
     modes = ["exactly", "recovery", *RECOVERY_MODES]
     if seed % 4 == 0:
         modes.append("recovery-native")
+    if seed % 4 == 2:
+        modes.append("recovery-listed")
     if seed % 24 == 1:
         modes.append("native-automatic-recovery")
     return modes

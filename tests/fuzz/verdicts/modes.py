@@ -18,6 +18,7 @@ from quorate.checker.core.focus import Focus, WalkStyle
 from quorate.checker.core.results.coverage import OVERTIME
 from quorate.checker.core.results.proof import Answer
 from quorate.checker.engines.native import running
+from quorate.checker.engines.native.tables import passes
 from quorate.checker.engines.native.walks.cells import GRADUAL_FAMILY
 from quorate.checker.engines.native.walks.linking import WALK_KERNELS
 from quorate.checker.engines.native.walks.simulation import NativeWalker
@@ -248,6 +249,22 @@ def native_recovery(case, bounds):
     return confirm_goals(case, result)
 
 
+def listed_recovery(case, bounds):
+    """Check the states of a listing, if the reference engine gets through them. Half of the traces are its paths."""
+    expected = _check(case, bounds, recovery=True, any_messages=True)
+    if expected.verdict is Verdict.INCONCLUSIVE:
+        return expected.verdict.value
+    with patch.object(passes, "MAX_SHORTEST_TRACE_STATES", len(case.source) % 2 * passes.MAX_SHORTEST_TRACE_STATES):
+        result = check(case.model(**bounds), exactly=True, engine="native", threads=1, recovery=True, any_messages=True)
+    case.confirm(result)
+    if result.verdict is not expected.verdict:
+        raise MismatchError("listing, another verdict", f"{result.verdict}, but {expected.verdict} without it")
+    counts = [[report.states for report in each.recovery] for each in (result, expected)]
+    if result.verdict is Verdict.HOLDS and counts[0] != counts[1]:
+        raise MismatchError("listing, other states", f"{counts[0]}, but {counts[1]} without it")
+    return confirm_goals(case, result)
+
+
 def automatic_recovery(case, _):
     """Check the goals alone, with the raised bounds and the walks of a default check."""
     result = check_for(case.model(), properties=[goal.__name__ for goal in case.goals], threads=1)
@@ -421,6 +438,7 @@ MODES = {
     "native-ceiling": (ceiling, lambda case: bool(case.numbers)),
     "native-sampled": (sampled, _has_messages),
     "recovery-native": (native_recovery, _has_goals),
+    "recovery-listed": (listed_recovery, lambda case: _has_goals(case) and _has_messages(case)),
     "native-automatic-recovery": (automatic_recovery, lambda case: _has_goals(case) and _stays_small(case)),
     "native-walks": (walks, _always),
     "sparse": (partial(sparse, partial(exactly, engine="native")), _has_collections),

@@ -28,6 +28,7 @@ from ...codegen.lower.harness import load
 from ...recovery import mirror
 from ...recovery.generated import generate
 from ...recovery.mirror import Mirroring
+from ...support.sparse import all_sparse
 
 BUDGET = 400
 
@@ -221,3 +222,32 @@ def test_steps_without_machine_code_run_on_the_reference_engine_and_say_so(machi
     (report,) = recover(Mirroring).recovery
     assert report.exhaustive
     assert "on the reference engine because a process has too many fields or arguments" in str(report)
+
+
+CROWDED = """\
+from __future__ import annotations
+from typing import Annotated
+from quorate.models.language import *
+
+class Node(Process):
+    seen: frozenset[Annotated[int, Range(0, 9)]] = durable(frozenset())
+
+    @action
+    def see(self) -> None:
+        require(len(self.seen) < 10)
+        self.seen |= {len(self.seen)}
+
+class Model(Protocol):
+    nodes: Cluster[Node] = cluster(1)
+
+    @recovery_goal()
+    def sees_all(self) -> bool:
+        return all(len(node.seen) == 10 for node in self.nodes)
+"""
+
+
+def test_a_collection_that_outgrows_its_slots_is_reported(machine_at_once, tmp_path):
+    with all_sparse(estimates=False):
+        (report,) = recover(load(tmp_path, CROWDED).Model).recovery
+    assert (report.exhaustive, report.states) == (True, 11)
+    assert "on the reference engine because some states" in str(report)

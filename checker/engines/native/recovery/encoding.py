@@ -24,16 +24,19 @@ from .workspace import Workspace
 
 _STATUSES = tuple(Status)
 
+TOO_MANY_MESSAGES = "some states have too many messages"
+_OUT_OF_RANGE = "some states have a value that does not fit the raised bounds"
+
 
 class NotEncodable(Exception):
-    """A value has no cells, so only the reference engine can search from its state."""
+    """A value has no cells, so only the reference engine can search from its state. Its text is the reason."""
 
 
 def _flatten(layout: RecordLayout | Rep, value: Any) -> list[int]:
     try:
         return layout.flatten(value)
     except SlotOverflow:
-        raise NotEncodable from None
+        raise NotEncodable("some states have a collection that outgrows its slots") from None
 
 
 class Encoding:
@@ -83,7 +86,7 @@ class Encoding:
     def record(self, owner: int, fields: Locals) -> int:
         """Intern the fields of an owner. Raises: `NotEncodable`."""
         if not all(field.domain.contains(value) for field, value in zip(self.declarations[owner], fields, strict=True)):
-            raise NotEncodable
+            raise NotEncodable(_OUT_OF_RANGE)
         key = [owner << cells.TAG_BITS | cells.RECORD, *_flatten(self.layouts[owner], fields)]
         return self._workspace.intern(self._workspace.known, key)
 
@@ -103,7 +106,7 @@ class Encoding:
         if message not in self._content_entries:
             kind = self._kinds.get(type(message))
             if kind is None or not self._system.system.shape.messages[kind].contains(message):
-                raise NotEncodable
+                raise NotEncodable(_OUT_OF_RANGE)
             key = [
                 kind << cells.TAG_BITS | cells.CONTENT,
                 *_flatten(self._layout.envelopes.messages[kind].rep, message),
@@ -166,7 +169,7 @@ class Encoding:
         queue = [self.message(*system.messages.value[message]) for message in point[1]]
         size = cells.LOCALS + len(states) + len(queue)
         if size > cells.MAX_POINT:
-            raise NotEncodable
+            raise NotEncodable(TOO_MANY_MESSAGES)
         heard = self._heard_set(system.heard_sets.messages(entries[-1].heard)) if system.system.shape.hears else 0
         workspace.write(offset, [size, heard, *states, *queue])
         workspace.call(network.normalise, workspace.address(offset), 0)
@@ -180,7 +183,7 @@ class Encoding:
             senders[key] = senders.get(key, 0) | 1 << number(source)
         items = [cell for key in sorted(senders) for cell in (key, senders[key])]
         if len(items) >= cells.MAX_POINT:
-            raise NotEncodable
+            raise NotEncodable(TOO_MANY_MESSAGES)
         return self._workspace.intern(self._workspace.seen, [1 + len(items), *items])
 
     def heard_messages(self, entry: int) -> list[Pending]:

@@ -64,6 +64,8 @@ class Machine:
         self._dives = self._next_replay = self._charged = 0
         self.on_replay: Callable[[Point], None] = lambda start: None
         """Called with the start of each dive that is replayed."""
+        self.on_fallback: Callable[[str], None] = lambda reason: None
+        """Called with the reason whenever a method has no answer, unless the model has an error."""
 
     def _encode_reads(self, owner: int) -> list[int]:
         fields = self.encoding.layouts[owner].fields.values()
@@ -93,13 +95,21 @@ class Machine:
         workspace = self.workspace
         try:
             result = workspace.call(kernel, *arguments)
-        except (PropertyFailed, NotEncodable):  # the reference engine reports the error, if a run has it
+        except PropertyFailed:  # the reference engine reports the error, if a run has it
+            return None
+        except NotEncodable as obstacle:
+            self.on_fallback(str(obstacle))
             return None
         finally:
             self._charge_work()
         if workspace.c[cells.HAS_IDLE_REQUEST]:
             self.system.has_idle_request = True
-        return None if workspace.c[cells.STOPPED] else result
+        stopped = workspace.c[cells.STOPPED]
+        if stopped == cells.NEEDS_REFERENCE:
+            self.on_fallback("some states outgrow the room for values or messages in machine code")
+        elif stopped == cells.IS_FULL and kernel is not searches.search:  # a search that is full has found nothing
+            self.on_fallback("some states fill the tables of the machine code")
+        return None if stopped else result
 
     def _charge_work(self, factor: int = 1) -> None:
         work = self.workspace.work
@@ -115,7 +125,8 @@ class Machine:
         charge(2 * SECONDS_PER_REQUEST)
         try:
             self.encoding.write_point(start, c[cells.FIRST_POINT])
-        except NotEncodable:
+        except NotEncodable as obstacle:
+            self.on_fallback(str(obstacle))
             return None
         return self.workspace.address(c[cells.FIRST_POINT])
 

@@ -12,7 +12,7 @@ from ....core import SelfCheckFailed
 from ....core.stored_state import StateReader, StoredState
 from ....runtime.meter import charge
 from . import cells
-from .encoding import NotEncodable
+from .encoding import TOO_MANY_MESSAGES, NotEncodable
 from .kernels import dives
 from .machine import SECONDS_PER_REQUEST, Machine
 
@@ -50,7 +50,8 @@ class StartStates:
         try:
             records = self._convert_parts(state, parts)
             packets = self._convert_packets(state) if self._reads_network else []
-        except NotEncodable:
+        except NotEncodable as obstacle:
+            machine.on_fallback(str(obstacle))
             return None
         faulty, choices = self._absent[parts[-1]]
         machine.workspace.write(machine.workspace.c[cells.START], [faulty, choices, len(packets), *records, *packets])
@@ -81,7 +82,7 @@ class StartStates:
     def _convert_packets(self, state: StoredState) -> list[int]:
         packets, encoding = self.reader.packets(state.stored), self.machine.encoding
         if len(packets) > cells.MAX_POINT:
-            raise NotEncodable
+            raise NotEncodable(TOO_MANY_MESSAGES)
         for packet in packets:
             if packet not in self._packets:
                 charge(SECONDS_PER_REQUEST)

@@ -21,6 +21,7 @@ KINDS = {
     "budget that counts down": ("retries", "recovery", [32, 88]),
     "stuck state behind a duplicate": ("toggle", "recovery-unbounded", [9, 114]),
     "start states after a spurious trace": ("toggle", "recovery-unbounded", [3]),
+    "duplicate on the path of a listing": ("toggle", "recovery-listed", [3, 9]),
     "stuck state beside an overflow": ("election", "recovery-automatic", [72, 89]),
     "overflow of a ghost": ("election", "recovery-automatic", [25, 199]),
 }

@@ -1,0 +1,137 @@
+"""Recovery covers the states that safety covers or, failing that, those of a smaller cluster."""
+
+import re
+
+import pytest
+
+from quorate.checker import check, check_for
+from quorate.checker.engines.native.tables import listing, passes
+from quorate.checker.strategies.recovery import schedule
+from quorate.models.language.diagnostics import Code, select_warnings
+
+from ..codegen.lower.harness import load
+from ..support.commands import quorate
+
+SOURCE = """\
+from __future__ import annotations
+from typing import Annotated
+from quorate.models.language import *
+
+Level = Annotated[int, Range(0, 2)]
+
+@message
+class Poll:
+    level: Level
+
+@message
+class Answer:
+    level: Level
+
+class Gauge(Process):
+    level: Level = durable(0)
+    is_polling: bool = durable(False)
+
+    @action
+    def poll(self) -> None:
+        self.is_polling = True
+        self.broadcast(Poll(self.level))
+
+    @receive
+    def on_poll(self, m: Poll, sender: Ref[Gauge]) -> None:
+        self.send(sender, Answer(m.level))
+
+    @receive
+    def on_answer(self, m: Answer) -> None:
+        require(self.is_polling)
+        self.is_polling = False
+        self.level = max(self.level, min(m.level + 1, 2))
+
+    @action
+    def reset(self) -> None:
+        require({resets})
+        self.level = 0
+
+class Model(Protocol):
+    gauges: Cluster[Gauge] = cluster(3)
+    network = {network}
+
+    def always(self) -> bool:
+        return True
+
+    @recovery_goal(when=always)
+    def settles(self) -> bool:
+        return {goal}
+"""
+"""Each poll returns to an earlier control state with more messages, so few control states have many sets of them."""
+
+ANY_IS_LOW = "any(gauge.level < 2 for gauge in self.gauges)"
+
+
+def gauges(folder, resets=True, goal=ANY_IS_LOW, network="MessageSet()"):
+    return load(folder, SOURCE.format(resets=resets, goal=goal, network=network)).Model()
+
+
+@pytest.fixture
+def short_budget(monkeypatch):
+    monkeypatch.setattr(schedule, "RECOVERY_INITIAL_SECONDS", 0.6)
+    monkeypatch.setattr(schedule, "WALKS", ())
+    monkeypatch.setattr(schedule.RecoverySchedule, "_list_raises", lambda _: ())
+
+
+def partial_warnings(result):
+    return list(select_warnings(result.warnings, Code.PARTIAL_RECOVERY))
+
+
+@pytest.mark.usefixtures("short_budget")
+def test_all_control_states_are_covered(tmp_path, monkeypatch):
+    result = check_for(gauges(tmp_path), properties=["settles"])
+    (report,) = result.recovery
+    # Three interchangeable processes with six local states each.
+    assert (result.verdict, report.exhaustive, report.states, partial_warnings(result)) == ("holds", True, 56, [])
+    monkeypatch.setattr(listing, "MAX_GENERATED", 0)
+    assert partial_warnings(check_for(gauges(tmp_path), properties=["settles"]))
+
+
+@pytest.mark.parametrize("network", ["MessageSet()", "Bag()"])
+def test_the_path_of_a_listing_is_a_real_trace(network, tmp_path, monkeypatch):
+    monkeypatch.setattr(passes, "MAX_SHORTEST_TRACE_STATES", 0)
+    violation = check(gauges(tmp_path, resets=False, network=network), recovery=True, any_messages=True).violation
+    assert (violation.kind, violation.shortest) == ("stuck", False)
+    assert [fields[0] for fields in violation.trace.moments[-1].state.processes] == [2, 2, 2]
+
+
+@pytest.fixture
+def unfinished(short_budget, monkeypatch):
+    """Leave no work for the declared cluster."""
+    monkeypatch.setattr(listing, "MAX_GENERATED", 0)
+    monkeypatch.setattr(schedule, "RECOVERY_INITIAL_SECONDS", 0.1)
+
+
+def advised_options(warning):
+    return re.search(r"-p [^;]*", warning).group()
+
+
+@pytest.mark.usefixtures("unfinished")
+def test_a_smaller_cluster_is_completed_and_the_advice_finishes(tmp_path):
+    result = check_for(gauges(tmp_path), properties=["settles"])
+    (report,), (warning,) = result.recovery, partial_warnings(result)
+    assert (result.verdict, report.parameters, report.exhaustive, report.states) == ("holds", {"gauges": 2}, True, 21)
+    assert advised_options(warning) == "-p gauges=2 --symmetry --property settles"
+    (file,) = tmp_path.glob("*.py")
+    assert "all 21 states" in quorate(f"check {file} {advised_options(warning)}").stdout
+
+
+@pytest.mark.usefixtures("unfinished")
+def test_a_stall_that_only_a_smaller_cluster_has_is_no_violation(tmp_path, monkeypatch):
+    monkeypatch.setattr(schedule, "RECOVERY_INITIAL_SECONDS", 0.2)
+    result = check_for(gauges(tmp_path, goal="len(self.gauges) > 2"), properties=["settles"])
+    (report,), (warning,) = result.recovery, partial_warnings(result)
+    assert (result.verdict, report.parameters, report.exhaustive) == ("holds", {"gauges": 3}, False)
+    assert "is stuck: see -p gauges=2" in warning
+
+
+@pytest.mark.usefixtures("unfinished")
+def test_a_stall_of_a_smaller_cluster_counts_if_the_declared_one_has_it(tmp_path):
+    model = gauges(tmp_path, resets=False, goal="all(gauge.level < 2 for gauge in self.gauges)")
+    result = check_for(model, properties=["settles"])
+    assert (result.violation.kind, result.parameters) == ("stuck", {"gauges": 3})
