@@ -32,9 +32,15 @@ class Gauge(Process):
     is_polling: bool = durable(False)
 
     @action
-    def poll(self) -> None:
+    def poll(self, peer: Ref[Gauge]) -> None:
+        require(not self.is_polling and peer != self.id)
         self.is_polling = True
-        self.broadcast(Poll(self.level))
+        self.send(peer, Poll(self.level))
+
+    @action
+    @timer
+    def give_up(self) -> None:
+        self.is_polling = False
 
     @receive
     def on_poll(self, m: Poll, sender: Ref[Gauge]) -> None:
@@ -84,12 +90,13 @@ def partial_warnings(result):
 
 @pytest.mark.usefixtures("short_budget")
 def test_all_control_states_are_covered(tmp_path, monkeypatch):
-    result = check_for(gauges(tmp_path), properties=["settles"])
+    model = gauges(tmp_path)
+    result = check_for(model, properties=["settles"])
     (report,) = result.recovery
     # Three interchangeable processes with six local states each.
     assert (result.verdict, report.exhaustive, report.states, partial_warnings(result)) == ("holds", True, 56, [])
     monkeypatch.setattr(listing, "MAX_GENERATED", 0)
-    assert partial_warnings(check_for(gauges(tmp_path), properties=["settles"]))
+    assert partial_warnings(check_for(model, properties=["settles"]))
 
 
 @pytest.mark.parametrize("network", ["MessageSet()", "Bag()"])
