@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...core import Parameters
-from .choices import Bounds
+from . import adjust
+from .facts import Bounds
 
 
 def list_smaller_clusters(bounds: Bounds, current: Parameters) -> Iterator[Parameters]:
@@ -13,7 +14,7 @@ def list_smaller_clusters(bounds: Bounds, current: Parameters) -> Iterator[Param
     while bounds.clusters:
         largest = max(bounds.clusters, key=current.__getitem__)
         sizes = range(current[largest] * 2 // 3, 1, -1)
-        allowed = (bounds.resize(current, [largest], size) for size in sizes)
+        allowed = (adjust.resize(bounds, current, [largest], size) for size in sizes)
         current = next((smaller for smaller in allowed if smaller != current), current)
         if not sizes or current[largest] not in sizes:
             return
