@@ -119,10 +119,12 @@ def advised_options(warning):
 
 
 @pytest.mark.usefixtures("unfinished")
-def test_a_smaller_cluster_is_completed_and_the_advice_finishes(tmp_path):
+def test_a_smaller_cluster_is_completed_and_the_advice_finishes(tmp_path, monkeypatch):
+    monkeypatch.setattr(schedule, "RECOVERY_INITIAL_SECONDS", 0.2)
     result = check_for(gauges(tmp_path), properties=["settles"])
     (report,), (warning,) = result.recovery, partial_warnings(result)
-    assert (result.verdict, report.parameters, report.exhaustive, report.states) == ("holds", {"gauges": 2}, True, 21)
+    assert (result.verdict, report.parameters, report.exhaustive) == ("holds", {"gauges": 3}, False)
+    assert "in all 21 of a smaller cluster" in warning
     assert advised_options(warning) == "-p gauges=2 --symmetry --property settles"
     (file,) = tmp_path.glob("*.py")
     assert "all 21 states" in quorate(f"check {file} {advised_options(warning)}").stdout

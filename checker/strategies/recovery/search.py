@@ -97,6 +97,8 @@ class StuckSearch:
 
     def _summarise(self, initial: SearchResult, outcomes: Sequence[Outcome]) -> SearchResult:
         """Return the initial result with the coverage of all runs, and no verdict."""
+        # Only the warning names a smaller cluster, so that an exhaustive report always includes the declared bounds.
+        outcomes = [outcome for outcome in outcomes if not _is_smaller(outcome.run)]
         whole = [outcome for outcome in outcomes if outcome.is_exhaustive and not _checked(outcome).unknown]
         best = whole[-1] if whole else outcomes[0]
         others = [
@@ -192,7 +194,7 @@ class StuckSearch:
         states = _checked(outcomes[0]).states
         text = f"{self._name} was checked in only the first {states:,} states within the initial bounds"
         for outcome in outcomes:
-            if not isinstance(outcome.run, Search) or outcome.run.stands_for is None:
+            if not _is_smaller(outcome.run):
                 continue
             options = self._format_options(outcome.run)
             if _checked(outcome).is_stuck_below:
@@ -201,7 +203,7 @@ class StuckSearch:
                 text += f", and in all {_checked(outcome).states:,} of a smaller cluster, as with {options}"
         return f"{text}; a longer --time checks more of the initial bounds"
 
-    def _format_options(self, run: Search) -> str:
+    def _format_options(self, run: Run) -> str:
         """Return the options that repeat the search of a smaller cluster."""
         protocol = self._runner.query.protocol
         own = without_derived(type(protocol), run.parameters)
@@ -248,6 +250,10 @@ def _checked(outcome: Outcome) -> Checked:
     """Return the detail of an outcome. A run whose worker was stopped has none."""
     checked: Checked = outcome.detail or Checked(stop=outcome.stop)
     return checked
+
+
+def _is_smaller(run: Run) -> bool:
+    return isinstance(run, Search) and run.stands_for is not None
 
 
 def _find_stop(outcomes: Sequence[Outcome], log: Log) -> Stop:
