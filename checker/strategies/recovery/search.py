@@ -97,8 +97,6 @@ class StuckSearch:
 
     def _summarise(self, initial: SearchResult, outcomes: Sequence[Outcome]) -> SearchResult:
         """Return the initial result with the coverage of all runs, and no verdict."""
-        # Only the warning names a smaller cluster, so that an exhaustive report always includes the declared bounds.
-        outcomes = [outcome for outcome in outcomes if not _is_smaller(outcome.run)]
         whole = [outcome for outcome in outcomes if outcome.is_exhaustive and not _checked(outcome).unknown]
         best = whole[-1] if whole else outcomes[0]
         others = [
@@ -163,7 +161,9 @@ class StuckSearch:
     def _conclude(self, initial: SearchResult, outcomes: Sequence[Outcome], log: Log) -> SearchResult:
         name = self._name
         stop = _find_stop(outcomes, log)
-        result = replace(self._summarise(initial, outcomes), properties={name: Verdict.HOLDS})
+        # Only the warning names a smaller cluster, so that an exhaustive report always includes the declared bounds.
+        reported = [outcome for outcome in outcomes if not _is_smaller(outcome.run)]
+        result = replace(self._summarise(initial, reported), properties={name: Verdict.HOLDS})
         result = replace(result, stop_reason=stop.reason, interrupted=stop.reason is StopReason.INTERRUPTED)
         (report,) = result.recovery
         if report.undecided:
