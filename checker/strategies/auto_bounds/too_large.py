@@ -15,6 +15,7 @@ from ...core.runs import Outcome, Search
 from ...ir.roles import ParameterRole
 from ..bounds import adjust
 from ..bounds.facts import Bounds
+from ..bounds.smaller_clusters import list_smaller_clusters
 from .budget import SECONDS_PER_STATE, Series
 from .series import search
 
@@ -51,15 +52,8 @@ def search_below(bounds: Bounds, initial: Search) -> Series:
 
 
 def _search_smaller_clusters(bounds: Bounds, least: Search) -> Series:
-    """Take a third of the processes from the largest cluster, until a search finishes."""
-    current = least.parameters
-    while bounds.clusters:
-        largest = max(bounds.clusters, key=current.__getitem__)
-        sizes = range(current[largest] * 2 // 3, 1, -1)
-        allowed = (adjust.resize(bounds, current, [largest], size) for size in sizes)
-        current = next((smaller for smaller in allowed if smaller != current), current)
-        if not sizes or current[largest] not in sizes:
-            return
+    """Search ever smaller clusters, until a search finishes."""
+    for current in list_smaller_clusters(bounds, least.parameters):
         outcome: Outcome = yield from search(replace(least, parameters=current, stands_for=least.parameters))
         if outcome.is_exhaustive:
             return

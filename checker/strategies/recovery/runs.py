@@ -17,6 +17,7 @@ from ....traces import Trace
 from ...core import (
     COMPLETED,
     LimitExceeded,
+    Limits,
     ModelFailed,
     Options,
     SearchResult,
@@ -33,7 +34,7 @@ from ...engines.native.walks.simulation import NativeWalker
 from ...engines.reference import Walker
 from ...runtime.meter import charge, measuring
 from ..bounds.facts import Bounds
-from ..bounds.failures import Dismissal, FailureJudge
+from ..bounds.failures import Dismissal, FailureJudge, replay_on_declared_clusters
 from ..exhaustive import Engine, run_on_engine
 from ..problem import CompiledProblem
 from ..query import SearchQuery
@@ -50,6 +51,9 @@ SETUP_SECONDS = 0.1
 
 LEAST_SECONDS = 0.2
 """The work that a run does however short the user's time budget is."""
+
+SHORTER_TRACE_STATES = 10_000
+"""The further states in which a breadth-first search may look for an undecided state of a listing."""
 
 
 class Checked(NamedTuple):
@@ -80,6 +84,10 @@ class Checked(NamedTuple):
     """The error that the goal raised or, at raised bounds, a step."""
     raised: frozenset[str] = frozenset()
     """The bounds that the searches for a recovery have raised."""
+    is_stuck_below: bool = False
+    """Whether a smaller cluster has a stuck state, to which the same steps do not lead in the declared one."""
+    is_listing: bool = False
+    """Whether the states came from a listing, whose order is not that of a breadth-first search."""
 
 
 @dataclass(frozen=True)
@@ -103,6 +111,8 @@ class GoalRunner:
                 if isinstance(run, Search) and run.is_initial:
                     raise
                 outcome = self._after_error(run, error)
+            if isinstance(run, Search) and run.stands_for is not None:
+                outcome = _judge_smaller_cluster(run, outcome)
         return replace(outcome, cost=cost)
 
     @property
@@ -124,6 +134,8 @@ class GoalRunner:
         searches = MachineSearches(self.query.protocol, options, is_running=not is_initial)
         make_search = MeteredSearch if self.engine == "reference" else searches.make
         checker = RecoveryChecker(System(problem.problem.system.protocol), self.goal, self.scope, make_search)
+        if isinstance(run, Search) and not checker.reads_network:
+            options = replace(options, listing=self._limit_listing(run, options.limits))
         detector = StuckDetector(
             checker,
             partial(self._is_spent, run),
@@ -155,6 +167,7 @@ class GoalRunner:
             unknown=detector.unknown,
             capacity=explored.capacity,
             raised=checker.raised,
+            is_listing=detector.is_listing,
         )
         if explored.unrefuted is not None:
             trace = replace(explored.unrefuted, violated=explored.unrefuted.violated or self.goal.name)
@@ -218,6 +231,17 @@ class GoalRunner:
         focus = run.focus if isinstance(run, Walks) and run.focus else options.focus
         return replace(options, ceiling=ceiling, is_metered=True, threads=1, limits=limits, focus=focus)
 
+    def _limit_listing(self, run: Search, limits: Limits) -> Limits | None:
+        """Return the work and time of a search that may list its states. The user's limits on them ask for an order."""
+        if limits.states is not None or limits.depth is not None:
+            return None
+        deadline = self.schedule.deadline if self.schedule else None
+        if deadline is None:
+            return replace(limits.time, work=run.allowance if math.isfinite(run.allowance) else None)
+        if run.earlier_work:  # it goes on after the deadline
+            return Limits(work=2 * run.earlier_work)
+        return Limits(seconds=deadline.seconds, since=deadline.since)
+
     def _seconds_for_undecided(self, run: Search | Walks) -> float:
         if not run.earlier_work:
             return QUICK_SECONDS
@@ -242,13 +266,19 @@ class GoalRunner:
     def _find_trace(self, run: Search | Walks, detector: StuckDetector, options: Options) -> Trace | None:
         """Repeat a run up to its first undecided state, and return the trace to that."""
         numbers = count(1)
-        wanted = detector.example_state
+        assert detector.example_state is not None
+        identify = detector.checker.identify
+        wanted = identify(detector.example_state)
+        # A listing is followed by a breadth-first search for a shorter trace, which offers the states again.
+        most = detector.offered + (SHORTER_TRACE_STATES if detector.is_listing else 0)
 
         def is_target(state: StoredState) -> bool:
-            if next(numbers) > detector.example_number:
-                raise LimitExceeded(Stop.at_states(detector.example_number))
-            return state.decode() == wanted
+            if next(numbers) > most:
+                raise LimitExceeded(Stop.at_states(most))
+            return identify(state.decode()) == wanted
 
+        if options.listing is not None:  # what is left of the work or the time must not decide the order
+            options = replace(options, listing=Limits() if detector.is_listing else None)
         options = _with_paths(run, replace(options, is_target=is_target, limits=options.limits.uncounted))
         try:
             result = self._explore(run, self.query.problem_at(run.parameters), options)
@@ -262,6 +292,20 @@ def _with_paths(run: Search | Walks, options: Options) -> Options:
     if isinstance(run, Walks):
         return options
     return replace(options, limits=replace(options.limits, states=options.limits.states or 2**62))
+
+
+def _judge_smaller_cluster(run: Search, outcome: Outcome) -> Outcome:
+    """Keep only what counts for the declared cluster. A correct protocol may well be stuck with too few processes."""
+    checked: Checked = outcome.detail
+    if checked.found is not None and not outcome.invalid:
+        if found := replay_on_declared_clusters(run, checked.found):
+            assert outcome.result is not None
+            violations = tuple(replace(violation, shortest=False) for violation in outcome.result.violations)
+            return Outcome(run, replace(outcome.result, violations=violations), detail=checked._replace(found=found))
+        return Outcome(run, detail=Checked(is_stuck_below=True))
+    if outcome.is_exhaustive and checked.states and not (checked.undecided or checked.unknown or checked.warning):
+        return outcome
+    return Outcome(run, detail=Checked(stop=checked.stop, has_run_out=checked.has_run_out))
 
 
 def _skip_bounds(run: Search | Walks, dismissal: Dismissal, checked: Checked) -> Outcome:

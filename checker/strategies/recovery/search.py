@@ -2,7 +2,7 @@
 
 One stuck state, in any run, violates the goal. One state that stays undecided makes the check inconclusive, and so does
 a precondition that no state meets. Otherwise the goal holds, with a warning if the budget ended before all states at
-the declared bounds were tested.
+the declared bounds were tested. A smaller cluster then takes the place of the higher bounds.
 """
 
 from __future__ import annotations
@@ -12,6 +12,7 @@ from dataclasses import replace
 
 from ....models.language.diagnostics import ENGINE_FALLBACKS, Code, Diagnostic, distinct_causes, select_warnings
 from ....models.language.limits import declared_bounds
+from ....models.language.parameters import without_derived
 from ....models.semantics import System
 from ....models.semantics.recovery.checker import HEADROOM
 from ....traces import Trace
@@ -160,7 +161,9 @@ class StuckSearch:
     def _conclude(self, initial: SearchResult, outcomes: Sequence[Outcome], log: Log) -> SearchResult:
         name = self._name
         stop = _find_stop(outcomes, log)
-        result = replace(self._summarise(initial, outcomes), properties={name: Verdict.HOLDS})
+        # Only the warning names a smaller cluster, so that an exhaustive report always includes the declared bounds.
+        reported = [outcome for outcome in outcomes if not _is_smaller(outcome.run)]
+        result = replace(self._summarise(initial, reported), properties={name: Verdict.HOLDS})
         result = replace(result, stop_reason=stop.reason, interrupted=stop.reason is StopReason.INTERRUPTED)
         (report,) = result.recovery
         if report.undecided:
@@ -186,6 +189,29 @@ class StuckSearch:
         query = self._runner.query
         return bool(Symmetry(System(query.protocol), query.program.asymmetric).orbits)
 
+    def _describe_partial(self, outcomes: Sequence[Outcome]) -> str:
+        """Say what a check covers that did not finish the declared bounds. Its only command is one that has ended."""
+        states = _checked(outcomes[0]).states
+        text = f"{self._name} was checked in only the first {states:,} states within the initial bounds"
+        for outcome in outcomes:
+            if not _is_smaller(outcome.run):
+                continue
+            options = self._format_options(outcome.run)
+            if _checked(outcome).is_stuck_below:
+                text += f"; a smaller cluster, which may be too small for the protocol, is stuck: see {options}"
+            elif outcome.is_exhaustive:
+                text += f", and in all {_checked(outcome).states:,} of a smaller cluster, as with {options}"
+        return f"{text}; a longer --time checks more of the initial bounds"
+
+    def _format_options(self, run: Run) -> str:
+        """Return the options that repeat the search of a smaller cluster."""
+        protocol = self._runner.query.protocol
+        own = without_derived(type(protocol), run.parameters)
+        options = [f"-p {name}={value}" for name, value in own.items() if value != protocol.parameters[name]]
+        if self._has_symmetry():
+            options.append("--symmetry")
+        return " ".join([*options, "--property", self._name])
+
     def _list_caveats(self, outcomes: Sequence[Outcome]) -> Iterator[Diagnostic]:
         """Yield the warnings for a pass."""
         name = self._name
@@ -194,12 +220,7 @@ class StuckSearch:
         if schedule is not None and schedule.is_cut_short(outcomes):
             yield Diagnostic(_SHORT_WARNING, Code.UNFINISHED_SEARCH, name)
         elif initial.has_run_out:
-            options = "--exactly --symmetry --recovery" if self._has_symmetry() else "--exactly --recovery"
-            text = (
-                f"{name} was checked in only the first {initial.states:,} states within the initial bounds; "
-                f"to check all, add {options}, or give a longer --time"
-            )
-            yield Diagnostic(text, Code.PARTIAL_RECOVERY, name, detail="budget")
+            yield Diagnostic(self._describe_partial(outcomes), Code.PARTIAL_RECOVERY, name, detail="budget")
         if initial.unknown:
             text = (
                 f"{name} was not checked in {pluralise(initial.unknown, 'state')} that need higher bounds to recover: "
@@ -229,6 +250,10 @@ def _checked(outcome: Outcome) -> Checked:
     """Return the detail of an outcome. A run whose worker was stopped has none."""
     checked: Checked = outcome.detail or Checked(stop=outcome.stop)
     return checked
+
+
+def _is_smaller(run: Run) -> bool:
+    return isinstance(run, Search) and run.stands_for is not None
 
 
 def _find_stop(outcomes: Sequence[Outcome], log: Log) -> Stop:
