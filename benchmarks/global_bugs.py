@@ -11,7 +11,7 @@ from dataclasses import dataclass
 
 from .cases import CASES_FOLDER
 
-FOLDERS = {"restated": "restated", "planted": "planted"}
+FOLDERS = {"restated": "restated", "restated-held": "held_out/restated", "planted": "planted"}
 """The folder in `cases` for each kind."""
 
 

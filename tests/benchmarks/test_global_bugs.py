@@ -6,6 +6,7 @@ from importlib import import_module
 
 import pytest
 
+from quorate.checker import check
 from quorate.checker.frontend import compile_model
 from quorate.models.semantics import Outcome, PropertyEvaluator, System
 
@@ -15,7 +16,6 @@ from ..models.guarantees import read
 from ..tiers import thin
 
 global_bugs = import_module("benchmarks.global_bugs")
-margins = import_module("benchmarks.margins")
 restatements = import_module("benchmarks.restatements")
 
 BUGS = {bug.name: bug for bug in global_bugs.list_global_bugs()}
@@ -48,6 +48,7 @@ def list_violations(system, steps):
     return violations
 
 
+@thin("planted-wal-commits-old-term", sample=6)
 @pytest.mark.parametrize("name", BUGS)
 def test_the_steps_break_the_bug_and_not_its_twin(name):
     guarantee, parameters, labels = RECORDS[name]
@@ -70,8 +71,8 @@ def test_each_bug_compiles_and_has_no_processes(name):
     assert not System(protocol).shape.shapes
 
 
-def test_margins_measures_each_bug_and_its_original():
-    measured = {case.name for case in margins.list_bugs()}
+def test_each_bug_and_its_original_are_cases_of_the_benchmark():
+    measured = {case.name for case in (*bounds.cases(), *bounds.held_out_cases()) if case.kind in bounds.BUG_KINDS}
     assert set(RECORDS) == set(BUGS) <= measured
     assert {bug.original for bug in BUGS.values() if bug.kind != "planted"} <= measured
 
@@ -79,6 +80,15 @@ def test_margins_measures_each_bug_and_its_original():
 def test_each_twin_is_a_control_once():
     controls = [case.arguments[0] for case in bounds.global_cases() if case.kind == "control"]
     assert sorted(controls) == sorted({bug.twin for bug in BUGS.values()})
+
+
+def test_a_violation_that_the_twin_shares_does_not_count_for_a_planted_bug():
+    bug = BUGS["restated-lone-commit"]
+    model, twin = bounds.load_arguments([bug.model]), bounds.load_arguments([bug.twin])
+    outcome = bounds.Outcome(None, check(model(nodes=1), engine="reference"))
+    own = bounds.own_violation(bounds.BoundsCase(bug.name, "planted", [bug.model], original=twin), outcome)
+    assert own.name == "commits_survive"
+    assert bounds.own_violation(bounds.BoundsCase(bug.name, "planted", [bug.model], original=model), outcome) is None
 
 
 def test_the_table_counts_the_bugs_found_in_each_style_and_hides_held_out_originals():
