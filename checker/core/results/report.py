@@ -8,12 +8,14 @@ from dataclasses import dataclass, field
 from functools import cached_property, partial
 from typing import Any, Protocol
 
+from ....models import language
 from ....models.language import Crash, Fifo, LostDisk, RestoredDisk
 from ....models.language.diagnostics import Code, Diagnostic
 from ....models.semantics import System
 from ....models.semantics.network import StandIn
 from ....models.semantics.timers.timing import describe_assumption
 from ....traces import Trace
+from ...runtime.pulse import finding_trace
 from ...runtime.stop import LimitExceeded, Stop, StopReason, despite_stop
 from ..counterexamples.finding import Finding
 from ..counterexamples.reconstruction import reconstruct_trace
@@ -152,7 +154,7 @@ class FinishedRun:
         if finding.trace is not None or finding.path is None:
             return finding.trace
         attempts = 1 if self.ended else 2  # If a limit is first reached here, retry in its grace period.
-        with suppress(KeyboardInterrupt):
+        with suppress(KeyboardInterrupt), finding_trace():
             for _ in range(attempts):
                 with suppress(LimitExceeded):
                     return reconstruct_trace(finding, self.problem)
@@ -238,6 +240,27 @@ class FinishedRun:
         # With a start state, an action may have been needed only in the trace prefix.
         idle = [] if self.problem.beginning else idle_steps(self._actions())
         return [*map(describe_idle, idle), *map(describe_vacuous, self.problem.evaluator.vacuous())]
+
+
+def stopped_result(protocol: language.Protocol, stop: Stop, seconds: float) -> SearchResult:
+    """Return the result of a check that a limit has ended outside a search. It needs no `System`."""
+    result = SearchResult(
+        model=type(protocol).__name__,
+        parameters=dict(protocol.parameters),
+        engine="native",
+        verdict=UNDECIDED,
+        reason=stop,
+        distinct_states=0,
+        generated_states=0,
+        depth=0,
+        cut={},
+        elapsed_seconds=seconds,
+        properties={},
+        violations=(),
+        actions={},
+        stop_reason=stop.reason,
+    )
+    return decide(result, [Doubt(stop, stop.reason)])
 
 
 def _disk_loss_warnings(system: System, violations: Sequence[Violation]) -> Iterator[Diagnostic]:

@@ -16,8 +16,7 @@ from ...core.runs import TOO_MANY_STATES, Log, Outcome, Scope, Search, Walks
 from ..problem import CompiledProblem
 from ..query import SearchQuery
 from ..schedules import is_violation
-from .extended_budget import is_too_large
-from .initial import initial_outcomes
+from .initial import drop_preliminary, initial_outcomes
 from .long_walks import LongWalks
 from .too_large import describe_too_large
 
@@ -26,6 +25,7 @@ def build_result(
     query: SearchQuery, compiled: CompiledProblem, log: Log, scope: Scope, long_walks: LongWalks | None
 ) -> SearchResult:
     """Return a violation or else the main search, with the coverage of all runs. `long_walks` are those it took."""
+    log = replace(log, outcomes=drop_preliminary(log.outcomes, query.ignored))
     result = find_violated(log, query.ignored)
     if result is None:
         result = main_search(log.outcomes)
@@ -48,7 +48,7 @@ def build_result(
         result = replace(result, faults=tuple(faults))
 
     initial = initial_outcomes(log.outcomes)
-    if initial and is_too_large(initial[-1]) and not (result.violations or log.stop):
+    if initial and initial[-1].is_out_of_work and not (result.violations or log.stop):
         assert result.coverage is not None
         reason = Doubt(describe_too_large(result.coverage), StopReason.STATES)
         result = restate(result, [reason, *result.doubts], query.ignored)

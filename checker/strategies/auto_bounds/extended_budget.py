@@ -10,7 +10,7 @@ import math
 from dataclasses import replace
 
 from ....models.language import MessageSet
-from ...core import SearchResult, StopReason
+from ...core import SearchResult
 from ...core.run_kinds import Purpose, SearchKind
 from ...core.runs import Outcome, Search
 from ...core.trend import WINDOW_LEVELS, growth, remaining_states
@@ -42,7 +42,7 @@ def search_with_extension(run: Search, network: object = None) -> Series:
     has_alternative = run.any_messages and not isinstance(network, MessageSet)
     if has_alternative and result.distinct_states >= MAX_UNBOUNDED_STATES:
         return outcome
-    longer = replace(run, purpose=Purpose.EXTENDED, allowance=EXTENDED_SECONDS, kind=SearchKind.EXTENDED)
+    longer = extend(run, EXTENDED_SECONDS)
     if not run.any_messages and result.generated_states:
         # The first attempt has measured the cost of a state. Without the meter, the search can use several threads.
         limit = int(result.generated_states * EXTENDED_SECONDS / INITIAL_SECONDS)
@@ -50,12 +50,9 @@ def search_with_extension(run: Search, network: object = None) -> Series:
     return (yield from perform_run(longer))
 
 
-def is_too_large(outcome: Outcome) -> bool:
-    """Return whether a search ended at a limit of its own, and not at one of the user or the machine."""
-    result = outcome.result
-    if result is None or result.exhaustive or outcome.unfinished:
-        return False
-    return result.stop_reason is StopReason.STATES
+def extend(run: Search, seconds: float) -> Search:
+    """Return the repetition of a search with an extended budget."""
+    return replace(run, purpose=Purpose.EXTENDED, allowance=seconds, kind=SearchKind.EXTENDED)
 
 
 def is_worth_extending(outcome: Outcome) -> bool:
@@ -64,7 +61,7 @@ def is_worth_extending(outcome: Outcome) -> bool:
     It must have run out of work. If its frontier suggests far more states than the extended budget allows, a retry
     only delays the inconclusive result.
     """
-    return outcome.result is not None and is_too_large(outcome) and not _is_hopeless(outcome.result)
+    return outcome.result is not None and outcome.is_out_of_work and not _is_hopeless(outcome.result)
 
 
 def _is_hopeless(result: SearchResult) -> bool:

@@ -21,6 +21,7 @@ from ..auto_bounds.templates import BoundTemplate, is_costly
 from ..bounds import adjust
 from ..bounds.facts import Bounds
 from ..bounds.frontier import find_frontier
+from ..bounds.smaller_clusters import list_smaller_clusters
 from ..schedules import Schedule, in_parallel, perform_run
 from .undecided import is_undecided, merge_repetitions, repeat_if_undecided
 
@@ -81,7 +82,8 @@ class RecoverySchedule:
         if isinstance(run, Walks):
             return self._walk_ceiling
         # Each state of such a search would be as wide as the messages of the highest bounds.
-        return self._own_ceiling if run.is_initial and reads_network else self._search_ceiling
+        is_raised = not run.is_initial and run.stands_for is None
+        return self._own_ceiling if reads_network and not is_raised else self._search_ceiling
 
     def schedule(self, goal: str) -> Schedule:
         """Yield the searches and, beside them, the walks."""
@@ -114,6 +116,9 @@ class RecoverySchedule:
             Search(self._bounds.declared, goal, kind=SearchKind.INITIAL, allowance=allowance)
         )
         best: Outcome = yield from repeat_if_undecided(first)
+        if best.detail is not None and best.detail.has_run_out and not is_undecided(best) and self.deadline is None:
+            yield from self._search_smaller_clusters(goal)
+            return
         outcomes = [best]
         too_large = list[str]()
         last = total_cost(outcomes) + RECOVERY_RAISING_SECONDS / self._goals
@@ -133,6 +138,22 @@ class RecoverySchedule:
                     best = outcomes[-1]
                 else:
                     too_large.append(name)
+
+    def _search_smaller_clusters(self, goal: str) -> Schedule:
+        """Spend the share of higher bounds on the largest smaller cluster that it suffices for."""
+        declared = self._bounds.declared
+        smaller = list(list_smaller_clusters(self._bounds, declared))
+        outcomes: list[Outcome] = []
+        for parameters in smaller:
+            left = RECOVERY_RAISING_SECONDS / self._goals - total_cost(outcomes)
+            # The smallest cluster is the likeliest to finish, so it gets a turn even if the others have left nothing.
+            allowance = max(left, LEAST_SEARCH_SECONDS) if parameters is smaller[-1] else left / 2
+            if allowance < LEAST_SEARCH_SECONDS:
+                continue
+            outcome = yield from perform_run(Search(parameters, goal, allowance=allowance, stands_for=declared))
+            outcomes.append(outcome)
+            if outcome.detail is None or not outcome.detail.has_run_out:
+                return
 
     def _list_raises(self) -> Iterator[tuple[str, int]]:
         for _ in range(1 if self.deadline is None else TIMED_TURNS):

@@ -17,14 +17,16 @@ from quorate.checker.core import Ceiling, Limits, NotReducible, Options, Verdict
 from quorate.checker.core.focus import Focus, WalkStyle
 from quorate.checker.core.results.proof import Answer
 from quorate.checker.engines.native import running
+from quorate.checker.engines.native.tables import passes
 from quorate.checker.engines.native.walks.cells import GRADUAL_FAMILY
 from quorate.checker.engines.native.walks.linking import WALK_KERNELS
 from quorate.checker.engines.native.walks.simulation import NativeWalker
 from quorate.checker.frontend import compile_model
-from quorate.checker.pipeline import goal_check, reviews, safety_check
+from quorate.checker.pipeline import goal_check, reviews, safety_check, single_search
 from quorate.checker.pipeline.real_time import without_impossible
 from quorate.checker.pipeline.reviews.vacuity import find_vacuous_properties
 from quorate.checker.runtime.meter import STEP_SECONDS
+from quorate.checker.strategies import network_levels
 from quorate.checker.strategies.auto_bounds import extended_budget, initial
 from quorate.checker.strategies.exhaustive import explore, run_on_engine
 from quorate.checker.strategies.problem import build_problem
@@ -45,6 +47,7 @@ from .command import command
 from .limits import modes as limit_modes
 from .oracle.search import MAX_STATES
 from .oracle.system import ERROR, marked
+from .paths import compare_paths
 from .recovery.claims import confirm_goals
 from .shrinking import shrink_automatic
 from .values import iterate_states, observed_values
@@ -96,6 +99,19 @@ def unbounded(case, bounds, engine="reference"):
     if result.verdict is Verdict.HOLDS and free:
         case.confirm_pass(case.raised(bounds, free, 1))
     return result.verdict.value
+
+
+def short_turn(case, bounds):
+    """Search the queues before the unbounded network. For half of the models, the attempt after that gets no work."""
+
+    def descend(compiled, run, options, native, has_short_turn):
+        return network_levels.check_unbounded_with_fallback(compiled, run, options, native=native, has_short_turn=True)
+
+    with (
+        patch.object(single_search, "check_unbounded_with_fallback", descend),
+        patch.object(network_levels, "OPTIONAL_ATTEMPT_SECONDS", 2.0 * (len(case.source) % 2)),
+    ):
+        return unbounded(case, bounds)
 
 
 def sweep(case, bounds):
@@ -247,6 +263,22 @@ def native_recovery(case, bounds):
     return confirm_goals(case, result)
 
 
+def listed_recovery(case, bounds):
+    """Check the states of a listing, if the reference engine gets through them. Half of the traces are its paths."""
+    expected = _check(case, bounds, recovery=True, any_messages=True)
+    if expected.verdict is Verdict.INCONCLUSIVE:
+        return expected.verdict.value
+    with patch.object(passes, "MAX_SHORTEST_TRACE_STATES", len(case.source) % 2 * passes.MAX_SHORTEST_TRACE_STATES):
+        result = check(case.model(**bounds), exactly=True, engine="native", threads=1, recovery=True, any_messages=True)
+    case.confirm(result)
+    if result.verdict is not expected.verdict:
+        raise MismatchError("listing, another verdict", f"{result.verdict}, but {expected.verdict} without it")
+    counts = [[report.states for report in each.recovery] for each in (result, expected)]
+    if result.verdict is Verdict.HOLDS and counts[0] != counts[1]:
+        raise MismatchError("listing, other states", f"{counts[0]}, but {counts[1]} without it")
+    return confirm_goals(case, result)
+
+
 def automatic_recovery(case, _):
     """Check the goals alone, with the raised bounds and the walks of a default check."""
     result = check_for(case.model(), properties=[goal.__name__ for goal in case.goals], threads=1)
@@ -273,6 +305,7 @@ def starved(case, _):
     seconds = STEP_SECONDS * len(case.truth({}).states) / 4
     with (
         patch.object(initial, "INITIAL_SECONDS", seconds),
+        patch.object(initial, "SHORT_TURN_SECONDS", seconds),
         patch.object(initial, "FIRST_ATTEMPT_SECONDS", seconds),
         patch.object(initial, "SECOND_ATTEMPT_SECONDS", 2 * seconds),
         patch.object(extended_budget, "INITIAL_SECONDS", seconds),
@@ -393,6 +426,7 @@ MODES = {
     "exactly": (exactly, _always),
     "symmetry": (symmetry, _has_groups),
     "unbounded": (unbounded, _has_messages),
+    "short-turn": (short_turn, lambda case: "Fifo(" in case.source and _has_messages(case)),
     "any-crashes": (any_crashes, _has_crash_bound),
     "recovery": (recovery, _has_goals),
     "recovery-unbounded": (partial(recovery, any_messages=True), lambda case: _has_goals(case) and _has_messages(case)),
@@ -420,6 +454,7 @@ MODES = {
     "native-ceiling": (ceiling, lambda case: bool(case.numbers)),
     "native-sampled": (sampled, _has_messages),
     "recovery-native": (native_recovery, _has_goals),
+    "recovery-listed": (listed_recovery, lambda case: _has_goals(case) and _has_messages(case)),
     "native-automatic-recovery": (automatic_recovery, lambda case: _has_goals(case) and _stays_small(case)),
     "native-walks": (walks, _always),
     "sparse": (partial(sparse, partial(exactly, engine="native")), _has_collections),
@@ -432,6 +467,7 @@ MODES = {
     "sparse-recovery": (partial(sparse, native_recovery), lambda case: _has_collections(case) and _has_goals(case)),
     "sparse-walks": (partial(sparse, walks), _has_collections),
     "values": (observed_values, _always),
+    "paths": (compare_paths, _always),
     **limit_modes.MODES,
     "command": (command, _has_violation),
     "command-pass": (command, lambda case: not case.truth({}).findings and _stays_small(case)),

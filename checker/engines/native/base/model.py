@@ -25,6 +25,7 @@ from ....codegen.interfaces.packed_steps import (
 )
 from ....core import Problem, SelfCheckFailed
 from ....core.limits import charge_state
+from .cancellation import until_cancelled
 from .linker import NativeProgram
 from .worker import Entry
 
@@ -65,14 +66,14 @@ class NativeModel(Problem):
         """Compute a state's entries on the reference engine. Raises: `FallbackRequired`."""
         with self.lock:
             before = self.code.decode(words)
-            entries = [self.entry(before, *attempt) for attempt in self.system.attempts(before)]
+            entries = [self.entry(before, *attempt) for attempt in until_cancelled(self.system.attempts(before))]
             charge_state(self.system, len(entries))
             if len(entries) > self.code.out:
                 raise FallbackRequired(f"a state has more than {self.code.out} steps")
             self.on_fallback(before, any(tag & KIND == FAILURE for tag, _ in entries))
             return entries
 
-    def step(self, before: State, number: int, wanted: type[T]) -> tuple[Step, T]:
+    def step(self, before: State | None, number: int, wanted: type[T]) -> tuple[Step, T]:
         """Return step `number` from `before`, and its outcome, on the reference engine.
 
         Raises: `SelfCheckFailed` if the step is missing or its outcome is not a `wanted`.
@@ -101,7 +102,7 @@ class NativeModel(Problem):
         return (WITHIN if within else 0) | mask_of(broken, self.code.properties) << STATES_AT
 
 
-def disagreement_error(native: str, reference: str, state: State) -> SelfCheckFailed:
+def disagreement_error(native: str, reference: str, state: State | None) -> SelfCheckFailed:
     """Build the error for a disagreement between the engines."""
     return SelfCheckFailed(
         f"the machine code found {native} but the reference engine found {reference}, in the state {state}"
