@@ -100,8 +100,11 @@ def describe_lower(coverage: Coverage) -> str:
 
 
 def format_runs(coverage: Coverage) -> str:
-    """List each run with the bounds in which it differs from the initial ones, and its outcome."""
+    """List the roles that chose the runs, then each run with the bounds that it changed, and its outcome."""
     lines = []
+    if coverage.roles and coverage.runs:
+        roles = (f"{role}: {', '.join(names) or 'none'}" for role, names in coverage.roles.items())
+        lines.append(f"roles   {'; '.join(roles)}")
     for run in coverage.runs:
         changed = {name: value for name, value in run.parameters.items() if value != coverage.given[name]}
         bounds = f" ({format_bounds(changed)})" if changed else ""

@@ -85,6 +85,7 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
         walked_beyond=walked_beyond,
         reasons={**scope.reasons, **dict.fromkeys(rejected, "the model does not support the next value")},
         network_level=level,
+        roles=scope.roles,
         on_messages=tuple(scope.on_messages),
         passed=tuple((search.parameters, search.network_level) for search in explored),
         sparse=_find_sparse(walked_bounds, [search.parameters for search in explored], scope),

@@ -122,6 +122,8 @@ class Coverage:
     """The network of the search that has covered `seen`."""
     any_operations: PartialSearch | None = field(default=None, kw_only=True)
     """The search that covers `linearizable` for any number of operations, with all its other parameters."""
+    roles: Mapping[str, tuple[str, ...]] = field(default_factory=dict, compare=False, repr=False, kw_only=True)
+    """Internal: the parameters that were recognised as the voters, the rounds and so on, by the name of each role."""
     on_messages: tuple[str, ...] = field(default=(), compare=False, repr=False)
     """Internal: the parameters that only bound messages."""
     passed: tuple[tuple[Parameters, NetworkLevel], ...] = field(default=(), compare=False, repr=False, kw_only=True)

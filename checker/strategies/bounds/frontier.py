@@ -35,6 +35,7 @@ def build_scope(bounds: Bounds) -> Scope:
         scope,
         literals=partial(_limiting_literals, bounds),
         reasons=reasons,
+        roles=_name_roles(bounds),
         interchangeable=bounds.interchangeable,
         limiting=partial(_limiting_parameters, bounds),
     )
@@ -58,6 +59,18 @@ def _explain_kept(bounds: Bounds) -> Iterator[tuple[str, str]]:
 
 def _limiting_parameters(bounds: Bounds, search: SearchResult) -> frozenset[str]:
     return bounds.uses.limiting([name for name, times in search.cut.items() if times])
+
+
+def _name_roles(bounds: Bounds) -> dict[str, tuple[str, ...]]:
+    rounds = bounds.rounds or bounds.fixed_rounds
+    return {
+        "voters": tuple(name for name in bounds.roles if name in bounds.majorities and name in bounds.clusters),
+        "rounds": (rounds,) if rounds else (),
+        "items": tuple(bounds.items),
+        "budgets": tuple(bounds.budgets),
+        "messages": bounds.capacities,
+        "actors": (*(cluster.name for cluster in bounds.program.clusters), *bounds.members),
+    }
 
 
 def _limiting_literals(bounds: Bounds, search: SearchResult) -> tuple[str, ...]:
