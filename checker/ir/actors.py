@@ -86,11 +86,14 @@ class Actors:
         return sorted({name for group in self.groups for name in size_names(group)})
 
 
+_NO_ACTORS = Actors((), {}, frozenset(), {})
+
+
 @once_per_check
 def find_actors(program: Program) -> Actors:
     """Return the members that act in the protocol's own actions. A model that only has processes has none."""
     if not program.actions:
-        return Actors((), {}, frozenset(), {})
+        return _NO_ACTORS
     written = fields_written(program, *(program.functions[action] for action in program.actions))
     fields = [field for field in program.shared if field.keeping is not StorageClass.GHOST and field.name in written]
     majorities = majority_groups(program)
@@ -124,7 +127,7 @@ def find_actors(program: Program) -> Actors:
         else:
             contact = Contact.MEETING if counts[parties[1]] else Contact.SEND
         actions[action] = Participants(tuple(parties), contact)
-    return Actors(groups, owned, mailboxes, actions)
+    return Actors(groups, owned, mailboxes, actions) if actions else _NO_ACTORS
 
 
 def member_field_types(program: Program) -> Iterator[Type]:

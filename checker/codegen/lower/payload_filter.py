@@ -12,7 +12,6 @@ from ..layout.network import SetLayout, SlotStore
 from .kernel.cells import Cell, bit_or_all, shift_left, sub
 from .kernel.context import Context
 from .kernel.frame import InlineFrame
-from .kernel.probes import Probes
 from .kernel.values import Flat
 
 _INDEX_BITS = 12
@@ -24,8 +23,7 @@ def reserve_filter(context: Context) -> None:
     """Make room for the filter, if steps hear messages that are in slots. No step may have been lowered yet."""
     network = context.layout.network
     if context.system.shape.hears and isinstance(network, SetLayout) and isinstance(network.posted, SlotStore):
-        context.payload_filter = context.probes.fresh  # The probes move behind it.
-        context.probes = Probes(context.payload_filter + _CELLS)
+        context.payload_filter = context.reserve(_CELLS)
 
 
 def fill_filter(context: Context) -> Iterator[str]:

@@ -10,7 +10,6 @@ from collections.abc import Iterator
 
 from ..layout.pack import WORD_BITS, Packing
 from .kernel.context import Context
-from .kernel.probes import Probes
 
 MIN_CELLS = 96
 """The number of cells from which finding the changed ones is faster than unpacking all."""
@@ -38,8 +37,7 @@ def unpack(s: Words, u: Words) -> Word:
 def reserve_held_state(context: Context, packing: Packing) -> None:
     """Make room for a flag and the words of the unpacked state, if it is large. No step may have been lowered yet."""
     if sum(1 for place in packing.places if place.bits) >= MIN_CELLS:
-        context.held_state = context.probes.fresh  # The probes move behind it.
-        context.probes = Probes(context.held_state + 1 + packing.words)
+        context.held_state = context.reserve(1 + packing.words)
 
 
 def unpack_changes(context: Context, packing: Packing) -> Iterator[str]:

@@ -112,6 +112,12 @@ class Context:
     def probes(self) -> Probes:
         return Probes(self.memory)
 
+    def reserve(self, cells: int) -> int:
+        """Make room in scratch memory, and return its address. The probes move behind it, so lower no step before."""
+        address = self.probes.fresh
+        self.probes = Probes(address + cells)
+        return address
+
     def message_rep(self, cls: type) -> Any:
         """Return the representation of a message in the outbox."""
         return self.reps.work(self.system.shape.resolver.record(cls))

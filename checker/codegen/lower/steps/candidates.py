@@ -11,7 +11,6 @@ from collections.abc import Sequence
 
 from ...layout.reps import Rep, Scalar
 from ..kernel.context import Context
-from ..kernel.probes import Probes
 from ..kernel.values import Flat, ProcessPointer
 from ..methods.hearing import everyone
 from ..methods.kernels import lower_function, new_kernel, render_kernel
@@ -30,8 +29,7 @@ _TURNS = MAX_ALTERNATIVES // 64
 
 def reserve_candidates(context: Context) -> int:
     """Make room for a mask of turns and for the rows, and return their address. No step may have been lowered yet."""
-    context.probes = Probes(context.memory + _TURNS + _ROWS * _ROW)
-    return context.memory
+    return context.reserve(_TURNS + _ROWS * _ROW)
 
 
 def lower_candidate(

@@ -28,7 +28,6 @@ from ...layout.reps import ProductRep, Rep
 from ..kernel.cells import Cell, add, bit_or_all, call, multiply, shift_left, sub
 from ..kernel.context import Context
 from ..kernel.frame import InlineFrame
-from ..kernel.probes import Probes
 from ..kernel.values import Flat, LazySequence
 from ..operations.access import split
 from ..operations.coerce import materialise
@@ -62,7 +61,7 @@ def group_choices(
             if party.item is not None:
                 value = getattr(value, party.item, None)
             cell = value if isinstance(value, int) else getattr(value, "index", None)
-            if cell in actors.members[party.group]:
+            if isinstance(cell, int) and cell in actors.members[party.group]:
                 numbers.append(actors.number(party.group, cell))
         actor, peer, *_ = *numbers, 0, 0
         if participants.contact not in CONTACTS or peer == actor:
@@ -214,14 +213,8 @@ class DrawnLists:
 
     def __init__(self, context: Context, draws: Sequence[Draw]) -> None:
         self._context = context
-        self.failed = context.probes.fresh  # The probes move behind the lists.
-        self.addresses: dict[Draw, int] = {}
-        end = self.failed + 1
-        for draw in dict.fromkeys(draws):
-            self.addresses[draw] = end
-            end += draw.count_cells(context)
-        if draws:
-            context.probes = Probes(end)
+        self.failed = context.reserve(1)
+        self.addresses = {draw: context.reserve(draw.count_cells(context)) for draw in dict.fromkeys(draws)}
 
     def write(self, f: InlineFrame) -> None:
         """Emit the code that fills the lists."""
