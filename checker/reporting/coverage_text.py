@@ -102,7 +102,7 @@ def describe_lower(coverage: Coverage) -> str:
 def format_runs(coverage: Coverage) -> str:
     """List the roles that chose the runs, then each run with the bounds that it changed, and its outcome."""
     lines = []
-    if coverage.roles and coverage.runs:
+    if coverage.roles:
         roles = (f"{role}: {', '.join(names) or 'none'}" for role, names in coverage.roles.items())
         lines.append(f"roles   {'; '.join(roles)}")
     for run in coverage.runs:
