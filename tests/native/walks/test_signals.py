@@ -238,7 +238,7 @@ def test_the_signals_of_gradual_rounds(seed):
         assert call("highest_counter", state) == max(views)
         assert call("disagreement", state) == measure_disagreement(members, seen)
         correct = [number for number, ref in enumerate(system.refs, 1) if ref not in system.faulty(state)]
-        assert call("correct_processes", state) == sum(1 << number for number in correct)
+        assert call("correct_actors", state) == sum(1 << number for number in correct)
         is_visible = before != state and step.name in ("weigh", "ping")
         assert call("is_visible", before, state) == is_visible
 

@@ -202,7 +202,7 @@ def sizes(code: CodeText) -> dict[str, int]:
 
 
 def _has_moves(code: CodeText) -> bool:
-    return packed_steps.FIXED_MOVES in code.constants
+    return "def attempt(" in code.text
 
 
 def _actions(code: CodeText) -> int:
