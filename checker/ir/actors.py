@@ -108,6 +108,8 @@ def find_actors(program: Program) -> Actors:
     keyed = _find_owned(fields, possible, voters).keys() - _find_mailboxes(fields, possible)
     uses = {action: _count_uses(program, flow, action, named[action], keyed) for action in program.actions}
     leading = {counts.most_common(1)[0][0].group for counts in uses.values() if counts}
+    if program.clusters and not voters:  # Beside processes, such an action mostly stands for a client or a learner.
+        return _NO_ACTORS
     groups = tuple(group for group in possible if group in voters or group in leading)
 
     mailboxes = _find_mailboxes(fields, groups)

@@ -188,7 +188,7 @@ def sizes(code: CodeText) -> dict[str, int]:
     messages_at, messages = code.messages_at, code.words - code.messages_at
     return {
         **{
-            "HAS_MOVES": _has_moves(code),
+            "HAS_MOVES": "def attempt(" in code.text,
             "ACTIONS": _actions(code),
             "SHUFFLES": packed_steps.SHUFFLED_MOVES in code.constants,
             "HAS_MEMBERS": packed_steps.LARGEST_GROUP in code.constants,
@@ -199,10 +199,6 @@ def sizes(code: CodeText) -> dict[str, int]:
         "OBSERVES": code.observes,
         "HEARS": is_unbounded(code) and "def receive(" not in code.text,
     }
-
-
-def _has_moves(code: CodeText) -> bool:
-    return "def attempt(" in code.text
 
 
 def _actions(code: CodeText) -> int:
@@ -239,7 +235,7 @@ def worker_offsets(code: CodeText) -> dict[str, int]:
         "SUSPECT": code.words,
         **{"TITLE_WEIGHTS": len(code.titles), "FULL_WEIGHTS": _actions(code), "WEIGHTS": _actions(code) + code.out},
         **dict.fromkeys(("FULL_TOTALS", "SECTION_STARTS"), packed_steps.MAX_SECTION + 2),
-        "TOTALS": packed_steps.MAX_SECTION + 2 + (code.out if _has_moves(code) else 0),
+        "TOTALS": packed_steps.MAX_SECTION + 2 + (code.out if is_for_walks(code) else 0),
         "MOVES": code.out,
         "ENDS": cells.BATCH + 1,
         "TAGS": entries,
