@@ -50,7 +50,7 @@ def countable(program: Program) -> frozenset[str]:
 
 
 def majority_groups(program: Program) -> set[str]:
-    """Return the clusters and parameters of which a step computes a majority, as evidence that any size suits them.
+    """Return the clusters and parameters of which a step may compute a majority.
 
     Besides `self.servers // 2`, that may be `len(among) // 2` in a helper, for any collection of symbols or numbers.
     """

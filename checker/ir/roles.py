@@ -22,8 +22,8 @@ from ...models.language.faults import byzantine_parameters
 from ...models.language.fields import StorageClass
 from ...models.language.limits import declared_bounds, declared_limits
 from ...models.language.memo import once_per_check
-from ...models.language.parameters import Derived, dependent_parameters
-from .actors import find_actors
+from ...models.language.parameters import Derived, dependent_parameters, source_parameters
+from .actors import find_actors, size_names
 from .callgraph import reachable_functions
 from .durations import TimeRole, classify_time_parameters
 from .expressions import (
@@ -40,6 +40,7 @@ from .expressions import (
     MapUpdate,
     Order,
     ReadField,
+    SeqItem,
     Slice,
 )
 from .fits import parts
@@ -169,6 +170,16 @@ def _resized_by_presets(program: Program, roles: Mapping[str, ParameterRole]) ->
     return {name for preset in presets for name, value in preset.items() if value != defaults.get(name)}
 
 
+def voter_groups(program: Program) -> set[str]:
+    """Return the clusters and parameters of which a step computes a majority, as evidence that any size suits them.
+
+    A step may also halve a collection to split it or to test its load. So `len(among) // 2` marks only members that
+    have a state of their own.
+    """
+    owners = {name for group in find_actors(program).owned.values() for name in size_names(group)}
+    return halved_groups(program) | (majority_groups(program) & source_parameters(program.cls, owners))
+
+
 def counted_groups(program: Program, steps: Collection[str]) -> set[str]:
     """Return the parameters that size a range or symbol whose members these steps count, as they would count voters.
 
@@ -177,7 +188,7 @@ def counted_groups(program: Program, steps: Collection[str]) -> set[str]:
     """
     members = counted_types(walk(*reachable_functions(program, *steps)))
     sizes = names_in_bounds(member.cls.size if isinstance(member, SymbolT) else member.hi for member in members)
-    positions = length_bounds(program) - majority_groups(program)
+    positions = length_bounds(program) - voter_groups(program)
     return {name for name in sizes - positions if not _counts_up(program, name)}
 
 
@@ -234,29 +245,41 @@ def round_bound(program: Program, candidates: Collection[str]) -> str | None:
 
     It is the counter whose values the steps most often put in order, since that is how they tell old leaders from new.
     Positions in a log are put in order too, and are left out. A bound on rounds may still limit a list, such as one
-    with an item for each term.
+    with an item for each term. If it even indexes a list, it may be a position after all, so any other goes first.
     """
     flow = ValueFlow(program, ())
+    lengths = length_bounds(program)
+    positions = _position_bounds(program, flow)
+
+    def list_counters(term: Value) -> set[str]:
+        bounds = _bounds_of_number(flow, term)
+        return names_in_bounds(bounds - positions) | (names_in_bounds(bounds) - lengths)
+
     uses = Counter[str]()
+    indices = set[Bound]()
     for function in reachable_functions(program, *program.steps):
         for node in walk(function):
             if isinstance(node, Order):
                 sides = Value(function.name, node.left), Value(function.name, node.right)
                 terms = (term for side in sides for term in _list_terms(side))
-                compared = Counter(name for term in terms for name in _bounds_of_number(flow, term))
+                compared = Counter(name for term in terms for name in list_counters(term))
                 uses.update(name for name, number in compared.items() if number > 1)
-    positions = length_bounds(program) & _position_bounds(program, flow)
-    counters = [name for name in candidates if uses[name] and name not in positions]
-    return max(counters, key=uses.__getitem__, default=None)
+            elif isinstance(node, SeqItem):
+                indices.update(
+                    *(_bounds_of_number(flow, term) for term in _list_terms(Value(function.name, node.index)))
+                )
+    doubtful = lengths & names_in_bounds(indices - positions)
+    counters = [name for name in candidates if uses[name]]
+    return max(counters, key=lambda name: (name not in doubtful, uses[name]), default=None)
 
 
-def _position_bounds(program: Program, flow: ValueFlow) -> set[str]:
+def _position_bounds(program: Program, flow: ValueFlow) -> set[Bound]:
     """Return the bounds of the numbers that steps compute from a length, compare with one, or cut a sequence at."""
 
     def is_length(value: Value) -> bool:
         return any(isinstance(origin.expr, Length) for origin in flow.origins(_list_terms(value)))
 
-    names = set[str]()
+    bounds = set[Bound]()
     for function in reachable_functions(program, *program.steps):
         for node in walk(function):
             numbers: list[Expr] = []
@@ -267,11 +290,11 @@ def _position_bounds(program: Program, flow: ValueFlow) -> set[str]:
                 case Slice(lo=lo, hi=hi):
                     numbers = [end for end in (lo, hi) if end is not None]
             for term in (term for number in numbers for term in _list_terms(Value(function.name, number))):
-                names |= _bounds_of_number(flow, term)
+                bounds |= _bounds_of_number(flow, term)
             for type_, value in _list_stored(node):
                 if isinstance(type_, Int) and is_length(Value(function.name, value)):
-                    names |= names_in_bounds([type_.hi])
-    return names
+                    bounds |= _ends_in(type_)
+    return bounds
 
 
 def _list_stored(node: Node) -> Iterable[tuple[Type, Expr]]:
@@ -296,15 +319,17 @@ def _list_terms(value: Value) -> Iterator[Value]:
         yield value
 
 
-def _bounds_of_number(flow: ValueFlow, value: Value) -> set[str]:
+def _bounds_of_number(flow: ValueFlow, value: Value) -> set[Bound]:
     """Return the bounds in the type of a value or, since a helper may take a plain `int`, in those of its origins."""
-    if bounds := _counters_in(value.expr.type):
+    if bounds := _ends_in(value.expr.type):
         return bounds
-    return {name for origin in flow.origins([value]) for name in _counters_in(origin.expr.type)}
+    return {bound for origin in flow.origins([value]) for bound in _ends_in(origin.expr.type)}
 
 
-def _counters_in(type_: Type) -> set[str]:
-    return names_in_bounds(part.hi for part in walk_types([type_]) if isinstance(part, Int))
+def _ends_in(type_: Type) -> set[Bound]:
+    """Return the upper ends of the ranges in a type that depend on a parameter."""
+    ends = (part.hi for part in walk_types([type_]) if isinstance(part, Int))
+    return {end for end in ends if end is not None and names_in_bounds([end])}
 
 
 def protocol_constants(program: Program) -> set[str]:

@@ -7,15 +7,17 @@ from typing import Annotated
 
 import pytest
 
+from quorate.checker.core.runs import Outcome
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir.actors import Contact, find_actors
 from quorate.checker.ir.shared_guards import find_shared_guards
+from quorate.checker.strategies.auto_bounds.long_walks import LongWalks
 from quorate.models.language import AtMost, Map, Protocol, Range, action, every, record, require, shared
 from quorate.models.raft import Raft
 
 from ..codegen.lower.harness import load
 from ..fuzz.member_models import MAILBOXES, MEMBERS, STATES, Spelling
-from ..strategies.plans import bounds_of
+from ..strategies.plans import bounds_of, plan, query_of, runs_of
 from ..support.published import EtcdRaft, PullRaft, WalKeepers
 from ..tiers import thin
 
@@ -138,3 +140,96 @@ def test_shared_guards_end_where_an_argument_might_make_the_step_fail(tmp_path, 
     program = compile_model(load(tmp_path, Spelling().source).Drawn())
     guards = find_shared_guards(program, f"Drawn.{action}", [varying])
     assert (guards and len(guards.body)) == statements
+
+
+Key = Annotated[int, Range(1, "keys")]
+
+
+class Splitting(Protocol):
+    keys: int = 3
+    stored: frozenset[Key] = shared(frozenset())
+
+    @action
+    def put(self, key: Key) -> None:
+        self.stored |= {key}
+
+    @action
+    def split(self) -> None:
+        self.stored = frozenset(key for key in self.stored if key <= len(self.stored) // 2)
+
+
+def test_halving_a_set_of_values_makes_no_voters():
+    assert not bounds_of(Splitting()).clusters
+    assert max(run.parameters["keys"] for run in plan(Splitting()).walks) == 15
+
+
+class Versioned(Splitting):
+    """Its keys have a state of their own, as voters do."""
+
+    fresh: Map[Key, bool] = shared(every(False))
+
+    @action
+    def refresh(self, key: Key) -> None:
+        self.fresh[key] = True
+
+
+def test_a_range_that_only_seems_to_vote_is_also_walked_as_a_range():
+    assert bounds_of(Versioned()).resizable == ["keys"]
+    later = runs_of(LongWalks(query_of(Versioned()), bounds_of(Versioned()), 0).pursue(()), Outcome)
+    assert [run.parameters["keys"] for run in later] == [15]
+
+
+@pytest.mark.parametrize("members", MEMBERS)
+def test_one_member_is_no_lone_coordinator(tmp_path, members):
+    protocol = load(tmp_path, Spelling(members, servers=1).source).Drawn()
+    assert max(run.parameters["servers"] for run in plan(protocol).walks) == 5
+
+
+Slot = Annotated[int, Range(0, "slots - 1")]
+Epoch = Annotated[int, Range(0, "epochs")]
+
+
+class Preallocated(Protocol):
+    slots: int = 2
+    epochs: int = 2
+    log: Annotated[tuple[Epoch, ...], AtMost("slots")] = shared((0, 0))
+    first: Slot = shared(0)
+    last: Slot = shared(0)
+    epoch: Epoch = shared(0)
+
+    @action
+    def adopt(self, slot: Slot) -> None:
+        require(self.first <= slot and slot <= self.last and self.log[slot] > self.epoch)
+        self.epoch = self.log[slot]
+
+
+def test_the_index_of_a_list_does_not_displace_the_rounds():
+    assert bounds_of(Preallocated()).rounds == "epochs"
+
+
+Place = Annotated[int, Range(0, "writes + epochs")]
+
+
+class Padded(Protocol):
+    """Each epoch adds an entry of its own, so the bound on positions names both parameters."""
+
+    writes: int = 1
+    epochs: int = 2
+    log: Annotated[tuple[Epoch, ...], AtMost("writes + epochs")] = shared(())
+    epoch: Epoch = shared(0)
+    committed: Place = shared(0)
+
+    @action
+    def lead(self, epoch: Epoch) -> None:
+        require(epoch > self.epoch)
+        self.epoch = epoch
+        self.log += (epoch,)
+
+    @action
+    def commit(self, place: Place) -> None:
+        require(self.committed < place and place <= len(self.log))
+        self.committed = place
+
+
+def test_rounds_may_be_a_part_of_the_bound_on_positions():
+    assert bounds_of(Padded()).rounds == "epochs"

@@ -8,7 +8,7 @@ from quorate.checker.strategies.auto_bounds.long_walks import LongWalks
 from quorate.checker.strategies.bounds.frontier import build_scope
 from quorate.models.raft import Raft
 
-from ..support.published import EtcdRaft, WalKeepers
+from ..support.published import EtcdRaft, WalKeepers, WalReconfig
 from .plans import bounds_of, plan, query_of, runs_of
 
 
@@ -41,7 +41,14 @@ def test_five_members_are_walked_after_three():
     first = [run for part in walks.plan_exploration(planned, ()) for run in runs_of(part.series, Outcome)]
     later = runs_of(walks.pursue((), planned), Outcome)
     assert {run.parameters["keepers"] for run in first} == {3}
-    assert [run.row for run in later] == [run.row for run in planned if run.parameters["keepers"] == 5]
+    deferred = [run.row for run in planned if run.parameters["keepers"] == 5]
+    assert [run.row for run in later if run.row is not None] == deferred
+
+
+def test_a_further_counter_of_members_is_walked_high_with_five_of_them():
+    protocol = WalReconfig()
+    later = runs_of(long_walks(protocol).pursue(()), Outcome)
+    assert any(run.parameters["keepers"] == 5 and run.parameters["generations"] == 15 for run in later)
 
 
 def test_a_model_with_processes_gets_no_further_walks():

@@ -10,4 +10,5 @@ with pytest.MonkeyPatch.context() as patch:
     EtcdRaft = import_module("benchmarks.cases.published.etcd_raft").EtcdRaft
     PullRaft = import_module("benchmarks.cases.published.pull_raft").PullRaft
     WalKeepers = import_module("benchmarks.cases.published.wal_keepers").WalKeepers
+    WalReconfig = import_module("benchmarks.cases.published.wal_reconfig").WalReconfig
     CommitsOldTerm = import_module("benchmarks.cases.planted.wal_keepers").CommitsOldTerm

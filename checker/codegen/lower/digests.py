@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ..layout.actors import ActorField
 from ..layout.bitsets import BitSet
 from ..layout.pack import Packing
 from ..layout.reps import MapRep, OptionalRep, Rep, Scalar
+from .actors import ActorField
 from .kernel.context import Context
 
 FIELD_BITS = 63

@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from ....models.language import Symbol
-from ..layout.actors import ActorField
 from ..layout.bitsets import BitSet
 from ..layout.reps import ArrayRep, MapRep, OptionalRep, ProductRep, Rep, Scalar
+from .actors import ActorField
 
 _FIELD = """\
     most = 0

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ..interfaces.packed_steps import REPLACED, SHORTENED
-from ..layout.actors import ActorLayout
 from ..layout.network import BagLayout
 from ..layout.pack import Packing
 from ..layout.reps import ArrayRep
 from ..layout.slots import SlotRep
+from .actors import ActorLayout
 
 CROWDED = 5 / 8
 """The part of a bag's slots above which walks make room in it."""

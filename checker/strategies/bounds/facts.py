@@ -21,7 +21,6 @@ from ...core import ANY, Parameters, SearchResult
 from ...ir.actors import find_actors, member_field_types
 from ...ir.literal_bounds import LiteralBound, literal_bounds
 from ...ir.parameter_uses import IN_STEPS, SILENT, ParameterUses, Use
-from ...ir.quorums import majority_groups
 from ...ir.roles import (
     ParameterRole,
     classify_parameters,
@@ -35,6 +34,7 @@ from ...ir.roles import (
     message_only_bounds,
     round_bound,
     time_constants,
+    voter_groups,
 )
 from .byzantine_sizes import Resilience, find_resilience
 from .indirect import list_indirect_bounds
@@ -61,6 +61,8 @@ class Bounds:
     grows: bool = True
     majorities: Collection[str] = ()
     """The groups of which a step computes a majority."""
+    plain_roles: Mapping[str, ParameterRole] = field(default_factory=dict)
+    """The further role of the symbols and ranges that count as clusters because they vote."""
     lengths: Collection[str] = ()
     """The bounds on sequences, such as logs."""
     rounds: str | None = None
@@ -90,13 +92,14 @@ class Bounds:
     def of(cls, program: ir.Program, protocol: Protocol, *, grows: bool = True) -> Bounds:
         """Return the bounds of a protocol, given its compiled program."""
         uses = ParameterUses(program)
-        majorities = majority_groups(program)
+        majorities = voter_groups(program)
         indirect = list_indirect_bounds(program, protocol, uses)
         roles = classify_parameters(program, indirect)
         # a model without processes represents its servers as symbols or numbers
         numbered = {name for name in counted_groups(program, program.steps) if roles.get(name) is ParameterRole.BOUND}
         voters = (name for name in majorities if roles.get(name) is ParameterRole.SYMBOLS or name in numbered)
-        roles |= dict.fromkeys(voters, ParameterRole.CLUSTER)
+        plain_roles = {name: roles[name] for name in voters}
+        roles |= dict.fromkeys(plain_roles, ParameterRole.CLUSTER)
         found = find_resilience(program, protocol, roles)
         byzantine = {name: resilience for name, resilience in found.items() if resilience}
         roles |= dict.fromkeys(found, ParameterRole.RULE) | dict.fromkeys(byzantine, ParameterRole.CLUSTER)
@@ -113,6 +116,7 @@ class Bounds:
             on_messages=message_only_bounds(program),
             grows=grows,
             majorities=majorities,
+            plain_roles=plain_roles,
             lengths=length_bounds(program),
             rounds=rounds,
             followers=dependent_parameters(type(protocol), sources) - own.keys(),
@@ -156,7 +160,7 @@ class Bounds:
 
     def is_single(self, cluster: str) -> bool:
         """Return whether a cluster stands for one particular process, such as a coordinator."""
-        return self.declared[cluster] <= 1 and cluster != self.lone_client
+        return self.declared[cluster] <= 1 and cluster != self.lone_client and cluster not in self.plain_roles
 
     @cached_property
     def raisable(self) -> tuple[str, ...]:

@@ -22,9 +22,9 @@ from .... import ir
 from ....ir.actors import Contact, Participants, Party
 from ...interfaces import packed_steps
 from ...interfaces.packed_steps import ACTOR_AT, MAX_SECTION, NAME_AT, NAME_BITS, SENDER_AT
-from ...layout.actors import ActorLayout
 from ...layout.bitsets import BitSet
 from ...layout.reps import ProductRep, Rep
+from ..actors import ActorLayout
 from ..kernel.cells import Cell, add, bit_or_all, call, multiply, shift_left, sub
 from ..kernel.context import Context
 from ..kernel.frame import InlineFrame

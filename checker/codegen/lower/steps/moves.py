@@ -34,10 +34,10 @@ from ...interfaces.packed_steps import (
     SENDER_AT,
     SHUFFLED_MOVES,
 )
-from ...layout.actors import process_actor
 from ...layout.faults import CrashLayout, FaultLayout, PartitionLayout
 from ...layout.network import BagLayout, BitStore, FifoLayout, PooledFifoLayout, SetLayout, SlotStore
 from ...layout.pack import Packing
+from ..actors import process_actor
 from ..changes import change_kernel
 from ..digests import FIELD_BITS, digest_kernel
 from ..errors import NotNative

@@ -16,8 +16,8 @@ from ...interfaces.packed_steps import (
     MOVE_AT,
     TITLE_BITS,
 )
-from ...layout.actors import ActorLayout
 from ...layout.pack import Packing
+from ..actors import ActorLayout
 from ..kernel.cells import Cell, add, call
 from ..kernel.context import Context
 from ..status import DISABLED

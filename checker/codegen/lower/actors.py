@@ -15,9 +15,9 @@ from ... import ir
 from ...ir.actors import Group, find_actors
 from ...ir.fits import parts
 from ..interfaces.packed_steps import MAX_SECTION
-from .bitsets import BitSet
-from .reps import ArrayRep, MapRep, OptionalRep, ProductRep, Rep, Scalar, UnionRep
-from .state import StateLayout
+from ..layout.bitsets import BitSet
+from ..layout.reps import ArrayRep, MapRep, OptionalRep, ProductRep, Rep, Scalar, UnionRep
+from ..layout.state import StateLayout
 
 
 class ActorField(NamedTuple):
