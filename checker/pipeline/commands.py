@@ -10,9 +10,11 @@ from typing import NamedTuple
 from ...models.language import Bag, Fifo
 from ...models.language.never import NEVER_PREFIX
 from ...models.language.parameters import format_parameter_value, without_derived
+from ...models.semantics.retransmissions import declared_retransmissions
 from ..core import ANY, SearchResult
 from ..loading.parameters import defaults
-from .plan import Plan, message_parameters
+from ..strategies.bounds.retransmission_bound import can_flood
+from .plan import Plan, message_parameters, names_message_bounds
 from .request import CheckRequest
 
 OPTIONS: Mapping[str, str] = {
@@ -140,7 +142,7 @@ def _reproducing_arguments(plan: Plan, result: SearchResult) -> tuple[str, ...]:
         request = replace(request, properties=names or None, waive=(), waive_rules=False, never=never, deadlock=False)
     if ANY in result.parameters.values():  # there is no trace to take the message bounds from
         parameters = parameters or {name: value for name, value in result.parameters.items() if name not in messages}
-    elif exceeds_capacity(plan, result):  # only the unbounded network finds it again
+    elif exceeds_capacity(plan, result) or _floods_network(plan, result):  # only the unbounded network finds it again
         parameters = {name: value for name, value in parameters.items() if name not in messages}
     elif not parameters or (messages and messages.isdisjoint(parameters)):
         request = replace(request, exactly=True)
@@ -192,6 +194,19 @@ def exceeds_capacity(plan: Plan, result: SearchResult) -> bool:
     own = type(plan.protocol).network
     networks = (type(violation.found.system.protocol).network for violation in result.violations if violation.found)
     return isinstance(own, Bag | Fifo) and own.capacity is not None and any(network != own for network in networks)
+
+
+def _floods_network(plan: Plan, result: SearchResult) -> bool:
+    """Return whether a counterexample retransmits without the bound that a search of its own network would add."""
+    if names_message_bounds(plan.protocol, plan.request):
+        return False
+    for violation in result.violations:
+        trace = violation.found
+        if trace is not None and can_flood(trace.system):
+            titles = declared_retransmissions(type(trace.system.protocol))
+            if any(moment.step.title in titles for moment in trace.moments):
+                return True
+    return False
 
 
 def _parameters(plan: Plan, result: SearchResult) -> dict[str, object]:

@@ -13,6 +13,7 @@ from ...models.language.recovery import RecoveryGoal, recovery_goals
 from ...models.semantics.recovery import RecoveryScope
 from ..core import Ceiling, Options, Progress, SearchResult, Statistics, Stop, StopReason, TracePrefix
 from ..core.counterexamples.keeping import keep
+from ..core.results.coverage import SearchCost
 from ..core.runs import Log, Outcome, Run
 from ..core.stages import EXPLAINING, SHRINKING, stage
 from ..frontend import compile_model
@@ -24,7 +25,7 @@ from ..strategies.query import SearchQuery
 from ..strategies.recovery.bounds import recovery_bounds
 from ..strategies.recovery.runs import GoalRunner
 from ..strategies.recovery.schedule import RecoverySchedule
-from ..strategies.recovery.search import StuckSearch, describe_stuck, is_answer
+from ..strategies.recovery.search import StuckSearch, describe_stuck, is_answer, with_completion
 from ..strategies.recovery.undecided import is_undecided
 from ..strategies.scheduler import Scheduler
 from ..strategies.schedules import Schedule, Work, is_violation
@@ -145,15 +146,15 @@ class GoalCheck:
         explore = partial(explore_fixed_bounds, planned.main)
         return StuckSearch(GoalRunner(query, self._goal, scope, planned.main.engine, explore, schedule))
 
-    def finish(self, *, follows_violation: bool, waits: bool = True) -> PhaseResult:
+    def finish(self, *, follows_violation: bool, waits: bool = True, safety: SearchCost | None = None) -> PhaseResult:
         """Review the result of all runs if it `waits`, and otherwise of those that have ended.
 
-        `follows_violation` is as in `StuckSearch.result`.
+        `follows_violation` is as in `StuckSearch.result`. `safety` is the cost of that search at the declared bounds.
         """
         planned = self._planned
         started = time.monotonic()
         if waits:
-            log = self._scheduler.finish(self.work, self._report_progress)
+            log = self._run_all(safety)
         else:
             log = Log(self.work.logged(), UNFINISHED, is_partial=True)
         options = search_options(planned, planned.main, self._progress)
@@ -169,6 +170,15 @@ class GoalCheck:
         commands = Commands(follow_up_arguments(planned, result))
         literals = list_literals(self._compiled.program, result)
         return PhaseResult(self._phase, result, planned, commands=commands, literals=literals)
+
+    def _run_all(self, safety: SearchCost | None) -> Log:
+        self._search.note_safety(safety)
+        log = self._scheduler.finish(self.work, self._report_progress)
+        completion = self._search.plan_completion(log)
+        if completion is None:
+            return log
+        work = Work(completion, self.work.perform, self._note)
+        return with_completion(log, self._scheduler.finish(work, self._report_progress))
 
     def _report_progress(self, running: Sequence[Run]) -> None:
         if self._is_sampled:

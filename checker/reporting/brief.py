@@ -98,7 +98,8 @@ def _coverage_rows(result: Result, width: int) -> Rows:
         yield ("simulated", _describe_simulation(result)) if is_simulation else _search_row(result)
     if result.coverage and result.exhaustive:
         if not table:
-            yield from (("also", search) for search in coverage_text.list_others(result.coverage))
+            others = coverage_text.list_others(result.coverage, result.parameters)
+            yield from (("also", search) for search in others)
         if lower := coverage_text.describe_lower(result.coverage):
             yield "up to", lower
     yield from (("faults", fault) for fault in result.faults)

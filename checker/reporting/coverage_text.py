@@ -28,8 +28,8 @@ class Searched(NamedTuple):
     only_for: str = ""
 
 
-def list_other_searches(coverage: Coverage) -> list[Searched]:
-    """Return the exhaustive searches besides the main one that no other covers."""
+def list_other_searches(coverage: Coverage, shown: Parameters | None = None) -> list[Searched]:
+    """Return the exhaustive searches that no other covers, besides the main one and that whose bounds are `shown`."""
     seen = coverage.seen or coverage.given
     searches = [
         Searched({**seen, **search.changed}, search.distinct_states, search.network_level)
@@ -39,7 +39,8 @@ def list_other_searches(coverage: Coverage) -> list[Searched]:
     largest = []
     for search in searches:
         wider = (other for other in listed if other is not search and includes(other.level, search.level))
-        if not any(is_within(search.parameters, other.parameters) for other in wider):
+        is_shown = search.parameters == shown and search.level == coverage.network_level
+        if not (is_shown or any(is_within(search.parameters, other.parameters) for other in wider)):
             largest.append(search)
     if monitored := coverage.any_operations:
         parameters = {**seen, **monitored.changed, "operations": ANY}
@@ -47,10 +48,10 @@ def list_other_searches(coverage: Coverage) -> list[Searched]:
     return largest
 
 
-def list_others(coverage: Coverage) -> list[str]:
+def list_others(coverage: Coverage, shown: Parameters | None = None) -> list[str]:
     """Describe the same searches, each by all its bounds and its states."""
     lines = []
-    for search in list_other_searches(coverage):
+    for search in list_other_searches(coverage, shown):
         bounds = format_searched(search.parameters, coverage) + (f", for {search.only_for}" if search.only_for else "")
         lines.append(f"{bounds}: {pluralise(search.states, 'state')}{_name_level(search.level, coverage)}")
     return lines

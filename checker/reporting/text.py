@@ -40,7 +40,7 @@ def _format_searches(result: Result) -> str:
     """Return the table of all exhaustive searches or, if that is too wide, a line for each but the main one."""
     rows = coverage_table.tabulate(result, terminal_width() or coverage_table.MAX_WIDTH, in_full=True)
     if result.coverage and not rows:
-        rows = [("also", search) for search in coverage_text.list_others(result.coverage)]
+        rows = [("also", search) for search in coverage_text.list_others(result.coverage, result.parameters)]
     return "\n".join(f"{label:{coverage_table.LABEL_WIDTH}}  {row}" for label, row in rows)
 
 
@@ -332,7 +332,7 @@ _MAY_REPEAT = "on a network that may repeat any message"
 
 _NO_TRACE = """\
   the search stopped before the trace was reconstructed
-  to get it, rerun the search without a limit; if memory runs out, lower the bounds or add --disk FOLDER"""
+  to get it, rerun the search and let it finish; if memory runs out, lower the bounds or add --disk FOLDER"""
 
 
 def format_titled_trace(title: str, trace: Trace) -> str:

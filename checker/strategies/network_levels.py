@@ -9,6 +9,7 @@ A `Fifo` first gets a short turn on its own network, which is often far cheaper 
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable
 from dataclasses import replace
 
@@ -18,6 +19,7 @@ from ..core.reduction.consumption import Consumption
 from ..core.results.verdict import doubt_unconfirmed
 from ..core.runs import TOO_MANY_STATES, Search
 from ..runtime.meter import work_done
+from .bounds.retransmission_bound import can_flood
 from .problem import CompiledProblem
 from .unbounded_network import SpuriousTrace, UnconfirmedTrace, check_unbounded, has_messages, has_queues, with_room
 
@@ -41,7 +43,10 @@ OPTIONAL_ATTEMPT_SECONDS = 2.0
 The attempt can then only show that the protocol does not rely on its queues. That is enough for a small model.
 """
 
-OWN_IS_COMPLETE = "the queues have no capacity, and their search covered every execution far sooner"
+OWN_IS_COMPLETE = (
+    "every execution of the queues was searched; the search for any order took far longer than that and was given up, "
+    "so the protocol may rely on the Fifo"
+)
 
 TRACING_FACTOR = 4
 """The multiple of its allowance that such a level may take, once it has a violation and looks for the trace."""
@@ -77,6 +82,14 @@ def check_unbounded_with_fallback(
     if known_reason or not has_messages(compiled.program):
         return replace(run(compiled, options, known_reason), bounded=known_reason)
     descent = _Descent(compiled, run, options, native)
+    started = time.monotonic()
+    result = _descend(descent, options, has_short_turn)
+    if descent.searches == 1:
+        return result
+    return replace(result, elapsed_seconds=max(result.elapsed_seconds, time.monotonic() - started))
+
+
+def _descend(descent: _Descent, options: Options, has_short_turn: bool) -> SearchResult:
     if has_short_turn and (result := descent.take_short_turn()) is not None:
         return result
     if (result := descent.search_unbounded(FIRST_ATTEMPT_SECONDS)) is not None:
@@ -102,6 +115,7 @@ class _Descent:
         self._spurious: SpuriousTrace | None = None
         self._reason = ""
         self.is_unfinished = False
+        self.searches = 0
 
     def take_short_turn(self) -> SearchResult | None:
         """Search a `Fifo` briefly, and return the result if that settles the bounds."""
@@ -111,21 +125,25 @@ class _Descent:
             return None
         # The machine code has no meter, so that a longer search of the queues can use it again.
         limits = replace(options.limits, generated=SHORT_TURN_STATES, work=work_done() + SHORT_TURN_SECONDS)
+        self.searches += 1
         own = self._run(self._compiled, replace(options, limits=limits, threads=1), "")
         if own.violations or own.interrupted:
             return own
-        if not own.exhaustive or network.capacity is not None:  # only the unbounded network covers longer queues
+        # Only the unbounded network covers longer queues. Those that retransmissions can fill got a capacity too.
+        if not own.exhaustive or network.capacity is not None or can_flood(self._compiled.problem.system):
             return None
         unbounded = self.search_unbounded(OPTIONAL_ATTEMPT_SECONDS)
         if unbounded is not None and (unbounded.exhaustive or unbounded.violations or unbounded.interrupted):
             return unbounded
-        is_unfinished = self.is_unfinished or unbounded is not None
-        return replace(own, bounded=OWN_IS_COMPLETE if is_unfinished and self._spurious is None else self._reason)
+        if not self.is_unfinished and unbounded is None:
+            return replace(own, bounded=self._reason)
+        return replace(own, bounded=f"{self._reason}; {OWN_IS_COMPLETE}" if self._spurious else OWN_IS_COMPLETE)
 
     def search_unbounded(self, seconds: float) -> SearchResult | None:
         """Return the result of the first level that decides, or None. An attempt takes up to these nominal seconds."""
         options = self._options
         self.is_unfinished = False
+        self.searches += 1
         is_unbounded_attempt = self._consumption is not None or has_queues(self._compiled.problem.system.protocol)
         try:
             result = check_unbounded(
@@ -168,6 +186,7 @@ class _Descent:
     def search_own(self, generated: int | None) -> SearchResult:
         """Search the protocol's own network, and give up after so many states."""
         options = replace(self._options, limits=replace(self._options.limits, generated=generated))
+        self.searches += 1
         spurious = self._spurious
         if spurious is None or spurious.unconfirmed is None:
             result = self._run(self._compiled, options, self._reason)

@@ -6,10 +6,12 @@ import pytest
 
 from quorate.checker import check, check_for
 from quorate.checker.engines.native.tables import listing, passes
+from quorate.checker.runtime.meter import charge, work_done
 from quorate.checker.strategies.recovery import schedule
 from quorate.models.language.diagnostics import Code, select_warnings
 
 from ..codegen.lower.harness import load
+from ..strategies.plans import keep_only
 from ..support.commands import quorate
 
 SOURCE = """\
@@ -107,6 +109,47 @@ def test_the_path_of_a_listing_is_a_real_trace(network, tmp_path, monkeypatch):
     assert [fields[0] for fields in violation.trace.moments[-1].state.processes] == [2, 2, 2]
 
 
+def count_tested(model):
+    (report,) = check_for(model, properties=["settles"]).recovery
+    assert not report.exhaustive
+    return report.states
+
+
+@pytest.mark.usefixtures("short_budget")
+def test_a_listing_that_gives_up_takes_no_work_from_the_other_search(tmp_path, monkeypatch):
+    def waste_share(self, number):
+        charge(self._share.work - work_done())
+        raise listing.Unlisted
+
+    monkeypatch.setattr(schedule.RecoverySchedule, "_search_smaller_clusters", lambda *_: iter(()))
+    monkeypatch.setattr(schedule, "RECOVERY_INITIAL_SECONDS", 0.25)
+    monkeypatch.setattr(listing, "MAX_GENERATED", 0)
+    model = gauges(tmp_path)
+    without_listing = count_tested(model)
+    monkeypatch.setattr(listing.Listing, "_sweep_round", waste_share)
+    assert count_tested(model) == without_listing > 0
+
+
+SAFETY = """
+    @invariant
+    def is_low(self) -> bool:
+        return all(gauge.level <= 2 for gauge in self.gauges)
+"""
+
+
+@pytest.mark.usefixtures("short_budget", "no_walks")
+@pytest.mark.parametrize(("seconds", "is_complete"), [(60.0, True), (0.01, False)])
+def test_the_states_of_safety_are_completed_if_their_cost_allows_it(seconds, is_complete, tmp_path, monkeypatch):
+    keep_only(monkeypatch, lambda run: False)
+    monkeypatch.setattr(schedule, "RECOVERY_INITIAL_SECONDS", 0.15)
+    monkeypatch.setattr(schedule, "COMPLETION_SECONDS", seconds)
+    source = SOURCE.format(resets=True, goal=ANY_IS_LOW, network="MessageSet()") + SAFETY
+    result = check_for(load(tmp_path, source).Model())
+    (report,) = result.recovery
+    assert (result.verdict, report.exhaustive, report.states == 56) == ("holds", is_complete, is_complete)
+    assert bool(partial_warnings(result)) != is_complete
+
+
 @pytest.fixture
 def unfinished(short_budget, monkeypatch):
     """Leave no work for the declared cluster."""
@@ -124,7 +167,7 @@ def test_a_smaller_cluster_is_completed_and_the_advice_finishes(tmp_path, monkey
     result = check_for(gauges(tmp_path), properties=["settles"])
     (report,), (warning,) = result.recovery, partial_warnings(result)
     assert (result.verdict, report.parameters, report.exhaustive) == ("holds", {"gauges": 3}, False)
-    assert "in all 21 of a smaller cluster" in warning
+    assert "in all 21 states of a smaller cluster; to repeat that, check the model with -p" in warning
     assert advised_options(warning) == "-p gauges=2 --symmetry --property settles"
     (file,) = tmp_path.glob("*.py")
     assert "all 21 states" in quorate(f"check {file} {advised_options(warning)}").stdout

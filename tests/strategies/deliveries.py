@@ -6,6 +6,7 @@ from typing import Annotated
 
 from quorate.models.language import (
     AtMost,
+    Bag,
     Cluster,
     Crash,
     Fifo,
@@ -19,6 +20,8 @@ from quorate.models.language import (
     invariant,
     message,
     receive,
+    require,
+    retransmission,
 )
 
 Number = Annotated[int, Range(0, "parcels")]
@@ -84,3 +87,65 @@ class NeverThird(Delivery):
 
     def is_right(self, shelf: list[int], sent: int) -> bool:
         return 3 not in shelf
+
+
+@message
+class Reminder:
+    pass
+
+
+@message
+class Wake:
+    pass
+
+
+class Sender(Process):
+    has_left: bool = durable(False)
+
+    @retransmission
+    def remind(self) -> None:
+        require(not self.has_left)
+        self.broadcast(Reminder(), to=Reader)
+
+    @action
+    def leave(self) -> None:
+        require(not self.has_left)
+        self.has_left = True
+        self.broadcast(Wake(), to=Porter)
+
+
+class Porter(Process):
+    @receive
+    def on_wake(self, m: Wake) -> None:
+        self.broadcast(Wake(), to=Reader)
+
+
+class Reader(Process):
+    is_awake: bool = durable(False)
+    reminders: Annotated[int, Range(0, 18)] = durable(0)
+
+    @receive
+    def on_wake(self, m: Wake) -> None:
+        self.is_awake = True
+
+    @receive
+    def on_reminder(self, m: Reminder) -> None:
+        require(self.is_awake)
+        self.reminders = min(self.reminders + 1, 18)
+
+
+class Backlog(Protocol):
+    """Its violation needs 18 retransmissions in flight, which is more than a search of its own network allows."""
+
+    senders: Cluster[Sender] = cluster(1)
+    porters: Cluster[Porter] = cluster(1)
+    readers: Cluster[Reader] = cluster(1)
+    network: Network = Fifo()
+
+    @invariant
+    def is_calm(self) -> bool:
+        return all(reader.reminders < 18 for reader in self.readers)
+
+
+class BacklogInBag(Backlog):
+    network: Network = Bag()

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import os
+import re
 import subprocess
 import sys
+import time
 from dataclasses import replace
 from typing import Annotated
 
@@ -12,11 +14,12 @@ import pytest
 
 from quorate.checker import check, check_for
 from quorate.checker.cli.progress import PlainMeter, format_progress
-from quorate.checker.core import Statistics
+from quorate.checker.core import NotReducible, Statistics
 from quorate.checker.core.run_kinds import Purpose, SearchKind
 from quorate.checker.core.runs import Outcome, Search
 from quorate.checker.pipeline.execute import run_check
 from quorate.checker.pipeline.request import CheckRequest
+from quorate.checker.reporting.fallbacks import fallback_rows
 from quorate.checker.runtime import resources
 from quorate.checker.runtime.meter import Cost
 from quorate.checker.strategies import network_levels
@@ -40,8 +43,10 @@ from quorate.models.language import (
     search_bound,
 )
 
+from ..support.commands import quorate
 from ..support.grid import Grid
-from .deliveries import Counted, Delivery, NeverThird, Sorted
+from . import deliveries
+from .deliveries import Backlog, Counted, Delivery, NeverThird, Sorted
 from .plans import intercept, keep_only
 
 
@@ -80,6 +85,30 @@ def test_complete_queues_limit_the_attempt(monkeypatch):
     expected = check(Delivery(), exactly=True, engine="reference")
     assert (result.verdict, result.network_level, result.warnings) == ("holds", "declared", ())
     assert result.distinct_states == expected.distinct_states
+    assert "may rely on the Fifo" in dict(fallback_rows(result))["messages"]
+
+
+def test_the_time_of_a_short_turn_includes_the_abandoned_attempt(monkeypatch):
+    def give_up(*_, **__):
+        time.sleep(0.3)
+        raise NotReducible("it is too slow")
+
+    monkeypatch.setattr(network_levels, "check_unbounded", give_up)
+    assert check_fixed(Delivery()).elapsed_seconds >= 0.3
+
+
+@pytest.mark.usefixtures("only_declared")
+def test_a_short_turn_with_bounded_retransmissions_hides_no_violation(monkeypatch):
+    monkeypatch.setattr(network_levels, "OPTIONAL_ATTEMPT_SECONDS", 0.0)
+    assert check(Backlog(), exactly=True).verdict == "holds"
+    assert (check_fixed(Backlog()).verdict, check_for(Backlog()).verdict) == ("violated", "violated")
+
+
+@pytest.mark.usefixtures("only_declared")
+@pytest.mark.parametrize("model", ["Backlog", "BacklogInBag"])
+def test_the_rerun_command_allows_the_retransmissions_of_the_trace(model):
+    printed = quorate(f"check {deliveries.__name__}:{model}").stdout
+    assert quorate(re.search("rerun +quorate (.*)", printed).group(1)).exit_code == 1
 
 
 class LongQueue(Delivery):

@@ -131,5 +131,54 @@ def test_a_loop_beyond_the_bounds_names_the_step_that_starves_and_needs_no_more_
     outcome = quorate(f"check {bounded.__name__}:RealCounter")
     assert outcome.exit_code == 3
     assert "to a loop that may violate" in outcome.stdout
-    assert "no fairness forces a step that the loop enables: " in outcome.stdout
+    assert "only strong fairness forces a step that the loop enables and disables again: enter()" in outcome.stdout
     assert "--time" not in outcome.stdout
+    assert "it starves enter, so strong fairness may rule it out" in outcome.stdout
+    assert not re.search("^also", outcome.stdout, re.MULTILINE)
+
+
+LAUNDRY = """
+from typing import Annotated
+from quorate.models.language import *
+
+class Laundry(Protocol):
+    most: int = 3
+    loads: Annotated[int, Range(0, "most")] = shared(0)
+    is_open: bool = shared(False)
+    is_done: bool = shared(False)
+    has_radio: bool = shared(False)
+    fairness = (WeakFairness("wash"), WeakFairness("leave"))
+
+    @action
+    def wash(self) -> None:
+        require(not self.is_done)
+        self.loads += 1
+        self.is_open = not self.is_open
+
+    @action
+    def leave(self) -> None:
+        require({can_leave})
+        self.is_done = True
+
+    @action
+    def listen(self) -> None:
+        self.has_radio = not self.has_radio
+
+    @eventually
+    def ends(self) -> bool:
+        return self.is_done
+"""
+
+
+def test_a_weakly_fair_step_that_starves_needs_strong_fairness(tmp_path):
+    result = check(load(tmp_path, LAUNDRY.format(can_leave="self.is_open")).Laundry(), exactly=True)
+    assert result.reason.endswith("it starves leave, so strong fairness may rule it out")
+    assert [reason.summary for reason in result.unconfirmed.why[1:]] == [
+        "only strong fairness forces a step that the loop enables and disables again: leave()",
+        "no fairness forces a step that the loop enables: listen()",
+    ]
+
+
+def test_no_fairness_is_advised_for_a_step_that_cannot_reach_the_goal(tmp_path):
+    result = check(load(tmp_path, LAUNDRY.format(can_leave="self.loads == 0")).Laundry(), exactly=True)
+    assert result.reason.endswith("may repeat wash forever without satisfying it, but exceeds most")

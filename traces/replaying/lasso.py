@@ -112,7 +112,9 @@ class Lasso:
 
     def _explain_fairness(self) -> Iterator[Reason]:
         enabled = (step for state in self._states[self._loop :] for step in self._enabled(state))
-        return explain_starved(self._trace.system, list_starved(self._specification, enabled, self._taken()))
+        taken = self._taken()
+        starved = list_starved(self._specification, enabled, taken)
+        return explain_starved(self._trace.system, starved, select_weakly_fair(self._specification, starved, taken))
 
 
 def list_starved(specification: TemporalSpecification, enabled: Iterable[Step], taken: Iterable[Step]) -> list[Step]:
@@ -122,12 +124,30 @@ def list_starved(specification: TemporalSpecification, enabled: Iterable[Step], 
     return [step for step in starved if step.title not in specification.expiries]
 
 
-def explain_starved(system: System, starved: Sequence[Step]) -> Iterator[Reason]:
-    """Yield the reason that names the first of these steps, if there are any."""
-    if starved:
-        shown = "; ".join(format_encoded_step(encode_step(system, step)) for step in starved[:_MAX_SHOWN])
-        more = f"; and {len(starved) - _MAX_SHOWN} more" if len(starved) > _MAX_SHOWN else ""
-        yield Reason(f"no fairness forces a step that the loop enables: {shown}{more}", "", 0)
+def select_weakly_fair(
+    specification: TemporalSpecification, starved: Iterable[Step], taken: Iterable[Step]
+) -> list[Step]:
+    """Return the starved steps whose weak fairness a fair loop meets only by disabling them now and then."""
+    met = {condition for step in taken for condition in specification.conditions(step)}
+    weakly_fair = []
+    for step in starved:
+        unmet = [condition for condition in specification.conditions(step) if condition not in met]
+        if unmet and not any(condition.declaration.strong for condition in unmet):
+            weakly_fair.append(step)
+    return weakly_fair
+
+
+def explain_starved(system: System, starved: Sequence[Step], weakly_fair: Sequence[Step]) -> Iterator[Reason]:
+    """Yield the reasons that name the first of the starved steps, some of which are `weakly_fair`."""
+    groups = {
+        "only strong fairness forces a step that the loop enables and disables again": weakly_fair,
+        "no fairness forces a step that the loop enables": [step for step in starved if step not in weakly_fair],
+    }
+    for text, steps in groups.items():
+        if steps:
+            shown = "; ".join(format_encoded_step(encode_step(system, step)) for step in steps[:_MAX_SHOWN])
+            more = f"; and {len(steps) - _MAX_SHOWN} more" if len(steps) > _MAX_SHOWN else ""
+            yield Reason(f"{text}: {shown}{more}", "", 0)
 
 
 def _describe_violation(formula: Formula, since: int, missed: int) -> str:

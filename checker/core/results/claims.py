@@ -15,7 +15,7 @@ from ....traces.display.model_values import format_bounds
 from ..focus import ALL_STATES
 from ..run_kinds import Purpose, WalkEngine, WalkKind
 from ..runs import Frontier, Log, Outcome, Run, Scope, Search, Walks, covers, is_within, reached_by
-from .coverage import ANY, Coverage, NetworkLevel, Parameters, PartialSearch, RunSummary, includes
+from .coverage import ANY, Coverage, NetworkLevel, Parameters, PartialSearch, RunSummary, SearchCost, includes
 from .leading_search import main_search
 from .omissions import list_left_out
 from .search_result import SearchResult, Verdict
@@ -90,7 +90,17 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
         sparse=_find_sparse(walked_bounds, [search.parameters for search in explored], scope),
         is_found_by_walks=any(result.violations for _, result in _list_results(log, Walks)),
         has_extended_budget=any(outcome.run.purpose is Purpose.EXTENDED for outcome in log.outcomes),
+        initial_cost=_find_initial_cost(log),
     )
+
+
+def _find_initial_cost(log: Log) -> SearchCost | None:
+    for outcome in log.outcomes:
+        is_initial = isinstance(outcome.run, Search) and outcome.run.is_initial
+        result = outcome.result
+        if is_initial and result is not None and result.exhaustive and result.network_level == "repeating":
+            return SearchCost(outcome.cost.seconds, result.distinct_states)
+    return None
 
 
 def _list_results(log: Log, kind: type[R]) -> list[tuple[R, SearchResult]]:

@@ -66,6 +66,13 @@ class BranchSamples(NamedTuple):
     steps: tuple[tuple[State, str], ...]
 
 
+class SearchCost(NamedTuple):
+    """The nominal seconds and the distinct states of a finished search."""
+
+    seconds: float
+    states: int
+
+
 @dataclass(frozen=True)
 class Coverage:
     """The bounds that were explored exhaustively, partially, and by random walks."""
@@ -132,6 +139,8 @@ class Coverage:
     """Internal: whether random walks found a violation."""
     has_extended_budget: bool = field(default=False, compare=False, repr=False, kw_only=True)
     """Internal: whether the search at the declared bounds went on beyond the usual budget."""
+    initial_cost: SearchCost | None = field(default=None, compare=False, repr=False, kw_only=True)
+    """Internal: that of the search at the declared bounds, if it has finished on a network that repeats messages."""
 
     def format_widest(self, names: Iterable[str] | None = None) -> str:
         """Format the highest bounds of the walks, to follow "up to". With a gap below it, a bound lists its values."""

@@ -60,6 +60,8 @@ class StuckDetector:
         self.states = 0
         self.offered = 0
         self.unknown = 0
+        self._tests = 0
+        self._test_seconds = 0.0
         self.stuck: State | None = None
         self.is_stuck_in_listing = False
         self.passes_over: Callable[[State], bool] = lambda _: False
@@ -85,6 +87,11 @@ class StuckDetector:
     def is_listing(self) -> bool:
         """Whether the latest states came from a listing."""
         return self._reader is not None and self._reader.is_listing
+
+    @property
+    def seconds_per_state(self) -> float:
+        """The mean work of a test, without that of the search which has offered the state."""
+        return SECONDS_PER_OFFER + self._test_seconds / max(1, self._tests)
 
     @property
     def is_spent(self) -> bool:
@@ -117,7 +124,11 @@ class StuckDetector:
         if key in self._checked:
             return False
         self._checked.add(key)
-        return not self._is_cleared_by_dives(state) and self._examine(state.decode())
+        started = work_done()
+        is_stuck = not self._is_cleared_by_dives(state) and self._examine(state.decode())
+        self._tests += 1
+        self._test_seconds += work_done() - started
+        return is_stuck
 
     def _has_new_local_state(self, state: StoredState) -> bool:
         is_new = False

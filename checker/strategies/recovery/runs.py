@@ -88,6 +88,8 @@ class Checked(NamedTuple):
     """Whether a smaller cluster has a stuck state, to which the same steps do not lead in the declared one."""
     is_listing: bool = False
     """Whether the states came from a listing, whose order is not that of a breadth-first search."""
+    seconds_per_state: float = math.inf
+    """The mean work of a test, if a listing can supply the states."""
 
 
 @dataclass(frozen=True)
@@ -168,6 +170,7 @@ class GoalRunner:
             capacity=explored.capacity,
             raised=checker.raised,
             is_listing=detector.is_listing,
+            seconds_per_state=math.inf if options.listing is None else detector.seconds_per_state,
         )
         if explored.unrefuted is not None:
             trace = replace(explored.unrefuted, violated=explored.unrefuted.violated or self.goal.name)
@@ -235,12 +238,12 @@ class GoalRunner:
         """Return the work and time of a search that may list its states. The user's limits on them ask for an order."""
         if limits.states is not None or limits.depth is not None:
             return None
-        deadline = self.schedule.deadline if self.schedule else None
-        if deadline is None:
+        if self.schedule is None or self.schedule.deadline is None:
             return replace(limits.time, work=run.allowance if math.isfinite(run.allowance) else None)
+        work = self.schedule.timed_listing_seconds
         if run.earlier_work:  # it goes on after the deadline
-            return Limits(work=2 * run.earlier_work)
-        return Limits(seconds=deadline.seconds, since=deadline.since)
+            return Limits(work=work)
+        return Limits(seconds=self.schedule.deadline.seconds, since=self.schedule.deadline.since, work=work)
 
     def _seconds_for_undecided(self, run: Search | Walks) -> float:
         if not run.earlier_work:

@@ -11,6 +11,7 @@ from ....models.language import Crash
 from ....models.language.arithmetic import names_in
 from ...core import Ceiling, Parameters
 from ...core.focus import Focus
+from ...core.results.coverage import SearchCost
 from ...core.run_kinds import Purpose, SearchKind
 from ...core.runs import Outcome, Search, Walks
 from ...runtime.deadline import Deadline
@@ -33,6 +34,15 @@ TIMED_TURNS = 4
 
 LEAST_SEARCH_SECONDS = 0.8
 """The allowance of a search at raised bounds, if that much is left. Its set-up would use up less."""
+
+COMPLETION_SECONDS = 120.0
+"""The allowance of the second search at the declared bounds, for the states that safety has covered."""
+
+COMPLETION_SHARE = 0.25
+"""The part of it that the tests may be expected to take. The rest is for an error of that estimate."""
+
+LISTING_FACTOR = 4
+"""The multiple of the safety search's work with which a listing finishes, since its sweep gets only half."""
 
 # fmt: off
 WALKS = (
@@ -60,6 +70,8 @@ class RecoverySchedule:
         self._goals = goals
         self._seed = seed
         self.deadline = deadline
+        self.safety: SearchCost | None = None
+        """The cost of the safety search at the declared bounds, once it has finished."""
         self._limits = _limit_lasting_crashes(bounds)
         self._walks = list(self._plan_walks())
         self._ranges = [name for name in bounds.raisable if name not in bounds.clusters]
@@ -96,6 +108,29 @@ class RecoverySchedule:
             if is_undecided(walked[-1]):
                 return
             yield from self._walk(walked)
+
+    def can_complete(self, initial: Outcome) -> bool:
+        """Return whether the first search has run out of work, and one of `COMPLETION_SECONDS` is likely to finish.
+
+        The first search runs beside that for safety, and so cannot know how many states there are.
+        """
+        if self.safety is None or self.deadline is not None or initial.detail is None:
+            return False
+        tests = self.safety.states * initial.detail.seconds_per_state
+        can_list = LISTING_FACTOR * self.safety.seconds <= COMPLETION_SECONDS
+        return initial.detail.has_run_out and can_list and tests <= COMPLETION_SHARE * COMPLETION_SECONDS
+
+    def complete(self, goal: str) -> Schedule:
+        """Yield that search."""
+        run = Search(self._bounds.declared, goal, kind=SearchKind.INITIAL, allowance=COMPLETION_SECONDS)
+        yield from repeat_if_undecided((yield from perform_run(run)))
+
+    @property
+    def timed_listing_seconds(self) -> float:
+        """The work for a listing before a deadline. Its time is lost if it fails, so only `safety` justifies much."""
+        assert self.deadline is not None
+        known = LISTING_FACTOR * self.safety.seconds if self.safety else 0.0
+        return max(RECOVERY_INITIAL_SECONDS, self.deadline.seconds / 2, known)
 
     def is_cut_short(self, outcomes: Sequence[Outcome]) -> bool:
         """Return whether the deadline left less than the runs that a default check always has."""

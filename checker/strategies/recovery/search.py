@@ -2,7 +2,8 @@
 
 One stuck state, in any run, violates the goal. One state that stays undecided makes the check inconclusive, and so does
 a precondition that no state meets. Otherwise the goal holds, with a warning if the budget ended before all states at
-the declared bounds were tested. A smaller cluster then takes the place of the higher bounds.
+the declared bounds were tested. A smaller cluster then takes the place of the higher bounds. If the cost of the safety
+search shows that somewhat more work would finish the declared bounds, they are searched again.
 """
 
 from __future__ import annotations
@@ -33,6 +34,7 @@ from ...core import (
 )
 from ...core.counterexamples.reconstruction import is_explained, without_explanation
 from ...core.results.claims import highest
+from ...core.results.coverage import SearchCost
 from ...core.results.recovery import RecoveryResult
 from ...core.results.search_result import collect_pruned
 from ...core.results.verdict import as_sample
@@ -41,7 +43,7 @@ from ...core.runs import Log, Outcome, Run, Search, Walks
 from ...core.symmetry.canonical import Symmetry
 from ..schedules import Schedule, is_violation, perform_run
 from .runs import Checked, GoalRunner
-from .undecided import advise, merge_repetitions, repeat_if_undecided
+from .undecided import advise, is_undecided, merge_repetitions, repeat_if_undecided
 
 SHORTENING_SECONDS = 2.0
 """The allowance of the search for a shorter trace than a walk has found."""
@@ -65,6 +67,19 @@ class StuckSearch:
             yield from repeat_if_undecided(first)
         else:
             yield from self._runner.schedule.schedule(self._name)
+
+    def note_safety(self, cost: SearchCost | None) -> None:
+        """Tell the schedule what the safety search has cost at the declared bounds."""
+        if self._runner.schedule is not None:
+            self._runner.schedule.safety = cost
+
+    def plan_completion(self, log: Log) -> Schedule | None:
+        """Return the runs that would finish the declared bounds, unless those in the log have settled the verdict."""
+        schedule = self._runner.schedule
+        outcomes = merge_repetitions(log.outcomes)
+        if schedule is None or not outcomes or _find_stop(outcomes, log) or any(map(_has_finding, outcomes)):
+            return None
+        return schedule.complete(self._name) if schedule.can_complete(outcomes[0]) else None
 
     def perform(self, run: Run, end: float) -> Iterator[Outcome]:
         """Do one of the runs. Raises: `ModelError`."""
@@ -200,7 +215,8 @@ class StuckSearch:
             if _checked(outcome).is_stuck_below:
                 text += f"; a smaller cluster, which may be too small for the protocol, is stuck: see {options}"
             elif outcome.is_exhaustive:
-                text += f", and in all {_checked(outcome).states:,} of a smaller cluster, as with {options}"
+                text += f", and in all {pluralise(_checked(outcome).states, 'state')} of a smaller cluster"
+                text += f"; to repeat that, check the model with {options}"
         return f"{text}; a longer --time checks more of the initial bounds"
 
     def _format_options(self, run: Run) -> str:
@@ -250,6 +266,23 @@ def _checked(outcome: Outcome) -> Checked:
     """Return the detail of an outcome. A run whose worker was stopped has none."""
     checked: Checked = outcome.detail or Checked(stop=outcome.stop)
     return checked
+
+
+def _has_finding(outcome: Outcome) -> bool:
+    return is_violation(outcome) or is_undecided(outcome) or _checked(outcome).error is not None
+
+
+def with_completion(log: Log, completion: Log) -> Log:
+    """Return the log in which the second search at the declared bounds replaces the first, if it says more."""
+    first, *others = merge_repetitions(log.outcomes)
+    for second in merge_repetitions(completion.outcomes):
+        checked = _checked(second)
+        if second.is_exhaustive or _has_finding(second):
+            first = second
+            others = [outcome for outcome in others if not _is_smaller(outcome.run)]
+        elif checked.has_run_out and checked.states > _checked(first).states:
+            first = second
+    return replace(completion, outcomes=[first, *others])
 
 
 def _is_smaller(run: Run) -> bool:

@@ -161,7 +161,9 @@ class FormulaChecker:
             return FormulaVerdict(lasso, warning=f"is violated {stall}")
         loop = SuspectedLoop.of(self._graph, lasso, self._graph.steps, self._graph.system)
         # The step that starves is the one that the bound disables, which the reason names.
-        return FormulaVerdict(undecided=f"it is violated only {stall}", suspect=loop._replace(starved=()))
+        return FormulaVerdict(
+            undecided=f"it is violated only {stall}", suspect=loop._replace(starved=(), weakly_fair=())
+        )
 
     def _caveat(self, lasso: LassoPath) -> str:
         """Return a warning if higher values of any parameters would enable a fair step, or change one that is taken."""
@@ -264,6 +266,7 @@ def _describe_suspicion(loop: SuspectedLoop, bounds: str) -> str:
     """Say why a loop beyond the bounds decides nothing, and which step it starves."""
     course = f"repeat {loop.titles} forever" if loop.titles else "stop"
     text = f"a fair behaviour may {course} without satisfying it, but exceeds {bounds}"
-    if loop.starved:
-        text += f"; it starves {loop.starved[0].title}, so more fairness may rule it out"
+    if loop.remedy is not None:
+        fairness = "strong" if loop.remedy in loop.weakly_fair else "more"
+        text += f"; it starves {loop.remedy.title}, so {fairness} fairness may rule it out"
     return text

@@ -13,10 +13,13 @@ from typing import NamedTuple
 from ....models.semantics import Step, System
 from ....traces.display.encoded_values import format_encoded_step
 from ....traces.moments import Reason
-from ....traces.replaying.lasso import explain_starved, list_starved
+from ....traces.replaying.lasso import explain_starved, list_starved, select_weakly_fair
 from ....traces.stored.steps import encode_step
 from ...core.labelled_graph import GOAL, PRUNED, LabelledGraph
 from ...engines.native.cycles.search import LassoPath
+
+GOAL_SEARCH_NODES = 20_000
+"""The nodes in which a path from a starved step to the goal is looked for."""
 
 
 class SuspectedLoop(NamedTuple):
@@ -29,6 +32,10 @@ class SuspectedLoop(NamedTuple):
     start: int
     """The number of steps before the loop."""
     starved: Sequence[Step]
+    weakly_fair: Sequence[Step] = ()
+    """Those of them that only strong fairness would force."""
+    remedy: Step | None = None
+    """One of them after which the goal is known to be reachable."""
 
     @classmethod
     def of(cls, graph: LabelledGraph, lasso: LassoPath, labelled: Mapping[int, Step], system: System) -> SuspectedLoop:
@@ -45,7 +52,10 @@ class SuspectedLoop(NamedTuple):
         edges.sort(key=lambda edge: edge[1] == PRUNED or not graph.marks[edge[1]] & GOAL)
         enabled = [graph.steps[label] for label, _ in edges if not graph.steps[label].is_optional]
         starved = list_starved(graph.specification, enabled, steps[lasso.loop :])
-        return cls(system, lasso.nodes[: length + 1], lasso.labels[:length], steps, lasso.loop, starved)
+        weakly_fair = select_weakly_fair(graph.specification, starved, steps[lasso.loop :])
+        remedy = _find_remedy(graph, [edge for edge in edges if graph.steps[edge[0]] in starved])
+        nodes = lasso.nodes[: length + 1]
+        return cls(system, nodes, lasso.labels[:length], steps, lasso.loop, starved, weakly_fair, remedy)
 
     @property
     def titles(self) -> str:
@@ -65,9 +75,10 @@ class SuspectedLoop(NamedTuple):
         elif shown == len(self.steps):
             lines.append(f"the loop repeats the steps from {skipped + self.start + 1} on")
         else:
+            first = skipped + self.start + 1
             rest = self._format(self.steps[shown:])
-            lines.append(f"the loop starts with step {skipped + self.start + 1}, and goes on beyond the bounds: {rest}")
-        return [*(Reason(line, "", 0) for line in lines), *explain_starved(self.system, self.starved)]
+            lines.append(f"the loop starts with step {first}; its remaining steps are beyond the bounds: {rest}")
+        return [*(Reason(line, "", 0) for line in lines), *explain_starved(self.system, self.starved, self.weakly_fair)]
 
     def _format(self, steps: Sequence[Step]) -> str:
         parts = []
@@ -76,3 +87,19 @@ class SuspectedLoop(NamedTuple):
             times = len(list(repeats))
             parts.append(text if times == 1 else f"{text}, {times} times")
         return "; ".join(parts)
+
+
+def _find_remedy(graph: LabelledGraph, edges: Sequence[tuple[int, int]]) -> Step | None:
+    """Return the step of the first edge from which a path within the bounds leads to the goal."""
+    seen = {PRUNED}
+    for label, first in edges:
+        pending = [first]
+        while pending and len(seen) <= GOAL_SEARCH_NODES:
+            node = pending.pop()
+            if node in seen:
+                continue
+            if graph.marks[node] & GOAL:
+                return graph.steps[label]
+            seen.add(node)
+            pending += [target for _, target in graph.edges_of(node)]
+    return None

@@ -5,6 +5,7 @@ a few thousand control states. The sweep keeps only the largest sets. It reaches
 that such a target can tell apart, and they are tested once it has finished.
 
 An unfinished sweep is of no use here: it has the states of low rank, and may lack a crash in the first step.
+So its work is not counted, and the tests or a breadth-first search in their place keep the whole allowance.
 """
 
 from __future__ import annotations
@@ -14,7 +15,7 @@ from dataclasses import replace
 from .....models.semantics import State
 from ....core import Findings, LimitExceeded, Limits, Options, Statistics, StopReason, StopSearch
 from ....core.stored_state import StoredState
-from ....runtime.meter import charge, work_done
+from ....runtime.meter import charge, uncounted, work_done
 from ..base.memory import RegionAllocator
 from . import cells
 from .arena import linked_list
@@ -23,7 +24,7 @@ from .reader import ListingReader
 from .search import SHORT_ROUND, Mode, TableSearch
 
 SHARE = 0.5
-"""The part of the remaining work and time for the sweep. The rest is for the tests, or for a breadth-first search."""
+"""The part of the remaining work and time after which the sweep gives up."""
 
 MAX_GENERATED = 100_000_000
 """The generated states after which the sweep gives up in any case, so that a target near the start is still found."""
@@ -62,7 +63,8 @@ class Listing(TableSearch):
         return self._found
 
     def _traverse(self, root: int) -> None:
-        self._sweep()
+        with uncounted():
+            self._sweep()
         self._is_listed = True
         self._test_states(root)
 
