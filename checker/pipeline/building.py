@@ -19,7 +19,7 @@ from .phases import CheckLog, PhaseKind
 from .warning_lines import add_line
 
 
-def build_result(model: type[Protocol], log: CheckLog) -> Result:
+def build_result(model: type[Protocol], log: CheckLog, *, is_stopped: bool = False) -> Result:
     """Return the result of a check of a model."""
     found = log.result
     result = _extend(found)
@@ -39,7 +39,8 @@ def build_result(model: type[Protocol], log: CheckLog) -> Result:
     result = replace(
         result,
         warnings=with_distinct_names(add_line(warning, model) for warning in warnings),
-        design_limits=tuple(sorted(_list_limits(model, log))),
+        # If a limit has stopped the check, the translation may be what took too long, and must not start again.
+        design_limits=tuple(sorted(declared_limits(model) if is_stopped else _list_limits(model, log))),
         exceeded=log.exceeded,
         follow_up=log.commands.follow_up,
         passing=log.commands.passing,

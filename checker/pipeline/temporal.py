@@ -64,9 +64,15 @@ def check_temporal_properties(planned: Plan, names: Sequence[str], share: float,
         follows_up_to = None if protocol is planned.protocol else FOLLOWED_STATES
         return check_temporal(request.engine, compiled, selected, options, follows_up_to)
 
+    def check_in_time(parameters: Parameters, selected: Sequence[str], within: Limits) -> SearchResult:
+        # `--time` only buys search, so it must not interrupt the other stages.
+        with enforce_time_limit(within if request.seconds is None else Limits()):
+            return check(parameters, selected, within)
+
     if planned.main.bounds is BoundsMode.FIXED:
-        with enforce_time_limit(limits):
-            return check(planned.protocol.parameters, names, limits)
-    bounds = Bounds.of(program, planned.protocol, grows=begin is None)
+        return check_in_time(planned.protocol.parameters, names, limits)
     budget = temporal_budget(request, share)
-    return TemporalSearch(check, bounds, names, limits, budget, keep_going, request.state_limit).run()
+    hard = Limits(seconds=budget.seconds, since=budget.since) if budget and request.time_limit else Limits()
+    with enforce_time_limit(hard):
+        bounds = Bounds.of(program, planned.protocol, grows=begin is None)
+    return TemporalSearch(check_in_time, bounds, names, limits, budget, keep_going, request.state_limit).run()

@@ -27,18 +27,17 @@ from ..support.command_line import Quorate, mentions
 
 STOPS = [LimitExceeded(Stop.at_memory(80 << 20)), KeyboardInterrupt()]
 REASONS = ["80 MiB", "interrupted"]
+START = BreadthFirstSearch.__init__
 
 
 @pytest.fixture(params=STOPS, ids=["limit", "interrupt"])
 def aborted_reconstruction(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> str:
     """Abort the search that reconstructs the trace, and return the expected stop reason."""
 
-    start = BreadthFirstSearch.__init__
-
     def start_without_order(*given: Any, order: Order) -> None:
         if order is Order.REQUIRED:
             raise request.param
-        start(*given, order=Order.ANY)
+        START(*given, order=Order.ANY)
 
     monkeypatch.setattr(BreadthFirstSearch, "__init__", start_without_order)
     return REASONS[STOPS.index(request.param)]
@@ -61,6 +60,16 @@ def test_the_command_for_a_missing_trace_has_no_limits(quorate: Quorate) -> None
     result = quorate("check", "counter.py", "-p", "limit=6", "--time-limit", "10m", "--memory-limit", "64G")
     [command] = [line.split()[2:] for line in result.stdout.splitlines() if line.startswith("rerun")]
     assert command == ["check", "counter.py", "-p", "limit=6", "--property", "small"]
+
+
+@pytest.mark.usefixtures("aborted_reconstruction")
+def test_the_command_for_a_missing_trace_gets_it(quorate: Quorate) -> None:
+    result = quorate("check", "counter.py", "-p", "limit=6", "--time-limit", "10m")
+    assert "stopped before the trace" in result.stdout
+    [command] = [line.split()[2:] for line in result.stdout.splitlines() if line.startswith("rerun")]
+    with patch.object(BreadthFirstSearch, "__init__", START):
+        again = json.loads(quorate(*command, "--format", "json").stdout)
+    assert again["violation"]["trace"] is not None
 
 
 def test_the_command_for_a_missing_trace_resumes_the_checkpoint(quorate: Quorate) -> None:

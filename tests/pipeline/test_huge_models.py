@@ -38,6 +38,7 @@ from quorate.models.language import (
 from quorate.models.raft import Raft
 
 from ..budgets import wait_until
+from ..temporal.bounded import Junction
 
 Key = Annotated[int, Range(1, "keys")]
 
@@ -164,6 +165,21 @@ def test_a_limit_ends_the_construction_of_the_system(monkeypatch):
 def test_a_limit_ends_the_planning_of_automatic_bounds(monkeypatch):
     monkeypatch.setattr("quorate.checker.strategies.auto_bounds.driver.AutomaticCheck.__init__", hang)
     result = run_check(Flags(), CheckRequest(time_limit=0.5))
+    assert (result.verdict, result.stop_reason) == (Verdict.INCONCLUSIVE, StopReason.TIME)
+
+
+@pytest.mark.usefixtures("prompt_watchdog")
+@pytest.mark.parametrize("stage", ["Bounds.of", "build_problem"])
+def test_a_limit_ends_a_temporal_check_with_automatic_bounds(monkeypatch, stage):
+    monkeypatch.setattr(f"quorate.checker.pipeline.temporal.{stage}", hang)
+    result = run_check(Junction(), CheckRequest(time_limit=0.3))
+    assert (result.verdict, result.stop_reason) == (Verdict.INCONCLUSIVE, StopReason.TIME)
+
+
+@pytest.mark.usefixtures("prompt_watchdog")
+def test_a_translation_that_a_limit_has_ended_does_not_start_again(monkeypatch):
+    monkeypatch.setattr("quorate.checker.frontend.caching.translations._translate", hang)
+    result = run_check(Junction(), CheckRequest(time_limit=0.3))
     assert (result.verdict, result.stop_reason) == (Verdict.INCONCLUSIVE, StopReason.TIME)
 
 

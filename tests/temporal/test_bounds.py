@@ -147,7 +147,7 @@ class Laundry(Protocol):
     is_open: bool = shared(False)
     is_done: bool = shared(False)
     has_radio: bool = shared(False)
-    fairness = (WeakFairness("wash"), WeakFairness("leave"))
+    fairness = (WeakFairness("wash"), {fairness}("leave"))
 
     @action
     def wash(self) -> None:
@@ -171,7 +171,9 @@ class Laundry(Protocol):
 
 
 def test_a_weakly_fair_step_that_starves_needs_strong_fairness(tmp_path):
-    result = check(load(tmp_path, LAUNDRY.format(can_leave="self.is_open")).Laundry(), exactly=True)
+    result = check(
+        load(tmp_path, LAUNDRY.format(can_leave="self.is_open", fairness="WeakFairness")).Laundry(), exactly=True
+    )
     assert result.reason.endswith("it starves leave, so strong fairness may rule it out")
     assert [reason.summary for reason in result.unconfirmed.why[1:]] == [
         "only strong fairness forces a step that the loop enables and disables again: leave()",
@@ -180,5 +182,7 @@ def test_a_weakly_fair_step_that_starves_needs_strong_fairness(tmp_path):
 
 
 def test_no_fairness_is_advised_for_a_step_that_cannot_reach_the_goal(tmp_path):
-    result = check(load(tmp_path, LAUNDRY.format(can_leave="self.loads == 0")).Laundry(), exactly=True)
+    result = check(
+        load(tmp_path, LAUNDRY.format(can_leave="self.loads == 0", fairness="StrongFairness")).Laundry(), exactly=True
+    )
     assert result.reason.endswith("may repeat wash forever without satisfying it, but exceeds most")

@@ -79,6 +79,7 @@ class NativeExplorer:
         if not options.go_on:
             return self._find_trace()
         # This pass goes on past the violation, so the budget has to end it.
+        options = replace(options, limits=options.limits_after_finding or options.limits)
         with finding_trace(self._describe_first_finding("searching for more")):
             ended = self._run_again(options, self._found)
         if ended.reason is StopReason.TIME and options.limits.is_budget and not self._found.found:

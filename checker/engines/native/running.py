@@ -25,6 +25,7 @@ from ...codegen.tiering import BackgroundOptimiser, load_code
 from ...core import Options, Problem, Runner
 from ...core.focus import WalkStyle
 from ...ir.features import constant_invariants
+from ...runtime.pulse import finding_trace
 from ...runtime.stop import Stop
 from .base.fallbacks import FALLBACK_CODES as FALLBACK_CODES
 from .base.fallbacks import SLOTS, Attempt, FallbackLog, with_enough_room
@@ -53,7 +54,22 @@ def run_natively(
     """
     walks = kernels is WALK_KERNELS
 
+    latest: Runner | None = None
+    has_finding = False
+
     def run(attempt: Attempt) -> tuple[Runner, Stop, tuple[Diagnostic, ...]]:
+        nonlocal has_finding
+        has_finding |= latest is not None and bool(latest.findings)
+        # A search with a state limit has only one pass, which goes on past its findings.
+        if not has_finding or kernels is not PACKED_KERNELS or options.limits.states is not None:
+            return run_once(attempt)
+        # The second pass has needed more room. The budget may be over, and must not cost it the violation.
+        again = replace(attempt.options, limits=options.limits.for_trace, limits_after_finding=options.limits)
+        with finding_trace():
+            return run_once(attempt._replace(options=again))
+
+    def run_once(attempt: Attempt) -> tuple[Runner, Stop, tuple[Diagnostic, ...]]:
+        nonlocal latest
         if problem.reduction and problem.reduction.envelopes and kernels is PACKED_KERNELS:
             from .tables.tabulation import compile_tables  # other searches start sooner without it
 
@@ -69,6 +85,7 @@ def run_natively(
             assert isinstance(model.code, Code)
             log = FallbackLog(model.code.sites, attempt)
             runner = make(replace(model, on_fallback=partial(_record_fallback, model, log)), attempt.options)
+        latest = runner
         if not walks:  # Their course depends on the code, so it must not depend on when they restart.
             log.generated = lambda: runner.statistics.generated
         optimiser.growth = lambda: runner.statistics.growth

@@ -12,7 +12,7 @@ from dataclasses import replace
 
 from ....models.language import ModelError
 from ....models.language.diagnostics import Code, Diagnostic, distinct_causes, select_warnings
-from ...core import Limits, Parameters, SearchResult, Stop, StopReason, Verdict, decide
+from ...core import LimitExceeded, Limits, Parameters, SearchResult, Stop, StopReason, Verdict, decide
 from ...core.run_kinds import Purpose, SearchKind
 from ...core.runs import Outcome, Run, Search
 from ...ir.roles import ParameterRole
@@ -64,7 +64,8 @@ class TemporalSearch:
         log = Scheduler(0).finish(Work(self._schedule(), self._perform, lambda _: False, self._budget))
         best = self._best if self._best is not None else next(iter(log.results), None)
         if best is None:
-            raise KeyboardInterrupt
+            stop = log.stop or log.outcomes[0].stop
+            raise KeyboardInterrupt if stop.reason is StopReason.INTERRUPTED else LimitExceeded(stop)
         faults = [name for name in find_frontier(bounds, best).next if bounds.roles[name] is ParameterRole.FAULTS]
         unchecked = [name for name in faults if best.verdict is Verdict.HOLDS and not best.parameters[name]]
         warnings = (

@@ -1,5 +1,6 @@
 """A search on several threads has the paths and counts of the reference engine, mostly without a second pass."""
 
+import errno
 import tempfile
 
 import pytest
@@ -7,6 +8,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from quorate.checker import Limits
+from quorate.checker.codegen.layout.slots import SlotOverflow
 from quorate.checker.core import Options, SelfCheckFailed, Stop, StopReason
 from quorate.checker.engines.native.base.memory import SIZES
 from quorate.checker.engines.native.base.trail import Trail
@@ -14,9 +16,13 @@ from quorate.checker.engines.native.packed.levels import Order
 from quorate.checker.engines.native.packed.ordering import JUDGED_STATES, is_order_costly
 from quorate.checker.engines.native.packed.search import BreadthFirstSearch
 from quorate.checker.engines.reference import ReferenceExplorer
+from quorate.checker.frontend import compile_model
 from quorate.checker.runtime.pulse import current_tracing
+from quorate.checker.strategies import exhaustive
+from quorate.checker.strategies.problem import build_problem
 
 from ...examples import examples
+from ...strategies.deliveries import NeverThird
 from ..engine_toys import Counters, Edge, Graph, Node
 from ..linking import compile_program, interpret_program
 from .comparing import SMALL, assert_same, counted, explore, graphs
@@ -93,6 +99,21 @@ def test_a_wrong_trail_is_an_internal_error(monkeypatch):
         explore(graph, link=interpret_program)
 
 
+class FullDisk(tempfile.SpooledTemporaryFile):
+    def write(self, data):
+        if self.tell():
+            raise OSError(errno.ENOSPC, "No space left on device")
+        return super().write(data)
+
+
+def test_a_failed_write_of_the_trail_costs_only_a_second_pass(deep, monkeypatch):
+    counters, link, reference = deep
+    monkeypatch.setattr(tempfile, "SpooledTemporaryFile", FullDisk)
+    with spread() as orders:
+        _, explorer = counted(counters, link=link, threads=2)
+    assert (orders, explorer.findings) == ([Order.WHILE_CHEAP, Order.REQUIRED], reference.findings)
+
+
 @pytest.mark.parametrize(
     ("states", "threads", "seconds", "serial", "is_costly"),
     [
@@ -141,3 +162,23 @@ def test_a_time_limit_ends_it_and_keeps_the_violation(deep):
     [finding] = explorer.findings
     assert (ended, finding.path) == (Stop.at_time(3600), None)
     assert finding.after == reference.findings[0].after
+
+
+@pytest.mark.usefixtures("no_earlier_stops")
+@pytest.mark.parametrize("go_on", [False, True])
+def test_a_second_pass_that_needs_more_room_after_the_budget_keeps_the_violation(monkeypatch, go_on):
+    begin, overflows = BreadthFirstSearch.begin, [SlotOverflow(8)]
+
+    def overflow_late(search, poll):
+        if search._trail.is_required and overflows:
+            monkeypatch.setattr("time.monotonic", lambda: 10.0**9)
+            raise overflows.pop()
+        begin(search, poll)
+
+    monkeypatch.setattr(BreadthFirstSearch, "begin", overflow_late)
+    protocol = NeverThird()
+    compiled = build_problem(compile_model(protocol), protocol, None)
+    with spread(keeps_order=False):
+        options = Options(Limits(seconds=3600, is_budget=True).begun(), go_on=go_on, threads=2)
+        result = exhaustive.explore("native", compiled, options)
+    assert (overflows, result.violation.name, result.violation.trace.length) == ([], "is_stocked", 6)
