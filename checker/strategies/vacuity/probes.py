@@ -27,7 +27,7 @@ from ...engines.native.explorer import NativeExplorer
 from ...engines.native.walks.linking import WALK_KERNELS
 from ...engines.native.walks.simulation import NativeWalker
 from ...engines.reference import Walker
-from ...runtime.meter import work_done
+from ...runtime.meter import charge, uncounted, work_done
 from ..exhaustive import Engine, make_reference_explorer, run_on_engine
 from ..problem import CompiledProblem
 
@@ -84,7 +84,10 @@ def pursue(
     for probe in probes:
         if targets.are_reached or targets.is_exhausted:
             break
-        run = _run(probe, targets, compiled, options)
+        with uncounted():
+            started = work_done()
+            run = _run(probe, targets, compiled, options)
+            seconds = work_done() - started
         if missed := [finding.name for finding in run.findings if finding.name not in violated]:
             run.result()  # raises if the finding is a model error
             raise UnsoundReduction(f"the search on the unbounded network missed a violation of {missed[0]}")
@@ -92,6 +95,9 @@ def pursue(
         targets.steps = [name for name in targets.steps if not targets.taken[name]]
         targets.witnesses = list(run.problem.evaluator.vacuous())
         targets.is_exhausted = run.statistics.complete
+        # A probe that reaches its targets ends at the next poll. The clock decides that, so its work must not count.
+        if not targets.are_reached:
+            charge(seconds)
         if not targets.are_reached and run.ended.reason not in (StopReason.COMPLETED, StopReason.STATES):
             return run.ended
     return COMPLETED
