@@ -13,6 +13,7 @@ from dataclasses import replace
 from ....models.language import ModelError
 from ....models.language.diagnostics import Code, Diagnostic, distinct_causes, select_warnings
 from ...core import LimitExceeded, Limits, Parameters, SearchResult, Stop, StopReason, Verdict, decide
+from ...core.results.verdict import restate
 from ...core.run_kinds import Purpose, SearchKind
 from ...core.runs import Outcome, Run, Search
 from ...ir.roles import ParameterRole
@@ -176,10 +177,10 @@ class TemporalSearch:
 
 def _with_first_trace(best: SearchResult, results: Sequence[SearchResult]) -> SearchResult:
     """Show a suspected loop at the lowest bounds that have it. At higher ones it only takes more turns."""
-    if best.unconfirmed is None:
+    if best.unconfirmed is None or not best.doubts:
         return best
     first = next(result for result in (*results, best) if result.unconfirmed and result.reason == best.reason)
-    return replace(best, doubts=first.doubts, unconfirmed=first.unconfirmed)
+    return restate(replace(best, unconfirmed=first.unconfirmed), first.doubts)
 
 
 def _as_main(outcome: Outcome) -> Outcome:
