@@ -29,7 +29,7 @@ def counts(result):
 @pytest.fixture
 def without_estimates(monkeypatch):
     """Start every collection with the fewest slots."""
-    monkeypatch.setattr(reuse, "estimate_slots", lambda program, system, room: {})
+    monkeypatch.setattr(reuse, "estimate_slots", lambda program, system, room, is_generous: {})
     monkeypatch.setattr(reuse, "model_key", lambda program: None)
 
 

@@ -13,8 +13,9 @@ from quorate.models.semantics import draws
 def all_sparse(*, estimates=True):
     """Store every set and dict in slots, and draw every argument that can be. Without `estimates`, slots must grow."""
 
-    def sparse_room(program, system, room):
-        return {ALL_SPARSE: 1, **(estimate_slots(program, system, {**room, ALL_SPARSE: 1}) if estimates else {})}
+    def sparse_room(program, system, room, **options):
+        slots = estimate_slots(program, system, {**room, ALL_SPARSE: 1}, **options) if estimates else {}
+        return {ALL_SPARSE: 1, **slots}
 
     # Cached code would have the other form.
     with (
