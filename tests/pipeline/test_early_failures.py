@@ -81,7 +81,7 @@ def test_an_early_failure_that_its_phase_does_not_repeat_is_no_pass(endless_high
     holds = execute.run_check(mirror.Mirroring(), CheckRequest(exactly=True, recovery=True, engine="reference"))
     assert holds.verdict == "holds"
     finished = PhaseResult(None, holds, plan_searches(mirror.Mirroring(), CheckRequest()))
-    monkeypatch.setattr(goal_check.GoalCheck, "finish", lambda self, follows_violation: finished)
+    monkeypatch.setattr(goal_check.GoalCheck, "finish", lambda self, follows_violation, safety: finished)
     assert execute.run_check(mirror.Lossy(), CheckRequest(seconds=seconds)).verdict == "inconclusive"
 
 
