@@ -46,7 +46,7 @@ class Party(NamedTuple):
 
 
 class Contact(Enum):
-    """What an action does with a second member, its peer."""
+    """The relation of an action to a second member, its peer."""
 
     NONE = auto()
     """It has no peer."""

@@ -103,7 +103,7 @@ class Committed:
 
 
 class ConfiguredRaft(Protocol):
-    """What both kinds of change share. A server uses the latest configuration in its log, committed or not."""
+    """The base of both kinds of change. A server uses the latest configuration in its log, committed or not."""
 
     servers: int = 2
     terms: int = 1

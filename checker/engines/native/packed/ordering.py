@@ -21,7 +21,7 @@ from ..base.work_queue import WorkQueue
 from .cells import BATCHES_END, BUFFER_CELLS, FIRST_BATCH, NEXT_BATCH
 
 BUFFERS_PER_THREAD = 3
-"""How far preparation may run ahead of the commits. With fewer, a thread that the system pauses holds up the others."""
+"""The lead of preparation over the commits. With less, a thread that the system pauses holds up the others."""
 
 JUDGED_STATES = 5_000
 """The size of a level from which its time says what the order costs."""
