@@ -79,6 +79,7 @@ def test_pass_says_how_much_was_checked(with_recovery, monkeypatch):
     monkeypatch.setattr(runs, "SETUP_SECONDS", 0)
     monkeypatch.setattr(detector, "SECONDS_PER_OFFER", 0.1)
     monkeypatch.setattr(schedule, "RECOVERY_INITIAL_SECONDS", 0.35)
+    monkeypatch.setattr(schedule, "COMPLETION_SECONDS", 0.0)  # or a second search would finish the bounds
     (part,) = check_for(Mirroring()).recovery
     assert (whole.exhaustive, part.exhaustive, whole.states > part.states > 0, part.sampled > 0) == (
         True,
