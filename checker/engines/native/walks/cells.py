@@ -29,7 +29,8 @@ PHASE_STEPS = 10
 PATIENCE = 16
 """Number of steps without a new feature after which a phased walk ends."""
 STEADY_SHARE = 4
-"""Where members act, all but one in this many phased walks are steady, and half of those are paced. See `members`."""
+"""In a model without processes, one phased walk in this many may omit any action. The others are steady walks, which
+omit only faults, requests and time. `kernels/members.py` gives the reason."""
 STEADY_PATIENCE_BITS = 3
 """Base 2 logarithm of the factor on the PATIENCE of a steady walk, since each of those steps does less."""
 SPONTANEOUS_RARITY = 3
@@ -170,7 +171,10 @@ IS_PACED = 50
 LEAD = 51
 """For each step of the round's first turn, its title and, from bit ACTOR_AT, its random number."""
 ATTEMPTS = LEAD + MAX_TURN_STEPS
-"""Where members act, the attempts of each title in this family. SUCCESSES counts those that made progress."""
+"""Per title, the number of attempts in this family of walks. SUCCESSES has the number that changed the state.
+
+Only the walks of a model without processes count them, to give rarely enabled actions more weight.
+"""
 SUCCESSES = ATTEMPTS + 64
 DIGESTS = SUCCESSES + 64
 GOAL_COUNTS = DIGESTS + 64
