@@ -9,7 +9,7 @@ from ...traces import Trace
 from ...traces.display.model_values import pluralise
 from ...traces.export.text import annotate_steps, format_headline
 from ..core.results.proof import Answer, InductionGap, KeptBound, Proof, ProofNews, ProofOutcome
-from .proof_text import ProofReport, format_refuting_run, headline, limit_rows, reason, report
+from .proof_text import ProofReport, describe_other_sizes, format_refuting_run, headline, limit_rows, reason, report
 from .text import format_labelled_rows, format_titled_trace
 
 WIDTH = 110
@@ -56,7 +56,8 @@ def format_news(news: ProofNews, explain: Callable[[Trace], InductionGap]) -> st
     if not news.from_anywhere:
         return f"no verdict yet: inference goes on without a false lemma\n\n{_format_false_lemma(news)}\n"
     step = news.moments[-1].step.title
-    rows = [("reason", f"{step} does not preserve {news.violated}"), ("next", _ask_for_lemma(news.violated))]
+    sizes = _describe_undeclared_sizes(news)
+    rows = [("reason", f"{step} does not preserve {news.violated}{sizes}"), ("next", _ask_for_lemma(news.violated))]
     rows += _gap_rows(news, explain(news))
     return f"no verdict yet: inference goes on, and Ctrl-C ends it\n\n{format_labelled_rows(rows)}\n"
 
@@ -70,7 +71,11 @@ def _format_kept_bound(bound: KeptBound) -> str:
 
 
 def _format_false_lemma(trace: Trace) -> str:
-    return format_titled_trace(f"{trace.violated} is false after this run", trace)
+    return format_titled_trace(f"{trace.violated} is false after this run{_describe_undeclared_sizes(trace)}", trace)
+
+
+def _describe_undeclared_sizes(trace: Trace) -> str:
+    return describe_other_sizes(trace, type(trace.system.protocol)._clusters)
 
 
 def _describe_progress(proof: Proof) -> str:

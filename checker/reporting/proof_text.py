@@ -87,7 +87,7 @@ def reason(proof: Proof) -> str:
     if proof.violation:
         return _describe_violation(proof, proof.violation)
     if proof.failures:
-        return _with_others(proof.failures[0].obligation.describe_failure(), proof.failures)
+        return _with_others(_describe_counterexample(proof, proof.failures[0]), proof.failures)
     if proof.interrupted:
         return f"interrupted after {pluralise(len(proof.outcomes) - len(undecided), 'obligation')}"
     if undecided:
@@ -104,6 +104,20 @@ def _describe_violation(proof: Proof, violation: Violation) -> str:
     changed = (f"{name}={value}" for name, value in used.items() if value != proof.parameters.get(name))
     raised = " ".join(changed)
     return f"{what} after {pluralise(violation.length, 'step')}{f' with {raised}' if raised else ''}"
+
+
+def _describe_counterexample(proof: Proof, failure: ObligationResult) -> str:
+    given = {name: size for name, size in proof.parameters.items() if name in proof.any}
+    return failure.obligation.describe_failure() + describe_other_sizes(failure.trace, given)
+
+
+def describe_other_sizes(trace: Trace | None, given: Mapping[str, object]) -> str:
+    """Return a phrase such as ` with nodes=4` if a trace does not have the `given` sizes, or else an empty one."""
+    if trace is None:
+        return ""
+    used = trace.system.protocol.parameters
+    changed = [f"{name}={used[name]}" for name, size in given.items() if used[name] != size]
+    return f" with {' '.join(changed)}" if changed else ""
 
 
 def _with_others(first: str, outcomes: Iterable[ObligationResult]) -> str:
@@ -292,7 +306,7 @@ def format_proof_counterexample(proof: Proof) -> str:
     if not (failures := proof.failures):
         return ""
     failure = next((failure for failure in failures if failure.trace is not None), failures[0])
-    title = f"counterexample: {failure.obligation.describe_failure()}"
+    title = f"counterexample: {_describe_counterexample(proof, failure)}"
     if failure.trace is None:
         return f"{title}\n\n  the solver found none in a cluster that is small enough to show"
     if failure.obligation.part == "execution" and failure.trace.from_anywhere:

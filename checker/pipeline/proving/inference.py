@@ -17,6 +17,7 @@ from ....models.semantics import State, System
 from ... import ir
 from ...engines.symbolic.context import EncodingContext
 from ...engines.symbolic.deadline import Deadline, Limit, LimitReached, Work, limited, scale_limit
+from ...engines.symbolic.solving.instances import resize_clusters
 from ...frontend.compile import lower_protocol
 from ...frontend.scope import CompilationAborted
 from ...frontend.timers.lowering import define_outlasts, lower_timers
@@ -30,6 +31,12 @@ from ...runtime.pool import run_forked
 
 SEARCH_SHARE = 0.9
 """The share of the limit in which lemmas are added. The rest is for finding out which of them are inductive."""
+
+QUORUM_SIZES = range(4, 8)
+"""The sizes at which to infer lemmas for a cluster of any size. The first that the model allows is taken.
+
+Among three nodes, one vote besides a candidate's own elects it, so no lemma has to say what its set of votes holds.
+"""
 
 
 @dataclass(frozen=True)
@@ -72,6 +79,7 @@ def infer_lemmas(
     seed: int,
     history: bool = False,
     hidden: Collection[str] = (),
+    sampled: Protocol | None = None,
     on_failure: Callable[[Inferred], object] = lambda lemmas: None,
     heartbeat: Callable[[], None] = lambda: None,
 ) -> Inferred | None:
@@ -79,6 +87,7 @@ def infer_lemmas(
 
     `seeds` are declared lemmas to start from. `unbounded` names the parameters whose bounds the proof will lift. With
     `history`, the lemmas speak of the messages sent so far instead of those in flight. They read no `hidden` field.
+    The search works in `sampled`, if given, which is the protocol at other sizes. The result keeps the protocol's own.
     Return None if no lemmas are found within the `limit`; `on_failure` then gets what the search has achieved. The
     model must compile, and the names must exist.
 
@@ -88,7 +97,7 @@ def infer_lemmas(
     def work() -> Iterator[_Draft]:
         deadline = Deadline.after(scale_limit(limit, SEARCH_SHARE))
         with limited(limit):
-            problem = _Problem(protocol, invariants, seeds, unbounded, seed, history, hidden)
+            problem = _Problem(sampled or protocol, invariants, seeds, unbounded, seed, history, hidden)
             yield from problem.search(deadline)
 
     drafts = [_Draft("", {}, ())]
@@ -106,6 +115,18 @@ def infer_lemmas(
         return inferred
     on_failure(inferred)
     return None
+
+
+def instances_to_sample(protocol: Protocol, clusters: Sequence[str], unbounded: Sequence[str]) -> list[Protocol]:
+    """Return the instances in which to search for lemmas that hold for any size of these clusters, the best first.
+
+    The given one is always among them, since the search in a larger one may exceed its limits.
+    """
+    larger = protocol
+    for size in QUORUM_SIZES:
+        small = [name for name in clusters if larger.parameters[name] < QUORUM_SIZES[0]]
+        larger = resize_clusters(larger, dict.fromkeys(small, size), unbounded)
+    return [protocol] if larger is protocol else [larger, protocol]
 
 
 def find_gap(

@@ -11,9 +11,10 @@ from collections.abc import Sequence
 from contextlib import nullcontext
 from dataclasses import replace
 from functools import partial
+from itertools import product
 from typing import NamedTuple
 
-from ....models.language import ModelError
+from ....models.language import ModelError, Protocol
 from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.proofs import declared_proof, is_saved, proof_classes
 from ....models.semantics.client_history import RECORDER_LEMMA
@@ -27,7 +28,7 @@ from .attempts import Attempts, ScopedProof, is_decided, is_inductive
 from .commit_safety import CommitArgument
 from .goal import ProofModel, describe_error, has_own_lemmas
 from .induction import ProofAttempt, find_false_lemma
-from .inference import Inferred, find_gap, infer_lemmas
+from .inference import QUORUM_SIZES, Inferred, find_gap, infer_lemmas, instances_to_sample
 from .obstacles import ENCODING_ERRORS, bounds_a_list
 from .scope import Scope
 from .side_jobs import Heartbeat, Refuted, SideJobs
@@ -165,10 +166,14 @@ class Repairs:
             if commits.argument.roles.is_voted:
                 limit = self._attempts.limit(SHORT_WORK)
         views = _views(failed, _written(seeds))
+        instances = instances_to_sample(failed.model.protocol, self._any_clusters, failed.scope)
         lasting = [bound.name for bound in failed.kept if bound.must_stay]
         if self._request.time_limit is None and bounds_a_list(failed.model.program, lasting):
             limit = scale_limit(SHORT_WORK, 1 / len(views))
-        searches = [side_jobs.add(partial(self._search_lemmas, failed, seeds, view, limit)) for view in views]
+        searches = [
+            (sampled, side_jobs.add(partial(self._search_lemmas, failed, seeds, sampled, view, limit)))
+            for sampled, view in product(instances, views)
+        ]
         remainders: list[Inferred] = []
         if commits is not None:
             failed = self._prove_commits(failed, commits, side_jobs, remainders)
@@ -181,9 +186,9 @@ class Repairs:
             self._status.poll()
 
         errors: list[ModelError] = []
-        for search in searches:
+        for sampled, search in searches:
             try:
-                self._status.show_stage("inferring lemmas")
+                self._status.show_stage(f"inferring lemmas{self._describe_sizes([sampled])}")
                 inferred = search.result(heartbeat)
                 remainders += inferred.remainders
                 if inferred.complete and (result := self._prove_inferred(failed, inferred.complete)):
@@ -193,13 +198,34 @@ class Repairs:
         self._status.show_stage("searching for a violation")
         side_jobs.hurry()  # the verdict must not depend on how long inference took
         side_jobs.finish_check()
-        if errors:
-            self._warn(f"lemma inference failed: {describe_error(errors[0])}")
-        elif any(remainder.is_late for remainder in remainders):
-            self._warn("lemma inference found no proof within its limit; give it more, such as --time-limit 10m")
-        else:
-            self._warn("lemma inference found no proof")
+        self._warn(self._describe_failure(instances, errors, remainders))
         return failed._replace(proof=self._with_remainder(failed, remainders))
+
+    @property
+    def _any_clusters(self) -> list[str]:
+        return [cluster.name for cluster in self._goal.plain.program.clusters if cluster.name in self._request.any]
+
+    def _describe_sizes(self, instances: Sequence[Protocol]) -> str:
+        """Return a phrase such as ` with nodes=4 or nodes=3`, or an empty one if every cluster has a fixed size."""
+        if not self._any_clusters:
+            return ""
+        sizes = (" ".join(f"{name}={sampled.parameters[name]}" for name in self._any_clusters) for sampled in instances)
+        return f" with {' or '.join(sizes)}"
+
+    def _describe_failure(
+        self, instances: Sequence[Protocol], errors: Sequence[ModelError], remainders: Sequence[Inferred]
+    ) -> str:
+        """Say how the searches ended, and at which sizes they sampled the clusters of any size."""
+        if errors:
+            return f"lemma inference failed: {describe_error(errors[0])}"
+        text = "lemma inference found no proof"
+        if any(remainder.is_late for remainder in remainders):
+            text += " within its limit; give it more, such as --time-limit 10m"
+        if self._any_clusters:
+            text += f"; it sampled runs{self._describe_sizes(instances)}"
+        if small := [name for name in self._any_clusters if instances[0].parameters[name] < QUORUM_SIZES[0]]:
+            text += f", because the model rejects {QUORUM_SIZES[0]} to {QUORUM_SIZES[-1]} {' and '.join(small)}"
+        return text
 
     def _derive_commit_argument(self, failed: ScopedProof) -> CommitArgument | None:
         """Return the argument if it applies. A proof class that someone wrote is repaired by the search instead."""
@@ -292,7 +318,13 @@ class Repairs:
         return proof.outcome is ProofOutcome.PROVED
 
     def _search_lemmas(
-        self, failed: ScopedProof, seeds: Sequence[str], history: bool, limit: Limit, heartbeat: Heartbeat
+        self,
+        failed: ScopedProof,
+        seeds: Sequence[str],
+        sampled: Protocol,
+        history: bool,
+        limit: Limit,
+        heartbeat: Heartbeat,
     ) -> _Searched:
         remainders: list[Inferred] = []
         inferred = infer_lemmas(
@@ -303,6 +335,7 @@ class Repairs:
             limit=limit,
             seed=self._request.seed,
             history=history,
+            sampled=sampled,
             on_failure=remainders.append,
             heartbeat=heartbeat,
         )

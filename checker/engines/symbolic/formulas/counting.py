@@ -86,6 +86,6 @@ def _not_a_majority(place: Place) -> ModelError:
     return unsupported_error(
         place,
         "cannot count the processes of a cluster of any size, except to test for a majority",
-        because="the proof knows only that two majorities intersect",
+        because="the proof knows which sets are majorities, but not their sizes",
         instead="use is_quorum, or prove the property for a fixed size",
     )

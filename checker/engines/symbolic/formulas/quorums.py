@@ -1,6 +1,7 @@
 """Quorum abstraction for groups of any size: any two quorums intersect.
 
-Each `@quorum` method is tested exhaustively on small groups before this axiom is assumed.
+Each `@quorum` method is tested exhaustively on small groups before this axiom is assumed. The majorities of a cluster
+have a second axiom. A process class that overrides `is_quorum` is encoded as its code, and neither axiom speaks of it.
 """
 
 from __future__ import annotations
@@ -55,11 +56,23 @@ def _intersection(belongs: z3.FuncDeclRef) -> Formula:
     return forall([one, other], exists([shared], conj(belongs(shared, one), belongs(shared, other))))
 
 
+def _two_members(belongs: z3.FuncDeclRef) -> Formula:
+    """Encode that each quorum has two members, unless the group has only one.
+
+    Intersection alone allows a single process to be a quorum, by belonging to every other one. A candidate's own vote
+    could then elect it. That is false of majorities, but a `@quorum` method may well name such a process.
+    """
+    one, other = z3.Consts("one other", belongs.domain(0))
+    quorum = z3.Const("quorum", belongs.domain(1))
+    has_two = exists([one, other], conj(belongs(one, quorum), belongs(other, quorum), one != other))
+    return implies(exists([one, other], one != other), forall([quorum], has_two))
+
+
 def axioms(context: EncodingContext) -> list[Formula]:
-    """Return the axiom that any two quorums intersect, for each abstracted `@quorum` method and cluster."""
+    """Return the axioms of each abstracted `@quorum` method, and of the majorities of each cluster of any size."""
     methods = [membership(function.name, context.sort(member_type(function))) for function in quorum_methods(context)]
-    clusters = [membership(name, z3.DeclareSort(name)) for name in sorted(context.any_clusters)]
-    return [_intersection(belongs) for belongs in (*methods, *clusters)]
+    majorities = [membership(name, z3.DeclareSort(name)) for name in sorted(context.any_clusters)]
+    return [*map(_intersection, (*methods, *majorities)), *map(_two_members, majorities)]
 
 
 def quorum_methods(context: EncodingContext) -> list[ir.Function]:

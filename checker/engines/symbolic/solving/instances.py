@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Any
 
 from .....models.language import ModelError, Protocol
 from .....models.language.parameters import without_derived
+from .....models.language.protocol import try_parameters
 from .....models.semantics import State, System
 from .....models.semantics.steps import DUPLICATE
 from ....ir.roles import ParameterRole, classify_parameters
@@ -22,6 +23,9 @@ from .queries import SolverResult
 
 INSTANCE_COUNT = 2
 """Instances tried: the given parameters, then each unbounded parameter increased by one."""
+
+SMALL_CLUSTER = 5
+"""A cluster of any size is searched for a counterexample at each size up to this."""
 
 _FAULT_BUDGETS = (ParameterRole.FAULTS, ParameterRole.HARM)
 
@@ -86,6 +90,33 @@ def instances(protocol: Protocol, induction: Induction) -> Iterator[SmallInstanc
                 raise
             continue
         yield instance
+
+
+def other_cluster_sizes(protocol: Protocol, context: EncodingContext) -> Iterator[Protocol]:
+    """Yield the protocol with its clusters of any size at each small size, and then with one and two more members."""
+    given = {name: protocol.parameters[name] for name in sorted(context.any_clusters)}
+    small = [dict.fromkeys(given, size) for size in range(1, SMALL_CLUSTER + 1)]
+    larger = [{name: size + more for name, size in given.items()} for more in (1, 2)]
+    seen = [protocol.parameters]
+    for sizes in (*small, *larger):
+        resized = resize_clusters(protocol, sizes, context.free)
+        if resized.parameters not in seen:
+            seen.append(resized.parameters)
+            yield resized
+
+
+def resize_clusters(protocol: Protocol, sizes: Mapping[str, int], lifted: Collection[str]) -> Protocol:
+    """Return the protocol with those of the sizes that it allows. A `lifted` bound rises if `@fits` needs that."""
+    if not sizes:
+        return protocol
+    own = without_derived(type(protocol), protocol.parameters)
+    raisable = [name for name in lifted if name not in sizes and type(own.get(name)) is int]
+    if (together := try_parameters(protocol, sizes, raisable)) is not None:
+        return together
+    for name, size in sizes.items():
+        if (resized := try_parameters(protocol, {name: size}, raisable)) is not None:
+            protocol = resized
+    return protocol
 
 
 def _enlarge_parameters(context: EncodingContext, protocol: Protocol, more: int) -> dict[str, int]:

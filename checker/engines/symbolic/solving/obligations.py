@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 
 from .....models.language import ModelError, Place, Protocol
-from .....models.semantics import State
+from .....models.semantics import State, System
 from .... import ir
 from ....core import SelfCheckFailed
 from ....core.results.proof import Answer, Obligation
@@ -21,7 +21,7 @@ from ..formulas import order
 from ..formulas.logic import Formula, any_of
 from ..system.transitions import Move, Transition
 from .induction import Induction, SolverQuery
-from .instances import SmallInstance, instances
+from .instances import SmallInstance, instances, other_cluster_sizes
 from .queries import QUICK_RLIMITS, Sat, Shortcut, SolverBudget, SolverResult, minimal_core, solve, solve_bounded
 
 QUICK_ROUNDS = len(QUICK_RLIMITS)
@@ -59,6 +59,8 @@ class ObligationSolver:
     induction: Induction
     limit: Limit
     seed: int
+    only_refutes: bool = False
+    """Whether to skip the unbounded query, and only look for a counterexample in the small instances."""
 
     def instances(self) -> Iterator[SmallInstance]:
         """Yield the bounded instances in increasing size, building each once on demand."""
@@ -169,6 +171,29 @@ class ObligationSolver:
         self, obligation: Obligation, property_: ir.Property | None = None, on_step: bool = False, quick: bool = False
     ) -> SolverDecision:
         """Solve an obligation. Execution obligations have no property. With `quick`, a hard one is `POSTPONED`."""
+        decision = self._decide(obligation, property_, on_step, quick)
+        if decision.answer is Answer.PROVED or decision.states or decision.reason == POSTPONED:
+            return decision
+        # Other cluster sizes come last and have their own limit, so that they take no time from a hard proof.
+        started = time.monotonic()
+        with suppress(LimitReached), limited(self.limit):
+            for solver in self._at_other_sizes:
+                with suppress(ModelError):  # a field's type or default may not suit this size
+                    System(solver.protocol)
+                    other = solver._decide(obligation, property_, on_step, quick)
+                    if other.states:
+                        decision = replace(other, seconds=decision.seconds)
+                        break
+        return replace(decision, seconds=decision.seconds + time.monotonic() - started)
+
+    @cached_property
+    def _at_other_sizes(self) -> list[ObligationSolver]:
+        protocols = other_cluster_sizes(self.protocol, self.induction.context)
+        return [replace(self, protocol=protocol, only_refutes=True) for protocol in protocols]
+
+    def _decide(
+        self, obligation: Obligation, property_: ir.Property | None, on_step: bool, quick: bool
+    ) -> SolverDecision:
         if property_ is None:
             return self._timed(lambda budget: _Queries(self, budget, quick).failures(obligation.action))
         return self._timed(lambda budget: _PropertyQueries(self, budget, quick, property_, on_step).parts(obligation))
@@ -230,6 +255,8 @@ class _Queries:
 
     def _solve(self, query: SolverQuery, small: Iterator[tuple[SmallInstance, SolverQuery]]) -> SolverDecision:
         """Solve a query directly, and fall back to small instances unless it is quickly unsat."""
+        if self.tasks.only_refutes:
+            return self._first_counterexample(small) or SolverDecision(Answer.UNKNOWN)
         if not self._induction.context.free:
             return self._solve_instance(next(self.tasks.instances()), query) or SolverDecision(
                 Answer.PROVED, attempts=1
