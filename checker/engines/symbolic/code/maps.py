@@ -26,9 +26,10 @@ from ..formulas.lifting import enumerate_concrete, is_enumerable, lifter
 from ..formulas.logic import Formula, any_of, conj, disj, implies, neg
 from ..formulas.skeletons import key_set
 from ..formulas.values import Value
-from .collections import append_if, from_items, union
+from .collections import from_items, union
 from .frame import SymbolicFrame, unsupported_error
 from .scalars import placeholder
+from .sequences import append_if
 
 Entry = tuple[Formula, Value, Value]
 """A (guard, key, value) triple."""

@@ -14,8 +14,8 @@ from .....models.language import Fifo, Ref
 from .....models.semantics.state import Envelope
 from ....ir import types as t
 from ....ir.routes import Route
-from ..code.collections import append_if
 from ..code.domain_checks import check_domain
+from ..code.sequences import append_if
 from ..formulas import values as v
 from ..formulas.algebra import choose, has_index, int_less
 from ..formulas.fresh import VariableFactory
