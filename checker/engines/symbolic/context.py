@@ -13,7 +13,7 @@ from typing import Any, cast
 
 import z3
 
-from ....models.language import MessageSet, ModelError, Ref
+from ....models.language import MessageSet, ModelError, Place, Ref
 from ....models.language.arithmetic import names_in
 from ....models.language.parsing import parse_python
 from ....models.semantics.properties import properties
@@ -46,12 +46,14 @@ class EncodingContext(Instance):
     With `failures`, steps also encode the details that only execution obligations need. With `sparse`, an arbitrary
     network may be limited to a few messages per route. That is enough to look for a counterexample, but proves nothing.
     With `omits`, a statement that needs one of the lifted bounds may be left out; see `code.omissions`.
+    With `lists`, comprehensions, counts and searches over unbounded collections are encoded; see `code.lists`.
     """
 
     free: frozenset[str] = frozenset()
     failures: bool = False
     sparse: bool = False
     omits: bool = False
+    lists: bool = True
 
     def __post_init__(self) -> None:
         super().__post_init__()
@@ -64,6 +66,16 @@ class EncodingContext(Instance):
     def ranges(self) -> RangeFacts:
         """The known bounds of the symbols created in this context."""
         return RangeFacts()
+
+    def allows_lists(self, place: Place) -> bool:
+        """Return `lists`, and note that the encoding of the code at `place` depends on it."""
+        self.list_uses.add(place)
+        return self.lists
+
+    @cached_property
+    def list_uses(self) -> set[Place]:
+        """The places that `allows_lists` has been asked about."""
+        return set()
 
     @cached_property
     def keeps_sent(self) -> bool:

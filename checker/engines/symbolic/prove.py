@@ -71,6 +71,8 @@ class ProofOptions:
     """The steps whose obligations come first. For `gives_up`, one of these has failed if it is merely hard."""
     omits: bool = False
     """Whether to leave out the statements that need a lifted bound. Nothing is then shown about their failures."""
+    lists: bool = True
+    """Whether to encode comprehensions, counts and searches over unbounded collections."""
     on_encoded: Callable[[], None] = lambda: None
     """Called once the steps and the hypothesis are encoded."""
 
@@ -150,7 +152,8 @@ class Prover:
                     advice = f"write --any {name}" if name in clusters else suggest_names(name, known)
                     raise ModelError("unknown-parameter", what, instead=advice)
         free = dependent_parameters(self.program.cls, (*self.options.unbounded, *self.options.any))
-        context = EncodingContext(self.program, dict(self.protocol.parameters), free, omits=self.options.omits)
+        parameters = dict(self.protocol.parameters)
+        context = EncodingContext(self.program, parameters, free, omits=self.options.omits, lists=self.options.lists)
         if context.any_clusters and self.options.k > 1:
             what = "k-induction does not support a cluster of any size"
             raise ModelError("no-symbolic-meaning", what, instead="omit --k, or prove the property for a fixed size")
@@ -208,18 +211,34 @@ class Prover:
         """Encode the steps and some properties, and return what is left out. Raises: `ModelError`, `LimitReached`."""
 
         def work() -> Iterator[Omission]:
-            on_steps = [p for p in properties if p in self.program.step_invariants]
-            tasks = self._tasks(self.context(), [p for p in properties if p not in on_steps], on_steps, k=1)
-            with limited(self.options.limit):
-                tasks.induction.prepare()
-                start = tasks.induction.hypothesis().states[0]
-                for property_ in on_steps:
-                    encode_property(property_, start, start)
-                list(initial_transitions(tasks.induction.context))
-                omitted = tasks.omitted
-            yield from omitted.values()
+            yield from self._encode_all(self.context(), properties).values()
 
         return list(run_forked(work))
+
+    def depends_on_lists(self, properties: Sequence[ir.Property]) -> bool:
+        """Return whether the option `lists` may change the encoding of the steps or of some properties."""
+
+        def work() -> Iterator[bool]:
+            context = replace(self.context(), failures=True)
+            try:
+                with suppress(ModelError):
+                    self._encode_all(context, properties)
+            except LimitReached:
+                yield True
+            yield bool(context.list_uses)
+
+        return any(list(run_forked(work)))
+
+    def _encode_all(self, context: EncodingContext, properties: Sequence[ir.Property]) -> dict[Place, Omission]:
+        on_steps = [p for p in properties if p in self.program.step_invariants]
+        tasks = self._tasks(context, [p for p in properties if p not in on_steps], on_steps, k=1)
+        with limited(self.options.limit):
+            tasks.induction.prepare()
+            start = tasks.induction.hypothesis().states[0]
+            for property_ in on_steps:
+                encode_property(property_, start, start)
+            list(initial_transitions(context))
+            return tasks.omitted
 
     def _require_initial_state(self) -> None:
         """Reject a model without an initial state, for which every proof would be vacuous."""

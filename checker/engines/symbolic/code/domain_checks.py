@@ -38,6 +38,8 @@ def check_domain(context: EncodingContext, type_: t.Type, value: Value) -> Domai
     match type_, value:
         case _, None:
             return DomainCheck(None)
+        case _, v.SymBag():
+            raise v.unknown_order_error()
         case t.Int(), _:
             return _number(context, type_, value)
         case t.RefT() | t.SymbolT(), v.Cases() if not context.is_unbounded_symbol(type_):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
+from dataclasses import replace
 from types import MappingProxyType
 from typing import Any
 
@@ -177,9 +178,8 @@ def _lookup(value: v.SymTable | v.SymEntryList, key: Value) -> Iterator[tuple[Fo
         yield conj(value.has(concrete), _is_key(value, concrete, key)), item
 
 
-def _each_entry(f: SymbolicFrame, e: ir.Expr, function: Callable[[Value, Value], Value]) -> Value:
-    """Apply `function` to each key and value of a map."""
-    value = f.value(e)
+def _each_entry(e: ir.Expr, value: Value, function: Callable[[Value, Value], Value]) -> Value:
+    """Apply `function` to each key and value of the map `e`, which has this `value`."""
     if isinstance(value, v.SymEntryList):
         raise unsupported_error(e.place, "cannot iterate over a partial map", instead="look up its keys individually")
     if not isinstance(value, v.SymTotalMap):
@@ -195,16 +195,21 @@ def _each_entry(f: SymbolicFrame, e: ir.Expr, function: Callable[[Value, Value],
 
 
 def _map_values(f: SymbolicFrame, e: ir.MapValues) -> Value:
-    return _each_entry(f, e.value, lambda key, item: item)
+    return _each_entry(e.value, f.value(e.value), lambda key, item: item)
 
 
 def _map_pairs(f: SymbolicFrame, e: ir.MapPairs) -> Value:
-    return _each_entry(f, e.value, lambda key, item: v.SymTuple((key, item)))
+    return pairs_of(e.value, f.value(e.value))
+
+
+def pairs_of(e: ir.Expr, value: Value) -> Value:
+    """Encode `e.items()` for a map that has this `value`."""
+    return _each_entry(e, value, lambda key, item: v.SymTuple((key, item)))
 
 
 def _image(keys: v.Set, function: Callable[[Value], Value]) -> v.Set:
     """Apply `function` to each key of an unbounded map. The result is a multiset, with one item per key."""
-    return from_items(lambda: (v.GuardedItem(r.guard, function(r.item), r.variables) for r in set_items(keys)))
+    return from_items(lambda: (replace(r, item=function(r.item), key=r.item) for r in set_items(keys)))
 
 
 def _every(f: SymbolicFrame, e: ir.Every) -> Value:

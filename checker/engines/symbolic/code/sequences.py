@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import operator
 from collections.abc import Callable
+from dataclasses import replace
 from functools import partial
 from types import MappingProxyType
 from typing import Any
@@ -33,6 +34,8 @@ def _count(f: SymbolicFrame, e: ir.Count) -> Value:
 def _require_bounded(value: Value, e: ir.Expr) -> v.SymSequence:
     if isinstance(value, v.SymSequence):
         return value
+    if isinstance(value, v.SymBag):
+        raise v.unknown_order_error()
     if isinstance(value, v.SymTuple):
         return v.SymSequence(v.constant(len(value.items)), value.items)
     advice = (
@@ -99,12 +102,23 @@ def _clamp_index(f: SymbolicFrame, index: Value, size: Value) -> Value:
 
 def _concat(f: SymbolicFrame, e: ir.Concat) -> Value:
     left, right = f.value(e.left), f.value(e.right)
+    if isinstance(left, v.SymBag) or isinstance(right, v.SymBag):
+        return _concat_bags(f, e, left, right)
     if isinstance(left, v.SymArray | v.SymRange) or isinstance(right, v.SymArray | v.SymRange):
         return _concat_arrays(as_array(left), as_array(right))
     one, two = _require_bounded(left, e), _require_bounded(right, e)
     size = apply_arithmetic(ir.ArithmeticOp.ADD, one.length, two.length)
     longest = max(size.of) if isinstance(size, v.Cases) else len(one.items) + len(two.items)
     return v.SymSequence(size, tuple(_concat_item(one, two, i) for i in range(longest)))
+
+
+def _concat_bags(f: SymbolicFrame, e: ir.Concat, left: Value, right: Value) -> v.SymBag:
+    def elements() -> list[v.GuardedItem]:
+        both = [*iterate_items(f, left, e.left.type), *iterate_items(f, right, e.right.type)]
+        # A key can occur on both sides, and then stands for two items.
+        return [replace(element, key=None) for element in both]
+
+    return v.SymBag(elements)
 
 
 def _concat_arrays(one: v.SymArray, two: v.SymArray) -> v.SymArray:
@@ -143,7 +157,9 @@ def _range(f: SymbolicFrame, e: ir.Range) -> Value:
     if by == 1 and not (isinstance(lo, v.Cases) and isinstance(hi, v.Cases)):
         return v.SymRange(lo, hi)
     if not isinstance(lo, v.Cases) or not isinstance(hi, v.Cases):
-        raise unsupported_error(e.place, "a range with a step other than 1 needs bounded endpoints")
+        if by == -1 and f.context.allows_lists(e.place):
+            return _reverse_array(f, v.SymRange(plus(hi, 1), plus(lo, 1)), e.type)
+        raise unsupported_error(e.place, "a range with a step other than 1 or -1 needs bounded endpoints")
     pairs = [(len(range(a, b, by)), conj(g, h)) for a, g in lo.of.items() for b, h in hi.of.items()]
     size = v.cases(pairs)
     return v.SymSequence(size, tuple(plus(lo, by * i) for i in range(max(size.of))))
@@ -188,11 +204,20 @@ def _zip(f: SymbolicFrame, e: ir.Zip) -> Value:
 
 
 def _reversed(f: SymbolicFrame, e: ir.Reversed) -> Value:
-    value = _require_bounded(f.value(e.value), e)
+    value = f.value(e.value)
+    if isinstance(value, v.SymArray | v.SymRange) and f.context.allows_lists(e.place):
+        return _reverse_array(f, value, e.value.type)
+    value = _require_bounded(value, e)
     last = plus(value.length, -1)
     return v.SymSequence(
         value.length, tuple(item_at(value, plus(_minus(last, v.constant(i)), 0)) for i in range(len(value.items)))
     )
+
+
+def _reverse_array(f: SymbolicFrame, value: v.SymArray | v.SymRange, type_: ir.Type) -> v.SymArray:
+    array = as_array(value)
+    last = plus(array.length, -1)
+    return v.SymArray(array.length, lambda i: array.at(_minus(last, i)), partial(iterate_items, f, value, type_))
 
 
 def _sorted(f: SymbolicFrame, e: ir.Sorted) -> Value:
@@ -225,11 +250,15 @@ def append_if(sequence: v.SymSequence, guard: Formula, item: Value) -> v.SymSequ
 
 def _to_seq(f: SymbolicFrame, e: ir.ToSeq) -> Value:
     value = f.value(e.value)
-    if isinstance(value, v.SymSequence | v.SymArray | v.SymTuple | v.SymGroup):
+    if isinstance(value, v.SymSequence | v.SymArray | v.SymTuple | v.SymGroup | v.SymBag):
         return value
+    if isinstance(value, v.SymRange) and f.context.allows_lists(e.place):
+        return as_array(value)
     sequence: v.SymSequence = v.SymSequence(v.constant(0), ())
     for element in iterate_items(f, value, e.value.type):
         if element.variables:
+            if f.context.allows_lists(e.place):
+                return v.SymBag(partial(iterate_items, f, value, e.value.type))
             raise unsupported_error(e.place, "cannot convert an unbounded collection to a sequence")
         sequence = append_if(sequence, element.guard, element.item)
     return sequence

@@ -2,22 +2,43 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable, Iterator
 from itertools import product
 
+import z3
+
 from .....models.language import ModelError, Place
+from ..context import EncodingContext
 from ..formulas import counting
 from ..formulas import values as v
-from ..formulas.algebra import equal, int_less, set_items
+from ..formulas.algebra import equal, int_less, occurs_in, set_items
 from ..formulas.logic import Formula, all_of, any_of, forall, implies, neg
 from ..formulas.values import Value
 from .frame import SymbolicFrame, unsupported_error
 
 
+def count_items(context: EncodingContext, generate: Callable[[], Iterable[v.GuardedItem]]) -> v.SymCardinality:
+    """Return the number of some items, as the size of the set of their keys. Each call must use fresh variables."""
+    keys = [element.key for element in generate()]
+    is_exact = all(key is not None for key in keys)
+
+    def elements() -> Iterator[v.GuardedItem]:
+        for element in generate():
+            yield v.GuardedItem(element.guard, element.key if is_exact else True, element.variables)
+
+    sorts = {key.sort().name() if isinstance(key, z3.ExprRef) else "" for key in keys}
+    is_of_one_cluster = len(sorts) == 1 and sorts <= context.any_clusters
+    counted = v.SymPredicateSet(lambda key: occurs_in(elements(), key), elements)
+    return v.SymCardinality(counted, sorts.pop() if is_of_one_cluster else "", is_exact)
+
+
 def require_countable(f: SymbolicFrame, value: Value, place: Place) -> Value:
     """Return a value for storage or arithmetic. A history method gets any natural number as an unbounded size.
 
-    Raises: `ModelError` if it is the size of an unbounded set anywhere else.
+    Raises: `ModelError` if it is the size of an unbounded set anywhere else, or a list of unknown order.
     """
+    if isinstance(value, v.SymBag):
+        raise v.unknown_order_error()
     if isinstance(value, v.SymCardinality) and f.effects.in_history:
         size = f.skolem("size")
         f.define(neg(int_less(size, v.constant(0))))
@@ -30,9 +51,9 @@ def require_countable(f: SymbolicFrame, value: Value, place: Place) -> Value:
 def _uncountable_error(place: Place) -> ModelError:
     return unsupported_error(
         place,
-        "cannot compute the size of an unbounded set",
-        because="the set is encoded as a predicate, which has no cardinality",
-        instead="compare its length with a constant of at most 3, or use a @quorum method",
+        "cannot compute the size of an unbounded set, or a count of unboundedly many items",
+        because="they are encoded as a predicate, which has no cardinality",
+        instead="compare it with a constant of at most 3, use a @quorum method, or keep the count in a field",
     )
 
 
@@ -44,7 +65,14 @@ def size_at_most(one: Value, other: Value, place: Place) -> Formula:
     known = limit.constant if isinstance(limit, v.Cases) else None
     if known is None or known > 3:
         raise _uncountable_error(place)
-    return _has_at_most(size.of, known) if size is one else neg(_has_at_most(size.of, known - 1))
+    most = known if size is one else known - 1
+    if most > 0 and not size.is_exact:
+        raise unsupported_error(
+            place,
+            "cannot count the items of several unbounded collections together",
+            instead="use any, all or a set comprehension",
+        )
+    return _has_at_most(size.of, most) if size is one else neg(_has_at_most(size.of, most))
 
 
 def _has_at_most(set_: v.Set, most: int) -> Formula:

@@ -59,6 +59,8 @@ def _map_terms(value: Value, change: Callable[[z3.ExprRef], z3.ExprRef], has_any
         case v.SymTable(of, _, present) if has_any_size:
             table = {key: inner(stored) for key, stored in of.items()}
             return replace(value, of=table, present={key: inner(guard) for key, guard in present.items()})
+        case v.SymRange(lo, hi) if has_any_size:
+            return v.SymRange(inner(lo), inner(hi))
         case v.SymListSet(members) if has_any_size:
             return v.SymListSet(tuple((inner(guard), inner(member)) for guard, member in members))
         case v.SymPredicateSet(contains, elements) if has_any_size:
@@ -66,5 +68,7 @@ def _map_terms(value: Value, change: Callable[[z3.ExprRef], z3.ExprRef], has_any
         case v.SymTotalMap(at, keys) if has_any_size:
             return v.SymTotalMap(lambda key: inner(at(key)), inner(keys))
     if has_any_size:
-        raise ModelError("no-symbolic-meaning", "cannot assign this value to each process of a cluster of any size")
+        raise ModelError(
+            "no-symbolic-meaning", "cannot keep such a value for each of unboundedly many processes or items"
+        )
     raise ModelError("no-symbolic-meaning", "cannot send a map or an unbounded set an unbounded number of times")

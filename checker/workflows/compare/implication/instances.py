@@ -216,7 +216,8 @@ def _solve_all(context: EncodingContext, question: Question) -> Iterator[tuple[Q
 
 def _ask_unbounded(program: ir.Program, parameters: Parameters, free: frozenset[str], question: Question) -> Sat:
     with suppress(ModelError, LimitReached, Undecided):
-        context = EncodingContext(program, dict(parameters), free)
+        # The two versions would filter a list with unrelated Skolem functions, which the solver cannot equate.
+        context = EncodingContext(program, dict(parameters), free, lists=False)
         for _, result in _solve_all(context, question):
             if result.sat is not Sat.UNSAT:
                 return result.sat if context.numbers.eq(z3.IntSort()) else Sat.UNKNOWN
