@@ -202,7 +202,7 @@ SHARED_OPTIONS |= {"--strict", "--accept"}
 @pytest.mark.parametrize(("heading", "name"), [("Options of prove", "prove"), ("bmc", "bmc")])
 def test_solver_options_are_documented(heading: str, name: str) -> None:
     documented = {text.split()[0] for option, _ in rows(f"{PROVE}#{heading}") for text in quoted(option)}
-    actual = {option.opts[-1] for option in subcommand(name).params if option.opts[0].startswith("-")}
+    actual = {flag for option in subcommand(name).params for flag in option.opts if flag.startswith("--")}
     assert documented == actual - SHARED_OPTIONS
 
 

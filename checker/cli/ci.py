@@ -13,6 +13,7 @@ from ...models.language import ModelError, Place
 from ...models.language.diagnostics import Code, select_warnings
 from ...traces.display.model_values import printable
 from ..core import Result
+from ..core.results.proof import Proof
 from ..reporting.cases import format_case_table, format_counterexamples, format_replay_details
 from ..reporting.console import print_stderr, print_stdout
 from ..reporting.formats import CaseOutcome, ChangeReview, ReportCase
@@ -72,10 +73,13 @@ def command(
         entries = [replace(entry, is_strict=True) for entry in entries]
     cases = orphan_traces(configuration)
     comparisons = _compare_with(base, configuration)
+    stopped: list[ReportCase] = []
     try:
         with closing(comparisons):
             _run_checks(entries, cases, keep_going, only_kept, comparisons)
     except KeyboardInterrupt:
+        if not only_kept:
+            stopped += _stopped_proofs(entries, cases)
         if _status(cases) is not ExitStatus.VIOLATED:
             raise
     finally:
@@ -83,7 +87,7 @@ def command(
         cases.sort(key=lambda case: order.index(case.name) if case.name in order else -1)
         _print_details(cases, entries)
         print_stdout(fit_terminal(format_case_table(cases, _skipped_checks(configuration, entries, cases, revision))))
-        write_reports(cases, reports)
+        write_reports([*cases, *stopped], reports)
     if not entries:
         print_stdout(fit_terminal(f"nothing to check: no relevant changes since {revision}"))
     raise click.exceptions.Exit(_status(cases))
@@ -127,6 +131,15 @@ def _run_checks(
         with closing(run_configured_checks(entries, look, keep_going, only_kept, comparisons)) as outcomes:
             for case in outcomes:
                 cases.append(case)
+
+
+def _stopped_proofs(entries: Sequence[ConfiguredCheck], cases: Sequence[ReportCase]) -> Iterator[ReportCase]:
+    """Yield a case for each proof that an interrupt has left without a result, so that no report reads as a pass."""
+    finished = {case.name for case in cases}
+    for entry in entries:
+        if entry.proof and entry.name not in finished:
+            proof = Proof.stopped(str(entry.asked), {}, entry.proof.invariants or ())
+            yield ReportCase(entry.name, entry.command, proof, 0.0, place=entry.places["name"])
 
 
 def _skipped_checks(

@@ -116,7 +116,8 @@ def _original_arguments(context: click.Context, param: click.Parameter) -> Itera
     values = given if isinstance(given, list) else [given]
     for value in values:
         if isinstance(param, click.Option):
-            yield param.opts[0]
+            is_negated = param.secondary_opts and not value  # such as --no-infer
+            yield param.secondary_opts[0] if is_negated else param.opts[0]
         if not (isinstance(param, click.Option) and param.is_flag):
             yield str(value)
 

@@ -93,7 +93,7 @@ class ResultRenderer(Generic[R]):
     warnings: Callable[[R], Sequence[Diagnostic]] = lambda found: ()
     unfinished: Callable[[R], bool] = lambda found: True
     """Return whether more time or memory might have decided the result."""
-    deliver: Callable[[R, Sequence[ReportTarget]], None] = lambda found, reports: None
+    deliver: Callable[[R, OutputOptions], None] = lambda found, report: None
     """Write the requested reports."""
     has_begun: Callable[[R], bool] = field(kw_only=True)
     """Return whether the run checked anything before it was stopped."""
@@ -147,7 +147,7 @@ def run_and_report(
             _print(result, report, renderer)
         finally:  # an error in the text must not lose the files
             _save(result, report, renderer)
-            renderer.deliver(result, report.reports)
+            renderer.deliver(result, report)
     raise click.exceptions.Exit(_status(result, report, renderer))
 
 
@@ -240,7 +240,7 @@ CHECK_RENDERER = ResultRenderer(
     "inconclusive",
     lambda result: result.warnings,
     is_unfinished,
-    report_result,
+    lambda result, report: report_result(result, report.reports, is_strict=report.strict),
     has_begun=has_begun,
     with_warnings=lambda result, warnings: replace(result, warnings=warnings),
     brief=partial(brief.report, command=reproduction_command),

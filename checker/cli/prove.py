@@ -16,6 +16,7 @@ from ...models.language.protocol import as_instance_of
 from ...models.semantics import System
 from ...traces import Trace
 from ...traces.display.summaries import property_summaries
+from ..core import LimitExceeded
 from ..core.results.proof import InductionGap, Obligation, Proof, ProofNews, ProofOutcome
 from ..loading.model import ModelSpec
 from ..reporting.console import keep_verdict, print_stderr
@@ -27,6 +28,7 @@ from . import options
 from .command import Subcommand
 from .driver import OutputOptions, ResultRenderer, relativise_paths, relativise_warnings, run_and_report
 from .progress import ProgressMeter, format_clock
+from .reporting import report_result
 
 if TYPE_CHECKING:
     from ..workflows.saved_lemmas import LemmaFile
@@ -36,6 +38,7 @@ if TYPE_CHECKING:
 @options.model
 @click.option(
     "--invariant",
+    "--property",
     "invariants",
     metavar="NAME",
     multiple=True,
@@ -61,6 +64,9 @@ if TYPE_CHECKING:
 @click.option("--jobs", type=click.IntRange(min=1), metavar="N", help="Solver processes. Default: one per core.")
 @click.option("-v", "--verbose", is_flag=True, help="Print every obligation and the whole counterexample of a failure.")
 @options.reporting
+@options.reports
+@options.strict
+@options.accept
 def command(
     spec: ModelSpec,
     invariants: tuple[str, ...],
@@ -82,7 +88,7 @@ def command(
     Bounds that you set stay in force; the proof lifts others and lists those that remain. Proved (exit status 0): the
     invariants hold at any depth, and no step fails. Violated (1): shows a trace from an initial state. Not proved (3,
     or 1 with --invariant): shows a counterexample to induction, whose first state may be unreachable. Unknown (3): the
-    solver gave up.
+    solver gave up. With --strict, a proof that has a warning exits with 2.
     """
     if no_lemmas and lemmas:
         raise click.UsageError("--no-lemmas cannot be combined with --lemma")
@@ -90,6 +96,7 @@ def command(
     if save_lemmas and (chosen is not None or infer is False):
         raise click.UsageError("--save-lemmas cannot be combined with --no-infer, --lemma or --no-lemmas")
     files: list[LemmaFile] = []
+    output = OutputOptions(**report)
 
     def search(protocol: Protocol, progress: ProgressMeter) -> ProofReport:
         from .. import prove
@@ -124,7 +131,17 @@ def command(
         )
         return _make_proof_report(proof, protocol, is_default=not invariants)
 
-    def save(account: ProofReport, _: object) -> None:
+    def search_or_report_stop(protocol: Protocol, progress: ProgressMeter) -> ProofReport:
+        try:
+            return search(protocol, progress)
+        except (KeyboardInterrupt, MemoryError, LimitExceeded):
+            # Unlike a check, a proof may stop without a result. The reports of an earlier pass must not outlive it.
+            progress.close()
+            report_result(Proof.stopped(str(spec), protocol.parameters, invariants), output.reports)
+            raise
+
+    def deliver(account: ProofReport, report: OutputOptions) -> None:
+        report_result(account.proof, report.reports, is_strict=report.strict)
         for file in files:
             with keep_verdict():
                 if file.save(account.proof):
@@ -132,7 +149,7 @@ def command(
                 else:
                     print_stderr("no lemmas were inferred, so none were saved")
 
-    run_and_report(spec, search, OutputOptions(**report), replace(PROOF_RENDERER, deliver=save))
+    run_and_report(spec, search_or_report_stop, output, replace(PROOF_RENDERER, deliver=deliver))
 
 
 def make_proof_progress(spec: ModelSpec, progress: ProgressMeter) -> Callable[[int, int, Obligation], None]:
@@ -209,5 +226,6 @@ PROOF_RENDERER = ResultRenderer[ProofReport](
     warnings=lambda account: account.proof.warnings,
     unfinished=lambda account: not account.proof.failures,
     has_begun=_has_begun,
+    with_warnings=lambda account, warnings: replace(account, proof=replace(account.proof, warnings=warnings)),
     brief=lambda account: brief_report(account, _explain_gap),
 )

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import time
 from collections.abc import Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -17,6 +18,7 @@ from .command import current_command_line
 
 if TYPE_CHECKING:
     from .. import Result
+    from ..core.results.proof import Proof
     from ..reporting.formats import ReportCase
 
 _MAX_SUMMARY_BYTES = 2**20
@@ -29,6 +31,9 @@ _PRESENTATION_OPTIONS = frozenset(
     )
 )
 """Options that affect only presentation, and are omitted from reproduction commands."""
+
+_STRICT_OPTIONS = frozenset(("strict", "accept"))
+"""The options that a reproduction command needs after all, if the run has failed on its warnings."""
 
 
 class ReportTarget(NamedTuple):
@@ -72,12 +77,16 @@ def reject_annotations_in_json(reports: Sequence[ReportTarget], is_json: bool) -
         raise click.UsageError("--report github writes to standard output, so give the JSON a file: --output FILE")
 
 
-def report_result(result: Result, reports: Sequence[ReportTarget]) -> None:
-    """Write the reports for one result."""
-    if reports:
-        from ..reporting.formats import ReportCase
+def report_result(result: Result | Proof, reports: Sequence[ReportTarget], *, is_strict: bool = False) -> None:
+    """Write the reports for one result. If it `is_strict`, a warning fails it there as in the exit status."""
+    if not reports:
+        return
+    from ..reporting.formats import ReportCase
 
-        write_reports([ReportCase(result.model, reproduction_command(result), result, result.elapsed_seconds)], reports)
+    case = ReportCase(result.model, reproduction_command(result), result, result.elapsed_seconds, is_strict=is_strict)
+    if case.fails_on_warnings:
+        case = replace(case, command=current_command_line(_PRESENTATION_OPTIONS - _STRICT_OPTIONS))
+    write_reports([case], reports)
 
 
 def report_error(model: str, failure: BaseException, reports: Sequence[ReportTarget]) -> None:
@@ -89,11 +98,15 @@ def report_error(model: str, failure: BaseException, reports: Sequence[ReportTar
         write_reports([ReportCase(model, current_command_line(_PRESENTATION_OPTIONS), failure, seconds)], reports)
 
 
-def reproduction_command(result: Result) -> str:
+def reproduction_command(result: Result | Proof) -> str:
     """Return the reproduction command, with automatic bounds replaced by those of the violation.
 
     If a limit has cost the trace, it is the command that gets it.
     """
+    from ..core.results.proof import Proof  # deferred, so that --help starts fast
+
+    if isinstance(result, Proof):
+        return current_command_line(_PRESENTATION_OPTIONS)
     is_other = result.violation is not None and (result.coverage is not None or result.violation.found is None)
     if not (is_other and click.get_current_context().info_name in ("check", "watch")):
         return current_command_line(_PRESENTATION_OPTIONS)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator
 from contextlib import nullcontext, suppress
 from dataclasses import replace
 from pathlib import Path
@@ -28,7 +28,6 @@ from . import options
 from .command import Subcommand
 from .driver import CHECK_RENDERER, OutputOptions, run_and_report
 from .progress import ProgressMeter
-from .reporting import ReportTarget, report_result
 
 
 @click.command("simulate", cls=Subcommand)
@@ -91,13 +90,13 @@ def command(spec: ModelSpec, request: CheckRequest, count: int, steps: int, trac
                 take_tour(protocol)
         return result
 
-    def deliver(result: Result, reports: Sequence[ReportTarget]) -> None:
+    def deliver(result: Result, report: OutputOptions) -> None:
         if traces and tours:
             with keep_verdict():
                 written = _save_tour(tours[0], str(spec), traces)
                 if not output.quiet:
                     (print_stdout if output.is_text else print_stderr)(fit_terminal(f"\n{written}"))
-        report_result(result, reports)
+        CHECK_RENDERER.deliver(result, report)
 
     run_and_report(spec, walk, output, replace(CHECK_RENDERER, deliver=deliver), limits)
 

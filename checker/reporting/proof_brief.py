@@ -27,7 +27,7 @@ def brief_report(account: ProofReport, explain: Callable[[Trace], InductionGap])
     if run := format_refuting_run(proof):  # a reachable state says more than a counterexample to induction
         rows += limit_rows(proof)
         rows.append(("next", "decide whether the run below is intended; if so, add lemmas of your own"))
-        rows += _rows("warning", [warning.named for warning in proof.warnings], MAX_WARNINGS)
+        rows += _warning_rows(proof)
         return f"{headline(proof)}\n\n{format_labelled_rows(rows)}\n\n{run}"
     if proof.interrupted:
         rows += [("stopped", f"interrupted while {proof.stage or 'proving'}"), ("so far", _describe_progress(proof))]
@@ -41,7 +41,7 @@ def brief_report(account: ProofReport, explain: Callable[[Trace], InductionGap])
         count = pluralise(len(proof.established), "lemma")
         rows.append(("lemmas", f"{count} established, which --save-lemmas adds to the model's file:"))
         rows += _rows("", textwrap.wrap(", ".join(proof.established), WIDTH, max_lines=2, placeholder=" ..."), 2)
-    rows += _rows("warning", [warning.named for warning in proof.warnings], MAX_WARNINGS)
+    rows += _warning_rows(proof)
     rows.append(("more", "-v prints the obligations, the lemmas and the whole counterexample"))
     blocks = [headline(proof), format_labelled_rows(rows)]
     if trace and trace.length and not trace.from_anywhere:
@@ -108,6 +108,11 @@ def _gap_rows(trace: Trace, gap: InductionGap) -> Iterator[tuple[str, str]]:
         yield "unseen", f"none of {samples} has {' with '.join(gap.unreached)}"
     else:
         yield "unseen", f"no few facts set this state apart from {samples}"
+
+
+def _warning_rows(proof: Proof) -> Iterator[tuple[str, str]]:
+    for label in ("warning", "accepted"):
+        yield from _rows(label, [warning.named for warning in proof.warnings if warning.label == label], MAX_WARNINGS)
 
 
 def _rows(title: str, lines: Sequence[str], most: int) -> list[tuple[str, str]]:

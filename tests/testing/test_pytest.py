@@ -79,3 +79,13 @@ def test_failed_checks_report_trace_command_and_location(run_pytest: Pytest, tmp
     assert (tmp_path / "budget.txt").read_text() == "60"
     assert " traces/die-hard/die-hard-not_solved-" in found.stdout
     assert re.search(r"quorate\.toml:7:1: error\[unknown-model\]: .*gone\.py", found.stdout)
+
+
+def test_a_strict_proof_fails_on_a_warning_unless_it_is_accepted(run_pytest: Pytest, tmp_path: Path) -> None:
+    (tmp_path / "fencing.py").write_text(FILES["fencing.py"] + "\n    def audit(self) -> None:\n        pass\n")
+    proof = '[[check]]\nmodel = "fencing.py"\nprove = true\nstrict = true\nthreads = 1\n'
+    (tmp_path / "quorate.toml").write_text(f'{proof}name = "red"\n{proof}name = "green"\naccept = "unused-definition"')
+    found = run_pytest("-p", PLUGIN, "quorate.toml")
+    assert "1 failed, 1 passed" in found.stdout, found.stdout
+    assert "FAILED quorate.toml::red" in found.stdout
+    assert "[unused-definition:Fencing.audit]" in found.stdout

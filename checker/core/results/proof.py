@@ -7,7 +7,13 @@ from dataclasses import dataclass, field, replace
 from enum import Enum, StrEnum
 from typing import Any, Literal
 
-from ....models.language.diagnostics import Diagnostic, as_diagnostics
+from ....models.language.diagnostics import (
+    Diagnostic,
+    accept_warnings,
+    as_diagnostics,
+    list_unaccepted,
+    parse_acceptances,
+)
 from ....traces import Trace
 from .search_result import Violation
 
@@ -151,7 +157,7 @@ class UnboundedChecks:
 
 @dataclass(frozen=True)
 class Proof:
-    """The result of an inductive proof. It is truthy only if every obligation was proved."""
+    """The result of an inductive proof. It is truthy only if it is proved and, if strict, all warnings are accepted."""
 
     model: str
     parameters: Mapping[str, Any]
@@ -204,15 +210,38 @@ class Proof:
     """Statements that were replaced by any value of their fields. The proof does not show that they cannot fail."""
     stage: str = ""
     """The stage at which the proof was interrupted."""
+    is_strict: bool = field(default=False, kw_only=True)
+    """Whether a warning that is not accepted makes it falsy. The `outcome` stays."""
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "warnings", as_diagnostics(self.warnings))
 
     def __bool__(self) -> bool:
-        return self.answer is Answer.PROVED
+        return self.answer is Answer.PROVED and not (self.is_strict and self.unaccepted)
 
     def __repr__(self) -> str:
-        return f"<{', '.join(self.invariants)} of {self.model}: {self.answer.value}>"
+        status = self.answer.value
+        if self.answer is Answer.PROVED and self.is_strict and self.unaccepted:
+            status += f", but strict and with warnings: {'; '.join(warning.named for warning in self.unaccepted)}"
+        return f"<{', '.join(self.invariants)} of {self.model}: {status}>"
+
+    @classmethod
+    def stopped(cls, model: str, parameters: Mapping[str, Any], invariants: tuple[str, ...] = ()) -> Proof:
+        """Return the result of a proof that was stopped before it had one."""
+        return cls(model, dict(parameters), invariants, (), (), 0.0, interrupted=True)
+
+    def accept(self, *names: str) -> Proof:
+        """Return a copy in which some warnings are accepted, each by `CODE` or `CODE:SUBJECT`. The outcome stays.
+
+        If it is proved, a name that matches no warning adds one. Raises: `ModelError` for an unknown code.
+        """
+        is_complete = self.outcome is ProofOutcome.PROVED
+        return replace(self, warnings=accept_warnings(self.warnings, parse_acceptances(names), is_complete=is_complete))
+
+    @property
+    def unaccepted(self) -> tuple[Diagnostic, ...]:
+        """The warnings that fail a strict proof."""
+        return tuple(list_unaccepted(self.warnings))
 
     def named(self, model: str) -> Proof:
         """Return the proof and its traces under the model's command-line name."""

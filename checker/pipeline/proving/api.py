@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
+from dataclasses import replace
 
 from ....models.language import Protocol
+from ....models.language.diagnostics import parse_acceptances
 from ....models.language.memo import unchanging_models
 from ...core import FinishedRun, Progress, Result
 from ...core.results.proof import Obligation, Proof, ProofNews
@@ -29,6 +31,8 @@ def prove(
     jobs: int | None = None,
     houdini: Sequence[str] = (),
     infer: bool | None = None,
+    strict: bool = False,
+    accept: Iterable[str] = (),
     progress: Callable[[int, int, Obligation], None] = lambda done, total, obligation: None,
     stage: Callable[[str], None] = lambda description: None,
     news: Callable[[ProofNews], None] | None = None,
@@ -46,6 +50,8 @@ def prove(
     invariants declare. `houdini` names candidate lemmas, of which the jointly inductive ones are kept. `infer` forces
     or disables lemma inference after a failed induction. `k` is the induction depth.
 
+    With `strict`, a warning makes the result falsy, unless you `accept` it by `CODE` or `CODE:SUBJECT`.
+
     Each obligation, the search and each pass of inference get `time_limit` seconds, and by default a fixed amount of
     work. `seed` seeds the solver. `jobs` is the number of parallel solvers, by default one per core. `progress` follows
     the obligations, and `stage` other work. `news` receives each bound that is kept, and an early counterexample.
@@ -55,6 +61,7 @@ def prove(
     """
     from .driver import ProofDriver  # z3 takes a third of a second to load, which no other command should pay
 
+    accepted = parse_acceptances(accept)  # a typo must not cost a whole proof
     request = ProofRequest(
         invariants=None if invariants is None else tuple(invariants),
         lemmas=None if lemmas is None else tuple(lemmas),
@@ -68,7 +75,8 @@ def prove(
         jobs=jobs,
     )
     with unchanging_models():
-        return ProofDriver(protocol, request, progress, stage, news=news).run()
+        proof = ProofDriver(protocol, request, progress, stage, news=news).run()
+    return replace(proof, is_strict=strict).accept(*map(str, accepted))
 
 
 def bmc(

@@ -107,7 +107,8 @@ class ReportCase:
     def bounds(self) -> str:
         """The parameters of a check, or the bounds that remain in a proof."""
         if isinstance(self.found, Proof):
-            return describe_scope(self.found)
+            is_unknown = self.found.interrupted and not self.found.parameters  # stopped before it had a scope
+            return "" if is_unknown else describe_scope(self.found)
         parameters = self.found.parameters if isinstance(self.found, Result) else {}
         return format_bounds(parameters, show)
 

@@ -8,17 +8,24 @@ from typing import Any
 
 from ....models.language import Place
 from ....traces.display.model_values import printable
+from ...core.results.proof import Proof
 from .case import CaseOutcome, ReportCase
 from .entries import ReportEntry, fingerprint, report_entries
 from .repository import locate_finding
 
-_SEVERITIES = {CaseOutcome.VIOLATED: "critical", CaseOutcome.ERROR: "blocker"}
+_SEVERITIES = {CaseOutcome.VIOLATED: "critical", CaseOutcome.ERROR: "blocker", CaseOutcome.INCONCLUSIVE: "major"}
 
 
 def gitlab(cases: Sequence[ReportCase]) -> str:
-    """Render one issue per violation or error. Inconclusive cases show only in the job status."""
-    issues = [_issue(case, entry) for case in cases for entry in report_entries(case) if entry.failed]
+    """Render one issue per violation, error or unproved invariant. An inconclusive search shows only in the job."""
+    issues = [_issue(case, entry) for case in cases for entry in report_entries(case) if _is_issue(case, entry)]
     return json.dumps(issues, indent=2) + "\n"
+
+
+def _is_issue(case: ReportCase, entry: ReportEntry) -> bool:
+    if isinstance(case.found, Proof):
+        return entry.outcome is not CaseOutcome.PASSED
+    return entry.failed
 
 
 def _issue(case: ReportCase, entry: ReportEntry) -> dict[str, Any]:

@@ -88,9 +88,10 @@ class ConfiguredCheck:
         if self.start:
             arguments += ["--from", self.start]
         if self.proof:
-            shared = to_arguments(CheckRequest(no_cache=self.request.no_cache), asked.parameters)
-            return shlex.join([*arguments, *shared, *self.proof.arguments()])
-        arguments += to_arguments(self.request, asked.parameters)
+            arguments += to_arguments(CheckRequest(no_cache=self.request.no_cache), asked.parameters)
+            arguments += self.proof.arguments()
+        else:
+            arguments += to_arguments(self.request, asked.parameters)
         if self.allows_inconclusive:
             arguments.append("--allow-inconclusive")
         if self.is_strict:

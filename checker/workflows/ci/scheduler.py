@@ -182,9 +182,7 @@ def _lost_case(task: CheckTask) -> ReportCase:
     entry = task.entry
     if entry.proof:
         warnings = (Diagnostic("the worker process died", Code.DOUBT),)
-        lost = Proof(
-            str(entry.asked), dict(task.protocol.parameters), (), (), (), 0.0, interrupted=True, warnings=warnings
-        )
+        lost = replace(Proof.stopped(str(entry.asked), task.protocol.parameters), warnings=warnings)
         return ReportCase(entry.name, entry.command, lost, 0.0)
     safety, selected = [declared.name for declared in properties(System(task.protocol).shape)], entry.request.properties
     names = selected and tuple(name for name in selected if name in safety)
