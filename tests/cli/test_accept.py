@@ -129,6 +129,7 @@ def test_sarif_and_annotations_have_the_codes(strict):
     [run] = json.loads(Path("out.sarif").read_text())["runs"]
     rows = {(row["ruleId"], row["level"], "suppressions" in row) for row in run["results"]}
     assert rows == {
+        ("mistake/strict", "error", False),
         ("warning/unused-definition", "warning", False),
         ("warning/untaken-step", "warning", True),
         ("warning/untaken-step", "warning", False),
