@@ -37,8 +37,10 @@ from .code.properties import encode_property
 from .context import EncodingContext
 from .crosschecks.bounded import CrossCheck
 from .crosschecks.unbounded import Sample, UnboundedCheck
-from .deadline import Limit, LimitReached, limited
+from .deadline import LimitReached, limited
 from .formulas.quorums import require_quorums
+from .options import Progress as Progress
+from .options import ProofOptions as ProofOptions
 from .solving.induction import Induction
 from .solving.instances import SmallInstance
 from .solving.obligations import POSTPONED, ObligationSolver, SolverDecision
@@ -49,32 +51,6 @@ ENCODING_TIMEOUT = "the time limit was reached while encoding the model"
 
 LARGE_PROOF = 100
 """The number of obligations from which finishing a failed induction may cost more than searching for a violation."""
-
-Progress = Callable[[int, int, Obligation], None]
-"""Callback that receives the number of finished obligations, their total and a pending one."""
-
-
-@dataclass(frozen=True)
-class ProofOptions:
-    """Proof options; see `quorate.checker.prove`."""
-
-    unbounded: tuple[str, ...] = ()
-    any: tuple[str, ...] = ()
-    k: int = 1
-    limit: Limit = None
-    seed: int = 0
-    jobs: int = 1
-    progress: Progress = lambda done, total, obligation: None
-    gives_up: Callable[[str], bool] = lambda name: False
-    """Called with the property of each failed obligation of a large proof. If it returns true, the induction ends."""
-    suspects: frozenset[str] = frozenset()
-    """The steps whose obligations come first. For `gives_up`, one of these has failed if it is merely hard."""
-    omits: bool = False
-    """Whether to leave out the statements that need a lifted bound. Nothing is then shown about their failures."""
-    lists: bool = True
-    """Whether to encode comprehensions, counts and searches over unbounded collections."""
-    on_encoded: Callable[[], None] = lambda: None
-    """Called once the steps and the hypothesis are encoded."""
 
 
 @dataclass(frozen=True)

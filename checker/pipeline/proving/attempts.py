@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
@@ -43,10 +44,14 @@ class Attempts:
     search: ViolationSearch
     status: ProofStatus
     warnings: list[Diagnostic]
+    most_seconds: float = math.inf
+    """A ceiling for each default amount of work."""
+    unproved: Scope = ()
+    """The bounds without which another encoding exists, but has given no proof."""
 
     def limit(self, default: Work) -> Limit:
         """Return the user's time limit, or else an amount of work."""
-        return self.request.time_limit or default
+        return self.request.time_limit or Work(min(default.seconds, self.most_seconds))
 
     def run(
         self,
@@ -108,6 +113,9 @@ class Attempts:
         for name in next(iter(obstacles), ()):
             if name not in options.unbounded:
                 kept[name] = explain_kept_bound(name, model, self.goal.invariants, options, obstacles)
+                if name in self.unproved:
+                    advice = f"write the lemmas that `--unbounded {name}` asks for"
+                    kept[name] = replace(kept[name], obstacle="no proof was found", advice=advice)
                 self.status.tell_bound(kept[name])
 
     def _warn_of_bounds(

@@ -3,6 +3,7 @@
 Take a lock service whose `epochs` the user has not set. The first attempt lifts that bound and uses the declared
 lemmas. If the induction fails, a search looks for a real violation, since no lemma can repair a false invariant. Only
 then does `repairs.py` try other lemmas. If the model cannot be encoded without the bound, the proof keeps it and warns.
+If it can only because a filter or a search is encoded, and no proof results, `fallback.py` tries without.
 """
 
 from __future__ import annotations
@@ -27,10 +28,11 @@ from ..building import list_failed_explanations
 from ..early_end import ENDINGS, describe_ending, keeps_violations
 from ..real_time import describe_impossible, repair
 from .attempts import Attempts, ScopedProof
+from .fallback import is_better, is_final, may_differ, without_lists
 from .goal import choose_goal, describe_error, left_out
 from .obstacles import ENCODING_ERRORS
 from .omitting import prove_only_by_omitting, widen_by_omitting
-from .repairs import Repairs
+from .repairs import SHORT_WORK, Repairs
 from .request import ProofRequest
 from .scope import Scopes, disabled_faults, fixed_limits
 from .search import ViolationSearch
@@ -92,22 +94,79 @@ class ProofDriver:
 
     def _find_result(self) -> ScopedProof:
         try:
-            result = self._first_result()
+            first = self._start(self._attempts)
         except ModelError as error:
-            partial = prove_only_by_omitting(self._attempts) if error.code in ENCODING_ERRORS else None
+            fallback = without_lists(self._attempts, None)
+            start = self._start_if_encodable(fallback) if error.code in ENCODING_ERRORS else None
+            if start is None:
+                raise
+            self._warnings = fallback.warnings
+            return self._finish(fallback, start)
+        try:
+            if is_final(self._attempts, first) or self._search.quick or not may_differ(self._attempts, first):
+                return self._finish(self._attempts, first)
+            return self._finish_or_fall_back(first)
+        except KeyboardInterrupt:
+            return self._interrupted(first)
+
+    def _finish_or_fall_back(self, first: ScopedProof) -> ScopedProof:
+        """Finish the first attempt, or else one that encodes no lists. Raises: `KeyboardInterrupt`."""
+        attempts = self._attempts
+        fallback = without_lists(attempts, first)
+        start = self._start_if_encodable(fallback)
+        if start is None:
+            return self._finish(attempts, first)
+        if start.proof.interrupted:
+            raise KeyboardInterrupt
+        if start.proof.outcome is ProofOutcome.PROVED:
+            # With saved lemmas, a proof takes seconds. It must not wait minutes for a wider one in every run.
+            attempts = replace(attempts, most_seconds=SHORT_WORK.seconds)
+        try:
+            result = self._finish(attempts, first)
+        except ModelError as error:
+            if error.code not in ENCODING_ERRORS:
+                raise
+            result = first
+        if is_final(attempts, result):
+            return result
+        other = self._finish(fallback, start)
+        if other.proof.interrupted:
+            return self._interrupted(result)
+        if not is_better(other, result):
+            return result
+        self._warnings = fallback.warnings
+        return other
+
+    def _start(self, attempts: Attempts) -> ScopedProof:
+        """Attempt the proof with the declared lemmas. Raises: `ModelError`."""
+        try:
+            return self._first_result(attempts)
+        except ModelError as error:
+            partial = prove_only_by_omitting(attempts) if error.code in ENCODING_ERRORS else None
             if partial is None:
                 raise
-            result = partial
-        repairs = Repairs(self._attempts)
-        is_interrupted = result.proof.interrupted
+            return partial
+
+    def _start_if_encodable(self, attempts: Attempts) -> ScopedProof | None:
         try:
-            if not is_interrupted:
-                result = self._with_violation(repairs.run(result))
-                result = widen_by_omitting(self._attempts, result, infers=repairs.infers)
+            return self._start(attempts)
+        except ModelError as error:
+            if error.code not in ENCODING_ERRORS:
+                raise
+            return None
+
+    def _finish(self, attempts: Attempts, result: ScopedProof) -> ScopedProof:
+        """Repair the lemmas, search for a violation, and lift the bounds that only needless code keeps."""
+        if result.proof.interrupted:
+            return self._interrupted(result)
+        repairs = Repairs(attempts)
+        try:
+            result = self._with_violation(repairs.run(result))
+            return widen_by_omitting(attempts, result, infers=repairs.infers)
         except KeyboardInterrupt:
-            is_interrupted = True
-        if not is_interrupted:
-            return result
+            return self._interrupted(result)
+
+    def _interrupted(self, result: ScopedProof) -> ScopedProof:
         proof = self._status.interrupted(result.proof)
         return result._replace(proof=replace(proof, violation=proof.violation or find_kept_violation()))
 
@@ -126,20 +185,20 @@ class ProofDriver:
             warnings=(warning,),
         )
 
-    def _first_result(self) -> ScopedProof:
+    def _first_result(self, attempts: Attempts) -> ScopedProof:
         goal = self._goal
         request = self._request
         scopes = self._scopes.descending()
         try:
-            return self._attempts.run(goal.extended, request.lemmas, request.houdini, scopes)
+            return attempts.run(goal.extended, request.lemmas, request.houdini, scopes)
         except ModelError as error:
             if request.lemmas is None and goal.is_stale(error):
                 saved = [name for name in goal.extended.lemmas if name in goal.saved]
-                return self._attempts.run(goal.extended, None, [*request.houdini, *saved], scopes)
+                return attempts.run(goal.extended, None, [*request.houdini, *saved], scopes)
             if error.code not in ENCODING_ERRORS or goal.extended is goal.plain:
                 raise
             note = f"the lemmas of the proof classes are not used: {describe_error(error)}"
-        result = self._attempts.run(goal.plain, request.lemmas, request.houdini, scopes)
+        result = attempts.run(goal.plain, request.lemmas, request.houdini, scopes)
         return result._replace(notes=(Diagnostic(note, Code.UNUSED_LEMMAS), *result.notes))
 
     def _with_violation(self, result: ScopedProof) -> ScopedProof:

@@ -79,6 +79,7 @@ def infer_lemmas(
     seed: int,
     history: bool = False,
     hidden: Collection[str] = (),
+    lists: bool = True,
     sampled: Protocol | None = None,
     on_failure: Callable[[Inferred], object] = lambda lemmas: None,
     heartbeat: Callable[[], None] = lambda: None,
@@ -88,6 +89,7 @@ def infer_lemmas(
     `seeds` are declared lemmas to start from. `unbounded` names the parameters whose bounds the proof will lift. With
     `history`, the lemmas speak of the messages sent so far instead of those in flight. They read no `hidden` field.
     The search works in `sampled`, if given, which is the protocol at other sizes. The result keeps the protocol's own.
+    `lists` is the option of the encoding.
     Return None if no lemmas are found within the `limit`; `on_failure` then gets what the search has achieved. The
     model must compile, and the names must exist.
 
@@ -97,7 +99,7 @@ def infer_lemmas(
     def work() -> Iterator[_Draft]:
         deadline = Deadline.after(scale_limit(limit, SEARCH_SHARE))
         with limited(limit):
-            problem = _Problem(sampled or protocol, invariants, seeds, unbounded, seed, history, hidden)
+            problem = _Problem(sampled or protocol, invariants, seeds, unbounded, seed, history, hidden, lists)
             yield from problem.search(deadline)
 
     drafts = [_Draft("", {}, ())]
@@ -167,6 +169,7 @@ class _Problem:
         seed: int,
         history: bool,
         hidden: Collection[str] = (),
+        lists: bool = True,
     ) -> None:
         self._model = model
         self._invariants = invariants
@@ -184,7 +187,7 @@ class _Problem:
         self._protocol = protocol
         free = dependent_parameters(cls, tuple(unbounded))
         program, stale = sliced(compiler.program, (*invariants, *seeds), [ghost.name for ghost in self._ghosts])
-        self._context = EncodingContext(program, dict(protocol.parameters), free, failures=True)
+        self._context = EncodingContext(program, dict(protocol.parameters), free, failures=True, lists=lists)
         grammar = Grammar(self._context, names, stale.union(hidden), history)
         self._candidates = Candidates(protocol, grammar, compiler.compile, invariants, seed)
 

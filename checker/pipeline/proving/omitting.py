@@ -102,6 +102,7 @@ def _infer_again(attempts: Attempts, bounded: ScopedProof, scope: Scope) -> Proo
             limit=attempts.limit(SHORT_WORK),
             seed=attempts.request.seed,
             history=model.sends,
+            lists=attempts.options.lists,
             hidden={name for omission in omissions for name in omission.fields},
         )
     except (ModelError, LimitReached):  # the proof within the bounds stands, with its warning

@@ -335,6 +335,7 @@ class Repairs:
             limit=limit,
             seed=self._request.seed,
             history=history,
+            lists=self._attempts.options.lists,
             sampled=sampled,
             on_failure=remainders.append,
             heartbeat=heartbeat,

@@ -32,6 +32,10 @@ class ProofStatus:
         self._job: Job[Trace | None] | None = None
         self._due = 0.0
 
+    def without_news(self) -> ProofStatus:
+        """Return a status that only shows the progress."""
+        return ProofStatus(self._progress, self._show_stage, None)
+
     def show_obligation(self, done: int, total: int, obligation: Obligation) -> None:
         """Report the progress of an induction."""
         self._stage = f"proving obligation {done + 1} of {total}"

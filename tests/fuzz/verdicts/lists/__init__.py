@@ -1,0 +1,1 @@
+"""Steps that filter, count and search collections of any size."""
