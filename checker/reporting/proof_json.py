@@ -8,7 +8,7 @@ from typing import Any
 
 from ...traces import write
 from ..core import Violation
-from ..core.results.proof import FailedArgument, ObligationResult, Proof, ProofOutcome
+from ..core.results.proof import FailedArgument, Obligation, ObligationResult, Proof, ProofOutcome
 from ..loading.parameters import parameter_to_json
 from .proof_text import ProofReport, reason
 from .trace_files import as_saved
@@ -62,6 +62,7 @@ def _outcomes(proof: Proof) -> dict[str, Any]:
         "interrupted": proof.interrupted,
         "failure": None if failure is None else _outcome(failure),
         "obligations": [_outcome(outcome) for outcome in proof.outcomes],
+        "open": [_obligation(obligation) for obligation in proof.open_obligations],
     }
 
 
@@ -80,11 +81,13 @@ def _violation(violation: Violation) -> dict[str, Any]:
     }
 
 
+def _obligation(obligation: Obligation) -> dict[str, Any]:
+    return {"part": obligation.part, "property": obligation.property, "action": obligation.action or None}
+
+
 def _outcome(outcome: ObligationResult) -> dict[str, Any]:
     return {
-        "part": outcome.obligation.part,
-        "property": outcome.obligation.property,
-        "action": outcome.obligation.action or None,
+        **_obligation(outcome.obligation),
         "answer": outcome.answer.value,
         "reason": outcome.reason,
         "seconds": round(outcome.seconds, 3),

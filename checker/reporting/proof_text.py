@@ -12,6 +12,7 @@ from itertools import groupby
 
 import click
 
+from ...models.language.diagnostics import Code
 from ...models.language.parameters import format_parameter_value
 from ...traces import Trace
 from ...traces.display.model_values import pluralise
@@ -53,6 +54,7 @@ def report(proof_report: ProofReport) -> str:
         headline(proof),
         format_labelled_rows(_summary_rows(proof)),
         _steps(proof),
+        _open_obligations(proof),
         _properties("invariants", proof.invariants, proof_report),
         _properties("lemmas", tuple(n for n in proof.lemmas if f"def {n}(" not in proof.inferred), proof_report),
         _inferred(proof),
@@ -227,6 +229,19 @@ def _steps(proof: Proof) -> str:
     width = max((len(title) for title, _ in groups), default=0)
     lines = [line for title, outcomes in groups for line in _group(f"{title:{width}}", outcomes)]
     return "\n".join(["obligations", *lines]) if lines else ""
+
+
+def has_stopped(proof: Proof) -> bool:
+    """Return whether an interrupt or a limit, of the solver or of inference, has left a proof unfinished."""
+    if proof.outcome is not ProofOutcome.NOT_PROVED:
+        return False
+    is_undecided = any(outcome.answer is Answer.UNKNOWN for outcome in proof.outcomes)
+    return proof.interrupted or is_undecided or any(warning.code is Code.INFERENCE_FAILED for warning in proof.warnings)
+
+
+def _open_obligations(proof: Proof) -> str:
+    lines = [f"  {obligation}" for obligation in proof.open_obligations]
+    return "\n".join(["open obligations", *lines]) if lines and has_stopped(proof) else ""
 
 
 _PARTS = ("initiation", "consecution", "implication", "execution")

@@ -204,6 +204,7 @@ FIELDS: dict[str, Any] = {
     "interrupted": {"type": "boolean"},
     "failure": {"anyOf": [{"type": "null"}, OBLIGATION]},
     "obligations": {"type": "array", "items": OBLIGATION},
+    "open": {"type": "array", "items": closed({key: OBLIGATION_FIELDS[key] for key in ("part", "property", "action")})},
     "k": {"type": "integer", "minimum": 1},
     "seed": {"type": "integer"},
     "checked_states": {"type": "integer"},

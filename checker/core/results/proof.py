@@ -23,6 +23,9 @@ IS_FALSE = "is false in a reachable state"
 DOES_NOT_COMPILE = "no longer compiles"
 """The reasons for a dropped lemma that do not depend on which invariants are being proved."""
 
+ANY_STEP = "a step"
+"""The action of an obligation that stands for those of all steps."""
+
 
 class Answer(str, Enum):  # noqa: UP042  # StrEnum would change str()
     """Status of an obligation or proof, from best to worst."""
@@ -85,15 +88,21 @@ class ObligationResult:
     """The hypotheses from which it was proved, if they are known."""
 
 
+BlindSpot = Literal["copies", "order", "budget"]
+"""What `under_way` and fields do not tell a lemma: copies in a `Bag`, the order in a `Fifo`, or a fault's budget."""
+
+
 @dataclass(frozen=True)
 class InductionGap:
     """The part of a counterexample's assumed state that matters, as text."""
 
     fields: Mapping[str, list[str]]
-    """The fields and messages by owner."""
+    """The fields, faults and messages by owner."""
     unreached: tuple[str, ...]
     """A few of those that occur together in none of the `sampled` reachable states."""
     sampled: int
+    blind_spot: BlindSpot | None = None
+    """The part of the state that would have to be excluded, if an ordinary lemma cannot read it."""
 
 
 @dataclass(frozen=True)
@@ -204,6 +213,8 @@ class Proof:
     """Statements that were replaced by any value of their fields. The proof does not show that they cannot fail."""
     stage: str = ""
     """The stage at which the proof was interrupted."""
+    planned: tuple[Obligation, ...] = field(default=(), compare=False)
+    """The obligations of the induction. After a stop, some have no outcome."""
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "warnings", as_diagnostics(self.warnings))
@@ -244,6 +255,24 @@ class Proof:
         """The integer parameters that keep their value, such as `servers=3`, followed by `limits`."""
         kept = ((name, value) for name, value in self.parameters.items() if name not in (*self.unbounded, *self.any))
         return (*(f"{name}={value}" for name, value in kept if type(value) is int), *self.limits)
+
+    @property
+    def open_obligations(self) -> tuple[Obligation, ...]:
+        """The obligations that are not proved: the failed ones, the undecided ones, and those that were not reached."""
+        if self.answer is Answer.PROVED:
+            return ()
+        answered = {outcome.obligation for outcome in self.outcomes}
+        planned = self.planned
+        if not planned and not self.violation:  # the steps had not been encoded yet
+            begun = {obligation.property for obligation in answered}
+            names = (name for name in (*self.invariants, *self.lemmas) if name not in begun)
+            planned = tuple(Obligation("consecution", name, ANY_STEP) for name in names)
+        unproved = [failure.obligation for failure in self.failures]
+        unproved += [outcome.obligation for outcome in self.outcomes if outcome.answer is Answer.UNKNOWN]
+        unproved += [later for later in planned if later not in answered and later.property not in self.proved]
+        if self.interrupted and not unproved and all(obligation.part != "execution" for obligation in answered):
+            unproved.append(Obligation("execution", "", ANY_STEP))  # these are planned only after the induction
+        return tuple(dict.fromkeys(unproved))
 
     @property
     def failure(self) -> ObligationResult | None:

@@ -202,6 +202,7 @@ class Prover:
                 for assumption in self.program.assumptions
             ),
             interrupted=interrupted,
+            planned=collector.agenda.work,
         )
 
     def list_omissions(self, properties: Sequence[ir.Property]) -> list[Omission]:

@@ -11,7 +11,7 @@ from ..deadline import Cost, Work, is_over, limited
 from ..formulas import values as v
 from ..formulas.logic import Formula, any_of, as_term, neg
 from ..formulas.values import Value
-from ..system.faults import faulty_processes
+from ..system.faults import SymbolicCrashes, SymbolicPartitions, faulty_processes
 from ..system.symbolic_state import SymbolicState
 from .metering import check_within_limit
 
@@ -45,6 +45,12 @@ def preferences(state: SymbolicState) -> Iterator[Formula]:
     for fields in (*state.processes.values(), state.shared):
         for value in fields.values():
             yield from _prefer_simple(value)
+    # A report names every fault in the state, so it should have none that the counterexample can do without.
+    for fault in state.faults:
+        if isinstance(fault, SymbolicCrashes):
+            yield from _prefer_simple(fault.down)
+        elif isinstance(fault, SymbolicPartitions):
+            yield fault.side.where(lambda side: not side)
 
 
 def _prefer_simple(value: Value) -> Iterator[Formula]:
