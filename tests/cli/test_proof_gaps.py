@@ -49,6 +49,13 @@ def test_copies_are_shown_and_the_lemma_is_not_called_false(prove):
     assert SAYS_FALSE not in done.stdout
 
 
+def test_the_copies_are_still_the_obstacle_after_inference_has_failed(prove):
+    done = prove(models.COPIES, "--infer", "--time-limit", "20")
+    assert section(done, "reason")[0].startswith("kitchens.on_order does not preserve an_order_is_open")
+    assert "Bag(copies=1)" in done.stdout
+    assert "an_order_is_open: kitchens.on_order" in section(done, "open")
+
+
 def test_both_remedies_for_copies_give_a_proof(prove):
     assert prove(edited(models.COPIES, "Bag()", "Bag(copies=1)")).exit_code == 0
     numbered = edited(

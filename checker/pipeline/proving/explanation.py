@@ -64,7 +64,7 @@ def explain_gap(trace: Trace) -> InductionGap:
     alike = {sample: its_facts for sample, its_facts in samples.items() if reads.listed_whole(its_facts) == listed}
     if not all(_fails_from(trace, sample) for sample in _having(alike, relevant)):  # the analysis has missed something
         relevant = facts
-    blind = _find_needed_copies(trace, state, relevant, samples) or _find_unreadable_difference(relevant, alike)
+    blind = _find_needed_copies(trace, relevant, samples) or _find_unreadable_difference(relevant, alike)
     unreached = _find_unreached([fact for fact in relevant if fact.part not in BLIND_SPOTS], samples)
     if not unreached and blind is None:  # what the report leaves unsaid may be the difference
         parts = [Part.STATUS] if reads.messages is None else [Part.STATUS, Part.ABSENT]
@@ -194,16 +194,15 @@ def _fails_from(trace: Trace, state: State) -> bool:
     return False
 
 
-def _find_needed_copies(trace: Trace, state: State, relevant: Sequence[Fact], samples: Samples) -> Fact | None:
+def _find_needed_copies(trace: Trace, relevant: Sequence[Fact], samples: Samples) -> Fact | None:
     """Return a fact about copies that no sample has of their class, if the step does no harm without copies.
 
     A lemma may exclude this very state for another reason, but the solver would then add a copy to a reachable one.
     """
-    repeated = {_repeated_class(fact) for facts in samples.values() for fact in facts}
-    for fact in relevant:
-        if _repeated_class(fact) not in repeated | {None} and not _fails_from(trace, _without_copies(trace, state)):
-            return fact
-    return None
+    if not needs_copies(trace):
+        return None
+    usual = {None, *(_repeated_class(fact) for facts in samples.values() for fact in facts)}
+    return next((fact for fact in relevant if _repeated_class(fact) not in usual), None)
 
 
 def _find_unreadable_difference(relevant: Sequence[Fact], samples: Samples) -> Fact | None:
@@ -227,13 +226,21 @@ def _repeated_class(fact: Fact) -> type | None:
     return None
 
 
-def _without_copies(trace: Trace, state: State) -> State:
+def needs_copies(trace: Trace) -> bool:
+    """Return whether the last step of a counterexample to induction is harmless with one copy of each message."""
+    if not trace.from_anywhere or not trace.length:
+        return False
+    state = trace.moments[-2].state
+    assert state is not None
     network = type(trace.system.protocol).network
     if isinstance(network, Fifo):
-        return state.with_network(tuple(tuple(dict.fromkeys(queue)) for queue in state.network))
-    assert isinstance(network, Bag)
-    budget, envelopes = state.network
-    return state.with_network((budget, tuple(dict.fromkeys(envelopes))))
+        single = tuple(tuple(dict.fromkeys(queue)) for queue in state.network)
+    elif isinstance(network, Bag):
+        budget, envelopes = state.network
+        single = budget, tuple(dict.fromkeys(envelopes))
+    else:
+        return False
+    return single != state.network and not _fails_from(trace, state.with_network(single))
 
 
 def _find_unreached(facts: Sequence[Fact], samples: Samples) -> tuple[Fact, ...]:

@@ -14,6 +14,7 @@ from ...core import SelfCheckFailed, build_cti
 from ...core.results.proof import Answer, Obligation, ObligationResult, Proof
 from ...inference.limits import describe_limits
 from ...inference.search import Stop
+from .explanation import needs_copies
 
 
 def with_partial_proof(failed: Proof, partial: Proof) -> Proof:
@@ -42,6 +43,10 @@ def with_failures_first(failed: Proof, traces: Sequence[Trace]) -> Proof:
         if trace.length:
             obligation = Obligation("consecution", trace.violated, trace.moments[-1].step.title)
         first[obligation] = ObligationResult(obligation, Answer.NOT_INDUCTIVE, 0.0, trace=trace)
+    if all(trace.from_anywhere for trace in traces):
+        # Inference drops a lemma that only copies break. Its counterexample would then ask for that same lemma again.
+        blocked = {old.obligation: old for old in failed.failures if old.trace and needs_copies(old.trace)}
+        first = blocked | {obligation: new for obligation, new in first.items() if obligation not in blocked}
     others = (outcome for outcome in failed.outcomes if outcome.obligation not in first)
     return replace(failed, outcomes=(*first.values(), *others))
 
