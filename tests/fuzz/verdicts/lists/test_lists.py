@@ -4,10 +4,13 @@ The solver is asked alone, since the searches around a proof would hide a fault 
 """
 
 from collections import Counter
+from dataclasses import replace
 from random import Random
 
 import pytest
 
+from quorate.checker import ir
+from quorate.checker.engines.symbolic.code import collections, frame, leaving, statements
 from quorate.checker.engines.symbolic.context import EncodingContext
 from quorate.checker.engines.symbolic.crosschecks.matching import StateMatcher
 from quorate.checker.engines.symbolic.crosschecks.pinning import PinnedState
@@ -22,7 +25,7 @@ from quorate.models.semantics import Outcome, StepFailed, System
 
 from ....codegen.lower.harness import load
 from ....tiers import thin
-from .generator import generate
+from .generator import generate, with_step
 
 OUTPUTS = ("flag", "out", "copy")
 SIZES = [{"nodes": 2}, {"nodes": 3}, {"nodes": 4}]
@@ -102,6 +105,101 @@ def judge(source, folder, states=4):
 @pytest.mark.parametrize("start", range(0, 600, 30))
 def test_a_generated_step_has_the_outcome_of_the_reference_engine(tmp_path, start):
     counts = sum((judge(generate(seed), tmp_path) for seed in range(start, start + 30)), Counter())
-    print(counts)
     assert counts["encoded"] >= 15
-    assert counts["exact"] >= 3 * counts["open"]
+    assert counts["exact"] >= 10 * counts["open"]
+
+
+def ignore_bound_variables(patch):
+    skolem = frame.SymbolicFrame.skolem
+    patch.setattr(frame.SymbolicFrame, "skolem", lambda f, *more: skolem(replace(f, variables=()), *more))
+
+
+def ignore_open_frames(patch):
+    skolem = frame.SymbolicFrame.skolem
+    patch.setattr(frame.SymbolicFrame, "skolem", lambda f, *more: skolem(replace(f, is_open=False), *more))
+
+
+def count_values(patch):
+    count = collections.count_items
+
+    def by_value(context, generate):
+        return count(context, lambda: [replace(element, key=element.item) for element in generate()])
+
+    patch.setattr(collections, "count_items", by_value)
+
+
+def overlook_continue(patch):
+    may_jump = leaving._may_jump
+    patch.setattr(leaving, "_may_jump", lambda body, kind: kind is not ir.Continue and may_jump(body, kind))
+
+
+def overlook_assignments(patch):
+    patch.setattr(statements, "_is_same", lambda before, after: True)
+
+
+TRAPS = {
+    ignore_bound_variables: "self.copy = [len([y for y in self.log if y < x]) for x in self.log]",
+    ignore_open_frames: "kept = {x for x in self.seen if next((y for y in self.other if y >= x), 0) == x}\n"
+    "self.flag = kept == self.seen",
+    count_values: "self.flag = len([min(x, 0) for x in self.seen]) <= 1",
+    overlook_continue: "for x in self.log:\n    if x < 2:\n        continue\n    self.out = x\n    break",
+    overlook_assignments: "for x in self.log:\n    self.out = max(self.out, 1)\n    if x > 5:\n        break",
+}
+
+
+@pytest.mark.parametrize("plant", TRAPS, ids=lambda plant: plant.__name__)
+def test_the_fuzzer_notices_a_planted_fault(tmp_path, monkeypatch, plant):
+    source = with_step(TRAPS[plant])
+    assert not judge(source, tmp_path, states=12)["open"]
+    plant(monkeypatch)
+    with pytest.raises(AssertionError, match="lacks the outcome"):
+        judge(source, tmp_path, states=12)
+
+
+REFUSED = [
+    "self.copy = [x for x in self.seen]",
+    "self.copy = [y for x in self.log for y in self.other]",
+    "self.out = [node.level for node in self.nodes][0]",
+    "self.flag = [node.level for node in self.nodes] == self.log",
+    "self.flag = self.log < [node.level for node in self.nodes]",
+    "self.flag = len([self.n, *(x for x in self.seen)]) <= 1",
+    "self.flag = sum(x > y for x in self.log for y in self.log) == 1",
+    "self.flag = sum(node.level for node in self.nodes) <= 1",
+    "self.flag = sum(node.is_on for node in self.nodes) > self.n",
+    "self.flag = sum(x > 0 for x in self.log) > len(self.nodes) // 2",
+    "self.marks = Map({k: len([x for x in self.log if x == k]) for k in self.marks})",
+    "for x in self.log:\n    require(x > 0)\n    if x > 1:\n        break",
+]
+
+
+@pytest.mark.parametrize("body", REFUSED)
+def test_a_step_without_an_exact_encoding_is_refused(tmp_path, body):
+    with pytest.raises(ModelError) as raised:
+        encode(load(tmp_path, with_step(body)).Model)
+    assert raised.value.code in ("no-symbolic-meaning", "no-order")
+
+
+COMPREHENSIONS = [
+    "self.copy = [x + 1 for x in SOURCE if x > 0]",
+    "self.flag = any(x > 0 for x in [y for y in set(SOURCE)])",
+    "self.flag = sum(x > 0 for x in SOURCE) == 2",
+    "self.seen = {x for x in set(SOURCE) if x > 0}",
+    "self.seen = {x + 1 for x in SOURCE}",
+    "self.marks = Map({k: x for k, x in (self.marks if SOURCE else self.marks).items()})",
+]
+
+
+@pytest.mark.parametrize("body", COMPREHENSIONS)
+def test_the_source_of_a_comprehension_is_evaluated_once(tmp_path, monkeypatch, body):
+    model = load(tmp_path, with_step(body.replace("SOURCE", "self.other[1:]"))).Model
+    value = frame.SymbolicFrame.value
+    evaluated = []
+
+    def record(f, expr):
+        evaluated.append(expr)
+        return value(f, expr)
+
+    induction, _ = encode(model)
+    monkeypatch.setattr(frame.SymbolicFrame, "value", record)
+    next(move for move in induction.kinds if move.title == "step").take(induction.hypothesis().states[0], "again")
+    assert sum(isinstance(expr, ir.Slice) for expr in evaluated) == 1

@@ -1,0 +1,252 @@
+"""Proofs of models that filter, count and search, and the fallback if those encodings give no proof."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+import pytest
+
+from quorate.checker import ProofOutcome, prove
+from quorate.checker.engines.symbolic.prove import Prover
+from quorate.models.language import (
+    AtMost,
+    Cluster,
+    Process,
+    Protocol,
+    Range,
+    action,
+    cluster,
+    durable,
+    invariant,
+    lemma,
+    require,
+    shared,
+    step_invariant,
+)
+from quorate.models.language.diagnostics import Code
+
+Term = Annotated[int, Range(0, "terms")]
+
+
+class Journal(Protocol):
+    terms: int = 2
+    entries: int = 2
+    term: Term = shared(0)
+    log: Annotated[list[Term], AtMost("entries")] = shared([])
+
+    @action
+    def advance(self) -> None:
+        self.term += 1
+
+    @action
+    def write(self) -> None:
+        self.log.append(self.term)
+
+    @action
+    def undo(self, term: Term) -> None:
+        self.log = self.up_to(term)
+        self.term = term
+
+    def up_to(self, term: int) -> list[Term]:
+        return [entry for entry in self.log if entry <= term]
+
+    @invariant
+    def nothing_is_ahead(self) -> bool:
+        return all(entry <= self.term for entry in self.log)
+
+
+class CutsAtTheFirst(Journal):
+    def up_to(self, term: int) -> list[Term]:
+        return self.log[: next((i for i in range(len(self.log)) if self.log[i] > term), len(self.log))]
+
+
+class CutsInALoop(Journal):
+    def up_to(self, term: int) -> list[Term]:
+        for index, entry in enumerate(self.log):
+            if entry <= term:
+                continue
+            return self.log[:index]
+        return self.log[:]
+
+
+class CutsAfterTheLast(Journal):
+    def up_to(self, term: int) -> list[Term]:
+        for index in range(len(self.log) - 1, -1, -1):
+            if self.log[index] <= term:
+                return self.log[: index + 1]
+        return []
+
+    @lemma
+    def terms_rise(self) -> bool:
+        return all(self.log[i] <= self.log[j] for j in range(len(self.log)) for i in range(j))
+
+
+class Lowers(Journal):
+    def up_to(self, term: int) -> list[Term]:
+        return [min(entry, term) for entry in self.log]
+
+
+@pytest.mark.parametrize("model", [Journal, CutsAtTheFirst, CutsInALoop, CutsAfterTheLast, Lowers])
+def test_each_spelling_is_proved_for_a_log_of_any_length(model):
+    proof = prove(model(), jobs=1, infer=False)
+    assert proof.outcome is ProofOutcome.PROVED
+    assert set(proof.unbounded) == {"terms", "entries"}
+    assert not proof.warnings
+
+
+class SparesTheFifth(Journal):
+    def up_to(self, term: int) -> list[Term]:
+        return [entry for index, entry in enumerate(self.log) if entry <= term or index == 4]
+
+
+def test_a_bug_above_the_bound_is_not_hidden_by_the_fallback():
+    proof = prove(SparesTheFifth(), jobs=1, infer=False)
+    assert proof.outcome is ProofOutcome.VIOLATED
+    assert proof.violation.takes["entries"] >= 5
+
+
+class Sizes(Protocol):
+    """Within a bound, the invariant is inductive by cases. Without, the two filters would need an induction."""
+
+    entries: int = 2
+    log: Annotated[list[bool], AtMost("entries")] = shared([])
+
+    @action
+    def write(self, value: bool) -> None:
+        self.log.append(value)
+
+    @invariant
+    def parts_add_up(self) -> bool:
+        return len([x for x in self.log if x]) + len([x for x in self.log if not x]) == len(self.log)
+
+
+class SizesOfSteps(Sizes):
+    @invariant
+    def parts_add_up(self) -> bool:
+        return True
+
+    @step_invariant
+    def parts_grow(self, after: SizesOfSteps) -> bool:
+        return len([x for x in after.log if x]) + len([x for x in after.log if not x]) == len(self.log) + 1
+
+
+@pytest.mark.parametrize("model", [Sizes, SizesOfSteps])
+def test_the_proof_within_the_bound_stands_if_the_wider_one_fails(model):
+    proof = prove(model(), jobs=1, infer=False, time_limit=1)
+    assert (proof.outcome, proof.unbounded) == (ProofOutcome.PROVED, ())
+    (warning,) = proof.warnings
+    assert (warning.code, warning.subject) == (Code.BOUND_KEPT, "entries")
+    assert "no proof was found; to lift it, write the lemmas that `--unbounded entries` asks for" in warning
+
+
+class Reports(Protocol):
+    """The filter is never empty, but no lemma says so. The invariant does not need its result."""
+
+    entries: int = 2
+    log: Annotated[list[bool], AtMost("entries")] = shared([])
+    has_success: bool = shared(False)
+    report: bool = shared(False)
+
+    @action
+    def write(self, value: bool) -> None:
+        self.log.append(value)
+        self.has_success = self.has_success or value
+
+    @action
+    def summarize(self) -> None:
+        require(self.has_success)
+        self.report = [entry for entry in self.log if entry][-1]
+
+    @invariant
+    def success_needs_an_entry(self) -> bool:
+        return len(self.log) > 0 or not self.has_success
+
+
+def test_code_that_may_fail_is_still_omitted():
+    proof = prove(Reports(), jobs=1, infer=False)
+    assert (proof.outcome, proof.unbounded) == (ProofOutcome.PROVED, ("entries",))
+    assert len(proof.omitted) == 1
+
+
+class ReportsWithLemma(Reports):
+    @lemma
+    def success_is_in_the_log(self) -> bool:
+        return any(self.log) or not self.has_success
+
+
+def test_with_a_lemma_nothing_is_omitted():
+    proof = prove(ReportsWithLemma(), jobs=1, infer=False)
+    assert (proof.outcome, proof.unbounded, proof.omitted) == (ProofOutcome.PROVED, ("entries",), ())
+
+
+class Unordered(CutsAfterTheLast):
+    @lemma
+    def terms_rise(self) -> bool:
+        return True
+
+
+def test_if_both_fail_the_counterexample_is_that_of_the_wider_attempt():
+    proof = prove(Unordered(), jobs=1, infer=False)
+    assert (proof.outcome, set(proof.unbounded)) == (ProofOutcome.NOT_PROVED, {"terms", "entries"})
+    assert proof.failures[0].trace
+
+
+class Counter(Protocol):
+    terms: int = 2
+    low: Term = shared(0)
+    middle: Term = shared(0)
+    high: Term = shared(0)
+
+    @action
+    def step(self) -> None:
+        self.low = self.middle
+        self.middle = self.high
+        self.high += sum(1 for _ in range(1))
+
+    @invariant
+    def is_ordered(self) -> bool:
+        return self.low <= self.high
+
+
+def test_a_model_without_such_code_is_attempted_once(monkeypatch):
+    options = []
+    attempt = Prover.prove
+
+    def record(prover, *arguments):
+        options.append(prover.options)
+        return attempt(prover, *arguments)
+
+    monkeypatch.setattr(Prover, "prove", record)
+    assert prove(Counter(), jobs=1, infer=False).outcome is ProofOutcome.NOT_PROVED
+    assert [each.lists for each in options] == [True]
+
+
+class Voter(Process):
+    choice: bool | None = durable(None)
+
+    @action
+    def vote(self, choice: bool) -> None:
+        require(self.choice is None)
+        self.choice = choice
+
+
+class Poll(Protocol):
+    voters: Cluster[Voter] = cluster(3)
+
+    def wins(self, choice: bool) -> bool:
+        return sum(voter.choice == choice for voter in self.voters) > len(self.voters) // 2
+
+    @invariant
+    def one_winner(self) -> bool:
+        return not (self.wins(True) and self.wins(False))
+
+
+class TwoVotesWin(Poll):
+    def wins(self, choice: bool) -> bool:
+        return len([voter for voter in self.voters if voter.choice == choice]) >= 2
+
+
+def test_a_count_of_processes_is_a_majority_at_any_size_only_if_it_says_so():
+    assert prove(Poll(), any=["voters"], jobs=1, infer=False).outcome is ProofOutcome.PROVED
+    assert prove(TwoVotesWin(), jobs=1, infer=False).outcome is ProofOutcome.PROVED
+    assert prove(TwoVotesWin(), any=["voters"], jobs=1, infer=False).violation.takes == {"voters": 4}
