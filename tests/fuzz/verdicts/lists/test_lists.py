@@ -34,19 +34,16 @@ SIZES = [{"nodes": 2}, {"nodes": 3}, {"nodes": 4}]
 def sample_states(model, random, count):
     """Yield states at several sizes. The bounds are so high that they prune no step."""
     for _ in range(count):
-        system = System(model(top=8, length=12, **random.choice(SIZES)))
+        system = System(model(top=16, length=16, **random.choice(SIZES)))
         ((_, tried),) = system.attempts(None)
-        for _ in range(random.randint(2, 10)):
-            steps = [tried for step, tried in system.attempts(tried.state) if is_small(step, tried, system)]
+        for name in ["fill"] * random.randint(0, 7) + ["change"] * 3:
+            steps = [after for step, after in system.attempts(tried.state) if is_small(step, name)]
             tried = random.choice(steps)
         yield system, tried.state
 
 
-def is_small(step, tried, system):
-    if step.name == "step" or not isinstance(tried, Outcome):
-        return False
-    values = fields_of(system, tried.state)
-    return max(step.arguments) <= 2 and max(len(values["log"]), len(values["other"])) <= 3
+def is_small(step, name):
+    return step.name == name and max(step.arguments) <= 2
 
 
 def fields_of(system, state):
@@ -87,14 +84,15 @@ def judge(source, folder, states=4):
         return Counter(refused=1)
     counts = Counter(encoded=1)
     start = induction.hypothesis()
+    # `any` and `all` count the errors of items that Python skips. A failure blocks a proof, so that is sound.
+    has_quantifier = "any(" in source or "all(" in source
     for system, state in sample_states(model, Random(source), states):
         expected = describe_outcome(induction, taken, system, state)
         if expected is None:
             continue
         matcher = StateMatcher(induction.context, system, known={})
         pinned = PinnedState(matcher, [*map(matcher.grounded, start.facts), *matcher.state(start.states[0], state)])
-        # `any` and `all` count the errors of items that Python skips. A failure blocks a proof, so that is sound.
-        answer = pinned.admits([*taken.facts, disj(expected, taken.failed)])
+        answer = pinned.admits([*taken.facts, disj(expected, has_quantifier and taken.failed)])
         assert answer is not Sat.UNSAT, f"the encoding lacks the outcome in {state}\n{source}"
         is_exact = pinned.admits([*taken.facts, neg(expected)]) is Sat.UNSAT
         counts["exact" if is_exact and answer is Sat.SAT else "open"] += 1
@@ -157,7 +155,7 @@ def test_the_fuzzer_notices_a_planted_fault(tmp_path, monkeypatch, plant):
 
 
 REFUSED = [
-    "self.copy = [x for x in self.seen]",
+    "self.copy = [node.level for node in self.nodes]",
     "self.copy = [y for x in self.log for y in self.other]",
     "self.out = [node.level for node in self.nodes][0]",
     "self.flag = [node.level for node in self.nodes] == self.log",
@@ -176,7 +174,7 @@ REFUSED = [
 def test_a_step_without_an_exact_encoding_is_refused(tmp_path, body):
     with pytest.raises(ModelError) as raised:
         encode(load(tmp_path, with_step(body)).Model)
-    assert raised.value.code in ("no-symbolic-meaning", "no-order")
+    assert raised.value.code == "no-symbolic-meaning"
 
 
 COMPREHENSIONS = [
