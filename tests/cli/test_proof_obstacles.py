@@ -37,7 +37,7 @@ class Audit(Protocol):
     @action
     def ship(self) -> None:
         self.shipped = self.made
-        self.notes = [True for note in self.notes]
+        self.notes = sorted(True for note in self.notes)
 
     @action
     def take(self) -> None:
@@ -47,7 +47,7 @@ class Audit(Protocol):
     def safe(self) -> bool:
         return self.received <= self.made
 """
-MARKING = "self.notes = [True for note in self.notes]"
+MARKING = "self.notes = sorted(True for note in self.notes)"
 COUNTING = "self.shipped = sum(1 for note in self.notes if not note)"
 
 STORE = """\
@@ -114,7 +114,7 @@ def test_a_list_that_the_invariant_does_not_need_keeps_no_bound(prove):
     assert (done.exit_code, report(done)["unbounded"]) == (0, ["most"])
     assert report(done)["omitted"] == [f"own.py:23:9: {MARKING}"]
     assert report(done)["warnings"] == ["that the omitted code cannot fail is shown only for most=2"]
-    assert "most=2 stays, unless the proof can do without this code: cannot unroll" in done.stderr
+    assert "most=2 stays, unless the proof can do without this code: cannot sort" in done.stderr
 
 
 def test_omitted_code_that_fails_above_the_bound_is_not_proved(prove):
@@ -127,7 +127,7 @@ def test_the_bound_stays_if_the_proof_needs_the_code(prove):
     done = prove(edited(AUDIT, MARKING, COUNTING))
     assert done.exit_code == 0
     assert done.stdout.splitlines()[3].strip().startswith("no bound is lifted, so this covers no more than")
-    assert "warning: bound kept on most; without it, cannot unroll a comprehension" in done.stdout
+    assert "warning: bound kept on most; without it, cannot compute with a count" in done.stdout
 
 
 def test_a_bound_that_must_stay_is_told_with_its_line_and_another_spelling(prove, monkeypatch):
@@ -135,8 +135,8 @@ def test_a_bound_that_must_stay_is_told_with_its_line_and_another_spelling(prove
     monkeypatch.setattr(repairs, "infer_lemmas", lambda *arguments, limit, **options: limits.append(limit))
     source = edited(AUDIT, "self.received <= self.made", "self.received <= sum(1 for note in self.notes)")
     told = prove(source).stderr
-    assert "most=2 must stay: cannot unroll a comprehension over an unbounded collection, at own.py:31" in told
-    assert "to lift it, use any or all, or keep the total in a field" in told
+    assert "most=2 must stay: cannot compute with a count of unboundedly many items, at own.py:31" in told
+    assert "to lift it, compare it with a constant of at most 3, use a @quorum method, or keep the count" in told
     prove(source, "--time-limit", "90")
     prove(AUDIT)
     assert limits == [Work(25), 90, repairs.INFERENCE_WORK]
@@ -154,7 +154,7 @@ LARGE = edited(
 def test_a_refusal_shows_the_first_obstacle_and_does_not_advise_what_was_tried(prove):
     done = prove(edited(LARGE, "self.received <= self.made", "sum(1 for note in self.notes) <= self.made"))
     assert done.exit_code == 2
-    assert "own.py:32:16: error[too-many-values]: cannot unroll a comprehension" in done.stderr
+    assert "own.py:32:16: error[too-many-values]: cannot compute with a count" in done.stderr
     assert "because this keeps the bound on most, and then the type" in done.stderr
     assert "--unbounded" not in done.stderr
 

@@ -51,7 +51,7 @@ def context(request: pytest.FixtureRequest, corpus: Protocol) -> EncodingContext
 @pytest.mark.parametrize("seed", range(2))
 def test_corpus_matches_the_evaluator_on_symbolic_fields(context: EncodingContext, corpus: Protocol, seed: int) -> None:
     asked = {name: symbolic for name in FUNCTIONS if (symbolic := run_symbolic(context, name, None))}
-    assert len(FUNCTIONS) - len(asked) == {0: 0, 1: 6, 2: 16}[len(context.free)]
+    assert len(FUNCTIONS) - len(asked) == {0: 0, 1: 6, 2: 10}[len(context.free)]
     for number, (name, symbolic) in enumerate(asked.items()):
         own = random_fields(corpus, Random(1000 * seed + number))
         symbolic.require(own, run_concrete(context, own, name, None))

@@ -51,8 +51,8 @@ def require_countable(f: SymbolicFrame, value: Value, place: Place) -> Value:
 def _uncountable_error(place: Place) -> ModelError:
     return unsupported_error(
         place,
-        "cannot compute the size of an unbounded set, or a count of unboundedly many items",
-        because="they are encoded as a predicate, which has no cardinality",
+        "cannot compute with a count of unboundedly many items",
+        because="the items are encoded as a predicate, which has no cardinality",
         instead="compare it with a constant of at most 3, use a @quorum method, or keep the count in a field",
     )
 

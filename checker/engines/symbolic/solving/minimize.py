@@ -9,6 +9,7 @@ import z3
 
 from ..deadline import Cost, Work, is_over, limited
 from ..formulas import values as v
+from ..formulas.algebra import has_index
 from ..formulas.logic import Formula, any_of, as_term, neg
 from ..formulas.values import Value
 from ..system.faults import SymbolicCrashes, SymbolicPartitions, faulty_processes
@@ -67,8 +68,9 @@ def _prefer_simple(value: Value) -> Iterator[Formula]:
             yield from _prefer_simple(item)
         case v.SymTuple(items):
             yield from _prefer_all_simple(items)
-        case v.SymSequence(length, items):
-            yield from _prefer_simple(length)
+        case v.SymSequence(items=items):
+            # Each needless item misleads the reader, so every length is tried.
+            yield from (neg(has_index(value, index)) for index in range(len(items)))
             yield from _prefer_all_simple(items)
         case v.SymBitSet(of):
             yield from (neg(guard) for guard in of.values() if not isinstance(guard, bool))
