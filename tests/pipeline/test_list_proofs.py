@@ -162,10 +162,19 @@ class Reports(Protocol):
         return len(self.log) > 0 or not self.has_success
 
 
-def test_code_that_may_fail_is_still_omitted():
-    proof = prove(Reports(), jobs=1, infer=False)
+class AlsoSorts(Reports):
+    view: Annotated[list[bool], AtMost("entries")] = shared([])
+
+    @action
+    def sort(self) -> None:
+        self.view = sorted(self.log)
+
+
+@pytest.mark.parametrize(("model", "omitted"), [(Reports, 1), (AlsoSorts, 2)])
+def test_code_that_may_fail_is_still_omitted(model, omitted):
+    proof = prove(model(), jobs=1, infer=False)
     assert (proof.outcome, proof.unbounded) == (ProofOutcome.PROVED, ("entries",))
-    assert len(proof.omitted) == 1
+    assert len(proof.omitted) == omitted
 
 
 class ReportsWithLemma(Reports):

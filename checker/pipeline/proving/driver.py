@@ -28,10 +28,10 @@ from ..building import list_failed_explanations
 from ..early_end import ENDINGS, describe_ending, keeps_violations
 from ..real_time import describe_impossible, repair
 from .attempts import Attempts, ScopedProof
-from .fallback import is_better, is_final, may_differ, without_lists
+from .fallback import is_better, is_final, may_differ, widen_either_way, without_lists
 from .goal import choose_goal, describe_error, left_out
 from .obstacles import ENCODING_ERRORS
-from .omitting import prove_only_by_omitting, widen_by_omitting
+from .omitting import prove_only_by_omitting
 from .repairs import SHORT_WORK, Repairs
 from .request import ProofRequest
 from .scope import Scopes, disabled_faults, fixed_limits
@@ -162,7 +162,7 @@ class ProofDriver:
         repairs = Repairs(attempts)
         try:
             result = self._with_violation(repairs.run(result))
-            return widen_by_omitting(attempts, result, infers=repairs.infers)
+            return widen_either_way(attempts, result, infers=repairs.infers)
         except KeyboardInterrupt:
             return self._interrupted(result)
 

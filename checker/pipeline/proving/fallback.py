@@ -10,13 +10,14 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ...core.results.proof import ProofOutcome
-from ...engines.symbolic.prove import Prover
+from ...engines.symbolic.prove import ProofOptions, Prover
 from .attempts import Attempts, ScopedProof
+from .omitting import widen_by_omitting
 from .scope import Scope
 
 
 def without_lists(attempts: Attempts, failed: ScopedProof | None) -> Attempts:
-    """Return the context of the fallback. `failed` is the first attempt, unless it could not be encoded.
+    """Return the context of the fallback. `failed` is the attempt whose bounds it may have to keep, if any.
 
     The fallback gives no news, since the user should work on the counterexample that has the fewer bounds.
     """
@@ -38,16 +39,20 @@ def is_final(attempts: Attempts, result: ScopedProof) -> bool:
 
 
 def may_differ(attempts: Attempts, result: ScopedProof) -> bool:
-    """Return whether the fallback may have other formulas than an attempt, or than a later one that omits code."""
-    encoded = _encoded_scope(attempts, result)
-    omittable = (*encoded, *(bound.name for bound in result.kept if not bound.must_stay))
-    model = result.model
-    for scope in dict.fromkeys([encoded, omittable]):
-        options = replace(attempts.options, unbounded=scope, omits=scope != encoded)
-        prover = Prover(model.protocol, model.program, options)
-        if prover.depends_on_lists(prover.find_properties((*result.proof.invariants, *model.lemmas))):
-            return True
-    return False
+    """Return whether the fallback may have other formulas than an attempt."""
+    return _depends_on_lists(replace(attempts.options, unbounded=_encoded_scope(attempts, result)), result)
+
+
+def widen_either_way(attempts: Attempts, bounded: ScopedProof, *, infers: bool) -> ScopedProof:
+    """Lift bounds by omitting code, and if that fails, by omitting the filters, counts and searches too."""
+    wider = widen_by_omitting(attempts, bounded, infers=infers)
+    lifted = [bound.name for bound in bounded.kept if not bound.must_stay]
+    if wider is not bounded or bounded.proof.outcome is not ProofOutcome.PROVED or not lifted:
+        return wider
+    options = replace(attempts.options, unbounded=(*bounded.scope, *lifted), omits=True)
+    if not options.lists or not _depends_on_lists(options, bounded):
+        return bounded
+    return widen_by_omitting(without_lists(attempts, None), bounded, infers=infers)
 
 
 def is_better(fallback: ScopedProof, first: ScopedProof) -> bool:
@@ -55,6 +60,12 @@ def is_better(fallback: ScopedProof, first: ScopedProof) -> bool:
     if fallback.proof.outcome is not ProofOutcome.PROVED:
         return fallback.proof.outcome is ProofOutcome.VIOLATED
     return first.proof.outcome is not ProofOutcome.PROVED or not set(fallback.scope) <= set(first.scope)
+
+
+def _depends_on_lists(options: ProofOptions, result: ScopedProof) -> bool:
+    model = result.model
+    prover = Prover(model.protocol, model.program, options)
+    return prover.depends_on_lists(prover.find_properties((*result.proof.invariants, *model.lemmas)))
 
 
 def _encoded_scope(attempts: Attempts, result: ScopedProof) -> Scope:
