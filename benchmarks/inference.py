@@ -1,10 +1,15 @@
-"""Time of whole proofs that start without any lemma, and the declared lemmas and invariants that they come to use."""
+"""Time of whole proofs that start without any lemma, and the declared lemmas and invariants that they come to use.
+
+`--sample`, `--census` and `--by-hand` measure how far `prove` gets with protocols from bug reports.
+"""
 
 from __future__ import annotations
 
 import argparse
+import inspect
 import os
 import time
+from types import ModuleType
 from typing import NamedTuple
 
 from quorate.checker import prove
@@ -15,6 +20,7 @@ from quorate.models.paxos import Paxos
 from quorate.models.raft import Raft
 from quorate.models.two_phase_commit import TwoPhaseCommit
 
+from . import census
 from .cases.stalls import rejoins_only_once_fixed
 from .cases.standalone import slot_has_two_owners_fixed, version_reused_fixed
 from .cases.unproved import (
@@ -33,6 +39,7 @@ from .cases.unproved import (
     textbook,
     vote_once,
 )
+from .cases.unproved.by_hand import causal_reverse, early_checkpoint, missed_leader_epoch
 from .cases.unproved.commits import (
     adopted_logs,
     batches,
@@ -119,6 +126,13 @@ SAMPLED = {
 }
 """Corrected protocols from bug reports, for `--sample`. They were drawn at random, and inference was tuned on none."""
 
+BY_HAND = {
+    "early_checkpoint": early_checkpoint,
+    "causal_reverse": causal_reverse,
+    "missed_leader_epoch": missed_leader_epoch,
+}
+"""For `--by-hand`: modules with a `Model` and its proof class `Proof`."""
+
 
 def cpu_seconds() -> float:
     """Return the user and system time of this process and its finished workers."""
@@ -157,6 +171,23 @@ def measure_sampled(name: str) -> str:
     return f"| `{name}` | {outcome} | {kept} | {times} |"
 
 
+def count_lemma_lines(module: ModuleType) -> int:
+    """Return the lines of a module's proof class and of its functions, which are helpers. Blank lines do not count."""
+    functions = [function for _, function in inspect.getmembers(module, inspect.isfunction)]
+    helpers = [function for function in functions if function.__module__ == module.__name__]
+    lines = [line for part in [module.Proof, *helpers] for line in inspect.getsource(part).splitlines()]
+    return sum(bool(line.strip()) for line in lines)
+
+
+def measure_by_hand(name: str, seconds: float | None) -> str:
+    """Return the table row of a proof from written lemmas."""
+    module = BY_HAND[name]
+    cpu = cpu_seconds()
+    proof = prove(module.Model(), infer=False, time_limit=seconds)
+    size = f"{len(proof.lemmas)} | {count_lemma_lines(module)}"
+    return f"| `{name}` | {proof.outcome} | {', '.join(proof.unbounded)} | {size} | {cpu_seconds() - cpu:.0f} |"
+
+
 def main() -> None:
     """Print a table row for each case and seed."""
     parser = argparse.ArgumentParser(description=__doc__)
@@ -164,7 +195,18 @@ def main() -> None:
     parser.add_argument("--seed", action="append", type=int, help="default: 0")
     parser.add_argument("--seconds", type=float, help="as --time-limit of quorate prove")
     parser.add_argument("--sample", nargs="*", choices=SAMPLED, help="run these protocols from bug reports, or all")
+    parser.add_argument("--census", nargs="*", choices=census.FILES, help="only encode these protocols, or all")
+    parser.add_argument("--by-hand", nargs="*", choices=BY_HAND, help="run these proofs from written lemmas, or all")
     arguments = parser.parse_args()
+    if arguments.census is not None:
+        for line in census.take_census(arguments.census or list(census.FILES)):
+            print(line, flush=True)
+        return
+    if arguments.by_hand is not None:
+        print("| model | result | unbounded | lemmas | lines | CPU s |\n" + "|---" * 6 + "|")
+        for name in arguments.by_hand or BY_HAND:
+            print(measure_by_hand(name, arguments.seconds), flush=True)
+        return
     if arguments.sample is not None:
         print("| model | result | bound kept | first answer, wall s | wall s | CPU s |\n" + "|---" * 6 + "|")
         for name in arguments.sample or SAMPLED:

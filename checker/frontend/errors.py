@@ -200,7 +200,7 @@ ERROR_TEMPLATES: Mapping[str, ErrorTemplate] = MappingProxyType(
         "property-side-effect": ErrorTemplate(
             "{property} {does}",
             "a property must not have side effects",
-            "compute the value and return it",
+            "{advice}",
         ),
         "history-effect": ErrorTemplate(
             "the @history method {function} {does}",

@@ -101,7 +101,7 @@ def format_news(news: ProofNews, explain: Callable[[Trace], InductionGap]) -> st
     step = news.moments[-1].step.title
     rows = [("reason", f"{step} does not preserve {news.violated}{_describe_undeclared_sizes(news)}")]
     rows += _gap_rows(news, explain(news), news.violated)
-    return f"no verdict yet: inference goes on, and Ctrl-C ends it\n\n{format_labelled_rows(rows)}\n"
+    return f"no verdict yet: the proof goes on, and Ctrl-C ends it\n\n{format_labelled_rows(rows)}\n"
 
 
 def _format_kept_bound(bound: KeptBound) -> str:

@@ -184,7 +184,7 @@ def test_a_counterexample_is_shown_while_inference_goes_on_and_after_an_interrup
     monkeypatch.setattr(status.ProofStatus, "tell_counterexample", lambda *both: told.append(tell(*both)))
     monkeypatch.setattr(repairs, "infer_lemmas", wait_and_interrupt)
     done = prove(FILES["baton.py"])
-    assert "no verdict yet: inference goes on" in done.stderr
+    assert "no verdict yet: the proof goes on" in done.stderr
     assert "does not preserve one_owner" in done.stderr
     assert done.exit_code == 130
     assert "interrupted while inferring lemmas" in done.stdout

@@ -1,11 +1,14 @@
 """The argument for commit safety: its roles, its lemmas, its report, and small whole proofs."""
 
+import inspect
+
 import pytest
 
 from quorate.benchmarks.cases.unproved import textbook
 from quorate.benchmarks.cases.unproved.commits import (
     adopted_logs,
     flags,
+    granted,
     isr,
     keepers,
     reports,
@@ -21,6 +24,7 @@ from quorate.checker.pipeline.proving.search import ViolationSearch
 from quorate.checker.reporting.proof_brief import brief_report
 from quorate.checker.reporting.proof_json import as_data
 from quorate.checker.reporting.proof_text import ProofReport
+from quorate.models.kafka import Kafka
 from quorate.models.language import only
 from quorate.models.language.proofs import with_lemmas
 
@@ -131,3 +135,40 @@ def test_a_field_without_its_usual_meaning_is_named():
     argument = derive(textbook_commit.TextbookCommit.with_process(Boastful)()).argument
     assert "Stored.length is not a length that its sender holds" in argument.doubts
     assert argument.gaps
+
+
+def announcing(tmp_path, announcement):
+    """Return the model `granted`, changed so that every server is told who the primary is."""
+    source = inspect.getsource(granted)
+    for old, new in [
+        ("class Promote:\n", "class Promote:\n    primary: Ref[Server]\n"),
+        ("self.send(server, Promote(self.epoch))", announcement),
+        ("self.is_primary = True", "self.is_primary = m.primary == self.id"),
+        ("if m.epoch > self.epoch:", "if m.epoch > self.epoch and m.primary == self.id:"),
+    ]:
+        assert source.count(old) == 1
+        source = source.replace(old, new)
+    return load(tmp_path, source).Granted()
+
+
+@pytest.mark.slow
+def test_a_grant_may_go_to_all_and_name_its_leader(argument_alone, tmp_path):
+    model = announcing(tmp_path, "self.broadcast(Promote(server, self.epoch), to=Server)")
+    assert prove(model, jobs=1, time_limit=AMPLE).outcome is ProofOutcome.PROVED
+
+
+@pytest.mark.slow
+def test_a_grant_that_names_two_leaders_is_a_gap(tmp_path):
+    announcement = """self.broadcast(Promote(server, self.epoch), to=Server)
+        for other in self.members(Server):
+            self.send(server, Promote(other, self.epoch))"""
+    model = announcing(tmp_path, announcement)
+    assert derive(model).argument.gaps[0].what == "Promote names one leader for a round"
+
+
+@pytest.mark.slow
+def test_the_announcement_of_kafka_is_no_possible_bug_and_each_doubt_is_told_once():
+    commits = derive(Kafka())
+    assert not any("names one leader" in gap.what for gap in commits.argument.gaps)
+    doubts = commits.describe_gap().doubts
+    assert len(doubts) == len(set(doubts)) > 0

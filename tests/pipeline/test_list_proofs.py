@@ -7,7 +7,10 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import ProofOutcome, prove
+from quorate.checker.engines.symbolic import prove as symbolic_prove
 from quorate.checker.engines.symbolic.prove import Prover
+from quorate.checker.pipeline.proving import repairs
+from quorate.checker.pipeline.proving.search import ViolationSearch
 from quorate.models.language import (
     AtMost,
     Cluster,
@@ -250,3 +253,40 @@ def test_a_count_of_processes_is_a_majority_at_any_size_only_if_it_says_so():
     assert prove(Poll(), any=["voters"], jobs=1, infer=False).outcome is ProofOutcome.PROVED
     assert prove(TwoVotesWin(), jobs=1, infer=False).outcome is ProofOutcome.PROVED
     assert prove(TwoVotesWin(), any=["voters"], jobs=1, infer=False).violation.takes == {"voters": 4}
+
+
+def test_the_fallback_does_not_repeat_the_default_check(monkeypatch):
+    inferences = set()
+    long_walks = []
+    monkeypatch.setattr(repairs, "infer_lemmas", lambda *arguments, lists, **options: inferences.add(lists))
+    monkeypatch.setattr(ViolationSearch, "_surveys", (None, False))  # a small model gets no default check
+    monkeypatch.setattr(ViolationSearch, "_explore", lambda search, walks_far: long_walks.append(walks_far))
+    assert prove(Unordered(), jobs=1, infer=True).outcome is ProofOutcome.NOT_PROVED
+    assert inferences == {True, False}
+    assert long_walks.count(True) == 1
+
+
+class Crossing(Counter):
+    @lemma
+    def low_stays_low(self) -> bool:
+        return self.low <= 50
+
+    @lemma
+    def low_is_near_middle(self) -> bool:
+        return self.middle <= self.low + 1
+
+
+def test_a_large_proof_without_inference_shows_its_first_counterexample_at_once(monkeypatch):
+    monkeypatch.setattr(symbolic_prove, "LARGE_PROOF", 1)
+    events = []
+    proof = prove(
+        Crossing(),
+        jobs=1,
+        infer=False,
+        news=events.append,
+        progress=lambda done, total, obligation: events.append(done),
+    )
+    assert len(proof.failures) > 1
+    (trace,) = [event for event in events if not isinstance(event, int)]
+    assert trace is proof.failures[0].trace
+    assert isinstance(events[events.index(trace) + 1], int)  # an obligation follows

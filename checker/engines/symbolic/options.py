@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 
+from ....traces import Trace
 from ...core.results.proof import Obligation
 from .deadline import Limit
 
@@ -25,6 +26,8 @@ class ProofOptions:
     progress: Progress = lambda done, total, obligation: None
     gives_up: Callable[[str], bool] = lambda name: False
     """Called with the property of each failed obligation of a large proof. If it returns true, the induction ends."""
+    on_counterexample: Callable[[Trace], None] = lambda trace: None
+    """Called with each counterexample to induction of a large proof that goes on."""
     suspects: frozenset[str] = frozenset()
     """The steps whose obligations come first. For `gives_up`, one of these has failed if it is merely hard."""
     omits: bool = False

@@ -44,7 +44,7 @@ from .options import ProofOptions as ProofOptions
 from .solving.induction import Induction
 from .solving.instances import SmallInstance
 from .solving.obligations import POSTPONED, ObligationSolver, SolverDecision
-from .solving.workers import DecisionEvent, ProgressEvent, decide_all
+from .solving.workers import Agenda, DecisionEvent, Event, HardSuspect, ProgressEvent, decide_all, failed_obligation
 from .system.unrolling import initial_transitions
 
 ENCODING_TIMEOUT = "the time limit was reached while encoding the model"
@@ -53,28 +53,8 @@ LARGE_PROOF = 100
 """The number of obligations from which finishing a failed induction may cost more than searching for a violation."""
 
 
-@dataclass(frozen=True)
-class Agenda:
-    """The ordered obligations, the assumed properties and the omitted guards and statements."""
-
-    work: tuple[Obligation, ...] = ()
-    assumed: tuple[str, ...] = ()
-    weakened: tuple[str, ...] = ()
-    omitted: tuple[str, ...] = ()
-
-
-@dataclass(frozen=True)
-class HardSuspect:
-    """A notice that an obligation of a suspect step has to wait for its full attempt."""
-
-    postponed: DecisionEvent
-
-
 Known = Mapping[Obligation, SolverDecision]
 """The obligations that an earlier attempt has proved."""
-
-Event = HardSuspect | Agenda | ProgressEvent | DecisionEvent
-"""A message from the solver subprocess."""
 
 
 @dataclass(frozen=True)
@@ -155,11 +135,13 @@ class Prover:
                     collector.record(event)
                     if isinstance(event, Agenda):
                         self.options.on_encoded()
-                    failed = _failed_obligation(event) if len(collector.agenda.work) >= LARGE_PROOF else None
+                    failed = failed_obligation(event) if len(collector.agenda.work) >= LARGE_PROOF else None
                     if failed is not None and self.options.gives_up(failed.property):
                         if isinstance(event, HardSuspect):
                             collector.record(event.postponed)
                         break
+                    if failed is not None and isinstance(event, DecisionEvent):
+                        collector.report_counterexample()
         except KeyboardInterrupt:
             interrupted = True
         return Proof(
@@ -441,7 +423,7 @@ class _ProofCollector:
     """Collector of events from the solver subprocess."""
 
     prover: Prover
-    agenda: Agenda = Agenda()
+    agenda: Agenda = field(default_factory=Agenda)
     latest: ProgressEvent | None = None
     outcomes: list[ObligationResult] = field(default_factory=list)
 
@@ -454,6 +436,12 @@ class _ProofCollector:
                 self.heartbeat()
             case DecisionEvent():
                 self.outcomes.append(self.prover.outcome(event, self.agenda.assumed))
+
+    def report_counterexample(self) -> None:
+        """Pass on the counterexample to induction of the latest outcome, if it has one."""
+        trace = self.outcomes[-1].trace
+        if trace is not None and trace.from_anywhere and trace.length:
+            self.prover.options.on_counterexample(trace)
 
     def heartbeat(self) -> None:
         """Report progress."""
@@ -471,13 +459,6 @@ class _ProofCollector:
 
 def _quote(places: Iterable[Place]) -> tuple[str, ...]:
     return tuple(dict.fromkeys(f"{place}: {place.source().strip()}" for place in places))
-
-
-def _failed_obligation(event: Event) -> Obligation | None:
-    if isinstance(event, HardSuspect):
-        return event.postponed.obligation
-    is_failure = isinstance(event, DecisionEvent) and event.decision.answer is not Answer.PROVED
-    return event.obligation if isinstance(event, DecisionEvent) and is_failure else None
 
 
 def _undecided(obligation: Obligation, reason: str) -> DecisionEvent:

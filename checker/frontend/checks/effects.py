@@ -60,7 +60,12 @@ def _changes_previous_state(program: ir.Program, history: str) -> Iterator[Model
 
 def _check_pure(program: ir.Program, title: str, *names: str) -> Iterator[ModelError]:
     for effect in find_effects(program, *names):
-        yield make_error("property-side-effect", effect.place, property=title, does=describe_effect(effect))
+        advice = "compute the value and return it"
+        if isinstance(effect, ir.Require):
+            advice = "make the condition part of the result; present(x) is a guard too, so test x is not None"
+        yield make_error(
+            "property-side-effect", effect.place, property=title, does=describe_effect(effect), advice=advice
+        )
 
 
 def _own_effects(program: ir.Program, name: str) -> Iterator[Effect]:

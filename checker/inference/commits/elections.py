@@ -217,11 +217,10 @@ class _Grants:
         """Add the lemmas."""
         argument, leaders = self.argument, self.argument.roles.leaders.cluster.name
         for grant in messages:
-            if grant.round and leaders in grant.receivers and leaders not in grant.senders:
-                is_granted = f"any(m.to == p.id and {grant.round} == t {grant.carrier.loops})"
-                if argument.holds(_for_authors(argument, is_granted)):
-                    self._add_grant(grant)
-                    return
+            may_grant = grant.round and leaders in grant.receivers and leaders not in grant.senders
+            if may_grant and (grantee := self._find_grantee(grant)):
+                self._add_grant(grant, grantee)
+                return
         shared = declared(argument.grammar.program.shared)
         counters = [f"t <= self.{field.name}" for field in shared if is_like(field.type, argument.ghosts.round_type)]
         if argument.roles.owner:
@@ -232,15 +231,31 @@ class _Grants:
         variants = [_for_authors(argument, counter) for counter in counters]
         argument.require("authors_were_counted", "each leader took a new round", "election once", *variants)
 
-    def _add_grant(self, grant: Message) -> None:
+    def _find_grantee(self, grant: Message) -> str:
+        """Return the source of the process to which a message grants its round, or "" if it grants none.
+
+        That is its receiver, unless it goes to several processes and names the leader in a field.
+        """
+        argument = self.argument
+        fields = grant.carrier.like(ir.RefT(argument.roles.leaders.cls))
+        grantees = []
+        for grantee in ["m.to", *(field.text for field in fields)]:
+            is_granted = f"any({grantee} == p.id and {grant.round} == t {grant.carrier.loops})"
+            if argument.holds(_for_authors(argument, is_granted)):
+                grantees.append(grantee)
+        unique = [grantee for grantee in grantees if argument.holds(_is_granted_once(grant, grantee))]
+        # A named leader that is not unique is the more telling gap.
+        return next(iter(unique or grantees[::-1]), "")
+
+    def _add_grant(self, grant: Message, grantee: str) -> None:
         argument, ghosts = self.argument, self.argument.ghosts
-        is_granted = f"m.to == p.id and {grant.round} == t"
+        is_granted = f"{grantee} == p.id and {grant.round} == t"
         members = grant.carrier.like(ir.SetT(ir.RefT(argument.roles.replicas.cls)))
         if ghosts.members_field and members:
             is_granted += f" and {members[0].text} == {ghosts.members}[t]"
         text = _for_authors(argument, f"any({is_granted} {grant.carrier.loops})")
         argument.require("authors_were_granted", f"each leader has had {grant.title}", "election once", text)
-        text = grant.twin.always(grant.carrier.always(f"{grant.round} != {of_twin(grant.round)} or m.to == o.to"))
+        text = _is_granted_once(grant, grantee)
         argument.require("grants_are_sent_once", f"{grant.title} names one leader for a round", "election once", text)
         variants = []
         for master in self._master_fields(grant):
@@ -249,7 +264,7 @@ class _Grants:
         meaning = f"the sender of {grant.title} has counted its round"
         argument.offer("grants_were_counted", meaning, "election", *variants)
         if ghosts.members_field and members:
-            self._add_members(grant, members[0])
+            self._add_members(grant, grantee, members[0])
 
     def _master_fields(self, grant: Message) -> Iterator[Part]:
         program = self.argument.grammar.program
@@ -259,10 +274,10 @@ class _Grants:
                 for field in process.fields:
                     yield Part(f"self.{cluster.name}[m.sender].{field.name}", field.type, field.name)
 
-    def _add_members(self, grant: Message, members: Part) -> None:
+    def _add_members(self, grant: Message, grantee: str, members: Part) -> None:
         """Add that each leader is among the replicas which all earlier leaders had to hear from."""
         argument, ghosts, p, q = self.argument, self.argument.ghosts, self.argument.ghosts.p, self.argument.ghosts.q
-        is_member = f"{of_twin(grant.round)} < {grant.round} or o.to in {members.text}"
+        is_member = f"{of_twin(grant.round)} < {grant.round} or {of_twin(grantee)} in {members.text}"
         text = grant.twin.always(grant.carrier.always(is_member))
         meaning = f"each leader is in {members.title} of every round up to its own"
         argument.require("leaders_were_members", meaning, "election closed", text)
@@ -276,3 +291,9 @@ class _Grants:
         argument.offer("members_only_shrink", meaning, "election", *variants)
         text = f"all(frozenset(p.{ghosts.members_field}) == {ghosts.members}[{p.round}] {p.loop} if {p.leads})"
         argument.require("leaders_keep_their_members", f"a leader's {ghosts.members_field} is fixed", "leader", text)
+
+
+def _is_granted_once(grant: Message, grantee: str) -> str:
+    """Return the source of the claim that all grants of a round are for the same process."""
+    claim = f"{grant.round} != {of_twin(grant.round)} or {grantee} == {of_twin(grantee)}"
+    return grant.twin.always(grant.carrier.always(claim))

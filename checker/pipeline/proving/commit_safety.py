@@ -96,7 +96,8 @@ class CommitArgument:
             protocol = self._at_sampled_bounds(self.inferred().protocol)
             with keeping(Kept(is_reported=False)):  # it refutes a lemma of ours, and none of the model's invariants
                 run = _shortened(protocol, gap.lemma, gap.path, self.model.protocol).found
-        return FailedArgument(self._roles, f"it is false that {gap.what}", tuple(self.argument.doubts), run)
+        doubts = tuple(dict.fromkeys(self.argument.doubts))
+        return FailedArgument(self._roles, f"it is false that {gap.what}", doubts, run)
 
     def describe_failure(self, proof: Proof) -> FailedArgument:
         """Describe the first obligation that the solver did not prove, and the lemmas that it had to drop."""
@@ -113,7 +114,7 @@ class CommitArgument:
             broken += " (undecided)"
         dropped = [name for name in proof.dropped if name not in self.argument.goals]
         doubts = (*self.argument.doubts, *(f"it is not proved that {meanings[name]}" for name in dropped))
-        return FailedArgument(self._roles, broken, doubts)
+        return FailedArgument(self._roles, broken, tuple(dict.fromkeys(doubts)))
 
     @property
     def _roles(self) -> str:

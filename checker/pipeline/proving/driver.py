@@ -68,6 +68,9 @@ class ProofDriver:
         jobs = request.jobs or available_cpus()
         limit = OBLIGATION_WORK if request.time_limit is None else request.time_limit
         options = ProofOptions((), request.any, request.k, limit, request.seed, jobs, self._status.show_obligation)
+        if request.infer is False and not request.houdini:
+            # The user is writing lemmas, and need not wait for the other obligations. Inference picks its own state.
+            options = replace(options, on_counterexample=self._status.tell_first_counterexample)
         free = (*self._scopes.widest, *request.any)
         seconds = request.time_limit or STUCK_SECONDS
         self._search = ViolationSearch(self._goal, free, seconds, request.seed, request.jobs, report_stage)

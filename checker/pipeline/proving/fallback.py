@@ -22,7 +22,7 @@ def without_lists(attempts: Attempts, failed: ScopedProof | None) -> Attempts:
     """
     return replace(
         attempts,
-        options=replace(attempts.options, lists=False),
+        options=replace(attempts.options, lists=False, on_counterexample=lambda trace: None),
         status=attempts.status.without_news(),
         warnings=list(attempts.goal.notes),
         unproved=() if failed is None else _encoded_scope(attempts, failed),

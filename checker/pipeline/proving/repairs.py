@@ -147,12 +147,16 @@ class Repairs:
 
     def _infer(self, failed: ScopedProof, seeds: Sequence[str]) -> ScopedProof:
         """Look for lemmas, unless a default check finds a counterexample meanwhile."""
+        search = self._attempts.search
         try:
-            with SideJobs(self._attempts.search.as_default_check, self._attempts.options.jobs) as side_jobs:
-                return self._argue_or_search(failed, seeds, side_jobs)
+            with SideJobs(search.as_default_check, self._attempts.options.jobs) as side_jobs:
+                result = self._argue_or_search(failed, seeds, side_jobs)
         except Refuted as refuted:
-            self._attempts.search.record(refuted.evidence)
+            search.record(refuted.evidence)
             return failed
+        if side_jobs.has_checked:
+            search.record(None)
+        return result
 
     def _argue_or_search(self, failed: ScopedProof, seeds: Sequence[str], side_jobs: SideJobs) -> ScopedProof:
         """Try the argument for commit safety, and then search for lemmas about each view of the messages.

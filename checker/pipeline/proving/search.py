@@ -114,10 +114,16 @@ class ViolationSearch:
     def as_default_check(self) -> Evidence:
         """Return what a default check finds within the proof's scope. It adds long walks to the second stage."""
         is_small = self._surveys[1]
-        return None if is_small or not self._bounds.raisable else self._explore(walks_far=True)
+        if is_small or not self._bounds.raisable or "_is_checked" in vars(self):
+            return None
+        return self._explore(walks_far=True)
 
     def record(self, evidence: Evidence) -> None:
-        """Make what that check has found the result of the search. It is shrunk only here, where a stop can keep it."""
+        """Make what that check has found the result of the search. It is shrunk only here, where a stop can keep it.
+
+        The check may have run in a worker, so only this call keeps a later inference from repeating it.
+        """
+        vars(self)["_is_checked"] = True
         vars(self)["thorough"] = self._shrink(evidence)
 
     def _explore(self, walks_far: bool) -> Evidence:

@@ -83,6 +83,8 @@ class SideJobs:
         self._jobs: list[Job[Any]] = [self._check]
         self._cores = cores
         self._due = time.monotonic() + PATIENCE_SECONDS
+        self.has_checked = False
+        """Whether the default check has ended without a counterexample."""
 
     def add(self, function: Callable[[Heartbeat], T]) -> Job[T]:
         """Queue a job."""
@@ -113,8 +115,11 @@ class SideJobs:
 
     def finish_check(self) -> None:
         """Wait for the default check, if it is due. Raises: `Refuted`."""
-        if time.monotonic() >= self._due and (evidence := self._check.result(lambda: None)):
+        if time.monotonic() < self._due:
+            return
+        if evidence := self._check.result(lambda: None):
             raise Refuted(evidence)
+        self.has_checked = True
 
     def __enter__(self) -> Self:
         return self

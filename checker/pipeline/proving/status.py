@@ -60,6 +60,11 @@ class ProofStatus:
         if self._news is not None:
             self._news(trace)
 
+    def tell_first_counterexample(self, trace: Trace) -> None:
+        """Pass on a counterexample, unless the user already has one to work on."""
+        if self._counterexample is None:
+            self.tell_counterexample(trace)
+
     @contextmanager
     def seeking_counterexample(self, find: Callable[[], Trace | None]) -> Iterator[None]:
         """Look for a counterexample beside the work within the block. It cannot change the verdict."""

@@ -1,12 +1,13 @@
-"""Solve obligations in parallel subprocesses."""
+"""Solve obligations in parallel subprocesses, and the events that those report."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Generator, Iterator, Sequence
 from contextlib import closing
+from dataclasses import dataclass
 from typing import NamedTuple
 
-from ....core.results.proof import Obligation
+from ....core.results.proof import Answer, Obligation
 from ....runtime.pool import map_unordered
 from .obligations import SolverDecision
 
@@ -26,6 +27,35 @@ class DecisionEvent(NamedTuple):
 
     obligation: Obligation
     decision: SolverDecision
+
+
+@dataclass(frozen=True)
+class Agenda:
+    """The ordered obligations, the assumed properties and the omitted guards and statements."""
+
+    work: tuple[Obligation, ...] = ()
+    assumed: tuple[str, ...] = ()
+    weakened: tuple[str, ...] = ()
+    omitted: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
+class HardSuspect:
+    """A notice that an obligation of a suspect step has to wait for its full attempt."""
+
+    postponed: DecisionEvent
+
+
+Event = HardSuspect | Agenda | ProgressEvent | DecisionEvent
+"""A message from the solver subprocess."""
+
+
+def failed_obligation(event: Event) -> Obligation | None:
+    """Return the obligation that an event reports as not proved, if there is one."""
+    if isinstance(event, HardSuspect):
+        return event.postponed.obligation
+    is_failure = isinstance(event, DecisionEvent) and event.decision.answer is not Answer.PROVED
+    return event.obligation if isinstance(event, DecisionEvent) and is_failure else None
 
 
 def decide_all(decide: Decide, work: Sequence[Obligation], jobs: int) -> Generator[ProgressEvent | DecisionEvent]:
