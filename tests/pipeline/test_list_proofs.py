@@ -269,7 +269,7 @@ def test_the_fallback_does_not_repeat_the_default_check(monkeypatch):
 class Crossing(Counter):
     @lemma
     def low_stays_low(self) -> bool:
-        return self.low <= 50
+        return self.low <= 1
 
     @lemma
     def low_is_near_middle(self) -> bool:
