@@ -170,7 +170,12 @@ def _gap_rows(trace: Trace, gap: InductionGap, name: str) -> Iterator[tuple[str,
         # The first notes say what the step has heard, which may be forged and so be missing from the state.
         yield from _rows("", [f"  {note}" for note in notes], len(format_circumstances(step)) + MAX_CHANGES)
     samples = pluralise(gap.sampled, "sampled state")
-    if gap.unreached:
+    if not gap.sampled:
+        yield (
+            "unseen",
+            "no state could be sampled with these parameters; if no run starts with them, a lemma can say so",
+        )
+    elif gap.unreached:
         yield "unseen", f"none of {samples} has {' with '.join(gap.unreached)}"
     else:
         yield "unseen", f"no few facts set this state apart from {samples}"

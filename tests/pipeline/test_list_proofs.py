@@ -19,7 +19,10 @@ from quorate.models.language import (
     Range,
     action,
     cluster,
+    default_proof,
     durable,
+    ghost,
+    history,
     invariant,
     lemma,
     require,
@@ -133,9 +136,34 @@ class SizesOfSteps(Sizes):
         return len([x for x in after.log if x]) + len([x for x in after.log if not x]) == len(self.log) + 1
 
 
-@pytest.mark.parametrize("model", [Sizes, SizesOfSteps])
-def test_the_proof_within_the_bound_stands_if_the_wider_one_fails(model):
-    proof = prove(model(), jobs=1, infer=False, time_limit=1)
+class SizesBesideSorting(Sizes):
+    """No property reads the ghost field, so its method is no obstacle to the induction."""
+
+    lowest: bool = ghost(False)
+
+    @history
+    def watch(self, before: SizesBesideSorting) -> None:
+        self.lowest = bool(self.log) and sorted(self.log)[0]
+
+
+@default_proof("has_a_length", unbounded=["entries"])
+class SizesAsPremise(Sizes):
+    @invariant
+    def has_a_length(self) -> bool:
+        return len(self.log) >= 0
+
+
+@pytest.mark.parametrize(
+    ("model", "options"),
+    [
+        (Sizes, {}),
+        (SizesOfSteps, {}),
+        (SizesBesideSorting, {}),
+        (SizesAsPremise, {"lemmas": ["parts_add_up"]}),
+    ],
+)
+def test_the_proof_within_the_bound_stands_if_the_wider_one_fails(model, options):
+    proof = prove(model(), jobs=1, infer=False, time_limit=1, **options)
     assert (proof.outcome, proof.unbounded) == (ProofOutcome.PROVED, ())
     (warning,) = proof.warnings
     assert (warning.code, warning.subject) == (Code.BOUND_KEPT, "entries")
@@ -299,3 +327,15 @@ def test_a_large_proof_without_inference_shows_its_first_counterexample_at_once(
     (trace,) = [event for event in events if not isinstance(event, int)]
     assert trace is proof.failures[0].trace
     assert isinstance(events[events.index(trace) + 1], int)  # an obligation follows
+
+
+class NeedsCompany(Poll):
+    @invariant
+    def one_winner(self) -> bool:
+        return sum(voter.choice is not None for voter in self.voters) >= 2 or not self.wins(True)
+
+
+def test_a_violation_in_a_smaller_cluster_refutes_a_proof_for_any_size():
+    assert prove(NeedsCompany(), jobs=1, infer=False).outcome is ProofOutcome.PROVED
+    violation = prove(NeedsCompany(), any=["voters"], jobs=1, infer=False).violation
+    assert violation.trace.system.protocol.parameters["voters"] == 1

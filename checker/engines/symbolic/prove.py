@@ -180,9 +180,8 @@ class Prover:
         def work() -> Iterator[bool]:
             context = replace(self.context(), failures=True)
             try:
-                with suppress(ModelError):
-                    self._encode_all(context, properties)
-            except LimitReached:
+                self._encode_all(context, properties)
+            except (ModelError, LimitReached):  # the rest of the code has not been seen
                 yield True
             yield bool(context.list_uses)
 
@@ -264,7 +263,8 @@ class Prover:
                 yield _undecided(Obligation("execution", "", "a step"), ENCODING_TIMEOUT)
                 return
             yield Agenda(work, tuple(p.name for p in assumed))
-            yield from self._decide(lambda obligation, quick: tasks.decide(obligation, quick=quick), work)
+            context = tasks.induction.context
+            yield from self._decide(lambda obligation, quick: tasks.decide(obligation, quick=quick), work, context)
 
         collector = _ProofCollector(self)
         for event in run_forked(events, collector.heartbeat):
@@ -287,9 +287,14 @@ class Prover:
         return list(dict.fromkeys(run_forked(work))) if ghosts else []
 
     def _decide(
-        self, decide: Callable[[Obligation, bool], SolverDecision], work: Sequence[Obligation]
+        self, decide: Callable[[Obligation, bool], SolverDecision], work: Sequence[Obligation], context: EncodingContext
     ) -> Iterator[Event]:
-        """Give every obligation a short try, and the hard ones more time only as long as none has failed."""
+        """Give every obligation a short try, and the hard ones more time only as long as none has failed.
+
+        If lists are encoded, one that runs out of time has failed too. Claims that need an induction over a list
+        would each use their whole limit, while an attempt without those encodings may be waiting.
+        """
+        is_impatient = context.lists and bool(context.list_uses)
         hard, is_refuted = list[DecisionEvent](), False
         ordered = sorted(work, key=lambda obligation: obligation.action not in self.options.suspects)
         for event in decide_all(lambda obligation: decide(obligation, True), ordered, self.options.jobs):
@@ -308,7 +313,8 @@ class Prover:
                     yield later._replace(done=len(work) - len(waiting), total=len(work))
                     continue
                 spent = waiting.pop(later.obligation).decision.seconds
-                is_refuted = bool(later.decision.states)
+                is_proved = later.decision.answer is Answer.PROVED
+                is_refuted = bool(later.decision.states) or (is_impatient and not is_proved)
                 yield later._replace(decision=replace(later.decision, seconds=later.decision.seconds + spent))
         yield from waiting.values()
 
@@ -384,7 +390,7 @@ class Prover:
             property_ = self.properties[obligation.property]
             return tasks.decide(obligation, property_, property_ in steps, quick)
 
-        yield from self._decide(decide, work)
+        yield from self._decide(decide, work, tasks.induction.context)
 
     def _tasks(
         self, context: EncodingContext, assumed: Sequence[ir.Property], others: Sequence[ir.Property], k: int

@@ -65,7 +65,7 @@ class Attempts:
     ) -> ScopedProof:
         """Attempt the proof in the first scope that can be encoded and in which the solver sees no spurious failure.
 
-        A failed induction never narrows the scope, since the narrower one may merely hide a bug. For the same
+        A failed induction does not narrow the scope here, since the narrower one may merely hide a bug. For the same
         reason, a second attempt `must_encode` its scope. Nor does a ghost field of the proof narrow it: the steps in
         which that overflows are missing from the induction. Lemmas from samples come with `tentative` options.
         """
@@ -84,6 +84,7 @@ class Attempts:
                 if error.code not in ENCODING_ERRORS or must_encode:
                     raise
                 obstacles[scope] = error
+                kept.clear()  # initial states are encoded late, so this scope may have been explained already
                 if not scopes:
                     raise refuse(model, self.goal.invariants, options, obstacles) from error
                 continue

@@ -124,6 +124,8 @@ class ProofDriver:
         if start.proof.outcome is ProofOutcome.PROVED:
             # With saved lemmas, a proof takes seconds. It must not wait minutes for a wider one in every run.
             attempts = replace(attempts, most_seconds=SHORT_WORK.seconds)
+            if not first.proof.failures:  # inference needs a counterexample, and the solver has found none
+                attempts = replace(attempts, request=replace(attempts.request, infer=False))
         try:
             result = self._finish(attempts, first)
         except ModelError as error:

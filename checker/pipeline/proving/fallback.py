@@ -40,7 +40,7 @@ def is_final(attempts: Attempts, result: ScopedProof) -> bool:
 
 def may_differ(attempts: Attempts, result: ScopedProof) -> bool:
     """Return whether the fallback may have other formulas than an attempt."""
-    return _depends_on_lists(replace(attempts.options, unbounded=_encoded_scope(attempts, result)), result)
+    return _depends_on_lists(attempts, replace(attempts.options, unbounded=_encoded_scope(attempts, result)), result)
 
 
 def widen_either_way(attempts: Attempts, bounded: ScopedProof, *, infers: bool) -> ScopedProof:
@@ -50,7 +50,7 @@ def widen_either_way(attempts: Attempts, bounded: ScopedProof, *, infers: bool) 
     if wider is not bounded or bounded.proof.outcome is not ProofOutcome.PROVED or not lifted:
         return wider
     options = replace(attempts.options, unbounded=(*bounded.scope, *lifted), omits=True)
-    if not options.lists or not _depends_on_lists(options, bounded):
+    if not options.lists or not _depends_on_lists(attempts, options, bounded):
         return bounded
     return widen_by_omitting(without_lists(attempts, None), bounded, infers=infers)
 
@@ -62,10 +62,11 @@ def is_better(fallback: ScopedProof, first: ScopedProof) -> bool:
     return first.proof.outcome is not ProofOutcome.PROVED or not set(fallback.scope) <= set(first.scope)
 
 
-def _depends_on_lists(options: ProofOptions, result: ScopedProof) -> bool:
+def _depends_on_lists(attempts: Attempts, options: ProofOptions, result: ScopedProof) -> bool:
     model = result.model
     prover = Prover(model.protocol, model.program, options)
-    return prover.depends_on_lists(prover.find_properties((*result.proof.invariants, *model.lemmas)))
+    requested = (*(attempts.request.lemmas or ()), *attempts.request.houdini)
+    return prover.depends_on_lists(prover.find_properties((*result.proof.invariants, *model.lemmas, *requested)))
 
 
 def _encoded_scope(attempts: Attempts, result: ScopedProof) -> Scope:

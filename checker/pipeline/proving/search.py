@@ -101,6 +101,7 @@ class ViolationSearch:
     def thorough(self) -> Evidence:
         """The result of both stages."""
         evidence, is_small = self._surveys
+        evidence = evidence or self._in_smaller_clusters()
         if not evidence:
             groups = (ParameterRole.CLUSTER, ParameterRole.SYMBOLS)
             sizes = [name for name in self.free if self._bounds.roles.get(name) in groups]
@@ -111,10 +112,22 @@ class ViolationSearch:
             return evidence
         return self._shrink(self._explore(walks_far=False))
 
+    def _in_smaller_clusters(self) -> Violation | None:
+        """Survey each cluster of any size at the sizes below the declared one, which the proof covers too."""
+        bounds = self._bounds
+        for name in (cluster.name for cluster in self.goal.plain.program.clusters if cluster.name in self.free):
+            for size in range(1, bounds.declared[name]):
+                with suppress(ModelError):  # the model may reject the size, or have no initial state at it
+                    parameters = self.goal.plain.protocol.with_parameters(**{name: size}).parameters
+                    evidence, _ = self._survey(self._query.problem_at(parameters))
+                    if isinstance(evidence, Violation):
+                        return evidence
+        return None
+
     def as_default_check(self) -> Evidence:
         """Return what a default check finds within the proof's scope. It adds long walks to the second stage."""
         is_small = self._surveys[1]
-        if is_small or not self._bounds.raisable or "_is_checked" in vars(self):
+        if is_small or not self._bounds.raisable or self._is_checked:
             return None
         return self._explore(walks_far=True)
 
@@ -125,6 +138,11 @@ class ViolationSearch:
         """
         vars(self)["_is_checked"] = True
         vars(self)["thorough"] = self._shrink(evidence)
+
+    @cached_property
+    def _is_checked(self) -> bool:
+        """False until `record` has been called."""
+        return False
 
     def _explore(self, walks_far: bool) -> Evidence:
         try:
