@@ -212,8 +212,10 @@ def test_proof_keys_are_documented() -> None:
 
 
 def test_readme_has_install_command_and_ci_marker() -> None:
-    install, test = blocks("README.md", "sh")
-    assert install.startswith("python3 -m venv .venv && .venv/bin/pip install . && .venv/bin/quorate check raft")
+    install, test, raft = blocks("README.md", "sh")
+    assert install == "python3 -m venv .venv && .venv/bin/pip install .\n"
+    assert raft == ".venv/bin/quorate check raft\n"
+    assert test in "".join(read("README.md").splitlines(keepends=True)[:20])
     assert "<!-- the test command -->\n```sh\n" + test in (ROOT / "README.md").read_text()
 
 

@@ -64,6 +64,27 @@ def test_commands_print_the_documented_output(page):
     assert_console_examples(page)
 
 
+def test_the_front_page_shows_the_first_example_of_the_readme():
+    assert blocks("docs/index.md", "python") == [FILES["vote.py"]]
+    (shown,) = blocks("docs/index.md", "console")
+    assert shown == blocks("README.md", "console")[0].replace(".venv/bin/", "")
+
+
+def test_the_first_example_holds_with_a_durable_vote():
+    Path("vote.py").write_text(FILES["vote.py"].replace("= volatile(", "= durable("))
+    assert run("check", "vote.py", "--strict")[0] == 0
+
+
+def test_phases_and_budgets_are_shown_only_on_request():
+    command = ["check", "raft", "--with", "forgetful.py", "--property", "single_leader_per_epoch", "-p", "crashes=1"]
+    brief = run(*command, "--symmetry")[1]
+    verbose = run(*command, "--symmetry", "-v")[1]
+    for detail in ("timeout()  [initialise]", "crash left"):
+        assert detail not in brief
+        assert detail in verbose
+    assert "crashes\n" in brief
+
+
 def test_tutorial_output_and_diagram_match():
     assert_console_examples("docs/start.md")
     assert Path("lost.svg").read_text() == (ROOT / "docs/start.svg").read_text()

@@ -5,7 +5,7 @@ from __future__ import annotations
 import traceback
 
 from ...models.language import ModelError
-from ...traces import EXPORTERS
+from ...traces.export.text import export_brief
 from ..core import LimitExceeded, ModelFailed, SelfCheckFailed
 from ..frontend import ModelErrors
 from ..loading.model_errors import as_model_error, relativize_error
@@ -72,7 +72,7 @@ def _format_errors(failure: ModelErrors) -> str:
 def _format_trace(failure: ModelFailed) -> str:
     if failure.found is None:
         return "the search stopped before the trace was reconstructed"
-    return EXPORTERS["text"](failure.found).rstrip()
+    return export_brief(failure.found).rstrip()
 
 
 def _format_internal_error(failure: BaseException) -> str:

@@ -166,7 +166,7 @@ def _gap_rows(trace: Trace, gap: InductionGap, name: str) -> Iterator[tuple[str,
     yield from _rows("state", list(_format_state(gap)))
     if trace.length:
         *_, (step, notes) = annotate_steps(trace)
-        yield "step", format_headline(trace, trace.length)
+        yield "step", format_headline(trace, trace.length, has_phase=False)
         # The first notes say what the step has heard, which may be forged and so be missing from the state.
         yield from _rows("", [f"  {note}" for note in notes], len(format_circumstances(step)) + MAX_CHANGES)
     samples = pluralise(gap.sampled, "sampled state")

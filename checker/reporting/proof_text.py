@@ -16,6 +16,7 @@ from ...models.language.diagnostics import Code
 from ...models.language.parameters import format_parameter_value
 from ...traces import Trace
 from ...traces.display.model_values import pluralise
+from ...traces.export.text import export_text
 from ..core.results.proof import Answer, Obligation, ObligationResult, Proof, ProofOutcome
 from ..core.results.search_result import Violation, describe_assumptions
 from ..runtime.exit_status import ExitStatus
@@ -326,7 +327,7 @@ def format_proof_counterexample(proof: Proof) -> str:
         return f"{title}\n\n  the solver found none in a cluster that is small enough to show"
     if failure.obligation.part == "execution" and failure.trace.from_anywhere:
         title += "; if the first state is unreachable, add a lemma that excludes it"
-    return format_titled_trace(title, failure.trace)
+    return format_titled_trace(title, failure.trace, export_text)
 
 
 def format_refuting_run(proof: Proof) -> str:

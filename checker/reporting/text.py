@@ -12,6 +12,7 @@ import click
 from ...traces import EXPORTERS, Trace, needs
 from ...traces.display.model_values import format_bounds, pluralise, printable
 from ...traces.display.summaries import property_summaries
+from ...traces.export.text import export_brief
 from ...traces.replaying.lasso import describe_loop
 from ...traces.replaying.network_usage import find_repeats
 from ..core import Coverage, Result, StartState, StopReason, Verdict, Violation
@@ -302,7 +303,7 @@ def _actions(result: Result) -> str:
     return "\n".join(["actions", *map(str.__add__, lines, marks)]) if lines else ""
 
 
-def format_counterexample(violation: Violation, render: Callable[[Trace], str] = EXPORTERS["text"]) -> str:
+def format_counterexample(violation: Violation, render: Callable[[Trace], str] = export_brief) -> str:
     """Format a counterexample, or explain why it is unavailable."""
     of_property = violation.kind in ("invariant", "step invariant", "stuck", "temporal")
     title = "counterexample" + (f" to {violation.name}" if of_property else "")
@@ -335,7 +336,7 @@ _NO_TRACE = """\
   to get it, rerun the search and let it finish; if memory runs out, lower the bounds or add --disk FOLDER"""
 
 
-def format_titled_trace(title: str, trace: Trace) -> str:
+def format_titled_trace(title: str, trace: Trace, render: Callable[[Trace], str] = export_brief) -> str:
     """Format a trace under a title."""
-    steps = EXPORTERS["text"](trace).rstrip()
+    steps = render(trace).rstrip()
     return f"{click.style(title, bold=True)}\n\n{steps}"

@@ -23,6 +23,11 @@ class FieldChange(NamedTuple):
     old: Json
     new: Json
 
+    @property
+    def is_budget(self) -> bool:
+        """Whether it is the number of faults that are left, as in `crash left`. No field has a space in its name."""
+        return not self.owner and self.path.endswith(" left")
+
     def describe(self) -> str:
         """Return `old -> new` or, for a set or dict, the members that it gains and loses."""
         old, new = _format_members(self.old), _format_members(self.new)

@@ -28,7 +28,14 @@ def export_text(trace: TraceData, *, all_tests: bool = False) -> str:
     A counterexample to induction also shows its whole first state.
     """
     reasons = format_violation_lines(trace, in_full=True)
-    return _join_lines([*_list_step_lines(trace, all_tests), *reasons, *_format_legend(trace)]) + "\n"
+    steps = _list_step_lines(trace, all_tests=all_tests, is_brief=False)
+    return _join_lines([*steps, *reasons, *_format_legend(trace)]) + "\n"
+
+
+def export_brief(trace: TraceData) -> str:
+    """Render `format_steps`, and then the violation."""
+    steps = _list_step_lines(trace, all_tests=False, is_brief=True)
+    return _join_lines([*steps, *format_violation_lines(trace, in_full=True)]) + "\n"
 
 
 def export_tests(trace: TraceData) -> str:
@@ -37,8 +44,11 @@ def export_tests(trace: TraceData) -> str:
 
 
 def format_steps(trace: TraceData, *, all_tests: bool = False) -> str:
-    """Render the numbered steps with their changes, messages and tests, then the forged messages that they use."""
-    return _join_lines(_list_step_lines(trace, all_tests))
+    """Render the numbered steps with their changes, messages and tests, then the forged messages that they use.
+
+    Phases and the budgets of faults are left out. Beside a step, they look like parts of the model.
+    """
+    return _join_lines(_list_step_lines(trace, all_tests=all_tests, is_brief=True))
 
 
 def _join_lines(lines: Iterable[str]) -> str:
@@ -46,14 +56,15 @@ def _join_lines(lines: Iterable[str]) -> str:
     return "\n".join(map(printable, lines))
 
 
-def _list_step_lines(trace: TraceData, all_tests: bool) -> list[str]:
+def _list_step_lines(trace: TraceData, *, all_tests: bool, is_brief: bool) -> list[str]:
     lines, causes = [*format_first_state(trace)], find_causes(trace)
-    for step, notes in annotate_steps(trace):
+    for step, notes in annotate_steps(trace, budgets=not is_brief):
         number = step["number"]
         if number - 1 == trace.loop:
             lines.append(f"      {LOOP_STARTS}")
         notes += format_decisions(causes, number, all_tests=all_tests)
-        lines += [f"{number:>4}  {format_headline(trace, number)}", *(f"        {note}" for note in notes)]
+        headline = format_headline(trace, number, has_phase=not is_brief)
+        lines += [f"{number:>4}  {headline}", *(f"        {note}" for note in notes)]
     return [*lines, *_format_forgeries(trace)]
 
 
@@ -97,9 +108,10 @@ def _format_legend(trace: TraceData) -> list[str]:
     return ["protocol phases:", *lines] if lines else []
 
 
-def format_headline(trace: TraceData, number: int) -> str:
+def format_headline(trace: TraceData, number: int, *, has_phase: bool = True) -> str:
     """Format a step with its time and phase, if any: `servers[0] timeout() [initialise]`."""
-    heading, phase = trace.format_time(number) + format_encoded_step(trace.steps[number]), trace.phases[number]
+    heading = trace.format_time(number) + format_encoded_step(trace.steps[number])
+    phase = trace.phases[number] if has_phase else None
     return f"{heading}  [{phase}]" if phase else heading
 
 
@@ -122,15 +134,20 @@ def format_first_state(trace: TraceData) -> Iterator[str]:
     yield from (f"        {text}  {value}" for text, value in trace.values[0].items())
 
 
-def annotate_steps(trace: TraceData, sends: bool = True) -> Iterator[tuple[dict[str, Any], list[str]]]:
-    """Yield each step after the first state with notes: its circumstances, changes, losses and, if `sends`, sends."""
+def annotate_steps(
+    trace: TraceData, sends: bool = True, *, budgets: bool = True
+) -> Iterator[tuple[dict[str, Any], list[str]]]:
+    """Yield each step after the first state with notes: its circumstances, changes, losses and, if `sends`, sends.
+
+    With `budgets`, the changes include how many faults are left.
+    """
     flown = track_messages(trace)
     for before, step in itertools.pairwise(trace.steps):
         lost = [encode_envelope(trace.system, f.envelope) for f in flown if f.lost == step["number"]]
         notes = [
             *format_circumstances(step),
             *describe_calls(trace.intervals, step["number"]),
-            *_format_changes(trace, before, step, lost if step["kind"] != "lose" or step["sent"] else []),
+            *_format_changes(trace, before, step, lost if step["kind"] != "lose" or step["sent"] else [], budgets),
             *(_format_sends(step) if sends else ()),
             *trace.abstract_steps.get(step["number"], ()),
         ]
@@ -161,9 +178,11 @@ def format_cut(step: dict[str, Any]) -> Iterator[str]:
 
 
 def _format_changes(
-    trace: TraceData, before: dict[str, Any], step: dict[str, Any], lost: list[dict[str, Any]]
+    trace: TraceData, before: dict[str, Any], step: dict[str, Any], lost: list[dict[str, Any]], budgets: bool
 ) -> Iterator[str]:
-    changes = list_changed_parts(before["state"], step["state"])
+    changes = [
+        change for change in list_changed_parts(before["state"], step["state"]) if budgets or not change.is_budget
+    ]
     if trace.intervals:  # they have lines of their own
         changes = [change for change in changes if change.path.partition("[")[0] != "past"]
     if trace.intervals and trace.system.nodes:
