@@ -5,6 +5,10 @@
 OTHER is a checkout with a `.venv`, or a `quorate` executable. Each case runs on both in turn, first with an empty cache
 (cold) and then, if it has warm measures, again with that cache. Every gain is the median over the pairs, and is above 1
 if this checkout is better. Exits with 1 if two exhaustive searches at fixed bounds differ in their state counts.
+
+The case `four-terms` compares two threads with one in this checkout. Measures of wall time need an idle machine.
+`--twins` also counts builds, and the moves that machine code leaves to CPython. Two versions may cover different bounds
+in a default check, so read what each run covered beside its gain. Do not tune on `TWINS_SET_ASIDE`.
 """
 
 from __future__ import annotations

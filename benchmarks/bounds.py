@@ -26,6 +26,10 @@ controls. The kind `restated-held` is held out, and runs only if it is named.
 `--minimum` does only the required runs, without long walks, one at a time, stops at the first violation and does not
 shrink it. It takes a fraction of the time, and finds the same bugs on every machine. It also ignores a violation whose
 steps break the unchanged protocol too.
+
+The share found without rules is the closer one to a user's protocol. It is still too high, because the searches were
+tuned on these bugs. Mutants that differ only in their parameters count once. A mutant that is known to break only a
+rule need not be harmless: for most of those, these same runs were the only search for a broken guarantee.
 """
 
 from __future__ import annotations

@@ -7,6 +7,11 @@ Runs the default check on the bugs of `benchmarks.bounds`, each with an empty ca
 with shrinking but the engine, then look for a shorter trace and for a violation at each next lower bound. Updates
 `counterexamples.json` after each case, skips the cases that it holds, and prints a summary. Exits with 1 if a
 `requires` line is false.
+
+The *shortest* trace is the shorter of the recorded one, at whichever bounds, and that of a breadth-first search at the
+trace's bounds with room for two more messages. Where that search does not finish, a shorter trace may exist, so the
+ratios are lower limits. A busy machine leaves more searches undecided. Shrinking was tuned on a random sample of the
+mutants and on most of the reported and standalone bugs, but not on the held-out ones.
 """
 
 from __future__ import annotations

@@ -11,6 +11,10 @@ check of another version, that is timed after each `--check`. Times are wall-clo
 
 These two take programs of `benchmarks/cases/asyncio_programs`, and count CPU time with that of the nodes. `--asyncio`
 runs the plain `quorate check`. `--walks` takes straight and steered walks in turn, at the same bounds.
+
+The search by rounds was tuned on `commits-old-terms`, which is figure 8 of the Raft paper, and the walks on most of the
+asyncio programs. Neither is a blind test. Each branch of a steered walk needs a new process, so steered walks are the
+faster kind only on a node that starts cheaply and whose states repeat.
 """
 
 from __future__ import annotations

@@ -1,4 +1,7 @@
-"""CPU time and peak memory of `quorate follow` on etcd logs, relative to a baseline command."""
+"""CPU time and peak memory of `quorate follow` on etcd logs, relative to a baseline command.
+
+`benchmarks/etcd/build /tmp/cluster` builds the program, and `/tmp/cluster -seed 7 -lines N` writes such a log.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,10 @@
 """Time of whole proofs that start without any lemma, and the declared lemmas and invariants that they come to use.
 
 `--sample`, `--census` and `--by-hand` measure how far `prove` gets with protocols from bug reports.
+
+Inference was developed on `CASES`, which therefore overstate what it proves. Two of them do not start from nothing:
+Paxos uses its invariant `proposals_safe`, and Raft falls back on its bundled lemmas to show that no step fails.
+`SET_ASIDE` has the protocols of `cases/unproved/set_aside`, which run only if `--case` names them.
 """
 
 from __future__ import annotations

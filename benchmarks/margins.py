@@ -10,7 +10,9 @@ of that kind, such as "gradual rounds", that had been taken by then. If they all
 that seed, since its searches may call for further walks.
 
 With `--ablate`, the walks go on after a find, without the row of the table that made it. That shows for every row which
-bugs would be lost without it, since the other rows keep their seeds.
+bugs would be lost without it, since the other rows keep their seeds. Without the row that has a single node, for
+example, no seed could find `lone_commit`. Two rows that can each go may not go together, if each finds what the other
+would miss. A row that finds no bug first can still be needed: a pass names its cluster sizes and bounds as simulated.
 
 Updates `margins.json` after each bug, skips the work that it already holds, and writes `margins.md`. Exits with 1 if
 fewer than four of the five seeds find some bug.

@@ -6,6 +6,8 @@ Writes `table.json` and `table.md`. Exits with 1 if a count or a length differs 
 medium size has a dead action or a vacuous property, or an unchanged protocol is violated at the bounds of a mutant.
 Each row is one run in a fresh process without a compilation cache. Wall time includes compilation but not Python's
 start-up.
+
+A mutant's unchanged protocol is searched for a million states, and at least one step beyond the counterexample.
 """
 
 from __future__ import annotations

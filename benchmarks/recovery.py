@@ -5,6 +5,9 @@
 The states are the first of a breadth-first search at the declared bounds, for a model's first goal. The time is that
 of one thread. It includes the conversion of each state, the goal's predicates and the cross-checks, but neither the
 search that lists the states nor compilation.
+
+The ratio compares both engines on the states that the reference engine finished. Both start with empty tables, which
+lowers the ratio on few states.
 """
 
 from __future__ import annotations

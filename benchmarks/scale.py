@@ -1,6 +1,6 @@
 """Measure the cost of checkpoints, disk storage and clusters.
 
-    python -m benchmarks.scale --out scale.json      measure, and print the tables for README.md
+    python -m benchmarks.scale --out scale.json      measure, and print the tables
     python -m benchmarks.scale --read scale.json     print saved measurements
     python -m benchmarks.scale --invariance          compare all bundled models on 1, 2, 3 and 5 shards
 

@@ -5,6 +5,10 @@
 
 Each pair runs as whole commands on one thread: first with an empty cache, and then again. Exits with 1 if the two sides
 differ in their verdicts or their counts of states.
+
+By hand, a step invariant takes the place of a refinement, and `RecordedClient` that of an object. `--monitor` counts
+the states for two clients, with symmetry and `operations=4`. The monitor covers any number of operations only if the
+protocol has no counter that grows with them, so a check uses it only then.
 """
 
 from __future__ import annotations

@@ -6,6 +6,9 @@
 A budget limits only the work that is counted, so such a stage can take much longer on another model. This checks the
 public bugs and their corrected twins. It updates `stages.json` after each model and skips the models that it holds.
 It exits with 1 if it lists a stage.
+
+A stage is listed if it takes at least three CPU seconds, and over three times its counted work. The time that LLVM
+takes in its own process is left out, and the price of a build is included.
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""Compare a check of leads-to under fairness with TLC, on the same state machine and one thread each."""
+"""Compare a check of leads-to under fairness with TLC, on the same state machine and one thread each.
+
+The model is `cases/counterparts/fair_lock.py`, with one strong and two weak fairness conditions. TLC keeps its graph on
+disk, and may need less memory with a smaller `--heap`.
+"""
 
 from __future__ import annotations
 

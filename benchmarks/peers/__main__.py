@@ -4,8 +4,22 @@
                                [--out FILE]
 
 Run it from the repository root. Prints the table and writes FILE.json and FILE.md. Unavailable tools are listed as
-missing. Exits with 1 if a run fails, a state count is wrong or a property is violated. See benchmarks/README.md for the
-method and the tools.
+missing. Exits with 1 if a run fails, a state count is wrong or a property is violated. benchmarks/README.md lists the
+tools. TLC needs many minutes for the Paxos cases, nine managers and "Raft, middle", so it runs them only with --whole.
+
+- Wall time runs from process start to verdict, and quorate runs with --no-cache. Its search time excludes start-up and
+  compilation. CPU time includes helpers: both quorate and Java compile in the background.
+- Memory is the peak of the largest process; SPIN uses two processes for two threads. Bytes/state covers quorate's
+  fingerprint table, frontier and buffers.
+- TLC also checks Raft's step invariants, as `[][...]_vars`. A handler in `Raft.tla` maps a server's record to a new
+  record, as in the Python model. History is updated only from the server that took the step, since no other can add
+  to it.
+- The Promela model has one control location per process. Its monitor process and two derived counters add no states.
+  SPIN searches depth-first on one thread, and breadth-first with state hashes on two (-DBFS_PAR).
+- TLC's symmetry reduction is exact. stateright's sorts only part of the state, so it is not compared.
+- "Raft, any messages" uses different reductions, so compare its wall times and not its counts or rates. Both tools use
+  symmetry and cover every order, loss and repetition of messages. TLC stores each set of sent messages; in quorate a
+  state covers those with fewer messages.
 """
 
 from __future__ import annotations

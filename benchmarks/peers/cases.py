@@ -1,4 +1,11 @@
-"""The benchmark cases: models, sizes and the tools that run them."""
+"""The benchmark cases: models, sizes and the tools that run them.
+
+quorate and TLC agree on the distinct states, generated states and depth of two-phase commit, of "Raft, small", and of
+these sizes of Raft. The counts of "Raft, middle" and "Raft, large" come from quorate alone.
+
+    servers=2 entries=2 requests=2 values=2 crashes=1 duplicates=1    136,770    441,043    30
+    terms=3                                                            93,793    259,345    38
+"""
 
 from __future__ import annotations
 

@@ -3,7 +3,14 @@
     python -m benchmarks.proofs [--seeds N] [--mypyvy FOLDER] [--only NAME] [--time-limit SECONDS] [--out FILE]
 
 Run it from the repository root. Prints the table and writes FILE.json and FILE.md. Exits with 1 if a proof fails with
-any seed. See benchmarks/README.md for the method.
+any seed.
+
+Each row has the lemmas and their lines of code, the obligations, the seeds that succeed, and the solver, CPU and wall
+time of `quorate prove --jobs 1`. It also times `quorate bmc` and `quorate check` on one mutant; bounded model checking
+is meant for state spaces too large to enumerate.
+
+--mypyvy adds the examples of https://github.com/wilcoxjay/mypyvy, with the same z3. They are relational models that
+abstract messages and logs, whereas quorate proves its executable model, so the timings are not directly comparable.
 """
 
 from __future__ import annotations
