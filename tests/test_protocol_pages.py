@@ -1,4 +1,4 @@
-"""The protocol pages have current diagrams and link to methods that exist.
+"""The protocol pages have current diagrams and name classes and methods that exist.
 
 In a page, `<!-- bug: NAME -->` precedes the diagram of a mutant's counterexample, and `<!-- run: NAME -->` that of a
 run to a goal in `tests/models/goals.py`. Their steps are in `diagram_steps.txt`, in the form of
@@ -11,6 +11,7 @@ import ast
 import os
 import re
 from dataclasses import replace
+from importlib import import_module
 from pathlib import Path
 
 import pytest
@@ -24,6 +25,8 @@ from quorate.models.semantics import PropertyEvaluator, System
 from quorate.models.semantics.evaluator import violated_properties
 from quorate.traces import Moment, Trace
 
+from .manual import quoted
+from .manual import read as read_section
 from .models.counterexamples import label_successors, label_trace, read, write
 from .models.goals import GOALS
 from .tiers import thin
@@ -31,6 +34,7 @@ from .tiers import thin
 PAGES = sorted((Path(__file__).parent.parent / "docs" / "protocols").glob("[a-z]*.md"))
 STEPS = Path(__file__).with_name("diagram_steps.txt")
 METHOD = re.compile(r"\[`(\w+)\.(\w+)`\]\((.+?\.py)\)")
+IMPORT = re.compile(r"((?:`\w+`(?:, | or )?)+) from `([\w.]+)`")
 DIAGRAM = re.compile(r"<!-- (bug|run): (\S+) -->\n!\[([^\]\n]+)\]\((\S+)\)\n")
 
 
@@ -111,10 +115,15 @@ def test_page_shows_a_normal_run_and_two_bugs(page: Path) -> None:
     assert kinds.count("bug") >= 2
 
 
+def model_names(page: Path) -> list[str]:
+    """Return the models that the index lists for a page."""
+    (row,) = re.findall(rf"\({page.name}\) \|(.*)", (page.parent / "README.md").read_text())
+    return quoted(row)
+
+
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.stem)
 def test_page_has_the_recorded_state_counts(page: Path) -> None:
-    (row,) = re.findall(rf"\({page.name}\) \|(.*)", (page.parent / "README.md").read_text())
-    sizes = [size for name in re.findall(r"`(.+?)`", row) for size in load(name).model.sizes]
+    sizes = [size for name in model_names(page) for size in load(name).model.sizes]
     counts = {f"{figures.distinct:,}" for size in sizes for figures in (size.figures, size.symmetric) if figures}
     assert counts - set(re.findall(r"\d+(?:,\d{3})*", page.read_text())) == set()
 
@@ -125,11 +134,28 @@ def methods(file: Path) -> set[tuple[str, str]]:
     return {(cls.name, node.name) for cls in classes for node in cls.body if isinstance(node, ast.FunctionDef)}
 
 
-CHANGEABLE = [page for page in PAGES if "\n## To change a rule\n" in page.read_text()]
+def named_classes(page: Path) -> list[type]:
+    """Import each class that a page tells the reader to subclass."""
+    found = []
+    for names, module in IMPORT.findall(read_section(f"docs/protocols/{page.name}#To change a rule")):
+        assert "._" not in module, f"{module} is private"
+        found += [getattr(import_module(module), name) for name in quoted(names)]
+    return found
 
 
-@pytest.mark.parametrize("page", CHANGEABLE, ids=lambda page: page.stem)
+@pytest.mark.parametrize("page", PAGES, ids=lambda page: page.stem)
+def test_page_names_the_classes_of_its_models(page: Path) -> None:
+    expected = set()
+    for name in model_names(page):
+        model = load(name).model
+        expected |= set(System(model()).shape.classes.values()) or {model}
+    assert set(named_classes(page)) == expected
+
+
+@pytest.mark.parametrize("page", PAGES, ids=lambda page: page.stem)
 def test_documented_override_points_exist(page: Path) -> None:
+    assert METHOD.search(read_section(f"docs/protocols/{page.name}#To change a rule"))
     documented = METHOD.findall(page.read_text())
-    assert documented
     assert [(cls, name) for cls, name, file in documented if (cls, name) not in methods(page.parent / file)] == []
+    inherited = {base.__name__ for cls in named_classes(page) for base in cls.__mro__}
+    assert {cls for cls, _, _ in documented} <= inherited
