@@ -7,6 +7,9 @@
 The bound of a type is a claim, unless it is a `search_bound` or no code can observe it. A command must prove that no
 step exceeds it, or search the steps that do, or warn. Safety, recovery, temporal properties, proofs, replay and
 comparisons all use this answer. A limit is never raised within a run.
+
+Steps read a parameter by its name, through a derived parameter, or as the length of a `Map`. Code that lists the values
+up to it, as `domain(...)` or a loop over a `Map` does, only observes it.
 """
 
 from __future__ import annotations

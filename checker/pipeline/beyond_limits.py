@@ -5,6 +5,11 @@ keeps every parameter, and gives only the types more room. It does the same for 
 
 Each bound that has pruned a step ends in one of three ways: with a violation, with a warning, or on the `beyond` line.
 That line needs a finished search with enough room for every such step.
+
+The excess is an ordinary bound. It starts at 1, and rises until it suffices for every step from a state within the
+declared types. A counter can go on past any excess, so several such steps get only a short search, with `FAR_EXCESS`.
+The warning `undeclared-limit` means that a step stays pruned, the code raises an error beyond the limit, only the types
+of a specification forbid the step, or the search did not finish.
 """
 
 from __future__ import annotations

@@ -1,4 +1,10 @@
-"""The result of a check that a limit, an interrupt or an internal error has ended after a confirmed violation."""
+"""The result of a check that a limit, an interrupt or an internal error has ended after a confirmed violation.
+
+The violation stands, with the best trace so far. A limit, Ctrl-C or SIGTERM gives the warning `unfinished-report` and
+status 1, although `watch` ends with 130. An error of the model that only an edited trace has gives `failing-step` and
+status 1, and an internal error gives `internal-error` and status 4. An exception of the caller's own `progress`
+callback is still raised.
+"""
 
 from __future__ import annotations
 

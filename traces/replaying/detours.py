@@ -3,6 +3,8 @@
 A detour stands in for a recorded step: a few steps of the same process, and any expiries of timers, that have its
 effect. If values have shifted, it is the same step with the closest message or arguments. The search only
 proposes recordings. A plain replay of each decides whether it is a counterexample.
+
+Replay judges only the first few recordings. For an invariant or assertion, a short search then looks for any violation.
 """
 
 from __future__ import annotations

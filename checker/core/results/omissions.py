@@ -5,6 +5,16 @@ summary.
 
 Suppose that a literal `Range(0, 3)` overflows at `terms=4`. That search is skipped with a warning, since the user can
 write `Range(0, "terms")`. If `terms=4` merely has too many states, the summary says so under `left out`.
+
+A search is `too large` if one at those or lower bounds ran out of work, and `not tried` if the growth of smaller
+searches or the budget ruled it out. A higher bound is not listed if a finished search shows that it can add no state.
+These are the other things that can be left out:
+
+- a second round, if it has too many states or the bound on rounds is fixed;
+- larger searches and a part of the walks, on the reference engine or with costly steps;
+- runs at which a step would have too many arguments or forged messages, or a value be too wide for the native engine;
+- the runs with five processes, if the user has set the size of the cluster;
+- smaller clusters with `--never`, and other sizes and long walks with `--from`.
 """
 
 from __future__ import annotations

@@ -3,6 +3,10 @@
 If a pull request makes Raft refuse every vote, "one leader in a term" holds, since no state has a leader. Such a pass
 is withdrawn. With `-p entries=0` nothing is committed either, but the unchanged protocol is just as idle at those
 bounds, so that is excused.
+
+For a candidate change to a model without required witnesses, every witness counts. A model without a baseline is
+excused if a bound is below its default and another required witness is reached. If `--property` leaves out the required
+properties, a search of `MAX_STATES` looks for their witnesses, and the pass stands if it gives up.
 """
 
 from __future__ import annotations

@@ -5,6 +5,14 @@ number of faulty members. The sizes in between are tried too, but a failure ther
 says that the protocol is meant for them.
 
 A constraint may also tie the size, or the number of faulty members, to other bounds. Those then rise with the cluster.
+
+The next size depends on `at_most`:
+
+- If it is derived from the cluster's size, it is the next size at which that rises: 4 and 1, then 7 and 2.
+- If it is a parameter that steps read, or that `@fits` relates to the size, there is one more faulty process, and the
+  cluster grows in proportion: 3 and 1, then 5 and 2.
+- If it is a parameter that is 0, or an expression of one parameter, and `@fits` relates it to the size, it takes its
+  next value, at a size that `@fits` allows: 3 and 0, then 4 and 1.
 """
 
 from __future__ import annotations

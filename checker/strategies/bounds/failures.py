@@ -5,6 +5,17 @@
 
 The source can only suggest an explanation. A failure is dismissed once an experiment has removed it, and every other
 counts as it would at the declared bounds. If the experiment is undecided, the warning shows the trace.
+
+A failure is dismissed if it:
+
+- depends only on sizes, ranks and literals, or is an operation other than `raise` and `assert` in a smaller cluster,
+  and the same operation runs and succeeds at the declared sizes;
+- occurs in every initial state, but not at the declared bounds;
+- exceeds a literal range, and no property fails in the next `WIDENED_STATES` states once the range is `SLACK` wider;
+- maps to a state beyond a literal range of the specification, which allows the step without that range;
+- is a stuck state from which a step exceeds a literal range, and which recovers once all those are `SLACK` wider.
+
+The warning also shows the trace if a goal outside the compiled subset raises an error.
 """
 
 from __future__ import annotations

@@ -2,6 +2,10 @@
 
 If a search at `terms=2 entries=2` pruned steps only at `terms`, its frontier is `terms=3`. Leaving a bound out of the
 frontier tells the user that no higher value matters, so every doubt means that it is in.
+
+A higher range or length of a field or message field, a higher capacity or a looser constraint can matter only if the
+bound pruned a step or state. With any other use it always can: an argument's range, a guard, the keys of a `Map`, or a
+number of faults or processes.
 """
 
 from __future__ import annotations

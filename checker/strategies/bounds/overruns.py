@@ -3,6 +3,14 @@
 Fields and messages get room beyond the parameter, but the code still reads its old value. For a semaphore that is the
 point. A journal that looks through `range(self.terms + 1)` then misses a term, although it is correct at every value of
 `terms`. Checks, proofs and replay all tell these apart here. A doubt gives a warning with the trace.
+
+A run is excused only if all of these hold:
+
+- No guard has let it through. A guard compares with the parameter, or with a size such as `len(self.domain(Slot))`. A
+  budget, a flag or a message counts too, if the run stops when the code reads a lower value.
+- It lists the values up to the parameter, ends a loop there, stores it, or scales or wraps a number by it. Or the
+  property reads the parameter while the step that exceeds it does not, as with a `type_ok`.
+- The same run does not fail at a higher value of the parameter.
 """
 
 from __future__ import annotations

@@ -1,4 +1,16 @@
-"""The things that working nodes do, and the likely mistake in an adapter whose nodes do not."""
+"""The things that working nodes do, and the likely mistake in an adapter whose nodes do not.
+
+An effect is a message or a changed field, also in reply to a later input. A check is inconclusive if:
+
+- a required input, such as any input of `raft.external`, never had an effect on some class of nodes, or only in pruned
+  steps;
+- no message was delivered; with `--exactly`, that is a warning if the description requires neither an effect nor
+  progress;
+- no leader was elected, none committed two entries, or none was elected after a commit, although the bounds allow it;
+- a field exceeded its bound more than a hundredfold, as after an overflow.
+
+A node at which no operation completes, at all or after a crash, is a warning.
+"""
 
 from __future__ import annotations
 

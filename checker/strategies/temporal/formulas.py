@@ -3,6 +3,17 @@
 A bound can mislead in both directions. Two candidates that outbid each other forever have no cycle, because the bound
 on terms cuts their run: that must not pass. And a server that has used up its terms looks stalled: that must not fail.
 In both cases the behaviours are followed past the bound, and what stays unclear is undecided.
+
+A bound disables a step through the range of an argument, a guard or a derived parameter. If a lasso stalls at such a
+step, the search looks for another lasso. If all do, and following the disabled steps finds no loop, the formula is
+undecided. It is violated, with a warning that names the parameter, if:
+
+- following those steps finds a loop;
+- the parameter is a protocol constant, a number of symbols or the keys of a map;
+- a step of the lasso would have another result at a higher value of the parameter.
+
+If the model does not run with a higher value, the disabled steps are unknown, and the warning is `untested-loop`. A
+default check omits it for a bound that it has already tested at lower values.
 """
 
 from __future__ import annotations

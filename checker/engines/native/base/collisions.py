@@ -1,4 +1,8 @@
-"""Fingerprint collision probability."""
+"""Fingerprint collision probability.
+
+For n stored states it is at most n²/2^65. Shards divide that by their number, and their caches add at most 2^-48 for
+each generated state.
+"""
 
 from __future__ import annotations
 
