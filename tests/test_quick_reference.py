@@ -51,7 +51,9 @@ def test_every_type_takes_its_example_default():
 def test_networks_and_faults_are_accepted(declaration):
     name = declaration.split()[0]
     (old,) = (line for line in ELECTION.splitlines() if line.startswith(f"    {name} = "))
-    new = f"    {declaration}" + "\n    messages: int = 2" * ("messages" in declaration)
+    parameters = {"messages": 2, "losses": 1, "partitions": 1, "restores": 1}
+    new = f"    {declaration}"
+    new += "".join(f"\n    {key}: int = {value}" for key, value in parameters.items() if f'"{key}"' in declaration)
     assert check_edited(old, new) == int("LostDisk" in declaration or "RestoredDisk" in declaration)
 
 
