@@ -11,7 +11,8 @@ from contextlib import suppress
 from types import FunctionType, ModuleType
 from typing import Any
 
-from ...models.language import Byzantine, MessageSet, ModelError, has_lost_writes, heard
+from ...models.language import MessageSet, ModelError, has_lost_writes, heard
+from ...models.language.faults import forging_faults
 from ...models.language.hints import expand_aliases, is_admitted
 from ...models.language.origins import is_bundled, is_bundled_file
 from ...models.language.recovery import recovery_functions
@@ -45,7 +46,7 @@ def record_usage(program: ir.Program, compiler: FunctionCompiler) -> ir.Program:
         hears = any(_calls(method, heard, sources) for method in list(sources.definitions))
     if not hears and notes.unhandled and isinstance(program.network, MessageSet):
         hears = any(_calls(method, heard, SourceIndex()) for method in overridden_methods(symbols))
-    if any(isinstance(fault, Byzantine) for fault in program.faults):
+    if forging_faults(program.faults):
         program = program.replaced(
             processes=tuple(_with_forgers(program, process, compiler) for process in program.processes)
         )

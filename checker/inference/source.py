@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Annotated, Any, Literal
 
 from ...models import language
+from ...models.language.faults import forging_faults
 from ...models.language.fields import StorageClass
 from ...models.language.literals import StringLiteral
 from ...models.language.proofs import has_property, proof_classes, source_of_members
@@ -66,7 +67,7 @@ def history(program: ir.Program, names: Namespace) -> Iterator[Ghost]:
     handled = [handler.message for process in program.processes for handler in process.handlers]
     if handled and not isinstance(program.network, language.MessageSet):
         name = unused_name("keeps_history", program.cls, ())
-        has_liars = any(isinstance(fault, language.Byzantine) for fault in program.faults)
+        has_liars = bool(forging_faults(program.faults))
         liars = ", correct_only=True" if has_liars else ""
         test = f"all(True for _ in self.sent({names.name(handled[0].cls)}{liars}))"
         yield Ghost(name, f"@{names.name(language.lemma)}\ndef {name}(self) -> bool:\n    return {test}")

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from ...models.language import Bag, Byzantine, Fifo
+from ...models.language import Bag, Fifo
 from ...models.language.arithmetic import names_in
+from ...models.language.faults import budget_of
 from .expressions import Domain, Every, Literal, MakeMap, MapOf, MapUpdate, Parameter, Range
 from .fits import parts
 from .program import Function, Program
@@ -50,7 +51,7 @@ class BoundRules:
             for handler in process.handlers:
                 self._add(handler.message)
         network = program.network
-        self._limits |= {fault.at_most if isinstance(fault, Byzantine) else fault.times for fault in program.faults}
+        self._limits |= {budget_of(fault) for fault in program.faults}
         if isinstance(network, Bag | Fifo):
             self._limits |= {network.capacity}
         if isinstance(network, Bag):

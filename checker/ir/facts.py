@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from ...models.language import Byzantine
+from ...models.language.faults import forging_faults
 from ...models.language.forwarding import FORWARDED
 from ...models.semantics.facts import ModelFacts
 from .draws import find_draws
@@ -29,7 +29,7 @@ def find_facts(program: Program) -> ModelFacts:
         messages.update(record.cls for record in heard_classes(program))
         messages.update(record.cls for process in program.processes for record in accepted_messages(program, process))
     forgers = []
-    if any(isinstance(fault, Byzantine) for fault in program.faults):
+    if forging_faults(program.faults):
         forgers = [(name, h.message.cls, h.forgers) for name, process in clusters.items() for h in process.handlers]
     forwarded = []
     for name, process in clusters.items():

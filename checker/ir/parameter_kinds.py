@@ -15,8 +15,8 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from enum import IntEnum
 from typing import NamedTuple
 
-from ...models.language import Crash, Partition
 from ...models.language.errors import SPECIFICATION_FILE
+from ...models.language.faults import counted_faults
 from ...models.language.limits import declared_bounds, declared_limits
 from ...models.language.memo import once_per_check
 from ...models.language.parameters import Derived, dependent_parameters, source_parameters
@@ -158,7 +158,7 @@ def _follows_clusters(program: Program, names: Collection[str]) -> bool:
 
 def _list_environment(program: Program) -> set[str]:
     """Return the parameters that count faults or messages."""
-    faults = [fault.times for fault in program.faults if isinstance(fault, Crash | Partition)]
+    faults = [fault.times for fault in counted_faults(program.faults)]
     return names_in_bounds([*faults, *(getattr(program.network, name, None) for name in ("capacity", "duplicates"))])
 
 

@@ -12,10 +12,11 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from enum import Enum
-from typing import NamedTuple
+from typing import NamedTuple, assert_never
 
-from ...models.language import Bag, Byzantine, Fifo
+from ...models.language import Bag, Byzantine, Crash, Fifo, Partition
 from ...models.language.arithmetic import names_in, rises_with
+from ...models.language.faults import forging_faults
 from ...models.language.limits import declared_limits
 from ...models.language.parameters import Derived
 from .expressions import (
@@ -175,8 +176,10 @@ def _declared_uses(program: Program) -> Iterator[ParameterUse]:
     for fault in program.faults:
         if isinstance(fault, Byzantine):  # properties exempt the faulty processes, so more of them can hide a violation
             yield from _in_bound(fault.at_most, Use.FAULTS, "faults", is_upper=False)
-        else:
+        elif isinstance(fault, Crash | Partition):
             yield from _in_bound(fault.times, Use.FAULTS, "faults")
+        else:
+            assert_never(fault)
     if isinstance(program.network, Bag):
         yield from _in_bound(program.network.duplicates, Use.FAULTS, "faults")
         # a copy too many is dropped, so a lower limit has states that a higher one lacks
@@ -257,7 +260,7 @@ class _CodeUses:
             use = role
         for variable in self._program.functions[name].parameters:
             yield from _in_type(variable.type, use, name)
-            if is_handler and any(isinstance(fault, Byzantine) for fault in self._program.faults):
+            if is_handler and forging_faults(self._program.faults):
                 yield from _in_type(variable.type, Use.ARGUMENT, name)  # only well-typed messages are forged
         yield from self._with_callees(self._summary(name), name, role)
 

@@ -16,9 +16,9 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from enum import Enum
 
-from ...models.language import Bag, Byzantine, Crash, Fifo, MessageSet, Partition, Symbol
+from ...models.language import Bag, Fifo, MessageSet, Symbol
 from ...models.language.domains import Bound
-from ...models.language.faults import byzantine_parameters
+from ...models.language.faults import budget_of, byzantine_parameters, counted_faults
 from ...models.language.fields import StorageClass
 from ...models.language.limits import declared_bounds, declared_limits
 from ...models.language.memo import once_per_check
@@ -358,7 +358,7 @@ def message_only_bounds(program: Program) -> tuple[str, ...]:
     """Return the parameters that bound messages and nothing else."""
     listed = (node.type for node in walk(*program.functions.values()) if isinstance(node, Domain))
     types = {*state_types(program), *walk_types(listed)}
-    faults = (fault.at_most if isinstance(fault, Byzantine) else fault.times for fault in program.faults)
+    faults = (budget_of(fault) for fault in program.faults)
     sizes = (type_.cls.size for type_ in types if isinstance(type_, SymbolT))
     bounds = (bound for type_ in types for bound in bounds_of(type_))
     rules = (parameter.default.rule for parameter in program.parameters if isinstance(parameter.default, Derived))
@@ -454,7 +454,6 @@ def _roles(program: Program) -> dict[str, ParameterRole]:
 
 
 def _faults(program: Program, *, promised: bool) -> Iterator[Bound]:
-    faults = (fault for fault in program.faults if isinstance(fault, Crash | Partition))
-    yield from (fault.times for fault in faults if fault.promised is promised)
+    yield from (fault.times for fault in counted_faults(program.faults) if fault.promised is promised)
     if promised and isinstance(program.network, Bag):
         yield program.network.duplicates

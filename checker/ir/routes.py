@@ -6,7 +6,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any
 
-from ...models.language import Byzantine, Process, Ref
+from ...models.language import Process, Ref
+from ...models.language.faults import forging_faults
 from ...models.language.memo import remember
 from ...models.language.records import is_signed, union_order
 from .callgraph import walk_reachable
@@ -64,7 +65,7 @@ def accepted_messages(program: Program, process: ProcessClass) -> tuple[RecordT,
 def sending_clusters(program: Program, message: type, receiver: str) -> frozenset[str]:
     """Return the clusters from which a process of the cluster `receiver` may hear a message of a class."""
     (target,) = (cluster.process.classes[0] for cluster in program.clusters if cluster.name == receiver)
-    liars = tuple(fault.of for fault in program.faults if isinstance(fault, Byzantine))
+    liars = tuple(fault.of for fault in forging_faults(program.faults))
     return frozenset(
         cluster.name
         for cluster in program.clusters

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
 
-from ...models.language import Byzantine, Protocol
+from ...models.language import Protocol
 from ...models.language.excess import NETWORK, Excess, excess_of, name_excess
+from ...models.language.faults import forging_faults
 from ...models.language.protocol import explicit_parameters, with_explicit, with_extension
 from .. import ir
 from ..frontend import compile_model
@@ -46,7 +47,7 @@ def _make_variant(model: type[Protocol], names: Collection[str]) -> type[Protoco
 def _list_enumerated_types(program: ir.Program, nodes: Collection[ir.Node]) -> Iterator[ir.Type]:
     """Yield the types of arguments, of `domain`, of the keys of maps, and of the messages that can be forged."""
     chosen = set(program.steps)
-    if any(isinstance(fault, Byzantine) for fault in program.faults):
+    if forging_faults(program.faults):
         yield from heard_classes(program)
     else:
         chosen -= {handler.function for process in program.processes for handler in process.handlers}

@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable
 
-from ...models.language import Bag, Byzantine, Fifo, MessageSet, Place, Protocol
+from ...models.language import Bag, Fifo, MessageSet, Place, Protocol
 from ...models.language.diagnostics import Code, Diagnostic
 from ...models.language.errors import place_of
+from ...models.language.faults import forging_faults
 from ...models.semantics import Envelope, System
 from ...traces import Trace
 from ...traces.replaying.network_usage import find_repeats
@@ -89,7 +90,7 @@ def consumable_classes(protocol: Protocol, reads: NetworkReads) -> frozenset[str
     network, system = type(protocol).network, System(protocol)
     if isinstance(network, MessageSet) or (isinstance(network, Bag) and network.duplicates != 0):
         return frozenset()
-    if any(isinstance(fault, Byzantine) for fault in system.faults):  # A forged message is never used up.
+    if forging_faults(system.faults):  # A forged message is never used up.
         return frozenset()
     handlers = [item for process in system.shape.shapes.values() for item in process.handlers.items()]
     # A set of messages is also the record of those that were sent.

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
-from typing import Any, ClassVar
+from typing import Any, ClassVar, assert_never
 
 from .arithmetic import names_in
 from .domains import Bound
@@ -145,9 +145,45 @@ class Clocks:
 
 
 Fault = Crash | Partition | Byzantine
-"""A fault with a component in each state."""
+"""A fault with a component in each state.
+
+Code that treats the kinds differently ends in `assert_never`, so that mypy names it when a kind is added here.
+"""
 
 
 def stateful_faults(model: type[Any]) -> tuple[Fault, ...]:
     """Return the faults of a protocol in the order of `State.faults`. `Clocks` is lowered to generated code instead."""
     return tuple(fault for fault in model.faults if not isinstance(fault, Clocks))
+
+
+def budget_of(fault: Fault) -> Bound:
+    """Return the bound that limits a fault. At 0, the fault never occurs."""
+    match fault:
+        case Crash() | Partition():
+            return fault.times
+        case Byzantine():
+            return fault.at_most
+        case _:
+            assert_never(fault)
+
+
+def counted_faults(faults: Iterable[Fault]) -> list[Crash | Partition]:
+    """Return the faults that occur as steps of their own, at most `times` per execution."""
+    counted: list[Crash | Partition] = []
+    for fault in faults:
+        if isinstance(fault, Crash | Partition):
+            counted.append(fault)
+        elif not isinstance(fault, Byzantine):
+            assert_never(fault)
+    return counted
+
+
+def forging_faults(faults: Iterable[Fault | Clocks]) -> list[Byzantine]:
+    """Return the faults under which a process may receive a message that no code has sent."""
+    forging = []
+    for fault in faults:
+        if isinstance(fault, Byzantine):
+            forging.append(fault)
+        elif not isinstance(fault, Crash | Partition | Clocks):
+            assert_never(fault)
+    return forging

@@ -41,6 +41,7 @@ from ..language.external import (
     Packet,
     canonical_json,
 )
+from ..language.faults import Fault
 from ..language.fields import StorageClass
 from ..language.origins import Origin, origin_of
 from ..language.records import is_record_like, record_fields
@@ -545,6 +546,8 @@ def _validate(shape: Shape) -> None:
         "a Byzantine fault": any(isinstance(fault, Byzantine) for fault in model.faults),
         "timers with durations": Clocks.title in titles,
         "a RestoredDisk fault": any(isinstance(fault, RestoredDisk) for fault in model.faults),
+        # The entries above have better words for today's kinds. This one refuses any that is added later.
+        "a fault that is no crash": any(isinstance(f, Fault) and not isinstance(f, Crash) for f in model.faults),
         "a fault with a condition": any(isinstance(fault, Crash) and fault.when for fault in model.faults),
         "a @restart method with parameters": any(process.restart_parameters for process in shape.shapes.values()),
         "a call of heard or sync": shape.hears or shape.syncs,

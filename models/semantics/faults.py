@@ -6,7 +6,7 @@ import inspect
 import itertools
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Sequence
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, assert_never
 
 from ..language import Byzantine, Crash, LostDisk, ModelError, Partition, Process, Protocol, Ref, RestoredDisk
 from ..language.domains import Bound
@@ -178,12 +178,26 @@ class PartitionSemantics(FaultSemantics):
         return (kept[0], frozenset(frozenset(map(rename, side)) for side in kept[1]))
 
 
+AnyFaultSemantics = CrashSemantics | ByzantineSemantics | PartitionSemantics
+
+
+def initial_fault_states(semantics: AnyFaultSemantics) -> Iterator[Any]:
+    """Yield the components that a fault can have in an initial state."""
+    match semantics:
+        case ByzantineSemantics():
+            yield from semantics.placements()
+        case CrashSemantics() | PartitionSemantics():
+            yield semantics.fresh()
+        case _:
+            assert_never(semantics)
+
+
 def build_fault_semantics(
     fault: Fault,
     members: Callable[[type[Process]], tuple[Ref[Any], ...]],
     count: Callable[[Bound], tuple[int, str | None]],
     restarts: RestartChoices = lambda _: [()],
-) -> FaultSemantics:
+) -> AnyFaultSemantics:
     """Build a fault's semantics, evaluating bounds with `count`. Raise `ModelError` if it applies to no process."""
     match fault:
         case Crash(times, of):

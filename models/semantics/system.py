@@ -14,7 +14,7 @@ from ..language.external import is_external
 from ..language.memo import unchanging_models
 from ..language.orders import in_every_order
 from .choices import choices, draw_steps, list_all_steps
-from .faults import ByzantineSemantics, FaultEffect
+from .faults import FaultEffect, initial_fault_states
 from .forgery import Forgeries, minimal_witness
 from .inbox import Inbox, audible
 from .instance import Instance
@@ -93,7 +93,7 @@ class System(Instance):
         if self.first is not None:
             yield Step(Kind.INITIAL, "initial", faulty=self.faulty(self.first)), Outcome(self.first)
             return
-        choices = [b.placements() if isinstance(b, ByzantineSemantics) else [b.fresh()] for b in self.fault_semantics]
+        choices = [initial_fault_states(semantics) for semantics in self.fault_semantics]
         for faults in itertools.product(*choices):
             yield from self._chosen_with(faults)
 

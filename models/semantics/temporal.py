@@ -9,9 +9,10 @@ from functools import cached_property
 from types import FunctionType
 from typing import Any, NamedTuple
 
-from ..language import Byzantine, Crash, ModelError, Protocol
+from ..language import Crash, ModelError, Protocol
 from ..language.decorators import method_role
 from ..language.errors import place_of, suggest_names
+from ..language.faults import forging_faults
 from ..language.protocol import cluster_classes
 from ..language.sources import function_of
 from ..language.temporal import (
@@ -121,7 +122,7 @@ class TemporalSpecification:
     def has_optional_steps(self) -> bool:
         """Whether the faults can make a fair step optional."""
         withholds = any(not isinstance(fault, Crash) or fault.stays_down for fault in self.system.faults)
-        forges = any(isinstance(fault, Byzantine) for fault in self._model.faults)
+        forges = bool(forging_faults(self._model.faults))
         return bool(self.fairness) and (forges or (withholds and self.system.shape.hears))
 
     def attempts(self, state: State | None) -> Iterator[tuple[Step, Tried | StepFailed]]:

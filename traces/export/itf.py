@@ -11,9 +11,9 @@ import keyword
 import re
 from collections.abc import Container, Iterable
 from functools import singledispatch
-from typing import Any
+from typing import Any, assert_never
 
-from ...models.language import Bag, Byzantine, Crash, Fifo, LostDisk, Ref, RestoredDisk
+from ...models.language import Bag, Byzantine, Crash, Fifo, LostDisk, Partition, Ref, RestoredDisk
 from ...models.semantics import Envelope, Kind, State, Step, System
 from ...models.semantics.domains import (
     BoolDomain,
@@ -221,18 +221,22 @@ def _encode_faults(system: System, state: State) -> dict[str, Json]:
     variables: dict[str, Json] = {}
     group = SetDomain(IdentityDomain(system.refs))
     for fault, (left, affected) in zip(system.faults, state.faults, strict=True):
-        if isinstance(fault, Byzantine):
-            variables["faulty"] = to_itf(group, system.faulty(state))
-            continue
-        crash = isinstance(fault, Crash)
+        match fault:
+            case Byzantine():
+                variables["faulty"] = to_itf(group, system.faulty(state))
+                continue
+            case Crash():
+                prefix, name, domain = "crashes", "down", group
+            case Partition():
+                prefix, name, domain = "partitions", "sides", SetDomain(group)
+            case _:
+                assert_never(fault)
         disks = {LostDisk.title: "lost_disks", RestoredDisk.title: "backups"}
-        prefix = disks.get(fault.title, "crashes" if crash else "partitions")
+        prefix = disks.get(fault.title, prefix)
         number = "" if f"{prefix}_left" not in variables else f"_{len(variables)}"
         variables[f"{prefix}_left{number}"] = _encode_integer(left)
         if fault.title not in disks:  # A disk fault leaves no process down.
-            variables[f"{'down' if crash else 'sides'}{number}"] = to_itf(
-                group if crash else SetDomain(group), affected
-            )
+            variables[f"{name}{number}"] = to_itf(domain, affected)
     return variables
 
 

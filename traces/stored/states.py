@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable
-from typing import Any
+from typing import Any, assert_never
 
-from ...models.language import Bag, Byzantine, Crash, Fifo, MessageSet, Ref
+from ...models.language import Bag, Byzantine, Crash, Fifo, MessageSet, Partition, Ref
 from ...models.language.external import Opaque, Packet
+from ...models.language.faults import Fault
 from ...models.semantics import Envelope, State, System
 from ...models.semantics.domains import IdentityDomain, IntDomain, NamedDomain, RecordDomain, SetDomain
 from ...models.semantics.network import NetworkFull, StandIn
@@ -178,15 +179,21 @@ def _group(system: System) -> SetDomain:
     return SetDomain(IdentityDomain(system.refs))
 
 
-def _encode_fault(system: System, fault: Any, fault_state: Any) -> dict[str, Json]:
+def _encode_fault(system: System, fault: Fault, fault_state: Any) -> dict[str, Json]:
     field = _get_affected_field(system, fault)
     return {"kind": fault.title, "left": fault_state[0], field.name: encode(field.domain, fault_state[1])}
 
 
-def _get_affected_field(system: System, fault: Any) -> NamedDomain:
-    if isinstance(fault, Crash | Byzantine):
-        return NamedDomain("down" if isinstance(fault, Crash) else "faulty", _group(system))
-    return NamedDomain("sides", SetDomain(_group(system)))
+def _get_affected_field(system: System, fault: Fault) -> NamedDomain:
+    match fault:
+        case Crash():
+            return NamedDomain("down", _group(system))
+        case Byzantine():
+            return NamedDomain("faulty", _group(system))
+        case Partition():
+            return NamedDomain("sides", SetDomain(_group(system)))
+        case _:
+            assert_never(fault)
 
 
 def _decode_faults(system: System, data: Json, at: str) -> tuple[Any, ...]:
@@ -198,7 +205,7 @@ def _decode_faults(system: System, data: Json, at: str) -> tuple[Any, ...]:
     return tuple(_decode_fault(system, fault, limit, d, join_pointer(at, i)) for i, (fault, limit, d) in parts)
 
 
-def _decode_fault(system: System, fault: Any, limit: int, data: Json, at: str) -> Any:
+def _decode_fault(system: System, fault: Fault, limit: int, data: Json, at: str) -> Any:
     kind, field = fault.title, _get_affected_field(system, fault)
     members = as_object(data, at)
     if members.get("kind") != kind:
@@ -212,15 +219,17 @@ def _decode_fault(system: System, fault: Any, limit: int, data: Json, at: str) -
     return left, affected
 
 
-def _is_valid_fault_state(system: System, fault: Any, affected: frozenset[Any]) -> bool:
+def _is_valid_fault_state(system: System, fault: Fault, affected: frozenset[Any]) -> bool:
     """Check that the fault can leave these processes down or faulty, or that they are a split of all in two."""
     if isinstance(fault, Byzantine):
         at_most = system.shape.resolver.count(fault.at_most)[0]
         return len(affected) <= at_most and affected <= frozenset(system.shape.members(fault.of))
     if isinstance(fault, Crash):
         return affected <= frozenset(system.shape.members(fault.of) if fault.stays_down else ())
-    processes = frozenset(system.refs)
-    return not affected or all(affected == {side, processes - side} and side for side in affected)
+    if isinstance(fault, Partition):
+        processes = frozenset(system.refs)
+        return not affected or all(affected == {side, processes - side} and side for side in affected)
+    assert_never(fault)
 
 
 def without_generated(state: dict[str, Any]) -> dict[str, Any]:

@@ -5,8 +5,9 @@ from __future__ import annotations
 import copy
 from collections.abc import Iterable, Iterator, Mapping
 
-from ....models.language import Byzantine, ModelError, Protocol
+from ....models.language import ModelError, Protocol
 from ....models.language.arithmetic import evaluate_bound, names_in
+from ....models.language.faults import forging_faults
 from ....models.semantics import Kind, Step, System
 from ....models.semantics.choices import choices
 from ....models.semantics.domains import Domain
@@ -92,6 +93,6 @@ def _count_choices(shape: Shape, resolver: Resolver) -> int:
             method = MethodShape(name, parameters_of(cls, name, resolver))
             method.draws = select_draws(method.parameters, drawn.get((cls, name), {}), of_process=cls is not model)
             domains.append(method.tried)
-    if any(isinstance(fault, Byzantine) for fault in model.faults):
+    if forging_faults(model.faults):
         domains += [resolver.record(cls) for process in processes for cls in process.handlers]
     return sum(domain.cardinality for domain in domains)

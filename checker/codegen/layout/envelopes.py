@@ -14,7 +14,8 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from operator import attrgetter
 
-from ....models.language import Byzantine, MessageSet
+from ....models.language import MessageSet
+from ....models.language.faults import forging_faults
 from ....models.semantics import Envelope, System
 from ....models.semantics.domains import RecordDomain
 from ...ir.instance import Instance
@@ -267,8 +268,7 @@ class EnvelopeCodec:
 
 
 def _forgers(system: System) -> tuple[int, ...]:
-    faults = (fault for fault in system.faults if isinstance(fault, Byzantine))
-    possible = (fault for fault in faults if system.shape.resolver.count(fault.at_most)[0])
+    possible = (fault for fault in forging_faults(system.faults) if system.shape.resolver.count(fault.at_most)[0])
     return tuple(sorted({system.number(ref) for fault in possible for ref in system.shape.members(fault.of)}))
 
 

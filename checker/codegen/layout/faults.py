@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, assert_never
 
 from ....models.language import Byzantine, Crash, LostDisk, Partition, Ref, RestoredDisk
 from ....models.language.faults import Fault
@@ -15,7 +15,7 @@ from .reps import CELL_BITS, CellRange
 
 
 @dataclass(frozen=True)
-class FaultLayout:
+class _FaultCells:
     """Two cells per fault: the remaining budget and a bit set of processes."""
 
     base: int
@@ -61,7 +61,7 @@ class FaultLayout:
 
 
 @dataclass(frozen=True)
-class CrashLayout(FaultLayout):
+class CrashLayout(_FaultCells):
     """Layout of a `Crash` or a disk fault. One that `restores` a backup also `loses_disk`."""
 
     stays_down: bool
@@ -79,7 +79,7 @@ class CrashLayout(FaultLayout):
 
 
 @dataclass(frozen=True)
-class ByzantineLayout(FaultLayout):
+class ByzantineLayout(_FaultCells):
     """Layout of a `Byzantine` fault, which has no budget."""
 
     at_most: int
@@ -95,7 +95,7 @@ class ByzantineLayout(FaultLayout):
 
 
 @dataclass(frozen=True)
-class PartitionLayout(FaultLayout):
+class PartitionLayout(_FaultCells):
     """Layout of a `Partition` fault."""
 
     @property
@@ -110,6 +110,32 @@ class PartitionLayout(FaultLayout):
     def unflatten(self, cells: Sequence[int]) -> Any:
         side = self._refs(cells[1])
         return cells[0], frozenset((side, frozenset(self.refs) - side)) if side else frozenset()
+
+
+FaultLayout = CrashLayout | ByzantineLayout | PartitionLayout
+
+
+def stopping_faults(faults: Iterable[FaultLayout]) -> list[CrashLayout]:
+    """Return the faults that can leave a process down."""
+    stopping = []
+    for fault in faults:
+        if isinstance(fault, CrashLayout):
+            if fault.stays_down:
+                stopping.append(fault)
+        elif not isinstance(fault, ByzantineLayout | PartitionLayout):
+            assert_never(fault)
+    return stopping
+
+
+def blocking_faults(faults: Iterable[FaultLayout]) -> list[PartitionLayout]:
+    """Return the faults that can keep a message from a receiver that is up."""
+    blocking = []
+    for fault in faults:
+        if isinstance(fault, PartitionLayout):
+            blocking.append(fault)
+        elif not isinstance(fault, CrashLayout | ByzantineLayout):
+            assert_never(fault)
+    return blocking
 
 
 def fault_layouts(system: System, base: int) -> tuple[FaultLayout, ...]:
@@ -131,6 +157,8 @@ def _layout(system: System, fault: Fault, base: int) -> FaultLayout:
             return PartitionLayout(base, count(times)[0], _check_process_count(system))
         case Byzantine(at_most=at_most):
             return ByzantineLayout(base, 0, _check_process_count(system), count(at_most)[0])
+        case _:
+            assert_never(fault)
 
 
 def _check_process_count(system: System) -> tuple[Ref[Any], ...]:

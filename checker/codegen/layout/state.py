@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from functools import lru_cache
 from itertools import accumulate
-from typing import Any
+from typing import Any, assert_never
 
 from ....models.language import Place
 from ....models.semantics import Envelope, State, System
@@ -17,7 +17,7 @@ from .ceiling import CeilingSystem
 from .domains import RepCache
 from .envelopes import EnvelopeCodec
 from .errors import NoLayout
-from .faults import PartitionLayout, fault_layouts
+from .faults import ByzantineLayout, CrashLayout, PartitionLayout, fault_layouts
 from .limits import MAX_CELLS, check_size_limits
 from .network import BitStore, NetworkLayout, NoNetwork, SlotStore, choose_store, network_layout
 from .reps import CellRange, Rep
@@ -153,7 +153,12 @@ class StateLayout:
         for position in list_real_shared_fields(self.system):
             offset, rep = fields[position]
             addresses += range(self.shared + offset, self.shared + offset + rep.cells)
-        return addresses + [fault.affected for fault in self.faults if not isinstance(fault, PartitionLayout)]
+        for fault in self.faults:
+            if isinstance(fault, CrashLayout | ByzantineLayout):
+                addresses.append(fault.affected)
+            elif not isinstance(fault, PartitionLayout):
+                assert_never(fault)
+        return addresses
 
     def cell_ranges(self) -> list[CellRange]:
         """Return the range of each cell."""

@@ -17,6 +17,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
+from typing import assert_never
 
 from ....models.semantics import PropertyEvaluator
 from ... import ir
@@ -36,7 +37,7 @@ from ..interfaces.packed_steps import (
     TableCode,
 )
 from ..interfaces.table_steps import AFTER_DISK_FAULT
-from ..layout.faults import PartitionLayout
+from ..layout.faults import ByzantineLayout, CrashLayout, PartitionLayout
 from ..layout.network import SetLayout, SlotStore
 from ..layout.state import StateLayout
 from .errors import NotNative
@@ -118,6 +119,8 @@ def _shared_moves(context: Context) -> Iterator[str]:
                 w.emit(f"{side} = {context.lookup(sides, sub('move', first))}")
                 w.emit(f"return {DONE}")
             first += len(sides)
+        elif not isinstance(fault, CrashLayout | ByzantineLayout):
+            assert_never(fault)
     w.emit(f"return {DISABLED}")
     yield from w.text("def shared_move(m: Words, move: Word) -> Word:")
 

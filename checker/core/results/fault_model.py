@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterator, Sequence
 from ....models.language import Byzantine, Crash, Fifo, RestoredDisk
 from ....models.language.arithmetic import evaluate_bound
 from ....models.language.decorators import MethodRole, methods_with_role
-from ....models.language.faults import Fault
+from ....models.language.faults import Fault, budget_of, counted_faults
 from ....models.language.recovery import with_callees
 from ....models.language.sources import nested_code
 from ....models.semantics import Kind, System
@@ -19,9 +19,8 @@ def is_allowed(fault: Fault, parameters: Parameters, without: Collection[str] = 
     """Return whether a fault has a budget at these bounds, and needs none of the steps in `without`."""
     if fault.title in without or (isinstance(fault, RestoredDisk) and Kind.BACKUP.value in without):
         return False
-    budget = fault.at_most if isinstance(fault, Byzantine) else fault.times
     counted = {name: 1 if value is ANY else value for name, value in parameters.items()}
-    return evaluate_bound(str(budget), counted) > 0
+    return evaluate_bound(str(budget_of(fault)), counted) > 0
 
 
 def allowed_faults(system: System, searched: Sequence[Parameters] = ()) -> list[Fault]:
@@ -33,11 +32,10 @@ def allowed_faults(system: System, searched: Sequence[Parameters] = ()) -> list[
 
 def fault_titles(system: System) -> Iterator[str]:
     """Yield the titles of the fault steps that a search should take."""
-    for fault in allowed_faults(system):
+    for fault in counted_faults(allowed_faults(system)):
         if isinstance(fault, RestoredDisk):
             yield Kind.BACKUP.value
-        if not isinstance(fault, Byzantine):
-            yield fault.title
+        yield fault.title
 
 
 def describe_faults(system: System, searched: Sequence[Parameters] = (), *, needs_queues: bool = True) -> Iterator[str]:

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ....models.language import Byzantine, MessageSet, ModelError
+from ....models.language import MessageSet, ModelError
+from ....models.language.faults import forging_faults
 from ....models.language.records import is_signed
 from ... import ir
 from ...ir.callgraph import walk_reachable
@@ -31,7 +32,7 @@ def check_messages(program: ir.Program) -> Iterator[ModelError]:
         subclasses = (earlier for earlier in first if earlier != record and issubclass(earlier.cls, record.cls))
         if other := next(subclasses, None):
             yield make_error("heard-subclass", node.place, message=str(record), subclass=str(other))
-    if any(isinstance(fault, Byzantine) for fault in program.faults):
+    if forging_faults(program.faults):
         yield from _check_forwarding(program)
 
 

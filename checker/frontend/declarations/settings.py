@@ -4,22 +4,21 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from types import FunctionType
+from typing import get_args
 
 from ....models.language import (
     Bag,
-    Byzantine,
     Clocks,
-    Crash,
     Fifo,
     MessageSet,
     ModelError,
-    Partition,
     Process,
     Protocol,
 )
 from ....models.language.arithmetic import names_in
 from ....models.language.decorators import MethodRole, method_role, methods_with_role
 from ....models.language.domains import Bound
+from ....models.language.faults import Fault
 from ....models.language.limits import is_limit
 from ....models.language.protocol import source_class
 from ....models.language.sources import function_of
@@ -32,7 +31,7 @@ from .types import Annotations
 _NETWORKS = (MessageSet, Bag, Fifo)
 _MINIMUMS = {"copies": 1, "capacity": 1, "duplicates": 0, "times": 0, "at_most": 0, "drift": 0, "faulty": 0}
 _TUPLE_SETTINGS: dict[str, tuple[tuple[type, ...], str]] = {
-    "faults": ((Crash, Partition, Byzantine, Clocks), "faults such as (Crash(times=1),)"),
+    "faults": ((*get_args(Fault), Clocks), "faults such as (Crash(times=1),)"),
     "invariants": ((FunctionType,), "functions such as (agreement,)"),
     "step_invariants": ((FunctionType,), "functions such as (epoch_monotonic,)"),
     "lemmas": ((FunctionType,), "functions such as (votes_are_safe,)"),

@@ -12,8 +12,9 @@ from enum import Enum
 from types import FunctionType, MethodType
 from typing import NewType, cast
 
-from ....models.language import Byzantine, Fifo, Process, Protocol, Sent, Symbol, require, sync
+from ....models.language import Fifo, Process, Protocol, Sent, Symbol, require, sync
 from ....models.language.aliases import resolve_keywords
+from ....models.language.faults import forging_faults
 from ....models.language.records import is_named_tuple, is_record_like
 from ....models.language.values import has_every
 from ... import ir
@@ -362,7 +363,7 @@ def _without_acknowledgement(scope: LocalScope, node: ast.Call, name: str) -> as
     if given is not None and not (isinstance(given, ast.Constant) and isinstance(given.value, bool)):
         details = {"wanted": "a literal bool for correct_only", "actual": ast.unparse(given)}
         raise scope.error("wrong-arguments", given, function=name, **details)
-    has_lies = any(isinstance(fault, Byzantine) for fault in scope.compiler.symbols.protocol.faults)
+    has_lies = bool(forging_faults(scope.compiler.symbols.protocol.faults))
     if has_lies and name in _NETWORK_QUERIES and not getattr(given, "value", False):
         raise scope.error("forged-messages", node, function=name)
     others = [keyword for keyword in node.keywords if keyword.arg != "correct_only"]

@@ -12,7 +12,8 @@ from collections.abc import Iterable, Iterator, Mapping
 from math import prod
 from typing import NamedTuple
 
-from ....models.language import Byzantine, Fifo, ModelError
+from ....models.language import Fifo, ModelError
+from ....models.language.faults import forging_faults
 from ....models.language.protocol import explicit_parameters
 from ....models.semantics import System
 from ....models.semantics.domains import MAX_VALUES
@@ -254,6 +255,6 @@ def _count_choices(bounds: Bounds, parameters: Parameters) -> int:
     forged = 0
     for process in shape.shapes.values():
         signatures += [MethodShape("", process.restart_parameters).tried, *(action.tried for action in process.actions)]
-        if any(isinstance(fault, Byzantine) for fault in bounds.program.faults):
+        if forging_faults(bounds.program.faults):
             forged += sum(handler.message.cardinality for handler in process.handlers.values())
     return forged + sum(prod(argument.cardinality for argument in signature.items) for signature in signatures)

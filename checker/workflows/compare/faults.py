@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Iterator
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, assert_never
 
 from ....models.language import Crash, Ref
 from ....models.semantics import Kind
-from ....models.semantics.faults import ByzantineSemantics
+from ....models.semantics.faults import ByzantineSemantics, CrashSemantics, PartitionSemantics
 from ....models.semantics.instance import Instance
 from ...definitions.parts import Renames, rename
 
@@ -61,6 +61,8 @@ class _Faults:
                 if placement[1]:
                     yield _Event("Byzantine behaviour", frozenset(map(self.name_of, placement[1]))), placement
             return
+        if not isinstance(semantics, CrashSemantics | PartitionSemantics):
+            assert_never(semantics)  # the events below cover only what a fault does in steps
         for step, effect in semantics.steps(kept):
             if step.kind is Kind.PARTITION:  # it may split any processes, so one split stands for all
                 yield _Event(step.name, frozenset()), effect.kept

@@ -7,8 +7,9 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any
 
-from ....models.language import Byzantine, Ref
+from ....models.language import Ref
 from ....models.language.decorators import CostRole
+from ....models.language.faults import counted_faults
 from ....models.semantics import Kind, Outcome, Step, System
 from ....traces import Moment
 from ....traces.explanation.phases import get_declared_phase
@@ -116,7 +117,7 @@ class Stage:
     @property
     def has_faults(self) -> bool:
         """Whether the protocol declares a fault that takes steps. No process is Byzantine in these runs."""
-        return not all(isinstance(fault, Byzantine) for fault in self.system.faults)
+        return bool(counted_faults(self.system.faults))
 
     def _search(self, milestone: Milestone, rounds: int, failure_free: bool) -> RunPrefix | None:
         goal = make_milestone_test(milestone, self.parts, self.down)

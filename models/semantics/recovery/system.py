@@ -11,14 +11,14 @@ from enum import Enum, auto
 from functools import cache, cached_property, partial, reduce
 from itertools import chain, combinations, tee
 from operator import or_
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, assert_never
 
 from ...language import Bag, Fifo, ModelError, Protocol, Ref
 from ...language.errors import place_of
 from ...language.fields import StorageClass
 from ...language.recovery import RecoveryGoal
 from ..domains import Domain, IntDomain, OutOfDomainError, SequenceDomain
-from ..faults import ByzantineSemantics
+from ..faults import ByzantineSemantics, CrashSemantics, PartitionSemantics
 from ..inbox import Guarded
 from ..local_transitions import Attempt, Effect
 from ..raised_states import RaisedStates
@@ -221,8 +221,10 @@ class RecoverySystem:
         for fault in self.system.fault_semantics:
             if isinstance(fault, ByzantineSemantics):
                 faults.append((0, faulty.intersection(fault.targets)))
-            else:
+            elif isinstance(fault, CrashSemantics | PartitionSemantics):
                 faults.append(fault.fresh())
+            else:
+                assert_never(fault)
         return State(fields[-1], tuple(fields[:-1]), self.system.network_semantics.empty(), tuple(faults), frozenset())
 
     def down(self, node: Node) -> list[Ref[Any]]:

@@ -15,7 +15,7 @@ from .....models.semantics.domains import RecordDomain
 from .... import ir
 from ....ir.features import heard_class
 from ...layout.bitsets import BitSet, bit_ranges, make_bit_set
-from ...layout.faults import CrashLayout, PartitionLayout
+from ...layout.faults import blocking_faults, stopping_faults
 from ...layout.network import BitStore, SetLayout
 from ...layout.reps import CELL_BITS, Rep, Scalar
 from ..errors import NotNative
@@ -90,17 +90,16 @@ def dependable(f: InlineFrame, e: Query) -> Cell:
     Those are the forged ones, those from beyond a partition, and signed ones that only a silent process could forward.
     """
     faults = f.context.layout.faults
-    down = (load("m", fault.down) for fault in faults if isinstance(fault, CrashLayout) and fault.stays_down)
+    down = (load("m", fault.down) for fault in stopping_faults(faults))
     silent = f.writer.let(bit_or(bit_or_all(down), f.context.faulty()))
     if isinstance(e, ir.HeardWhere):
         senders = _scan(f, e, partial(condition, f, e), silent)
     else:
         valid, message = exact_message(f, e)
         senders = select(valid, _scan(f, e, partial(equal, f, message), silent), 0)
-    for fault in faults:
-        if isinstance(fault, PartitionLayout):
-            side = load("m", fault.side)
-            senders = select(has_bit(side, _ME), bit_and(senders, side), bit_and_not(senders, side))
+    for fault in blocking_faults(faults):
+        side = load("m", fault.side)
+        senders = select(has_bit(side, _ME), bit_and(senders, side), bit_and_not(senders, side))
     return senders
 
 

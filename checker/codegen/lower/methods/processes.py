@@ -10,7 +10,7 @@ from types import MappingProxyType
 from .... import ir
 from ....ir.quorums import countable
 from ...layout.bitsets import BitSet, bit_cells, make_bit_set
-from ...layout.faults import CrashLayout
+from ...layout.faults import stopping_faults
 from ...layout.reps import ArrayRep, PaddedArrayRep, Scalar
 from ..changes import NETWORK
 from ..errors import NotNative
@@ -134,7 +134,7 @@ def _locate(f: InlineFrame, e: ir.Expr) -> tuple[Cell, Cell]:
 
 def _is_down(f: InlineFrame, e: ir.IsDown) -> Value:
     state, process = _locate(f, e.process)
-    crashes = (fault for fault in f.context.layout.faults if isinstance(fault, CrashLayout) and fault.stays_down)
+    crashes = stopping_faults(f.context.layout.faults)
     bits = (has_bit(load("m", add(state, crash.down)), process) for crash in crashes)
     return make_bool(f.writer.let(logical_or(*bits)))
 

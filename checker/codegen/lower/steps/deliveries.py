@@ -11,7 +11,7 @@ from .....models.semantics.steps import DUPLICATE
 from .... import ir
 from ....ir.cuts import CutStep
 from ...layout.envelopes import EnvelopeBlock
-from ...layout.faults import PartitionLayout
+from ...layout.faults import blocking_faults
 from ...layout.network import BagLayout, BitStore, FifoLayout, PooledFifoLayout, SetLayout, SlotStore
 from ...layout.pack import Packing
 from ...layout.reps import CELL_BITS
@@ -213,8 +213,8 @@ class NetworkSteps(FaultSteps):
         if up:
             with writer.nest(f"if not ({up}):"):
                 writer.emit("return n")
-        for fault in self._context.layout.faults:
-            if isinstance(fault, PartitionLayout) and fault.times:
+        for fault in blocking_faults(self._context.layout.faults):
+            if fault.times:
                 sides = f"((m[{fault.side}] >> {source}) ^ (m[{fault.side}] >> {target})) & 1"
                 with writer.nest(f"if m[{fault.side}] != 0 and {sides}:"):
                     writer.emit("return n")

@@ -9,7 +9,7 @@ from typing import Any
 
 from .....models.semantics.domains import NamedDomain
 from .... import ir
-from ...layout.faults import CrashLayout
+from ...layout.faults import stopping_faults
 from ...layout.pack import Packing
 from ..kernel.cells import Cell, add
 from ..kernel.context import Context
@@ -85,7 +85,7 @@ class StepEmitter:
 
     def _is_up(self, number: Cell) -> str:
         """Return a test that a process is neither Byzantine nor permanently crashed, or "" if none can be."""
-        crashes = [f for f in self._context.layout.faults if isinstance(f, CrashLayout) and f.stays_down and f.times]
+        crashes = [fault for fault in stopping_faults(self._context.layout.faults) if fault.times]
         masks = [*(f"m[{fault.down}]" for fault in crashes), self._context.faulty()]
         return " and ".join(f"not (({mask} >> {number}) & 1)" for mask in masks if mask != 0)
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, nullcontext
-from typing import NamedTuple
+from typing import NamedTuple, assert_never
 
 from .....models.semantics import Kind
 from .....models.semantics.steps import INTERRUPTED
@@ -12,7 +12,7 @@ from .....models.semantics.temporal import TemporalSpecification
 from ....ir.cuts import CutStep
 from ....ir.features import hearing_functions
 from ...interfaces.table_steps import POINT_MASK, SENDS_AT
-from ...layout.faults import CrashLayout, FaultLayout, PartitionLayout
+from ...layout.faults import ByzantineLayout, CrashLayout, FaultLayout, PartitionLayout
 from ...layout.pack import Packing
 from ..kernel.cells import Cell, add, bit, call, compare, eq, load, logical_or, multiply
 from ..kernel.context import Context
@@ -205,12 +205,16 @@ class FaultSteps(StepEmitter):
         return cell_range(fault.base, fault.cells)
 
     def _fault(self, fault: FaultLayout) -> None:
-        if isinstance(fault, PartitionLayout) and fault.times:
+        if not fault.times:
+            return
+        if isinstance(fault, PartitionLayout):
             self._partitions(fault)
-        elif isinstance(fault, CrashLayout) and fault.times:
+        elif isinstance(fault, CrashLayout):
             if fault.restores:
                 self._backups(fault)
             self._crashes(fault)
+        elif not isinstance(fault, ByzantineLayout):
+            assert_never(fault)
 
     def _backups(self, fault: CrashLayout) -> None:
         context, writer = self._context, self._f.writer

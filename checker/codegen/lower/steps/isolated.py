@@ -6,6 +6,7 @@ import itertools
 import math
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
+from typing import assert_never
 
 from .....models.semantics.steps import DUPLICATE as DUPLICATE_SUFFIX
 from .....models.semantics.steps import INTERRUPTED
@@ -33,7 +34,7 @@ from ...interfaces.interned_steps import (
     Queue,
 )
 from ...interfaces.table_steps import SENDS_AT
-from ...layout.faults import CrashLayout, PartitionLayout
+from ...layout.faults import CrashLayout, PartitionLayout, blocking_faults
 from ...layout.network import BagLayout, FifoLayout
 from ...layout.pack import Packing
 from ..effects import disconnects
@@ -108,7 +109,7 @@ def isolate(
         starts=(layout.shared, messages.start, messages.stop, layout.cells),
         actions=tuple(moves.actions[ref.cluster] for ref in context.system.refs),
         events=tuple(events),
-        sides=tuple(fault.side for fault in layout.faults if isinstance(fault, PartitionLayout)),
+        sides=tuple(fault.side for fault in blocking_faults(layout.faults)),
         is_fifo=isinstance(network, FifoLayout),
         channels=layout.envelopes.channels,
         queues=tuple(
@@ -203,8 +204,10 @@ def _events(context: Context, steps: StepBuilder, actions: dict[str, int]) -> It
         if isinstance(fault, CrashLayout):
             down, move = 1 << member if fault.stays_down else 0, actions[refs[member].cluster] + number
             yield Event(CRASH, title, fault.left, fault.down, down, member, move)
-        else:
+        elif isinstance(fault, PartitionLayout):
             yield Event(PARTITION if member else HEAL, title, fault.left, fault.side, member)
+        else:
+            assert_never(fault)
 
 
 def _crash_event(events: Sequence[Event], fault: CrashLayout, process: int) -> int:

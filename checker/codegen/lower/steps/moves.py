@@ -15,7 +15,7 @@ import operator
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from functools import partial
-from typing import Any
+from typing import Any, assert_never
 
 from .....models.semantics import Kind
 from .....models.semantics.shape import MethodShape
@@ -34,7 +34,7 @@ from ...interfaces.packed_steps import (
     SENDER_AT,
     SHUFFLED_MOVES,
 )
-from ...layout.faults import CrashLayout, FaultLayout, PartitionLayout
+from ...layout.faults import ByzantineLayout, CrashLayout, FaultLayout, PartitionLayout
 from ...layout.network import BagLayout, BitStore, FifoLayout, PooledFifoLayout, SetLayout, SlotStore
 from ...layout.pack import Packing
 from ..actors import process_actor
@@ -178,6 +178,8 @@ class MoveBuilder(ProtocolMoves):
                 self._fault_move((Kind.BACKUP.value,), has_budget, partial(self._backups, fault))
             title = declaration(self._context, fault)[1].title
             self._fault_move((title,), "1" if fault.restores else has_budget, partial(self._crashes, fault))
+        elif not isinstance(fault, ByzantineLayout):
+            assert_never(fault)
 
     def _fault_move(self, titles: Sequence[str], test: str, emit: Callable[[], None]) -> None:
         if title := next(filter(self._is_included, titles), None):

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import assert_never
 
-from ...layout.faults import PartitionLayout
+from ...layout.faults import ByzantineLayout, CrashLayout, PartitionLayout
 from ..kernel.cells import Cell, add, bit_and, bit_or, load, multiply, shift_left, shift_right
 from ..kernel.writer import Writer
 from .messages import permute_network, permute_store
@@ -68,8 +69,11 @@ def _permute_faults(w: Writer, perm: OrbitPermutation) -> None:
             side = _permute_process_set(w, perm, fault.side)
             flip = f"{all_processes} if {side} != 0 and ({side} & 1) == 0 else 0"
             w.emit(f"v[{fault.side}] = {side} ^ ({flip})")
-        elif fault.tracks_processes:
-            w.emit(f"v[{fault.affected}] = {_permute_process_set(w, perm, fault.affected)}")
+        elif isinstance(fault, CrashLayout | ByzantineLayout):
+            if fault.tracks_processes:
+                w.emit(f"v[{fault.affected}] = {_permute_process_set(w, perm, fault.affected)}")
+        else:
+            assert_never(fault)
 
 
 def _permute_process_set(w: Writer, perm: OrbitPermutation, cell: int) -> Cell:

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from typing import assert_never
 
-from ...layout.faults import PartitionLayout
+from ...layout.faults import ByzantineLayout, CrashLayout, PartitionLayout
 from ...layout.network import BagLayout, BitStore, FifoLayout, SetLayout, SlotStore
 from ..kernel.context import Context
 from ..kernel.writer import Writer
@@ -24,8 +25,11 @@ def less_kernel(context: Context, perms: Sequence[OrbitPermutation], name: str) 
     for fault in layout.faults:
         if isinstance(fault, PartitionLayout):
             _compare_sides(w, fault.side)
-        elif fault.tracks_processes:
-            _compare_bits(w, fault.affected)
+        elif isinstance(fault, CrashLayout | ByzantineLayout):
+            if fault.tracks_processes:
+                _compare_bits(w, fault.affected)
+        else:
+            assert_never(fault)
     if layout.sent is not None:
         _compare_stores(w, layout.sent)
     yield from w.text(f"def {name}(a: Words, b: Words) -> Word:")

@@ -7,7 +7,7 @@ from collections.abc import Callable, Collection, Iterator
 from contextlib import closing
 from dataclasses import replace
 from itertools import chain
-from typing import Any
+from typing import Any, assert_never
 
 from .....models.language import Byzantine, Crash, LostDisk, Partition, Ref, RestoredDisk
 from .....models.language.records import is_signed
@@ -336,21 +336,30 @@ def _process_rows(arena: Arena, tables: LocalTables) -> Iterator[list[int]]:
 def _fault_rows(tables: LocalTables, *, restores: bool = False) -> Iterator[list[int]]:
     layout, system = tables.linked.layout, tables.system
     for number, (fault, place) in enumerate(zip(system.faults, layout.faults, strict=True)):
-        is_crash = isinstance(fault, Crash) and (restores or not isinstance(fault, RestoredDisk))
-        is_disk_fault = isinstance(fault, LostDisk | RestoredDisk)
-        step_kind = 0
-        if is_crash:
-            step_kind = AFTER_DISK_FAULT if is_disk_fault else AFTER_CRASH
         row = {
             cells.BUDGET: place.base - layout.shared,
             cells.TIMES: system.fault_semantics[number].fresh()[0],
             cells.COST: not restores,
-            cells.STAYS_DOWN: isinstance(fault, Crash) and fault.stays_down,
-            cells.IS_PARTITION: isinstance(fault, Partition),
-            cells.IS_BYZANTINE: isinstance(fault, Byzantine),
+            cells.STAYS_DOWN: False,
+            cells.IS_PARTITION: False,
+            cells.IS_BYZANTINE: False,
             cells.NEEDED: not restores,
-            cells.STEP_KIND: step_kind,
-            cells.INTERRUPTS: is_crash and not is_disk_fault,
-            cells.CONDITION: number if is_crash and isinstance(fault, Crash) and fault.condition else -1,
+            cells.STEP_KIND: 0,
+            cells.INTERRUPTS: False,
+            cells.CONDITION: -1,
         }
+        match fault:
+            case Crash():
+                row[cells.STAYS_DOWN] = fault.stays_down
+                if restores or not isinstance(fault, RestoredDisk):  # the other row of that fault is its backup
+                    is_disk_fault = isinstance(fault, LostDisk | RestoredDisk)
+                    row[cells.STEP_KIND] = AFTER_DISK_FAULT if is_disk_fault else AFTER_CRASH
+                    row[cells.INTERRUPTS] = not is_disk_fault
+                    row[cells.CONDITION] = number if fault.condition else -1
+            case Partition():
+                row[cells.IS_PARTITION] = True
+            case Byzantine():
+                row[cells.IS_BYZANTINE] = True
+            case _:
+                assert_never(fault)
         yield [row[cell] for cell in range(cells.FAULT_CELLS)]

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from itertools import product
-from typing import NamedTuple
+from typing import NamedTuple, assert_never
 
-from .....models.language import Partition
+from .....models.language import Byzantine, Crash, Partition
 from .....models.semantics import Step, System
 from .....models.semantics.steps import Kind
 from ....core.reduction.local_moves import FaultMove, fault_moves
@@ -53,4 +53,6 @@ def shared_moves(system: System, generated: System) -> list[Move]:
             steps = [Step(Kind.HEAL, "heal"), *(step for step, _ in semantics.steps((1, frozenset())))]
             moves += [Move(number, step) for number, step in enumerate(steps, first) if semantics.fresh()[0]]
             first += len(steps)
+        elif not isinstance(fault, Crash | Byzantine):
+            assert_never(fault)
     return [move for move in moves if system.takes(move.step.title)]

@@ -11,7 +11,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from itertools import combinations, product
-from typing import Any
+from typing import Any, assert_never
 
 import z3
 
@@ -35,7 +35,7 @@ from ..networks.positions import PositionEncoding, Span
 from ..networks.queues import EMPTY, QueueEncoding
 from ..networks.unordered import UnorderedEncoding
 from ..solving.instances import title_in
-from ..system.faults import FaultState, SymbolicByzantine, SymbolicCrashes
+from ..system.faults import FaultState, SymbolicByzantine, SymbolicCrashes, SymbolicPartitions
 from ..system.symbolic_state import SymbolicState
 from ..system.transitions import Move
 
@@ -293,8 +293,10 @@ class StateMatcher:
         budget = symbolic.left is None or _scalar(symbolic.left, left)
         if isinstance(symbolic, SymbolicCrashes):
             return conj(budget, self._set(t.Never(), symbolic.down, broken))
-        side = next((side for side in broken if self.context.refs[0] in side), frozenset[Any]())
-        return conj(budget, _scalar(symbolic.side, side))
+        if isinstance(symbolic, SymbolicPartitions):
+            side = next((side for side in broken if self.context.refs[0] in side), frozenset[Any]())
+            return conj(budget, _scalar(symbolic.side, side))
+        assert_never(symbolic)
 
 
 def _same_members(rows: Sequence[tuple[v.GuardedItem, list[Formula]]], members: Sequence[Any]) -> Formula:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import Any
+from typing import Any, assert_never
 
 import z3
 
@@ -12,7 +12,7 @@ from ..formulas import values as v
 from ..formulas.algebra import has_index
 from ..formulas.logic import Formula, any_of, as_term, neg
 from ..formulas.values import Value
-from ..system.faults import SymbolicCrashes, SymbolicPartitions, faulty_processes
+from ..system.faults import SymbolicByzantine, SymbolicCrashes, SymbolicPartitions, faulty_processes
 from ..system.symbolic_state import SymbolicState
 from .metering import check_within_limit
 
@@ -52,6 +52,8 @@ def preferences(state: SymbolicState) -> Iterator[Formula]:
             yield from _prefer_simple(fault.down)
         elif isinstance(fault, SymbolicPartitions):
             yield fault.side.where(lambda side: not side)
+        elif not isinstance(fault, SymbolicByzantine):
+            assert_never(fault)
 
 
 def _prefer_simple(value: Value) -> Iterator[Formula]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import partial
-from typing import Any
+from typing import Any, assert_never
 
 import z3
 
@@ -101,5 +101,7 @@ def _fault(context: EncodingContext, kept: faults.FaultState, evaluate: Evaluate
     left = _case(kept.left, evaluate)
     if isinstance(kept, faults.SymbolicCrashes):
         return (left, frozenset(ref for ref, guard in kept.down.of.items() if evaluate(guard)))
-    side = _case(kept.side, evaluate)
-    return (left, frozenset((side, frozenset(context.refs) - side)) if side else frozenset())
+    if isinstance(kept, faults.SymbolicPartitions):
+        side = _case(kept.side, evaluate)
+        return (left, frozenset((side, frozenset(context.refs) - side)) if side else frozenset())
+    assert_never(kept)

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import replace
-from typing import Any
+from typing import Any, assert_never
 
-from .....models.language import Bag, Byzantine, Crash
+from .....models.language import Bag, Byzantine, Crash, Partition
+from .....models.language.faults import Fault
 from .....models.semantics import State, System
 from .....models.semantics.state import Envelope, Locals
 from .... import ir
@@ -64,11 +65,13 @@ def _send_all(network: SymbolicNetwork, envelopes: Iterable[Envelope]) -> Symbol
     return network
 
 
-def _fault(context: EncodingContext, fault: Any, kept: Any) -> FaultState:
+def _fault(context: EncodingContext, fault: Fault, kept: Any) -> FaultState:
     left, broken = kept
     if isinstance(fault, Byzantine):
         return SymbolicByzantine(v.SymBitSet(dict.fromkeys(broken, True), v.constant))
     if isinstance(fault, Crash):
         return SymbolicCrashes(v.constant(left), v.SymBitSet(dict.fromkeys(broken, True), v.constant))
-    side = next((side for side in broken if context.refs[0] in side), frozenset[Any]())
-    return SymbolicPartitions(v.constant(left), v.constant(side))
+    if isinstance(fault, Partition):
+        side = next((side for side in broken if context.refs[0] in side), frozenset[Any]())
+        return SymbolicPartitions(v.constant(left), v.constant(side))
+    assert_never(fault)

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
-from typing import Any
+from typing import Any, assert_never
 
-from .....models.language import Crash, LostDisk, Partition, Ref, RestoredDisk
+from .....models.language import Byzantine, Crash, LostDisk, Partition, Ref, RestoredDisk
 from .....models.language.disks import DiskFields, disk_fields
 from .....models.language.fields import StorageClass
 from .....models.semantics import Kind
@@ -126,13 +126,17 @@ def fault_moves(steps: StepEncoder, actors: Sequence[Ref[Any]]) -> Iterator[Move
     """Yield the moves of every fault that has a budget. Crashes strike only the `actors`."""
     context = steps.context
     for number, fault in enumerate(context.program.faults):
-        if isinstance(fault, Partition) and context.bound(fault.times) != 0:
-            yield Move("partition", partial(_partition, steps, number), (number,))
-            yield Move("heal", partial(_heal, steps, number), (number,))
-        for ref in actors:
-            for crashes in crashes_of(steps, ref):
-                if crashes.number == number:
-                    yield from crashes.all()
+        if isinstance(fault, Partition):
+            if context.bound(fault.times) != 0:
+                yield Move("partition", partial(_partition, steps, number), (number,))
+                yield Move("heal", partial(_heal, steps, number), (number,))
+        elif isinstance(fault, Crash):
+            for ref in actors:
+                for crashes in crashes_of(steps, ref):
+                    if crashes.number == number:
+                        yield from crashes.all()
+        elif not isinstance(fault, Byzantine):
+            assert_never(fault)
 
 
 def crashes_of(steps: StepEncoder, ref: Ref[Any]) -> Iterator[CrashMoves]:

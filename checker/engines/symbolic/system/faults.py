@@ -5,11 +5,11 @@ from __future__ import annotations
 import itertools
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, assert_never
 
-from .....models.language import Byzantine, Crash, Ref
+from .....models.language import Byzantine, Crash, Partition, Ref
 from .....models.language.domains import Bound
-from .....models.language.faults import Fault
+from .....models.language.faults import Fault, budget_of
 from .... import ir
 from ....ir import types as t
 from ..code.collections import union
@@ -54,7 +54,13 @@ def require_supported(context: EncodingContext) -> None:
     for fault in context.program.faults:
         if _is_disabled(context, fault):
             continue
-        affected = context.members(fault.of) if isinstance(fault, Crash | Byzantine) else context.refs
+        match fault:
+            case Crash() | Byzantine():
+                affected = context.members(fault.of)
+            case Partition():
+                affected = context.refs
+            case _:
+                assert_never(fault)
         if context.any_clusters.isdisjoint(ref.cluster for ref in affected):
             continue
         if isinstance(fault, Byzantine):
@@ -70,7 +76,7 @@ def require_supported(context: EncodingContext) -> None:
 
 
 def _is_disabled(context: EncodingContext, fault: Fault) -> bool:
-    return context.bound(fault.at_most if isinstance(fault, Byzantine) else fault.times) == 0
+    return context.bound(budget_of(fault)) == 0
 
 
 def initial_states(context: EncodingContext) -> tuple[FaultState, ...]:
@@ -86,17 +92,25 @@ def _initial_state(context: EncodingContext, fault: Fault) -> FaultState:
     left = None if times is None else v.constant(times)
     if isinstance(fault, Crash):
         return SymbolicCrashes(left, nobody)
-    return SymbolicPartitions(left, v.constant(frozenset()))
+    if isinstance(fault, Partition):
+        return SymbolicPartitions(left, v.constant(frozenset()))
+    assert_never(fault)
 
 
 def choose_faulty(
     context: EncodingContext, source: VariableFactory, states: tuple[FaultState, ...]
 ) -> tuple[FaultState, ...]:
     """Return the states with an arbitrary placement of the Byzantine processes."""
-    return tuple(
-        _arbitrary_state(context, fault, source, f"initial {fault}") if isinstance(fault, Byzantine) else kept
-        for fault, kept in zip(context.program.faults, states, strict=True)
-    )
+    chosen = []
+    for fault, kept in zip(context.program.faults, states, strict=True):
+        match fault:
+            case Byzantine():
+                chosen.append(_arbitrary_state(context, fault, source, f"initial {fault}"))
+            case Crash() | Partition():
+                chosen.append(kept)
+            case _:
+                assert_never(fault)
+    return tuple(chosen)
 
 
 def arbitrary_states(context: EncodingContext, source: VariableFactory, name: str) -> tuple[FaultState, ...]:
@@ -116,7 +130,9 @@ def _arbitrary_state(context: EncodingContext, fault: Fault, source: VariableFac
     if isinstance(fault, Crash):
         who = context.members(fault.of) if fault.stays_down else ()
         return SymbolicCrashes(left, v.SymBitSet({r: source.value(t.Bool(), f"{name}{r!r}") for r in who}, v.constant))
-    return SymbolicPartitions(left, source.one_of([frozenset(), *bipartitions(context.refs)], name))
+    if isinstance(fault, Partition):
+        return SymbolicPartitions(left, source.one_of([frozenset(), *bipartitions(context.refs)], name))
+    assert_never(fault)
 
 
 def _budget(context: EncodingContext, times: Bound, source: VariableFactory, name: str) -> Value:
@@ -144,7 +160,13 @@ def spend_budget(left: Value) -> Value:
 
 def is_down(fault_state: tuple[FaultState, ...], ref: Ref[Any]) -> Formula:
     """Encode that the process has crashed permanently."""
-    return any_of(fault.down.of.get(ref, False) for fault in fault_state if isinstance(fault, SymbolicCrashes))
+    causes = []
+    for fault in fault_state:
+        if isinstance(fault, SymbolicCrashes):
+            causes.append(fault.down.of.get(ref, False))
+        elif not isinstance(fault, SymbolicPartitions | SymbolicByzantine):
+            assert_never(fault)
+    return any_of(causes)
 
 
 def suspects(context: EncodingContext) -> list[Ref[Any]]:
@@ -184,7 +206,12 @@ def can_deliver(fault_state: tuple[FaultState, ...], source: Ref[Any], target: R
 
 def _is_partitioned(fault_state: tuple[FaultState, ...], one: Ref[Any], other: Ref[Any]) -> Formula:
     """Encode that a partition separates two processes."""
-    sides = [fault.side for fault in fault_state if isinstance(fault, SymbolicPartitions)]
+    sides = []
+    for fault in fault_state:
+        if isinstance(fault, SymbolicPartitions):
+            sides.append(fault.side)
+        elif not isinstance(fault, SymbolicCrashes | SymbolicByzantine):
+            assert_never(fault)
     return any_of(side.where(lambda side: bool(side) and (one in side) != (other in side)) for side in sides)
 
 

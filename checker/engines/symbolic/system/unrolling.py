@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from typing import assert_never
 
 from .... import ir
 from ..context import EncodingContext
@@ -98,16 +99,18 @@ def _merge(test: Formula, one: Mapping[str, Value], other: Mapping[str, Value]) 
 def _fault(test: Formula, one: faults.FaultState, other: faults.FaultState) -> faults.FaultState:
     if one is other:
         return other
-    if isinstance(one, faults.SymbolicByzantine) or isinstance(other, faults.SymbolicByzantine):
-        assert isinstance(one, faults.SymbolicByzantine)
-        assert isinstance(other, faults.SymbolicByzantine)
-        return faults.SymbolicByzantine(choose(test, one.faulty, other.faulty))
-    left = choose(test, one.left, other.left)
-    if isinstance(one, faults.SymbolicCrashes) and isinstance(other, faults.SymbolicCrashes):
-        return faults.SymbolicCrashes(left, choose(test, one.down, other.down))
-    assert isinstance(one, faults.SymbolicPartitions)
-    assert isinstance(other, faults.SymbolicPartitions)
-    return faults.SymbolicPartitions(left, choose(test, one.side, other.side))
+    match one:
+        case faults.SymbolicByzantine():
+            assert isinstance(other, faults.SymbolicByzantine)
+            return faults.SymbolicByzantine(choose(test, one.faulty, other.faulty))
+        case faults.SymbolicCrashes():
+            assert isinstance(other, faults.SymbolicCrashes)
+            return faults.SymbolicCrashes(choose(test, one.left, other.left), choose(test, one.down, other.down))
+        case faults.SymbolicPartitions():
+            assert isinstance(other, faults.SymbolicPartitions)
+            return faults.SymbolicPartitions(choose(test, one.left, other.left), choose(test, one.side, other.side))
+        case _:
+            assert_never(one)
 
 
 def initial_transitions(context: EncodingContext) -> Iterator[Transition]:
