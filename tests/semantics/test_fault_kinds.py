@@ -6,7 +6,7 @@ from typing import get_args
 import pytest
 
 from quorate.checker.codegen.layout import faults as layouts
-from quorate.checker.engines.symbolic.system import faults as symbolic
+from quorate.checker.engines.symbolic.system import symbolic_state
 from quorate.models.language import Byzantine, Clocks, Crash, LostDisk, Partition, RestoredDisk
 from quorate.models.language import faults as declarations
 from quorate.models.language.faults import Fault, budget_of, counted_faults, forging_faults
@@ -19,7 +19,7 @@ from quorate.models.semantics import faults as semantics
         (declarations, Fault, {"Clocks"}),
         (semantics, semantics.AnyFaultSemantics, {"FaultEffect", "FaultSemantics"}),
         (layouts, layouts.FaultLayout, {"_FaultCells"}),
-        (symbolic, symbolic.FaultState, set()),
+        (symbolic_state, symbolic_state.FaultState, {"SymbolicState"}),
     ],
 )
 def test_the_union_covers_every_class_of_its_module(module, union, others):

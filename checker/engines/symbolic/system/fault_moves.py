@@ -64,8 +64,9 @@ class CrashMoves:
     def spend(self, state: SymbolicState, effects: Effects) -> SymbolicState:
         """Require that the fault can occur, and return the state with its budget and down processes updated."""
         effects.enabled = conj(effects.enabled, faults.can_crash(state.faults, self.number, self.ref))
-        kept = faults.apply_crash(state.faults[self.number], self.ref, self.fault.stays_down)
-        return _replace_fault(state, self.number, kept)
+        kept = state.faults[self.number]
+        assert isinstance(kept, faults.SymbolicCrashes)
+        return _replace_fault(state, self.number, faults.apply_crash(kept, self.ref, self.fault.stays_down))
 
     def complete(
         self, before: SymbolicState, state: SymbolicState, effects: Effects, source: VariableFactory
@@ -149,6 +150,7 @@ def crashes_of(steps: StepEncoder, ref: Ref[Any]) -> Iterator[CrashMoves]:
 
 def _partition(steps: StepEncoder, number: int, before: SymbolicState, prefix: str) -> Transition:
     kept, source = before.faults[number], VariableFactory(steps.context)
+    assert isinstance(kept, faults.SymbolicPartitions)
     side = source.one_of(list(faults.bipartitions(steps.context.refs)), f"{prefix}partition")
     possible = conj(faults.has_budget(kept.left), kept.side.where(lambda side: not side))
     state = _replace_fault(before, number, faults.SymbolicPartitions(faults.spend_budget(kept.left), side))
@@ -157,9 +159,10 @@ def _partition(steps: StepEncoder, number: int, before: SymbolicState, prefix: s
 
 def _heal(steps: StepEncoder, number: int, before: SymbolicState, prefix: str) -> Transition:
     kept = before.faults[number]
+    assert isinstance(kept, faults.SymbolicPartitions)
     state = _replace_fault(before, number, faults.SymbolicPartitions(kept.left, v.constant(frozenset())))
     return steps.complete(before, state, Effects(enabled=kept.side.where(bool)), VariableFactory(steps.context))
 
 
-def _replace_fault(state: SymbolicState, number: int, kept: Any) -> SymbolicState:
+def _replace_fault(state: SymbolicState, number: int, kept: faults.FaultState) -> SymbolicState:
     return replace(state, faults=(*state.faults[:number], kept, *state.faults[number + 1 :]))

@@ -1,10 +1,9 @@
-"""Symbolic state of crash, partition and Byzantine faults."""
+"""Operations on the symbolic state of crash, partition and Byzantine faults."""
 
 from __future__ import annotations
 
 import itertools
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
 from typing import Any, assert_never
 
 from .....models.language import Byzantine, Crash, Partition, Ref
@@ -21,32 +20,7 @@ from ..formulas.algebra import at_least, int_less
 from ..formulas.fresh import VariableFactory
 from ..formulas.logic import Formula, any_of, conj, neg
 from ..formulas.values import Value
-
-
-@dataclass(frozen=True)
-class SymbolicCrashes:
-    """The remaining crash budget (None if unbounded) and the processes that are down."""
-
-    left: Value
-    down: v.SymBitSet
-
-
-@dataclass(frozen=True)
-class SymbolicPartitions:
-    """The remaining partition budget (None if unbounded) and one side of the current partition (empty if none)."""
-
-    left: Value
-    side: v.Cases
-
-
-@dataclass(frozen=True)
-class SymbolicByzantine:
-    """The faulty processes, which no step changes."""
-
-    faulty: v.SymBitSet
-
-
-FaultState = SymbolicCrashes | SymbolicPartitions | SymbolicByzantine
+from .symbolic_state import FaultState, SymbolicByzantine, SymbolicCrashes, SymbolicPartitions
 
 
 def require_supported(context: EncodingContext) -> None:

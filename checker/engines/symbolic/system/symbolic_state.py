@@ -16,17 +16,43 @@ Fields = dict[str, Value]
 
 
 @dataclass(frozen=True)
+class SymbolicCrashes:
+    """The remaining crash budget (None if unbounded) and the processes that are down."""
+
+    left: Value
+    down: v.SymBitSet
+
+
+@dataclass(frozen=True)
+class SymbolicPartitions:
+    """The remaining partition budget (None if unbounded) and one side of the current partition (empty if none)."""
+
+    left: Value
+    side: v.Cases
+
+
+@dataclass(frozen=True)
+class SymbolicByzantine:
+    """The faulty processes, which no step changes."""
+
+    faulty: v.SymBitSet
+
+
+FaultState = SymbolicCrashes | SymbolicPartitions | SymbolicByzantine
+
+
+@dataclass(frozen=True)
 class SymbolicState:
     """A symbolic state. It is immutable except for the fields copied by `copy_for_write`.
 
-    The modules `networks`, `faults` and `groups` define the representations of those components.
+    The modules `networks` and `groups` define the representations of those components.
     """
 
     context: EncodingContext
     shared: Fields
     processes: Mapping[Ref[Any], Fields]
     network: Any = None
-    faults: tuple[Any, ...] = ()
+    faults: tuple[FaultState, ...] = ()
     groups: Mapping[str, Any] = field(default_factory=dict)
     sent: Any = None
     """The history of messages, if the context keeps one."""
