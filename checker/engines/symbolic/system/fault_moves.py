@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
-from typing import Any
+from typing import Any, assert_never
 
-from .....models.language import Crash, LostDisk, Partition, Ref, RestoredDisk
+from .....models.language import Byzantine, Crash, LostDisk, Partition, Ref, RestoredDisk
 from .....models.language.disks import DiskFields, disk_fields
 from .....models.language.fields import StorageClass
 from .....models.semantics import Kind
@@ -64,8 +64,9 @@ class CrashMoves:
     def spend(self, state: SymbolicState, effects: Effects) -> SymbolicState:
         """Require that the fault can occur, and return the state with its budget and down processes updated."""
         effects.enabled = conj(effects.enabled, faults.can_crash(state.faults, self.number, self.ref))
-        kept = faults.apply_crash(state.faults[self.number], self.ref, self.fault.stays_down)
-        return _replace_fault(state, self.number, kept)
+        kept = state.faults[self.number]
+        assert isinstance(kept, faults.SymbolicCrashes)
+        return _replace_fault(state, self.number, faults.apply_crash(kept, self.ref, self.fault.stays_down))
 
     def complete(
         self, before: SymbolicState, state: SymbolicState, effects: Effects, source: VariableFactory
@@ -126,13 +127,17 @@ def fault_moves(steps: StepEncoder, actors: Sequence[Ref[Any]]) -> Iterator[Move
     """Yield the moves of every fault that has a budget. Crashes strike only the `actors`."""
     context = steps.context
     for number, fault in enumerate(context.program.faults):
-        if isinstance(fault, Partition) and context.bound(fault.times) != 0:
-            yield Move("partition", partial(_partition, steps, number), (number,))
-            yield Move("heal", partial(_heal, steps, number), (number,))
-        for ref in actors:
-            for crashes in crashes_of(steps, ref):
-                if crashes.number == number:
-                    yield from crashes.all()
+        if isinstance(fault, Partition):
+            if context.bound(fault.times) != 0:
+                yield Move("partition", partial(_partition, steps, number), (number,))
+                yield Move("heal", partial(_heal, steps, number), (number,))
+        elif isinstance(fault, Crash):
+            for ref in actors:
+                for crashes in crashes_of(steps, ref):
+                    if crashes.number == number:
+                        yield from crashes.all()
+        elif not isinstance(fault, Byzantine):
+            assert_never(fault)
 
 
 def crashes_of(steps: StepEncoder, ref: Ref[Any]) -> Iterator[CrashMoves]:
@@ -145,6 +150,7 @@ def crashes_of(steps: StepEncoder, ref: Ref[Any]) -> Iterator[CrashMoves]:
 
 def _partition(steps: StepEncoder, number: int, before: SymbolicState, prefix: str) -> Transition:
     kept, source = before.faults[number], VariableFactory(steps.context)
+    assert isinstance(kept, faults.SymbolicPartitions)
     side = source.one_of(list(faults.bipartitions(steps.context.refs)), f"{prefix}partition")
     possible = conj(faults.has_budget(kept.left), kept.side.where(lambda side: not side))
     state = _replace_fault(before, number, faults.SymbolicPartitions(faults.spend_budget(kept.left), side))
@@ -153,9 +159,10 @@ def _partition(steps: StepEncoder, number: int, before: SymbolicState, prefix: s
 
 def _heal(steps: StepEncoder, number: int, before: SymbolicState, prefix: str) -> Transition:
     kept = before.faults[number]
+    assert isinstance(kept, faults.SymbolicPartitions)
     state = _replace_fault(before, number, faults.SymbolicPartitions(kept.left, v.constant(frozenset())))
     return steps.complete(before, state, Effects(enabled=kept.side.where(bool)), VariableFactory(steps.context))
 
 
-def _replace_fault(state: SymbolicState, number: int, kept: Any) -> SymbolicState:
+def _replace_fault(state: SymbolicState, number: int, kept: faults.FaultState) -> SymbolicState:
     return replace(state, faults=(*state.faults[:number], kept, *state.faults[number + 1 :]))
