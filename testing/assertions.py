@@ -17,7 +17,7 @@ from ..checker.loading.naming import name_of
 from ..checker.loading.trace_matching import trace_matches_model
 from ..checker.pipeline.execute import run_check
 from ..checker.pipeline.plan import with_budget
-from ..checker.pipeline.request import CheckRequest, NetworkMode
+from ..checker.pipeline.request import CheckRequest, NetworkMode, Origin
 from ..checker.pipeline.rules import waived_rules
 from ..checker.reporting import coverage_text
 from ..checker.reporting.formats import CaseOutcome, ReportCase
@@ -74,6 +74,7 @@ def assert_holds(
         recovery=recovery is True,
         no_recovery=recovery is False,
         exactly=exactly,
+        origin=Origin.PYTHON,
     )
     if folder and any(folder.glob("*.json")):
         replays = _replay_all(folder, type(protocol), waived_rules(protocol, request), protocol)

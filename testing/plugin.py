@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
 
 from .budget import BUDGET
+from .notes import NOTES
 
 if TYPE_CHECKING:
     from .checks import ConfigurationFile
@@ -38,6 +40,28 @@ def _seconds(text: str) -> float:
 def pytest_configure(config: pytest.Config) -> None:
     """Make the budget available to `assert_holds`."""
     BUDGET.seconds = config.getoption("quorate_budget")
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_call(item: pytest.Item) -> Iterator[None]:
+    """Put the notes of a test in its report, which also reaches the summary from a worker of pytest-xdist."""
+    outer = NOTES.lines  # a test can run pytest itself
+    NOTES.lines = lines = list[str]()
+    yield
+    NOTES.lines = outer
+    item.add_report_section("call", "quorate", "\n".join(dict.fromkeys(lines)))
+
+
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
+    """List the faults that the checks of passing tests did not try."""
+    lines = []
+    for report in terminalreporter.getreports("passed"):
+        for title, notes in report.sections:
+            if title == "Captured quorate call":
+                lines += [f"{report.nodeid}: {note}" for note in notes.splitlines()]
+    if lines:
+        terminalreporter.section("quorate: not raised")
+        terminalreporter.line("\n".join(lines))
 
 
 def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> ConfigurationFile | None:

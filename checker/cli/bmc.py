@@ -13,11 +13,12 @@ from . import options
 from .command import Subcommand
 from .driver import OutputOptions, run
 from .progress import ProgressMeter, ProgressStatistics, format_clock
+from .request_options import flag
 
 
 @click.command("bmc", cls=Subcommand)
 @options.model
-@options.properties
+@flag("properties")
 @click.option("--depth", type=click.IntRange(min=0), required=True, metavar="N", help="Maximum number of steps.")
 @options.solver
 @options.reporting

@@ -1,11 +1,11 @@
-"""Base class of all subcommands: error handling, common options, help sections and access to the original arguments."""
+"""Base class of all subcommands: error handling, common options and access to the original arguments."""
 
 from __future__ import annotations
 
 import os
 import shlex
 import sys
-from collections.abc import Container, Iterator, Sequence
+from collections.abc import Collection, Container, Iterator
 from contextlib import contextmanager
 from itertools import permutations
 from typing import Any
@@ -17,37 +17,34 @@ from ..reporting.console import escape_commands, escape_unencodable, has_lost_ou
 from ..runtime.cache import caching_on_disk
 from ..runtime.exit_status import ExitStatus
 from ..runtime.signals import interruptible
+from .help import format_short_help, write_options
 
 _TRACEBACK = "quorate.traceback"
 _NO_CACHE = "quorate.no_cache"
 _RAW_ARGUMENTS = "quorate.typed"
 
-MAX_UNGROUPED = 12
-"""Subcommands with at most this many options list them in a single section."""
-
 _SYNONYMS = [("threads", "jobs"), ("all", "keep-going"), ("curves", "plot")]
 """A subcommand that has one option of a pair accepts the other name too."""
 
-_SECTIONS = {
-    "Model": "--model --node --with --without --from",
-    "Logs": "--log --unlogged --faulty --live",
-    "Bounds": "--parameter --size --exactly --time --depth --unbounded --any",
-    "Properties": "--property --waive --waive-rules --never --deadlock --recovery --no-recovery --all --invariant"
-    " --lemma --no-lemmas --houdini --infer --no-properties --every-state",
-    "Search": "--walks --steps --k --symmetry --engine --threads --jobs --seed --hash-seed --no-cache",
-    "Limits (inconclusive when reached)": "--time-limit --memory-limit --state-limit --max-states --max-depth",
-    "Large state spaces": "--checkpoint --resume --disk --cluster --shards",
-    "Output": "--trace --keep --save-lemmas --traces --format --output --report --curves"
-    " --quiet --verbose --progress --color",
-    "Exit status": "--allow-inconclusive --strict --accept",
-}
-
 
 class Subcommand(click.Command):
-    """A subcommand that turns every exception into a message and an exit status. Lost output turns 0 into 2."""
+    """A subcommand that turns every exception into a message and an exit status. Lost output turns 0 into 2.
 
-    def __init__(self, *args: Any, **kwargs: Any) -> None:
+    `fixing` has the flags that end its automatic bounds, which the help lists together.
+    """
+
+    def __init__(self, *args: Any, fixing: Collection[str] = (), **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
+        self._fixing = fixing
+        self.context_settings["help_option_names"] = ["--help"]
+        self._short_help = click.Option(
+            ["-h"],
+            is_flag=True,
+            is_eager=True,
+            expose_value=False,
+            callback=self._show_short_help,
+            help="Show a short help and exit.",
+        )
         self.params += [
             _common_flag("--no-cache", _NO_CACHE, "Disable the on-disk cache of compiled models."),
             _color_option(),
@@ -57,13 +54,21 @@ class Subcommand(click.Command):
         names = {alias: name for pair in _SYNONYMS for alias, name in permutations(pair) if f"--{name}" in flags}
         self.context_settings["token_normalize_func"] = lambda token: names.get(token, token)
 
+    def get_params(self, ctx: click.Context) -> list[click.Parameter]:
+        return [*super().get_params(ctx), self._short_help]
+
+    def _show_short_help(self, ctx: click.Context, option: click.Parameter, is_given: bool) -> None:
+        if is_given and not ctx.resilient_parsing:
+            click.echo(format_short_help(ctx, self._fixing), color=ctx.color)
+            ctx.exit()
+
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         with _escaped_usage_errors():
             ctx.meta[_RAW_ARGUMENTS] = self.make_parser(ctx).parse_args(list(args))[0]
             return super().parse_args(ctx, args)
 
     def format_options(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
-        _write_options(self.get_params(ctx), ctx, formatter)
+        write_options(ctx, formatter, self._fixing)
 
     def invoke(self, ctx: click.Context) -> None:
         escape_unencodable()
@@ -144,17 +149,3 @@ def _common_flag(name: str, key: str, about: str) -> click.Option:
         ctx.meta[key] = value
 
     return click.Option([name], is_flag=True, callback=store, expose_value=False, help=about)
-
-
-def _write_options(params: Sequence[click.Parameter], context: click.Context, formatter: click.HelpFormatter) -> None:
-    """Write the help of every option, grouped by topic. Options without a topic come last."""
-    options = [param for param in params if isinstance(param, click.Option)]
-    rows = {max(option.opts, key=len): row for option in options if (row := option.get_help_record(context))}
-    grouped = len(rows) > MAX_UNGROUPED
-    if grouped:
-        for title, flags in _SECTIONS.items():
-            if section := [rows.pop(flag) for flag in flags.split() if flag in rows]:
-                with formatter.section(title):
-                    formatter.write_dl(section)
-    with formatter.section("Other options" if grouped else "Options"):
-        formatter.write_dl(list(rows.values()))

@@ -25,18 +25,19 @@ from .compare_text import STATUSES, describe_weakenings, report, summary
 from .driver import CHECK_RENDERER, OutputOptions, ResultRenderer, command_limits, run_and_report
 from .progress import ProgressMeter
 from .quantities import as_seconds
+from .request_options import flag
 
 GRACE_SECONDS = 20.0
 """Time allowed for reporting after the comparison's budget expires."""
 
 
-@click.command("compare", cls=Subcommand)
+@click.command("compare", cls=Subcommand, fixing=options.BOUND_FLAGS)
 @click.argument("base")
 @click.argument("candidate", required=False)
 @options.candidates
 @options.size
 @options.parameter
-@options.exactly
+@flag("exactly")
 @click.option(
     "--time",
     "seconds",

@@ -192,6 +192,8 @@ def _coverage(comparison: Comparison) -> Iterator[tuple[str, str]]:
             "ignored",
             f"the new default of {', '.join(comparison.ignored_defaults)} (both use the bounds of the base)",
         )
+    untried = dict.fromkeys(line for result in comparison.candidate_results for line in result.untried_faults)
+    yield from (("fixed", line) for line in untried)
     yield from (("excused", sentence) for sentence in comparison.review.excused)
     yield from (("warning", warning.named) for warning in comparison.warnings)
     for name in comparison.newly_violated:

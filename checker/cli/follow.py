@@ -20,6 +20,7 @@ from .command import Subcommand
 from .driver import OutputOptions, command_limits, run_and_report
 from .follow_text import RENDERER
 from .progress import ProgressMeter
+from .request_options import flags
 
 
 @click.command("follow", cls=Subcommand)
@@ -40,7 +41,7 @@ from .progress import ProgressMeter
 @click.option("--live", is_flag=True, help="Wait for more lines until one is refused or you press Ctrl-C.")
 @click.option("--no-properties", is_flag=True, help="Skip invariants and assumptions, which are slow on long logs.")
 @click.option("--every-state", is_flag=True, help="Evaluate even expensive properties in every state of a long log.")
-@options.time_and_memory()
+@flags("time_limit", "memory_limit")
 @options.reporting
 @options.strict
 @options.accept

@@ -13,6 +13,7 @@ from ..reporting.output import require_writable, write_output
 from ..strategies.problem import compile_problem
 from . import options
 from .command import Subcommand
+from .request_options import flags
 
 FORMATS_BY_SUFFIX = {".svg": "svg", ".dot": "dot", ".gv": "dot", ".graphml": "graphml"}
 
@@ -21,8 +22,7 @@ FORMATS_BY_SUFFIX = {".svg": "svg", ".dot": "dot", ".gv": "dot", ".graphml": "gr
 @options.model
 @options.names("--by", "Merge states that agree in these fields: role, servers.role, network; may be repeated.")
 @click.option("--count", is_flag=True, help="Merge states with the same number of processes per value.")
-@options.properties
-@options.without
+@flags("properties", "without")
 @click.option(
     "--max-states",
     type=click.IntRange(min=1),

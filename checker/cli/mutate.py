@@ -23,15 +23,13 @@ from .driver import CHECK_RENDERER, OutputOptions, ResultRenderer, run_and_repor
 from .mutate_report import as_json, report, summary
 from .progress import ProgressMeter, Style
 from .quantities import as_seconds
+from .request_options import flags
 
 
-@click.command("mutate", cls=Subcommand)
+@click.command("mutate", cls=Subcommand, fixing=options.BOUND_FLAGS)
 @options.model
 @click.option("--time", "budget", callback=as_seconds, metavar="TIME", help="Stop after this time: 90 (s), 5m, 2h.")
-@options.properties
-@options.waivers
-@options.recovery
-@options.threads
+@flags("properties", "waive", "waive_rules", "recovery", "threads")
 @options.text_or_json
 @options.result_file
 @options.progress

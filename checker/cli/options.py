@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import time
-from collections.abc import Callable, Iterable, Sequence
-from dataclasses import fields, replace
+from collections.abc import Callable, Iterable
 from functools import wraps
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, TypeVar, cast
@@ -13,13 +11,11 @@ import click
 
 from ...models.language import ModelError
 from ...models.language.diagnostics import Acceptance, parse_acceptances
-from ..runtime.cache import is_caching_on_disk
-from .quantities import as_bytes, as_seconds
+from .quantities import as_seconds
 from .reporting import parse_report_targets
 
 if TYPE_CHECKING:
     from ...models.language.external import Implementation
-    from ..loading.model import ModelSpec
 
 F = TypeVar("F", bound=Callable[..., Any])
 
@@ -94,6 +90,10 @@ node = click.option(
 )
 
 
+BOUND_FLAGS = ("--parameter", "--size", "--exactly")
+"""The options whose purpose is to fix the bounds, in a command that would raise them."""
+
+
 def model(function: F) -> F:
     """Add MODEL, `--with`, `--size` and `-p`, and pass them as one model specification."""
 
@@ -106,25 +106,6 @@ def model(function: F) -> F:
         return function(ModelSpec(model, candidates, size, parameters), **others)
 
     return cast(F, compose(click.argument("model"), candidates, size, parameter)(command))
-
-
-def request(function: F) -> F:
-    """Add `--node`, and collect the search options into one argument, `request`. Apply it below `model`."""
-
-    @wraps(function)
-    def command(
-        spec: ModelSpec, begin: str | None, properties: tuple[str, ...], node: Implementation | None, **given: Any
-    ) -> Any:
-        from ..pipeline.request import CheckRequest
-        from ..workflows.saved_traces import read_trace_prefix  # deferred, so that --help starts fast
-
-        spec = replace(spec, begin=read_trace_prefix(begin), node=node)
-        values = {field.name: given.pop(field.name) for field in fields(CheckRequest) if field.name in given}
-        since = click.get_current_context().obj or time.monotonic()
-        built = CheckRequest(properties=properties or None, since=since, no_cache=not is_caching_on_disk(), **values)
-        return function(spec, built.for_model(spec), **given)
-
-    return cast(F, node(command))
 
 
 trace_model = click.option(
@@ -140,23 +121,6 @@ output = click.option(
 text_or_json = click.option(
     "--format", "style", type=click.Choice(["text", "json"]), default="text", show_default=True, help="Output format."
 )
-
-
-def time_and_memory(*other_names: str) -> Callable[[F], F]:
-    """Return the options that limit time and memory. The first has `other_names` if a command has no time budget."""
-    time_help = "Stop after this time: 90 (s), 5m, 2h."
-    return compose(
-        click.option("--time-limit", *other_names, "time_limit", callback=as_seconds, metavar="TIME", help=time_help),
-        click.option("--memory-limit", callback=as_bytes, metavar="SIZE", help="Stop at this memory use: 500M, 2G."),
-    )
-
-
-def limits(
-    max_states_help: str = "Stop after N distinct states.", *, time_names: Sequence[str] = ()
-) -> Callable[[F], F]:
-    """Return the options that limit states, time and memory."""
-    max_states = click.option("--max-states", type=click.IntRange(min=1), metavar="N", help=max_states_help)
-    return compose(max_states, time_and_memory(*time_names))
 
 
 def _parse_names(context: click.Context, option: click.Parameter, given: tuple[str, ...]) -> tuple[str, ...]:
@@ -175,33 +139,6 @@ def names(option: str, help_text: str, argument: str = "") -> Callable[[F], F]:
     return click.option(*words, metavar="NAME[,NAME]...", multiple=True, callback=_parse_names, help=help_text)
 
 
-properties = click.option(
-    "--property",
-    "properties",
-    metavar="NAME",
-    multiple=True,
-    help="Check only this property; may be repeated. Default: all except lemmas.",
-)
-
-waivers = compose(
-    click.option("--waive", multiple=True, metavar="NAME", help="Skip a design rule, never a guarantee. Repeatable."),
-    click.option("--waive-rules", is_flag=True, help="Skip every design rule."),
-)
-
-recovery = click.option(
-    "--recovery", is_flag=True, help="Check the recovery goals in every state, also with fixed bounds."
-)
-
-exactly = click.option("--exactly", is_flag=True, help="Use the model's default bounds as fixed bounds.")
-
-without = click.option(
-    "--without",
-    metavar="STEP",
-    multiple=True,
-    help="Disable an action, handler or fault, named as in the report's list of actions; may be repeated.",
-)
-
-
 watch = click.option(
     "--watch",
     "watched",
@@ -210,52 +147,11 @@ watch = click.option(
     help='Show the value of an expression after each step: "max(s.term for s in self.servers)"; may be repeated.',
 )
 
-never = click.option(
-    "--never",
-    metavar="EXPRESSION",
-    help="Search for a state in which a model expression is true: "
-    "'any(s.role is Role.LEADER for s in self.servers)'. Other properties are checked only with --property.",
-)
-
 begin = click.option(
     "--from",
     "begin",
     metavar="FILE[:STEP]",
     help="Start from the end of a saved trace, or from the given step, using the trace's parameters.",
-)
-
-threads = click.option(
-    "--threads", type=click.IntRange(1, 1024), metavar="N", help="Native threads. Default: all cores."
-)
-
-engine = compose(
-    click.option(
-        "--engine",
-        type=click.Choice(["auto", "native", "reference"]),
-        default="auto",
-        show_default=True,
-        help="native compiles the model, reference runs it in Python, and auto prefers native.",
-    ),
-    threads,
-)
-
-_FOLDER: dict[str, Any] = {"metavar": "FOLDER", "type": click.Path(path_type=Path, readable=False)}
-
-scale = compose(
-    click.option("--checkpoint", help="Save a checkpoint in FOLDER after each search level.", **_FOLDER),
-    click.option("--resume", is_flag=True, help="Resume from the last checkpoint."),
-    click.option("--disk", help="Spill states to FOLDER when memory or --memory-limit runs out.", **_FOLDER),
-    click.option(
-        "--cluster",
-        metavar="ADDRESS",
-        help="Run on a Ray cluster: HOST:PORT, ray://HOST:PORT, auto (already running here) or local (start one).",
-    ),
-    click.option(
-        "--shards",
-        type=click.IntRange(1, 1024),
-        metavar="N",
-        help="Partition the state space across N cluster processes. Default: one per machine.",
-    ),
 )
 
 solver = compose(

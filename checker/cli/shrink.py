@@ -28,6 +28,7 @@ from .command import Subcommand
 from .driver import command_limits
 from .progress import show_progress as in_progress
 from .quantities import as_seconds
+from .request_options import flag
 
 SCHEMA = "quorate.shrink/1"
 """The name and version of the format."""
@@ -51,7 +52,7 @@ class ShrinkOutcome:
 @click.option(
     "--time-limit", callback=as_seconds, metavar="TIME", help="Stop with the best trace so far: 90 (s), 5m, 2h."
 )
-@options.threads
+@flag("threads")
 @options.text_or_json
 @click.option(
     "--output",

@@ -28,34 +28,34 @@ from . import options
 from .command import Subcommand
 from .driver import CHECK_RENDERER, OutputOptions, run_and_report
 from .progress import ProgressMeter
+from .request_options import collect_request, flag, flags
 
 
-@click.command("simulate", cls=Subcommand)
+@click.command("simulate", cls=Subcommand, fixing=options.BOUND_FLAGS)
 @options.model
-@options.properties
-@options.never
-@options.without
+@flags("properties", "never", "without")
 @options.begin
 @click.option(
     "--walks", "count", type=click.IntRange(min=1), default=1000, show_default=True, help="Number of random walks."
 )
-@options.exactly
+@flag("exactly")
 @click.option("--steps", type=click.IntRange(min=1), default=100, show_default=True, help="Maximum steps per walk.")
-@click.option("--seed", type=int, default=0, show_default=True, help="Random seed for the walks.")
+@flag("seed", help="Random seed for the walks.")
 @click.option(
     "--traces",
     metavar="FOLDER",
     type=click.Path(path_type=Path),
     help="Save a few short traces in FOLDER that cover the model's steps and branches, to test a real system.",
 )
-@options.limits(time_names=["--time"])
-@options.engine
+@flag("max_states")
+@flag("time_limit", "--time")
+@flags("memory_limit", "engine", "threads")
 @options.reporting
 @options.verbose
 @options.reports
 @options.strict
 @options.accept
-@options.request
+@collect_request
 def command(spec: ModelSpec, request: CheckRequest, count: int, steps: int, traces: Path | None, **report: Any) -> None:
     """Check the properties of MODEL along random walks.
 

@@ -11,7 +11,7 @@ from ...traces import Source
 from ..core import Limits, Progress, Result, Scale, WalkOptions
 from ..strategies.exhaustive import Engine
 from .execute import run_check
-from .request import BoundsMode, CheckRequest, NetworkMode
+from .request import BoundsMode, CheckRequest, NetworkMode, Origin
 
 
 def check(
@@ -191,4 +191,5 @@ def _request(
         begin=begin,
         threads=threads,
         no_cache=not cached,
+        origin=Origin.PYTHON,
     ).with_limits(limits)

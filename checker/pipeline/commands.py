@@ -14,39 +14,9 @@ from ...models.semantics.retransmissions import declared_retransmissions
 from ..core import ANY, SearchResult
 from ..loading.parameters import defaults
 from ..strategies.bounds.retransmission_bound import can_flood
+from .options import Memory
 from .plan import Plan, message_parameters, names_message_bounds
-from .request import CheckRequest
-
-OPTIONS: Mapping[str, str] = {
-    "exactly": "--exactly",
-    "symmetry": "--symmetry",
-    "deadlock": "--deadlock",
-    "recovery": "--recovery",
-    "no_recovery": "--no-recovery",
-    "seconds": "--time",
-    "properties": "--property",
-    "waive": "--waive",
-    "waive_rules": "--waive-rules",
-    "never": "--never",
-    "without": "--without",
-    "keep_going": "--all",
-    "seed": "--seed",
-    "max_depth": "--max-depth",
-    "max_states": "--max-states",
-    "state_limit": "--state-limit",
-    "time_limit": "--time-limit",
-    "memory_limit": "--memory-limit",
-    "engine": "--engine",
-    "threads": "--threads",
-    "no_cache": "--no-cache",
-    "hash_seed": "--hash-seed",
-    "checkpoint": "--checkpoint",
-    "resume": "--resume",
-    "disk": "--disk",
-    "cluster": "--cluster",
-    "shards": "--shards",
-}
-"""The option of `quorate check` for each field of a request."""
+from .request import OPTIONS, CheckRequest
 
 LONGER_SECONDS = 60.0
 
@@ -69,7 +39,7 @@ def option_values(request: CheckRequest, field: str) -> list[str]:
     value = getattr(request, field)
     if value == getattr(CheckRequest, field):
         return []
-    if field == "memory_limit":
+    if isinstance(OPTIONS[field].value, Memory):
         return [f"{value >> 20}M" if value % 2**20 == 0 else f"{value / 1024}K"]
     if isinstance(value, float):
         return [f"{value:f}".rstrip("0").rstrip(".")]
@@ -84,7 +54,7 @@ def to_arguments(request: CheckRequest, parameters: Mapping[str, object]) -> Ite
         yield from ("-p", f"{name}={format_parameter_value(value)}")
     for field, option in OPTIONS.items():
         for text in option_values(request, field):
-            yield option
+            yield option.flag
             if getattr(request, field) is not True:  # a flag has no value
                 yield text
 
@@ -164,7 +134,7 @@ def _repeating_arguments(plan: Plan, request: CheckRequest, result: SearchResult
         seconds = LONGER_SECONDS
     same = _same_question(request, request.without)
     same = replace(same, seconds=seconds, keep_going=request.keep_going, cluster=request.cluster)
-    return *to_arguments(same, parameters), OPTIONS["seed"], str(request.seed)
+    return *to_arguments(same, parameters), OPTIONS["seed"].flag, str(request.seed)
 
 
 def _passing_arguments(plan: Plan, result: SearchResult) -> tuple[str, ...]:

@@ -11,10 +11,10 @@ from ..core import Options, SearchResult
 from ..strategies.external.check import ExternalQuery, check_nodes
 from ..strategies.external.jobs import Selection
 from ..strategies.problem import disable_steps, validate_names
-from .commands import LONGER_SECONDS, OPTIONS, Commands, to_arguments
+from .commands import LONGER_SECONDS, Commands, to_arguments
 from .phases import Phase, PhaseResult
 from .plan import Plan, exact_options
-from .request import BoundsMode, CheckRequest
+from .request import OPTIONS, BoundsMode, CheckRequest
 from .reviews import Evidence, Occasion, review
 
 UNSUPPORTED = ("deadlock", "symmetry", "engine", "checkpoint", "resume", "disk", "cluster", "shards")
@@ -56,7 +56,7 @@ def suggest_node_commands(plan: Plan, result: SearchResult) -> Commands:
 
 def _validate(plan: Plan) -> None:
     request = plan.request
-    used = [OPTIONS[name] for name in UNSUPPORTED if getattr(request, name) != getattr(CheckRequest, name)]
+    used = [OPTIONS[name].flag for name in UNSUPPORTED if getattr(request, name) != getattr(CheckRequest, name)]
     if request.begin is not None:
         used.append("--from")
     if used:

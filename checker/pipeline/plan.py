@@ -28,7 +28,8 @@ from ..strategies.exhaustive import Engine
 from ..strategies.problem import add_never_property, has_safety_properties
 from ..strategies.unbounded_network import has_messages
 from .budget import fits_default, share_seconds, watchdog_seconds
-from .request import BoundsMode, CheckRequest, NetworkMode
+from .options import Fixes
+from .request import OPTIONS, BoundsMode, CheckRequest, NetworkMode
 from .rules import select_unwaived
 
 OPTIONAL_WORK = 120.0
@@ -152,7 +153,7 @@ def choose_bounds(request: CheckRequest) -> BoundsMode:
     if request.seconds is not None:
         return BoundsMode.AUTOMATIC
     named = request.exactly or request.preset or request.explicit
-    implied = request.walks is None and (exact_options(request) or storage_options(request))
+    implied = request.walks is None and side_effect_options(request)
     return BoundsMode.FIXED if named or implied else BoundsMode.AUTOMATIC
 
 
@@ -207,15 +208,28 @@ def names_message_bounds(protocol: Protocol, request: CheckRequest) -> bool:
 
 
 def exact_options(request: CheckRequest) -> list[str]:
-    """Return the options in use that imply `--exactly`."""
-    used = {"--engine": request.engine != "auto", "--max-states": request.max_states, "--max-depth": request.max_depth}
-    return [option for option, value in used.items() if value]
+    """Return the options in use that imply `--exactly`. Messages name the engine before the limits."""
+    return _list_used(request, Fixes.BOUNDS_AND_MESSAGES)[::-1]
 
 
-def storage_options(request: CheckRequest) -> list[str]:
-    """Return the options in use that need fixed bounds but allow an unbounded network."""
-    used = {"--checkpoint": request.checkpoint, "--disk": request.disk, "--shards": request.shards}
-    return [option for option, value in used.items() if value]
+def side_effect_options(request: CheckRequest) -> list[str]:
+    """Return the options in use that fix the bounds, although that is not their purpose."""
+    return exact_options(request) + _list_used(request, Fixes.BOUNDS)
+
+
+def _list_used(request: CheckRequest, fixes: Fixes) -> list[str]:
+    flags = []
+    for field, option in OPTIONS.items():
+        value = getattr(request, field)
+        if option.fixes is fixes and value and value != getattr(CheckRequest, field):
+            flags.append(option.flag)
+    return flags
+
+
+def list_time_conflicts(request: CheckRequest) -> list[str]:
+    """Return the options in use with which `--time` cannot be combined."""
+    used = {"--exactly": request.exactly, "--time-limit": request.time_limit}
+    return [*filter(used.get, used), *side_effect_options(request)]
 
 
 def validate(request: CheckRequest) -> None:
@@ -234,8 +248,7 @@ def validate(request: CheckRequest) -> None:
         return
     if request.shards and not request.cluster:
         raise ModelError("conflicting-options", "--shards needs a cluster", instead="add --cluster ADDRESS")
-    used = {"--exactly": request.exactly, "--time-limit": request.time_limit}
-    conflicts = [*filter(used.get, used), *exact_options(request), *storage_options(request)]
+    conflicts = list_time_conflicts(request)
     if request.seconds is not None and conflicts:
         advice = "use --time-limit in place of --time to limit a check with fixed bounds"
         raise ModelError(

@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
 from enum import Enum, auto
 from pathlib import Path
+from typing import Annotated, get_args, get_origin, get_type_hints
 
 from ...traces import Source
 from ..core import Limits, WalkOptions
 from ..loading.model import ModelSpec
 from ..strategies.exhaustive import Engine
+from .options import Choice, Duration, Fixes, Folder, Integer, Memory, Option, Stronger, Switch, Text, Texts, Topic
 
 
 class BoundsMode(Enum):
@@ -27,57 +30,269 @@ class NetworkMode(Enum):
     BOTH = auto()
 
 
+class Origin(Enum):
+    """Where a user wrote a request. Advice uses the same syntax."""
+
+    COMMAND_LINE = auto()
+    CONFIGURATION = auto()
+    PYTHON = auto()
+
+
 @dataclass(frozen=True, kw_only=True)
 class CheckRequest:
     """A user's options, with nothing decided yet. The default request is plain `quorate check MODEL`."""
 
-    # Properties and behaviours to check
-    properties: tuple[str, ...] | None = None
-    waive: tuple[str, ...] = ()
-    waive_rules: bool = False
-    """Whether every design rule is waived. `list_phases` adds their names to `waive`."""
-    never: str | None = None
-    without: tuple[str, ...] = ()
+    # The options, in the order in which a printed command has them
+    exactly: Annotated[
+        bool,
+        Option(
+            "--exactly",
+            Switch(),
+            Topic.BOUNDS,
+            "Use the model's default bounds, also on messages.",
+            stronger=Stronger.IF_FALSE,
+        ),
+    ] = False
+    symmetry: Annotated[
+        bool,
+        Option(
+            "--symmetry",
+            Switch(),
+            Topic.SEARCH,
+            "Apply symmetry reduction to interchangeable processes and symbols.",
+            stronger=Stronger.ALWAYS,
+        ),
+    ] = False
+    deadlock: Annotated[
+        bool, Option("--deadlock", Switch(), Topic.PROPERTIES, "Report deadlocks.", stronger=Stronger.IF_TRUE)
+    ] = False
+    recovery: Annotated[
+        bool,
+        Option(
+            "--recovery",
+            Switch(),
+            Topic.PROPERTIES,
+            "Check the recovery goals in every state, also with fixed bounds.",
+            stronger=Stronger.IF_TRUE,
+        ),
+    ] = False
+    no_recovery: Annotated[
+        bool,
+        Option(
+            "--no-recovery",
+            Switch(),
+            Topic.PROPERTIES,
+            "Skip the recovery check of automatic bounds.",
+            stronger=Stronger.IF_FALSE,
+        ),
+    ] = False
+    seconds: Annotated[
+        float | None,
+        Option(
+            "--time",
+            Duration(),
+            Topic.BOUNDS,
+            "Search for this long, at ever higher bounds: 90 (s), 5m, 2h. It can end in a pass, unlike --time-limit.",
+        ),
+    ] = None
+    properties: Annotated[
+        tuple[str, ...] | None,
+        Option(
+            "--property",
+            Texts("NAME"),
+            Topic.PROPERTIES,
+            "Check only this property; may be repeated. Default: all except lemmas.",
+            plural_key="properties",
+        ),
+    ] = None
+    waive: Annotated[
+        tuple[str, ...],
+        Option(
+            "--waive",
+            Texts("NAME"),
+            Topic.PROPERTIES,
+            "Skip a design rule, never a guarantee. Repeatable.",
+            stronger=Stronger.IF_FEWER,
+        ),
+    ] = ()
+    waive_rules: Annotated[
+        bool, Option("--waive-rules", Switch(), Topic.PROPERTIES, "Skip every design rule.", stronger=Stronger.IF_FALSE)
+    ] = False
+    """`list_phases` adds their names to `waive`."""
+    never: Annotated[
+        str | None,
+        Option(
+            "--never",
+            Text("EXPRESSION"),
+            Topic.PROPERTIES,
+            "Search for a state in which a model expression is true: "
+            "'any(s.role is Role.LEADER for s in self.servers)'. Other properties are checked only with --property.",
+        ),
+    ] = None
+    without: Annotated[
+        tuple[str, ...],
+        Option(
+            "--without",
+            Texts("STEP"),
+            Topic.MODEL,
+            "Disable an action, handler or fault, named as in the report's list of actions; may be repeated.",
+            stronger=Stronger.IF_FEWER,
+        ),
+    ] = ()
+    keep_going: Annotated[
+        bool,
+        Option(
+            "--all",
+            Switch(),
+            Topic.PROPERTIES,
+            "Continue after a violation and report one per property.",
+            stronger=Stronger.ALWAYS,
+        ),
+    ] = False
+    seed: Annotated[int, Option("--seed", Integer(), Topic.SEARCH, "Random seed for automatic bounds and walks.")] = 0
+    max_depth: Annotated[
+        int | None,
+        Option(
+            "--max-depth",
+            Integer(1),
+            Topic.LIMITS,
+            "Stop at paths of N states, inconclusively if there are longer ones.",
+            stronger=Stronger.IF_HIGHER,
+            fixes=Fixes.BOUNDS_AND_MESSAGES,
+        ),
+    ] = None
+    max_states: Annotated[
+        int | None,
+        Option(
+            "--max-states",
+            Integer(1),
+            Topic.LIMITS,
+            "Stop after N distinct states.",
+            stronger=Stronger.IF_HIGHER,
+            fixes=Fixes.BOUNDS_AND_MESSAGES,
+        ),
+    ] = None
+    state_limit: Annotated[
+        int | None,
+        Option(
+            "--state-limit",
+            Integer(1),
+            Topic.LIMITS,
+            "Stop each search after N distinct states, with the same bounds and network as without it.",
+            stronger=Stronger.IF_HIGHER,
+        ),
+    ] = None
+    time_limit: Annotated[
+        float | None,
+        Option(
+            "--time-limit",
+            Duration(),
+            Topic.LIMITS,
+            "Stop after this time: 90 (s), 5m, 2h.",
+            stronger=Stronger.IF_HIGHER,
+        ),
+    ] = None
+    memory_limit: Annotated[
+        int | None,
+        Option(
+            "--memory-limit", Memory(), Topic.LIMITS, "Stop at this memory use: 500M, 2G.", stronger=Stronger.IF_HIGHER
+        ),
+    ] = None
+    engine: Annotated[
+        Engine,
+        Option(
+            "--engine",
+            Choice(get_args(Engine)),
+            Topic.SEARCH,
+            "Choose native, which compiles the model, or reference, which runs it in Python, in place of auto.",
+            fixes=Fixes.BOUNDS_AND_MESSAGES,
+        ),
+    ] = "auto"
+    threads: Annotated[
+        int | None,
+        Option(
+            "--threads", Integer(1, 1024), Topic.SEARCH, "Native threads. Default: all cores.", stronger=Stronger.ALWAYS
+        ),
+    ] = None
+    no_cache: Annotated[
+        bool,
+        Option(
+            "--no-cache",
+            Switch(),
+            Topic.SEARCH,
+            "Disable the on-disk cache of compiled models.",
+            stronger=Stronger.ALWAYS,
+        ),
+    ] = False
+    hash_seed: Annotated[
+        int,
+        Option(
+            "--hash-seed",
+            Integer(0, 2**63 - 1),
+            Topic.SEARCH,
+            "Seed of the state fingerprints. A second run with another seed has independent collisions.",
+            stronger=Stronger.ALWAYS,
+        ),
+    ] = 0
+    checkpoint: Annotated[
+        str | Path | None,
+        Option(
+            "--checkpoint",
+            Folder(),
+            Topic.SCALE,
+            "Save a checkpoint in FOLDER after each search level.",
+            stronger=Stronger.ALWAYS,
+            fixes=Fixes.BOUNDS,
+        ),
+    ] = None
+    resume: Annotated[
+        bool, Option("--resume", Switch(), Topic.SCALE, "Resume from the last --checkpoint.", stronger=Stronger.ALWAYS)
+    ] = False
+    disk: Annotated[
+        str | Path | None,
+        Option(
+            "--disk",
+            Folder(),
+            Topic.SCALE,
+            "Spill states to FOLDER when memory or --memory-limit runs out.",
+            stronger=Stronger.ALWAYS,
+            fixes=Fixes.BOUNDS,
+        ),
+    ] = None
+    cluster: Annotated[
+        str | None,
+        Option(
+            "--cluster",
+            Text("ADDRESS"),
+            Topic.SCALE,
+            "Run on a Ray cluster: HOST:PORT, ray://HOST:PORT, auto (already running here) or local (start one).",
+        ),
+    ] = None
+    shards: Annotated[
+        int | None,
+        Option(
+            "--shards",
+            Integer(1, 1024),
+            Topic.SCALE,
+            "Partition the state space across N cluster processes. Default: one per machine.",
+            stronger=Stronger.ALWAYS,
+            fixes=Fixes.BOUNDS,
+        ),
+    ] = None
+
+    # What the model's name, the command and the clock add
     begin: Source | None = None
-    deadlock: bool = False
-    recovery: bool = False
-    no_recovery: bool = False
-    keep_going: bool = False
     expected: str = ""
     """A known violation, which must not hide others."""
-
-    # Bounds
     explicit: frozenset[str] = frozenset()
     """The parameters that the user set."""
     preset: bool = False
     """Whether a named size or a mutant sets all parameters."""
-    exactly: bool = False
-    seconds: float | None = None
-    seed: int = 0
-    symmetry: bool = False
     walks: WalkOptions | None = None
     """Set to simulate instead of exploring."""
-
-    # Limits
-    max_depth: int | None = None
-    max_states: int | None = None
-    state_limit: int | None = None
-    """A limit on each search that, unlike `max_states`, affects neither the bounds nor the network."""
-    time_limit: float | None = None
-    memory_limit: int | None = None
     since: float | None = None
     """The `time.monotonic` from which time counts; by default the start of the check."""
-
-    # Resources
-    engine: Engine = "auto"
-    threads: int | None = None
-    no_cache: bool = False
-    hash_seed: int = 0
-    checkpoint: str | Path | None = None
-    resume: bool = False
-    disk: str | Path | None = None
-    cluster: str | None = None
-    shards: int | None = None
+    origin: Origin = field(default=Origin.COMMAND_LINE, compare=False)
 
     # Choices that the signatures of the Python functions make; None leaves them to the planner
     bounds: BoundsMode | None = None
@@ -104,3 +319,12 @@ class CheckRequest:
             memory_limit=limits.memory,
             since=limits.since,
         )
+
+
+def _list_options() -> dict[str, Option]:
+    hints = get_type_hints(CheckRequest, include_extras=True)
+    return {name: get_args(hint)[1] for name, hint in hints.items() if get_origin(hint) is Annotated}
+
+
+OPTIONS: Mapping[str, Option] = _list_options()
+"""The option that each field of a request declares."""

@@ -15,6 +15,7 @@ from ...traces.export.text import format_causes, format_steps
 from ...traces.replaying.network_usage import describe_repeats
 from ..core import ANY, Coverage, Parameters, Result, StopReason, Verdict, Violation
 from ..core.results.recovery import RecoveryResult
+from ..core.results.result import NOT_RAISED
 from . import coverage_table, coverage_text, shards, text
 from .fallbacks import fallback_rows
 from .verdicts import headline_label
@@ -42,8 +43,8 @@ def report(result: Result, command: Callable[[Result], str]) -> str:
 
 
 def format_coverage(result: Result) -> str:
-    """Return the rows on what a check has covered, if they have a table, for a report that is not a terminal's."""
-    if not coverage_table.tabulate(result):
+    """Return the rows on what a check has covered, if its bounds alone do not say that, for a report in a file."""
+    if not (coverage_table.tabulate(result) or result.untried_faults):
         return ""
     return _format_rows(list(_coverage_rows(result, coverage_table.MAX_WIDTH)))
 
@@ -152,7 +153,7 @@ def _search_row(result: Result) -> tuple[str, str]:
     if result.engine == "symbolic":
         searched = f"every run of at most {pluralise(result.depth - 1, 'step')}" if result.depth else "no runs"
     else:
-        searched = pluralise(result.distinct_states, "state")
+        searched = pluralise(result.distinct_states, "state") + coverage_text.explain_few_states(result)
     return label, f"{scope}: {searched}" if scope else searched
 
 
@@ -193,7 +194,7 @@ def _larger_bounds_rows(result: Result, coverage: Coverage) -> Rows:
     if coverage.complete:
         yield "bounds", "complete: raising them would add no states"
     if coverage.reasons:
-        yield "not raised", coverage_text.describe_kept(coverage)
+        yield NOT_RAISED, coverage_text.describe_kept(coverage)
     if result.passing:
         yield "passes", coverage_text.command(replace(result, follow_up=result.passing))
     if result.verdict is not Verdict.HOLDS and not (coverage.is_final or coverage_text.shows_loop(result)):

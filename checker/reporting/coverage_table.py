@@ -27,6 +27,8 @@ class _Row(NamedTuple):
     cells: Mapping[str, str]
     amount: str
     remarks: Sequence[str] = ()
+    suffix: str = ""
+    """Text for the end of the line, if there is room."""
 
 
 def tabulate(result: Result, width: int = MAX_WIDTH, *, in_full: bool = False) -> list[tuple[str, str]]:
@@ -42,7 +44,8 @@ def tabulate(result: Result, width: int = MAX_WIDTH, *, in_full: bool = False) -
     names = [name for name, value in main.parameters.items() if value is not ANY or name not in coverage.on_messages]
     shown = [main, *others] if in_full else _select(main, others, names)
     searches = [_search_row(search, coverage, names) for search in shown]
-    rows = [searches[0]._replace(label="exhaustive"), *searches[1:], *_recovery_rows(result.recovery, names)]
+    first = searches[0]._replace(label="exhaustive", suffix=coverage_text.explain_few_states(result))
+    rows = [first, *searches[1:], *_recovery_rows(result.recovery, names)]
     if coverage_text.shows_walks(coverage):
         rows.append(_walks_row(coverage))
     constants = [name for name in names if all(row.cells.get(name, "") == rows[0].cells[name] for row in rows)]
@@ -152,6 +155,9 @@ def _lay_out(rows: Sequence[_Row], columns: Sequence[str], width: int) -> list[t
     lines = [("", header)]
     for row, amount in zip(rows, amounts, strict=True):
         cells = [row.cells.get(name, "").rjust(widths[name]) for name in columns]
-        lines.append((row.label, "  ".join([*cells, amount] if has_amounts else cells)))
+        line = "  ".join([*cells, amount] if has_amounts else cells)
+        if has_amounts and len(line + row.suffix) <= width:
+            line += row.suffix
+        lines.append((row.label, line))
         lines += [("", remark) for remark in row.remarks]
     return lines

@@ -18,6 +18,9 @@ LEVELS: Mapping[NetworkLevel, str] = {
     "declared": "on the declared network",
 }
 
+FEW_STATES = 10
+"""A reader who expects at least one state for each step of a run takes fewer than this for a broken check."""
+
 
 class Searched(NamedTuple):
     """An exhaustive search with all its bounds. It may be `only_for` one property."""
@@ -55,6 +58,18 @@ def list_others(coverage: Coverage, shown: Parameters | None = None) -> list[str
         bounds = format_searched(search.parameters, coverage) + (f", for {search.only_for}" if search.only_for else "")
         lines.append(f"{bounds}: {pluralise(search.states, 'state')}{_name_level(search.level, coverage)}")
     return lines
+
+
+def explain_few_states(result: Result) -> str:
+    """Return a suffix that says what a very small count of states ignores, such as `, up to symmetry`."""
+    if not result.exhaustive or result.distinct_states >= FEW_STATES:
+        return ""
+    ignored = []
+    if result.symmetry:
+        ignored.append("symmetry")
+    if result.any_messages:
+        ignored.append("messages")
+    return f", up to {' and '.join(ignored)}" if ignored else ""
 
 
 def shows_walks(coverage: Coverage) -> bool:

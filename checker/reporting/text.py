@@ -15,6 +15,7 @@ from ...traces.display.summaries import property_summaries
 from ...traces.replaying.lasso import describe_loop
 from ...traces.replaying.network_usage import find_repeats
 from ..core import Coverage, Result, StartState, StopReason, Verdict, Violation
+from ..core.results.result import NOT_RAISED
 from . import coverage_table, coverage_text, shards
 from .fallbacks import fallback_rows
 from .verdicts import VERDICT_WIDTH, headline_label, verdict_label
@@ -183,14 +184,20 @@ def _symbolic_rows(result: Result) -> Iterator[tuple[str, str]]:
     searched = f"every run of at most {pluralise(result.depth - 1, 'step')}" if result.depth else "no runs"
     yield "searched", f"{searched} within the bounds"
     yield from (("faults", fault) for fault in result.faults)
-    yield from result.limit_rows
+    yield from _limit_rows(result)
     yield "time", f"{result.elapsed_seconds:.2f} s, symbolic engine"
+
+
+def _limit_rows(result: Result) -> Iterator[tuple[str, str]]:
+    """Yield the limits of a pass. This report has narrower labels, and calls a bound that is not raised `fixed`."""
+    for label, row in result.limit_rows:
+        yield "fixed" if label == NOT_RAISED else label, row
 
 
 def _search_rows(result: Result) -> Iterator[tuple[str, str]]:
     yield "covered", result.covered
     yield from (("faults", fault) for fault in result.faults)
-    yield from result.limit_rows
+    yield from _limit_rows(result)
     if result.beginning:
         yield "from", f"{result.beginning}; only states reachable from there are checked"
     yield from fallback_rows(result)

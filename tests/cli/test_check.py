@@ -114,7 +114,9 @@ def test_help_lists_every_option_once_in_small_sections(quorate, command):
         if not block.startswith(" ")
     ]
     params = import_module(f"quorate.checker.cli.{command}").command.params
-    flags = [flag for param in params for flag in param.opts if flag.startswith("--")]
+    flags = [
+        flag for param in params if not getattr(param, "hidden", False) for flag in param.opts if flag.startswith("--")
+    ]
     assert sorted(flag for section in sections for flag in section) == sorted([*flags, "--help"])
     assert max(map(len, sections)) <= 10
     assert sections[-1] == ["--traceback", "--help"]

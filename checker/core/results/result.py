@@ -17,6 +17,9 @@ from .search_result import SearchResult, Verdict
 if TYPE_CHECKING:
     from ...plots.states import StateGraph
 
+NOT_RAISED = "not raised"
+"""The label of the lines on bounds of which no higher value was checked."""
+
 
 @dataclass(frozen=True, repr=False)
 class Result(SearchResult):
@@ -42,6 +45,8 @@ class Result(SearchResult):
     """The parameters that count as limits of the design, declared or not. No run or recovery raises them."""
     exceeded: tuple[str, ...] = field(default=(), compare=False, kw_only=True)
     """The parameters whose pruned steps were checked too. `network` stands for a literal capacity."""
+    untried_faults: tuple[str, ...] = field(default=(), compare=False, kw_only=True)
+    """A line for each budget of faults that fixed bounds left at 0, with the way to raise it."""
 
     def __str__(self) -> str:
         counted = f"{self.distinct_states:,} distinct states, depth {self.depth}" if self.distinct_states else ""
@@ -79,7 +84,7 @@ class Result(SearchResult):
 
     @property
     def limit_rows(self) -> list[tuple[str, str]]:
-        """The labelled lines of a summary on the workload, the literal bounds and the work that was left out."""
+        """The labelled lines of a summary on the workload, the unraised bounds and the work that was left out."""
         if self.violations:
             return []
         rows = []
@@ -95,7 +100,9 @@ class Result(SearchResult):
             rows.append(("beyond", f"{names}: a second check took the steps that are pruned there"))
         literals = [bound for bound in self.literals if not (NETWORK in self.exceeded and "(capacity=" in bound)]
         if literals:
-            rows.append(("literal", f"{', '.join(literals)}: higher values are not checked"))
+            reason = "a plain number" if len(literals) == 1 else "plain numbers"
+            rows.append((NOT_RAISED, f"{', '.join(literals)} ({reason})"))
+        rows += [(NOT_RAISED, line) for line in self.untried_faults]
         if self.coverage:
             rows += [("left out", omission) for omission in self.coverage.left_out]
             if self.coverage.has_extended_budget:

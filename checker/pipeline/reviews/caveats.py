@@ -12,7 +12,7 @@ from ...ir import Program
 from ...ir.roles import ParameterRole, classify_parameters
 from ...strategies.bounds.facts import Bounds
 from ..commands import exceeds_capacity
-from ..plan import Plan, exact_options, message_parameters, names_message_bounds, storage_options
+from ..plan import Plan, exact_options, message_parameters, names_message_bounds, side_effect_options
 from ..request import BoundsMode
 from .evidence import Evidence
 
@@ -61,7 +61,7 @@ def _implied_bounds(plan: Plan, program: Program, result: SearchResult) -> Itera
     if plan.main.bounds is BoundsMode.AUTOMATIC or request.exactly or request.preset:
         return
     is_python = request.bounds is not None
-    options = " and ".join(exact_options(request) + storage_options(request))
+    options = " and ".join(side_effect_options(request))
     instead = " (--state-limit limits the states and changes nothing else)" if request.max_states else ""
     if not request.explicit:
         bounds = Bounds.of(program, plan.protocol, grows=request.begin is None)

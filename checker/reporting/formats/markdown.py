@@ -62,7 +62,7 @@ def render_markdown(cases: Sequence[ReportCase], limit: int) -> str:
 
 
 def _list_coverage(cases: Sequence[ReportCase]) -> Iterator[str]:
-    """Yield a section for each pass that took several searches, since the table of verdicts has room for only one."""
+    """Yield a section for each pass whose coverage does not fit in the table of verdicts, which shows one search."""
     for case in cases:
         if (
             isinstance(case.found, Result)

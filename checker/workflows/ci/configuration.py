@@ -17,11 +17,11 @@ from ....models.language.external import Implementation
 from ...loading.model import ModelSpec
 from ...pipeline.plan import validate
 from ...pipeline.proving.request import ProofRequest
-from ...pipeline.request import CheckRequest
+from ...pipeline.request import CheckRequest, Origin
 from ..saved_traces import read_trace_prefix
 from .document import CHECKS_KEY, ROOT_TABLE, TomlDocument
 from .entry import ConfiguredCheck
-from .values import FIELDS, KEYS, PROOF_KEYS, SHARED_KEYS, InvalidConfigValue
+from .values import FIELDS, KEYS, PATH_KEYS, PROOF_KEYS, SHARED_KEYS, InvalidConfigValue
 
 CONFIG_FILES: Mapping[str, tuple[str, ...]] = {"quorate.toml": (), "pyproject.toml": ("tool", "quorate")}
 """The configuration file names, each with the path of quorate's section."""
@@ -158,8 +158,9 @@ def _parse_entry(
     folder, settings = document.file.parent, dict(values)
     candidates = tuple(_rebase_path(folder, candidate) for candidate in values.get("with", ()))
     model = _rebase_path(folder, values["model"])
-    values |= {key: os.path.relpath(folder / values[key]) for key in ("from", "checkpoint", "disk") if key in values}
-    request = CheckRequest(**{field: values[key] for key, field in FIELDS.items() if key in values})
+    values |= {key: os.path.relpath(folder / values[key]) for key in PATH_KEYS if key in values}
+    options = {field: values[key] for key, field in FIELDS.items() if key in values}
+    request = CheckRequest(origin=Origin.CONFIGURATION, **options)
     try:
         validate(request)
     except ModelError as error:

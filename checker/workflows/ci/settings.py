@@ -14,17 +14,23 @@ from typing import Any
 from ....models.language import ModelError
 from ....models.language.diagnostics import parse_acceptances
 from ....models.language.proofs import declared_proof
+from ...pipeline.options import Stronger
+from ...pipeline.request import OPTIONS
 from ..compare.weakening import Weakening
 from .entry import ConfiguredCheck
 from .values import KEYS
 
-_WITHOUT_EFFECT = ("name", "symmetry", "all", "threads", "no-cache", "hash-seed", "checkpoint", "resume", "disk")
 _COMPARED_BY_MEANING = ("model", "with", "size", "parameters", "traces")
-_BETTER_IF_TRUE = ("strict", "deadlock", "recovery")
-_BETTER_IF_FALSE = ("exactly", "no-recovery", "waive-rules", "allow-inconclusive")
-_BETTER_IF_HIGHER = ("max-depth", "max-states", "state-limit", "time-limit", "memory-limit")
-_BETTER_IF_MORE = ("unbounded", "any")
-_BETTER_IF_FEWER = ("waive", "without")
+
+_STRONGER = {
+    "name": Stronger.ALWAYS,
+    "strict": Stronger.IF_TRUE,
+    "allow-inconclusive": Stronger.IF_FALSE,
+    "expect": Stronger.IF_FALSE,
+    "unbounded": Stronger.IF_MORE,
+    "any": Stronger.IF_MORE,
+    **{option.key: option.stronger for option in OPTIONS.values()},
+}
 
 
 def list_weaker_settings(old: ConfiguredCheck, new: ConfiguredCheck, renamed: Mapping[str, str]) -> Iterator[Weakening]:
@@ -37,7 +43,7 @@ def list_weaker_settings(old: ConfiguredCheck, new: ConfiguredCheck, renamed: Ma
                 str(old._replace(subject="/".join(_rename(tuple(old.subject.split("/")), renamed))))
                 for old in parse_acceptances(before)
             )
-        if key in (*_WITHOUT_EFFECT, *_COMPARED_BY_MEANING, "shards") or _is_as_strong(key, before, now):
+        if key in _COMPARED_BY_MEANING or _is_as_strong(key, before, now):
             continue
         found = found or key == "exactly"
         if now is None:
@@ -68,16 +74,19 @@ def _with_default_proof(entry: ConfiguredCheck) -> Mapping[str, Any]:
 def _is_as_strong(key: str, before: Any, now: Any) -> bool:
     if (before or None) == (now or None):  # false, 0 and "holds" are the defaults
         return True
-    if key in _BETTER_IF_TRUE:
-        return bool(now)
-    if key in (*_BETTER_IF_FALSE, "expect"):
-        return not now
-    if key in _BETTER_IF_HIGHER:
-        return bool((now or math.inf) >= (before or math.inf))
-    if key in _BETTER_IF_MORE:
-        return set(now or ()) >= set(before or ())
-    if key in _BETTER_IF_FEWER:
-        return set(now or ()) <= set(before or ())
+    match _STRONGER.get(key):
+        case Stronger.ALWAYS:
+            return True
+        case Stronger.IF_TRUE:
+            return bool(now)
+        case Stronger.IF_FALSE:
+            return not now
+        case Stronger.IF_HIGHER:
+            return bool((now or math.inf) >= (before or math.inf))
+        case Stronger.IF_MORE:
+            return set(now or ()) >= set(before or ())
+        case Stronger.IF_FEWER:
+            return set(now or ()) <= set(before or ())
     if key == "accept":
         old, new = parse_acceptances(before or ()), parse_acceptances(now or ())
         return all(any(earlier.covers(acceptance) for earlier in old) for acceptance in new)

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Mapping
-from typing import Any, get_args
+from typing import Any, assert_never
 
 from ....models.language import ModelError
 from ....models.language.diagnostics import parse_acceptances
 from ....models.language.errors import suggest_names
 from ...loading.durations import parse_seconds
 from ...loading.memory_sizes import parse_bytes
-from ...pipeline.commands import OPTIONS
-from ...strategies.exhaustive import Engine
+from ...pipeline.options import Choice, Duration, Folder, Integer, Memory, Switch, Text, Texts, Value
+from ...pipeline.request import OPTIONS
 
 
 class InvalidConfigValue(Exception):
@@ -83,7 +83,11 @@ def _duration(value: object) -> float:
     return seconds
 
 
-def _integer(minimum: int, maximum: int = 2**63 - 1) -> Callable[[object], int]:
+def _integer(allowed: Integer) -> Callable[[object], int]:
+    # TOML has 64-bit integers.
+    minimum = -(2**63) if allowed.minimum is None else allowed.minimum
+    maximum = 2**63 - 1 if allowed.maximum is None else allowed.maximum
+
     def parse(value: object) -> int:
         if type(value) is int and minimum <= value <= maximum:
             return value
@@ -99,10 +103,14 @@ def _memory(value: object) -> int:
     return size
 
 
-def _engine(value: object) -> object:
-    if value not in get_args(Engine):
-        raise InvalidConfigValue('"auto", "native" or "reference"')
-    return value
+def _choice(words: tuple[str, ...]) -> Callable[[object], object]:
+    def parse(value: object) -> object:
+        if value in words:
+            return value
+        *others, last = (f'"{word}"' for word in words)
+        raise InvalidConfigValue(f"{', '.join(others)} or {last}")
+
+    return parse
 
 
 def _parameters(value: object) -> dict[str, str]:
@@ -124,6 +132,28 @@ def _expected(value: object) -> str:
     return match[1]
 
 
+def _find_parser(value: Value) -> Callable[[object], Any]:
+    match value:
+        case Switch():
+            return _flag
+        case Integer():
+            return _integer(value)
+        case Duration():
+            return _duration
+        case Memory():
+            return _memory
+        case Folder():
+            return _path
+        case Text():
+            return _string
+        case Texts():
+            return _strings
+        case Choice():
+            return _choice(value.words)
+        case _:
+            assert_never(value)
+
+
 KEYS: Mapping[str, Callable[[object], Any]] = {
     "name": _name,
     "model": _string,
@@ -131,34 +161,8 @@ KEYS: Mapping[str, Callable[[object], Any]] = {
     "node": _command,
     "size": _string,
     "parameters": _parameters,
-    "exactly": _flag,
-    "time": _duration,
-    "properties": _strings,
-    "waive": _strings,
-    "waive-rules": _flag,
-    "symmetry": _flag,
-    "deadlock": _flag,
-    "recovery": _flag,
-    "no-recovery": _flag,
-    "never": _string,
-    "without": _strings,
     "from": _path,
-    "all": _flag,
-    "seed": _integer(-(2**63)),
-    "max-depth": _integer(1),
-    "max-states": _integer(1),
-    "state-limit": _integer(1),
-    "time-limit": _duration,
-    "memory-limit": _memory,
-    "engine": _engine,
-    "threads": _integer(1, 1024),
-    "no-cache": _flag,
-    "hash-seed": _integer(0),
-    "checkpoint": _path,
-    "resume": _flag,
-    "disk": _path,
-    "cluster": _string,
-    "shards": _integer(1, 1024),
+    **{option.key: _find_parser(option.value) for option in OPTIONS.values()},
     "prove": _proved,
     "unbounded": _strings,
     "any": _strings,
@@ -170,8 +174,11 @@ KEYS: Mapping[str, Callable[[object], Any]] = {
 }
 """The parser for each key. Each raises `InvalidConfigValue`."""
 
-FIELDS = {field if field == "properties" else option.removeprefix("--"): field for field, option in OPTIONS.items()}
+FIELDS = {option.key: field for field, option in OPTIONS.items()}
 """The request field that each search key sets."""
+
+PATH_KEYS = ("from", *(option.key for option in OPTIONS.values() if isinstance(option.value, Folder)))
+"""The keys whose value a search takes as a path, which is relative to the configuration."""
 
 PROOF_KEYS = ("unbounded", "any")
 """The keys that need `prove`."""

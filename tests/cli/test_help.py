@@ -1,0 +1,44 @@
+"""`-h` has the everyday options, and `--help` lists together those that fix the bounds."""
+
+import re
+
+import click
+import pytest
+
+from quorate.checker.cli import main
+from quorate.checker.pipeline.options import Choice, Folder, Integer, Switch, Text, Texts
+from quorate.checker.pipeline.plan import choose_bounds
+from quorate.checker.pipeline.request import OPTIONS, BoundsMode, CheckRequest
+
+COMMANDS = [(), ("traces", "update"), *((name,) for name in main.list_commands(click.Context(main)))]
+
+
+def list_flags(text):
+    return re.findall(r"(?m)^  (?:-\w, )?(--[\w-]+)", text)
+
+
+@pytest.mark.parametrize("command", COMMANDS, ids=" ".join)
+def test_every_command_has_a_short_help(quorate, command):
+    short = quorate(*command, "-h")
+    assert short.exit_code == 0
+    assert short.stdout.startswith("Usage:")
+    assert 1 <= len(list_flags(short.stdout)) <= 12
+    whole = quorate(*command, "--help").stdout
+    assert set(list_flags(short.stdout)) <= set(list_flags(whole))
+    assert short.stdout.count("required]") == whole.count("required]")
+    assert short.stdout == whole or short.stdout.endswith("--help.\n")
+
+
+@pytest.mark.parametrize("command", ["check", "watch"])
+def test_the_help_lists_together_the_options_that_fix_the_bounds(quorate, command):
+    examples = {Switch: True, Integer: 2, Folder: "folder", Text: "text", Texts: ("text",), Choice: "native"}
+    fixing = {"--parameter", "--size"}
+    for field, option in OPTIONS.items():
+        if choose_bounds(CheckRequest(**{field: examples.get(type(option.value), 5)})) is BoundsMode.FIXED:
+            fixing.add(option.flag)
+    text = quorate(command, "--help").stdout
+    (section,) = [block for block in text.split("\n\n") if block.startswith("Fixed bounds")]
+    assert len(fixing) == 9
+    assert set(list_flags(section)) == fixing - {"--max-states"}
+    assert " ".join(section.split()).count("Fixes the bounds.") == 8
+    assert "--max-states" not in text
