@@ -29,7 +29,7 @@ from ..models.language.external import node_arguments
 from ..models.language.protocol import explicit_parameters
 from ..traces import Replay
 from .budget import BUDGET
-from .failures import report_failure, report_warnings
+from .failures import report_failure, report_untried_faults, report_warnings
 
 
 def assert_holds(
@@ -91,6 +91,7 @@ def assert_holds(
     _require_passed(replace(case, is_strict=strict, allows_inconclusive=allow_inconclusive), folder)
     caller = sys._getframe(1)
     report_warnings(case, caller.f_code.co_filename, caller.f_lineno)
+    report_untried_faults(case)
     return result
 
 

@@ -17,19 +17,22 @@ from ..checker.reporting.trace_files import save_counterexamples
 from ..models.language import ModelError
 from ..models.language.diagnostics import list_unaccepted
 from ..traces import Replayed
-from .notes import NOTES
 
 
 def report_warnings(case: ReportCase, file: str, line: int) -> None:
-    """Issue a check's warnings at the given source location, and note its untried faults, for pytest's summary."""
-    if isinstance(case.found, Result):
-        for fault in case.found.untried_faults:
-            NOTES.add(escape_commands(f"{case.name}: {fault}"))
+    """Issue a check's warnings at the given source location, so that pytest lists them in its summary."""
     for text in (warning.named for warning in list_unaccepted(case.warnings)):
         try:
             warnings.warn_explicit(escape_commands(f"quorate: {case.name}: {text}"), UserWarning, file, line)
         except UserWarning as warning:  # `-W error` must not change the verdict
             warnings.showwarning(warning, UserWarning, file, line)
+
+
+def report_untried_faults(case: ReportCase) -> None:
+    """Print the faults that fixed bounds left at 0. They are no warnings; the plugin repeats them in its summary."""
+    if isinstance(case.found, Result):
+        for fault in case.found.untried_faults:
+            print(escape_commands(f"quorate: not raised: {case.name}: {fault}"))
 
 
 def report_failure(case: ReportCase, folder: Path | None) -> str:

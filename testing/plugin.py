@@ -3,16 +3,16 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
 
 from .budget import BUDGET
-from .notes import NOTES
 
 if TYPE_CHECKING:
+    from _pytest.terminal import TerminalReporter  # public only since pytest 8.4
+
     from .checks import ConfigurationFile
 
 
@@ -42,26 +42,12 @@ def pytest_configure(config: pytest.Config) -> None:
     BUDGET.seconds = config.getoption("quorate_budget")
 
 
-@pytest.hookimpl(hookwrapper=True)
-def pytest_runtest_call(item: pytest.Item) -> Iterator[None]:
-    """Put the notes of a test in its report, which also reaches the summary from a worker of pytest-xdist."""
-    outer = NOTES.lines  # a test can run pytest itself
-    NOTES.lines = lines = list[str]()
-    yield
-    NOTES.lines = outer
-    item.add_report_section("call", "quorate", "\n".join(dict.fromkeys(lines)))
-
-
-def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
-    """List the faults that the checks of passing tests did not try."""
-    lines = []
+def pytest_terminal_summary(terminalreporter: TerminalReporter) -> None:
+    """Repeat the lines on untried faults, since pytest hides the output of a test that passes."""
     for report in terminalreporter.getreports("passed"):
-        for title, notes in report.sections:
-            if title == "Captured quorate call":
-                lines += [f"{report.nodeid}: {note}" for note in notes.splitlines()]
-    if lines:
-        terminalreporter.section("quorate: not raised")
-        terminalreporter.line("\n".join(lines))
+        for line in report.capstdout.splitlines():
+            if line.startswith("quorate: not raised: "):
+                terminalreporter.line(f"{report.nodeid}: {line}")
 
 
 def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> ConfigurationFile | None:

@@ -14,7 +14,7 @@ MAX_UNGROUPED = 12
 
 _EVERYDAY = (
     "--with --parameter --time --exactly --property --never --time-limit --trace --format --quiet --verbose --strict"
-    " --model --log --walks --steps --depth --invariant --unbounded --any --fail-on-weakening --fail-on-survivor"
+    " --model --log --walks --depth --invariant --unbounded --any --fail-on-weakening --fail-on-survivor"
 )
 """The options that `-h` shows: those of `check`, and then those that say what another command does."""
 

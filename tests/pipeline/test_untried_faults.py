@@ -2,6 +2,8 @@
 
 import re
 import shlex
+import subprocess
+import sys
 
 import pytest
 
@@ -10,8 +12,6 @@ from quorate.checker.loading.model import ModelSpec
 from quorate.testing import assert_holds
 
 from ..support.command_line import folder, quorate  # noqa: F401 (fixtures)
-
-pytest_plugins = ["pytester"]
 
 ELECTION = """\
 from __future__ import annotations
@@ -35,9 +35,9 @@ class Node(Process):
         self.votes.add(sender)
 
 class Election(Protocol):
-    nodes: Cluster[Node] = cluster(2)
+    nodes: Cluster[Node] = cluster(3)
     network = MessageSet()
-    sizes = (Size("pair", nodes=2),)
+    sizes = (Size("trio", {{"nodes": 3}}),)
 {body}
 
     @invariant
@@ -55,7 +55,7 @@ def write(path, body=CRASH):
 
 
 def load(path, body=CRASH):
-    return type(ModelSpec(str(write(path, body))).protocol())
+    return type(ModelSpec(str(write(path, body)), (), None, {}).protocol())
 
 
 def not_raised(output):
@@ -65,9 +65,9 @@ def not_raised(output):
 @pytest.mark.parametrize(
     ("options", "cause", "advice"),
     [
-        ("-p nodes=2 --strict", "-p", ["--time 1m", "-p crashes=1"]),
-        ("-p nodes=2 --time-limit 5m", "-p", ["-p crashes=1"]),
-        ("--size pair", "the preset", ["--time 1m", "-p crashes=1"]),
+        ("-p nodes=3 --strict", "-p", ["--time 1m", "-p crashes=1"]),
+        ("-p nodes=3 --time-limit 5m", "-p", ["-p crashes=1"]),
+        ("--size trio", "the preset", ["--time 1m", "-p crashes=1"]),
         ("--engine reference", "--engine", ["-p crashes=1"]),
         ("--max-depth 99", "--max-depth", ["-p crashes=1"]),
         ("--max-states 9999", "--max-states", ["-p crashes=1"]),
@@ -83,7 +83,7 @@ def test_each_advised_command_finds_the_bug(quorate, tmp_path, options, cause, a
         assert quorate(*command, *words.split()).exit_code == 1
 
 
-@pytest.mark.parametrize("options", ["-p crashes=0", "--exactly", "-p nodes=2 --exactly", "-p nodes=2 --without crash"])
+@pytest.mark.parametrize("options", ["-p crashes=0", "--exactly", "-p nodes=3 --exactly", "-p nodes=3 --without crash"])
 def test_a_choice_of_the_user_gets_no_line(quorate, tmp_path, options):  # noqa: F811 (a fixture)
     result = quorate("check", str(write(tmp_path)), *options.split(), "--engine", "reference")
     assert result.exit_code == 0
@@ -147,30 +147,24 @@ def test_an_unbounded_network_has_tried_duplicates(tmp_path):
 def test_a_strict_configured_check_passes_with_the_line(quorate, tmp_path, monkeypatch):  # noqa: F811 (a fixture)
     monkeypatch.chdir(tmp_path)
     write(tmp_path)
-    table = '[[check]]\nname = "pair"\nmodel = "vote.py"\nstrict = true\nparameters = { nodes = 2 }\n'
+    table = '[[check]]\nname = "trio"\nmodel = "vote.py"\nstrict = true\nparameters = { nodes = 3 }\n'
     (tmp_path / "quorate.toml").write_text(table)
     result = quorate("ci", "--report", "markdown=report.md")
     line = 'crashes=0 (fixed by parameters): no crash was tried; add time = "1m", or set crashes = 1 in parameters'
     assert result.exit_code == 0
-    assert not_raised(result.stdout) == [f"pair: {line}"]
+    assert not_raised(result.stdout) == [f"trio: {line}"]
     assert line in (tmp_path / "report.md").read_text()
     (tmp_path / "quorate.toml").write_text(f'{table}time = "1m"\n')
     assert quorate("ci").exit_code == 1
 
 
-def test_pytest_lists_the_line_and_stays_green(pytester):
-    write(pytester.path)
-    pytester.makepyfile(
-        """
-        from quorate.testing import assert_holds
-        from vote import Election
-
-        def test_pair():
-            assert_holds(Election(nodes=2), strict=True)
-        """
+def test_pytest_lists_the_line_and_stays_green(tmp_path):
+    write(tmp_path)
+    (tmp_path / "test_vote.py").write_text(
+        "from quorate.testing import assert_holds\nfrom vote import Election\n"
+        "def test_pair(): assert_holds(Election(nodes=2), strict=True)\n"
     )
-    result = pytester.runpytest_subprocess("-W", "error")
-    result.assert_outcomes(passed=1)
-    result.stdout.fnmatch_lines(
-        ["*quorate: not raised*", "*test_pair: Election: crashes=0*give the protocol crashes=1"]
-    )
+    command = [sys.executable, "-m", "pytest", "-p", "quorate.testing.plugin", "-W", "error::UserWarning"]
+    done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout
+    assert re.search(r"test_pair: quorate: not raised: Election: crashes=0 .* give the protocol crashes=1", done.stdout)
