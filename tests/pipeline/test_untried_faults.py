@@ -138,6 +138,22 @@ def test_a_budget_that_the_model_keeps_at_zero_gets_no_false_advice(tmp_path):
     assert line.endswith("the model accepts no nearby bounds that allow one")
 
 
+def test_a_budget_of_faulty_clocks_is_named(tmp_path):
+    file = write(tmp_path, 'k: int = 0; faults = (Clocks(drift=0, faulty="k"),)')
+    timed = """\
+    alarm: Timer | None = volatile(None)
+
+    @action
+    def wind(self) -> None:
+        self.alarm = Timer(2)
+
+    @receive"""
+    file.write_text(file.read_text().replace("    @receive", timed))
+    model = type(ModelSpec(str(file), (), None, {}).protocol())
+    (line,) = check(model(nodes=2), engine="reference").untried_faults
+    assert line == "k=0 (fixed by this call): no faulty clock was tried; give the protocol k=1"
+
+
 def test_an_unbounded_network_has_tried_duplicates(tmp_path):
     model = load(tmp_path, 'k: int = 0; network = Bag(duplicates="k")')
     assert check(model(nodes=2), any_messages=True, engine="reference").untried_faults == ()
