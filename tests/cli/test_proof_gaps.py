@@ -16,6 +16,7 @@ from quorate.checker.pipeline.proving import explanation
 from quorate.checker.reporting.proof_brief import WIDTH, brief_report
 from quorate.checker.reporting.proof_text import ProofReport
 from quorate.models.semantics import System
+from quorate.models.semantics.timers.timing import TAG
 
 from ..compare.pairs import edited
 from . import gap_models as models
@@ -148,10 +149,22 @@ def test_a_timer_that_expires_early_is_shown_not_to_outlast_the_other(tmp_path):
     assert gap.unreached == ("(ovens[0].fan is not known to outlast ovens[0].baking)",)
 
 
-def test_a_shared_timer_is_shown_and_a_lemma_about_timers_gives_a_proof(prove):
-    assert section(prove(models.TIMERS), "state") == [
-        "ovens[0] baking=Timer(3) fan=Timer(5) fan is the same timer as baking"
-    ]
+def test_a_timer_that_two_fields_share_is_shown(tmp_path):
+    # The solver may give this counterexample or the one above, so the test builds it.
+    system = System(loaded(models.TIMERS, tmp_path))
+    ((_, initial),) = system.initial()
+    ((_, started),) = system.successors(initial.state)
+    names = [field.name for field in system.shape.shapes["ovens"].fields]
+    fields = dict(zip(names, started.state.processes[0], strict=True))
+    fields[f"{TAG}fan"] = fields[f"{TAG}baking"]
+    before = started.state._replace(shared=initial.state.shared, processes=(tuple(fields.values()),))
+    (after,) = (tried.state for step, tried in system.successors(before) if step.name == "expire_fan")
+    gap = explanation.explain_gap(build_cti(system, [before, after], "is_cooled", ["is_cooled"]))
+    assert gap.fields == {"ovens[0]": ["baking=Timer(3)", "fan=Timer(5)", "fan is the same timer as baking"]}
+
+
+def test_a_lemma_about_timers_gives_a_proof(prove):
+    assert prove(models.TIMERS).exit_code == 3
     lemma = "all(outlasts(oven.fan, oven.baking) for oven in self.ovens if oven.baking is not None)"
     assert prove(with_lemma(models.TIMERS, lemma)).exit_code == 0
 
