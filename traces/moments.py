@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass, field
+from enum import Enum, auto
 from typing import Literal, NamedTuple, Protocol
 
 from ..models.semantics import Envelope, Outcome, State, Step, System
@@ -49,12 +50,24 @@ class Evidence(NamedTuple):
 NO_EVIDENCE = Evidence()
 
 
+class StallPart(Enum):
+    """What a reason says about a stall."""
+
+    ATTEMPT = auto()
+    STATE = auto()
+    GOAL = auto()
+    OBSTACLE = auto()
+    """A test that is most likely to be the cause."""
+    OTHER_OBSTACLE = auto()
+
+
 @dataclass(frozen=True)
 class Reason:
     """A source expression that contributes to a violation.
 
     `bindings` holds the values of its variables and operands. `value` is its truth value, or None if that is unknown or
     the reason is not a condition. `sentence` says the same in the protocol's terms, if there is an `@explanation`.
+    `part` is its place in the story of a stall.
     """
 
     expression: str
@@ -63,6 +76,7 @@ class Reason:
     bindings: tuple[tuple[str, str], ...] = ()
     value: bool | None = field(default=None, compare=False)
     sentence: str = field(default="", compare=False)
+    part: StallPart | None = field(default=None, compare=False)
 
     @property
     def summary(self) -> str:

@@ -11,7 +11,8 @@ import click
 
 from ...traces.display.model_values import format_bounds, pluralise
 from ...traces.display.summaries import property_summaries
-from ...traces.export.text import format_causes, format_steps
+from ...traces.export.stall import describe_rest, is_story
+from ...traces.export.text import format_causes, format_steps, format_story
 from ...traces.replaying.network_usage import describe_repeats
 from ..core import ANY, Coverage, Parameters, Result, StopReason, Verdict, Violation
 from ..core.results.recovery import RecoveryResult
@@ -68,7 +69,10 @@ def _violation_rows(result: Result, violation: Violation) -> Rows:
     yield headline_label(result), f"{name} {text.format_length(violation, result.beginning).strip()}".rstrip()
     if trace and (meaning := property_summaries(trace.system).get(violation.name)):
         yield "expected", meaning
-    if trace:
+    if trace and is_story(trace.why):
+        yield from format_story(trace.why)
+        yield "more", f"-v shows {describe_rest(trace.why)}"
+    elif trace:
         for cause, *bindings in format_causes(trace):
             yield "because", cause
             yield from (("", f"  {binding}") for binding in bindings)

@@ -9,6 +9,7 @@ from typing import NamedTuple
 from ...traces.display.model_values import format_bounds, pluralise
 from ..core import ANY, Coverage, Parameters, Result
 from ..core.results.coverage import NetworkLevel, includes
+from ..core.run_kinds import Purpose
 from ..core.runs import is_within
 from ..loading.model import WITH
 
@@ -110,7 +111,9 @@ def format_runs(coverage: Coverage) -> str:
         changed = {name: value for name, value in run.parameters.items() if value != coverage.given[name]}
         bounds = f" ({format_bounds(changed)})" if changed else ""
         level = _name_level(run.network_level, coverage) if run.kind == "search" else ""
-        lines.append(f"{run.kind:6}  {run.purpose}{bounds}: {run.outcome}{level}")
+        # The JSON report keeps the old name, which misleads in a model that has no leader.
+        purpose = "second round" if run.purpose == Purpose.LEADER_CHANGE else run.purpose
+        lines.append(f"{run.kind:6}  {purpose}{bounds}: {run.outcome}{level}")
     return "\n".join(lines)
 
 

@@ -90,7 +90,7 @@ def _explain_refusal(trace: TraceData, number: int, analysis: StepAnalysis) -> D
     if moment.state.processes != before.processes or is_accepted:
         return None
     reasons = analysis.explain_inaction() or analysis.quote_idle_assignment()
-    return Decision("changes nothing", reasons) if reasons else None
+    return Decision("changes no field", reasons) if reasons else None
 
 
 def _explain_violating_write(analyses: Mapping[int, StepAnalysis], sliced: Slice) -> Iterator[tuple[int, Decision]]:
@@ -128,9 +128,11 @@ def _list_omissions(
             if test and (is_harmless(number, field, value) or is_harmless(number - 1, field, value)):
                 omissions[field] = number, Decision(f"keeps {field.name}", analysis.explain(test))
             elif not test and is_harmless(number, field, value):
-                hint = member_hint(type(present(trace.moments[number].step.envelope).message), field.name)
+                message = type(present(trace.moments[number].step.envelope).message)
+                hint = member_hint(message, field.name)
                 kept = show_declared(read_fields(system, states[number], field.owner)[field.name], hint)
-                text = f"keeps {field.name}={kept}, although the message has {show_declared(value, hint)}"
+                offered = f"{message.__name__}.{field.name}={show_declared(value, hint)}"
+                text = f"keeps its own {field.name}={kept}; copying {offered} would avoid this violation"
                 omissions[field] = number, Decision(text)
     return list(omissions.values())
 
@@ -157,5 +159,6 @@ def _list_other_values(
             if is_other(name, value):
                 yield Field(step.process, name), value, test
     for member in fields(step.envelope.message):
-        if is_other(member.name, value := getattr(step.envelope.message, member.name)):
+        value = getattr(step.envelope.message, member.name)
+        if is_other(member.name, value) and not analysis.stores_elsewhere(member.name):
             yield Field(step.process, member.name), value, None

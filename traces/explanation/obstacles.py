@@ -22,13 +22,16 @@ from ...models.semantics.recovery.stall import Stall
 from ...models.semantics.recovery.system import Move, Node, Point, RecoverySystem
 from ...models.semantics.timers.timing import is_generated_file
 from ..display.model_values import show
-from ..moments import Reason
+from ..moments import Reason, StallPart
 from .why import StopSite, explain_guard
 from .why.decisions import StepAnalysis
 from .why.statements import BoundStep
 
 MAX_GUARDS = 5
 MAX_REFUSALS = 3
+
+MAX_LEADING_GUARDS = 3
+"""The most guards, all on the same values, that count as the cause if no message is turned down."""
 
 MAX_LISTED = 4096
 """The choices of an action up to which all are tried, so that a guard on an empty collection is found too."""
@@ -72,11 +75,71 @@ class _Delivery(NamedTuple):
         return self.move is not None and self.move.local != self.node[self.move.number]
 
 
-def list_guards(stuck: Stuck, stall: Stall, *, has_refusals: bool) -> Iterator[Reason]:
-    """Yield the failing guards in the user's code or, failing that, those of actions that no process can take.
+def list_obstacles(stuck: Stuck, stall: Stall) -> Iterator[Reason]:
+    """Yield the tests that turn messages down, and then the guards. Their `part` marks the likeliest causes.
 
-    Each action has one: that of the process and the arguments that get furthest. Those that fail alike share it.
-    Guards that restate the symptom are left out if there is another guard, or if the stall `has_refusals`.
+    Most failing tests are harmless: a guard waits for its turn, as it does at the start, or a handler drops a copy. So
+    the causes are the last refusal of something new, and the guard that is least like the start. The choice only
+    decides what is shown first.
+    """
+    system = stuck.search.system.system
+    refusals = list(_list_refusals(stuck, stall))
+    groups, reset = _find_guards(stuck, stall, has_refusals=bool(refusals))
+    refusal = next((reasons for reasons in reversed(refusals) if not _drops_copy(reasons)), None)
+    group = _choose_guards(system, groups)
+    if refusal is None and group is None and not reset:
+        if groups:
+            group = groups[0]
+        elif refusals:
+            refusal = refusals[-1]
+    for reasons in refusals:
+        yield from (_mark(reason, is_cause=reasons is refusal) for reason in reasons)
+    leading = 1 if refusal else MAX_LEADING_GUARDS
+    for alike in groups:
+        for position, reason in enumerate(_describe_guards(system, alike)):
+            yield _mark(reason, is_cause=alike is group and position < leading)
+    if reset:
+        yield _mark(Reason(f"the timers of {', '.join(reset)} are reset before they fire", "", 0), is_cause=True)
+
+
+def _choose_guards(system: System, groups: Sequence[list[_Blocked]]) -> list[_Blocked] | None:
+    """Return the guards of an action that has got further than at the start, or else of one that was enabled then."""
+    was_enabled = None
+    for alike in groups:
+        for guard in alike:
+            site = _find_guard_at_start(system, guard.step)
+            if site is None:
+                was_enabled = was_enabled or alike
+            elif site.line != guard.site.line and site.progress < guard.site.progress:
+                return alike
+    return was_enabled
+
+
+def _mark(reason: Reason, *, is_cause: bool) -> Reason:
+    return replace(reason, part=StallPart.OBSTACLE if is_cause else StallPart.OTHER_OBSTACLE)
+
+
+def _drops_copy(reasons: Sequence[Reason]) -> bool:
+    """Return whether a handler has compared two equal values, as in `m.version > self.version`."""
+    values = [value for name, value in reasons[-1].bindings if name in reasons[-1].expression]
+    return len(values) == 2 and values[0] == values[1]
+
+
+def _describe_guards(system: System, alike: Sequence[_Blocked]) -> Iterator[Reason]:
+    """Yield each test with the actions that it blocks. They share one only if it is in a helper that they all call."""
+    calls: dict[Reason, list[str]] = defaultdict(list)
+    for guard in alike:
+        calls[guard.reason].append(_format_call(system, guard.step))
+    for reason, blocked in calls.items():
+        yield replace(reason, bindings=(("blocks", ", ".join(blocked)), *reason.bindings))
+
+
+def _find_guards(stuck: Stuck, stall: Stall, *, has_refusals: bool) -> tuple[list[list[_Blocked]], list[str]]:
+    """Return the failing guards, grouped by their values, and the processes whose timers are reset before they fire.
+
+    The guards are those in the user's code or, failing that, those of actions that no process can take. Each action has
+    one: that of the process and the arguments that get furthest. Guards that restate the symptom are left out if there
+    is another guard, or if the stall `has_refusals`.
     """
     system, node = stuck.search.system, stall.ends[0]
     furthest: dict[tuple[str, bool], _Blocked] = {}
@@ -102,16 +165,12 @@ def list_guards(stuck: Stuck, stall: Stall, *, has_refusals: bool) -> Iterator[R
     guards = [guard for guard in furthest.values() if guard.step.title not in enabled | waiting]
     own = [guard for guard in furthest.values() if not _is_bundled(guard.site)]
     own.sort(key=lambda guard: guard not in guards)
-    groups = _group_by_test(own or guards)
+    groups = _group_by_values(own or guards)
     causes = [alike for alike in groups if not _restates_symptom(system.system, alike)]
-    for alike in (causes if causes or has_refusals else groups)[:MAX_GUARDS]:
-        calls = ", ".join(_format_call(system.system, guard.step) for guard in alike)
-        yield replace(alike[0].reason, bindings=(("blocks", calls), *alike[0].reason.bindings))
-    if reset:
-        yield Reason(f"the timers of {', '.join(dict.fromkeys(reset))} are reset before they fire", "", 0)
+    return (causes if causes or has_refusals else groups)[:MAX_GUARDS], list(dict.fromkeys(reset))
 
 
-def _group_by_test(guards: Iterable[_Blocked]) -> list[list[_Blocked]]:
+def _group_by_values(guards: Iterable[_Blocked]) -> list[list[_Blocked]]:
     """Group the guards of a process that fail on the same values, as do all those that need a leader."""
     groups: dict[object, list[_Blocked]] = defaultdict(list)
     for guard in guards:
@@ -124,10 +183,14 @@ def _restates_symptom(system: System, alike: Sequence[_Blocked]) -> bool:
     """Return whether several actions fail on a test that also fails at the start, such as that for a leader."""
     if len(alike) < 2:
         return False
-    start = next(tried.state for _, tried in system.initial() if isinstance(tried, Outcome))
-    disabled = _catch_guard(BoundStep(system, start, alike[0].step))
-    site = explain_guard(disabled) if disabled else None
+    site = _find_guard_at_start(system, alike[0].step)
     return site is not None and (site.file, site.line) == (alike[0].site.file, alike[0].site.line)
+
+
+def _find_guard_at_start(system: System, step: Step) -> StopSite | None:
+    start = next(tried.state for _, tried in system.initial() if isinstance(tried, Outcome))
+    disabled = _catch_guard(BoundStep(system, start, step))
+    return explain_guard(disabled) if disabled else None
 
 
 def _catch_guard(run_step: Callable[[], object]) -> Disabled | None:
@@ -140,7 +203,7 @@ def _catch_guard(run_step: Callable[[], object]) -> Disabled | None:
     return None
 
 
-def list_refusals(stuck: Stuck, stall: Stall) -> Iterator[Reason]:
+def _list_refusals(stuck: Stuck, stall: Stall) -> Iterator[list[Reason]]:
     """Yield the tests by which handlers turn down the messages of the stalled attempt.
 
     Each handler of a process has that of its last message. One is left out if it has changed the process, which has
@@ -165,7 +228,7 @@ def list_refusals(stuck: Stuck, stall: Stall) -> Iterator[Reason]:
         reasons = _explain_refusal(system, delivery)
         if reasons and (reasons[0].file, reasons[0].line) not in lines:
             lines.add((reasons[0].file, reasons[0].line))
-            yield from reasons
+            yield reasons
         if len(lines) == MAX_REFUSALS:
             return
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
 from ..data import TraceData
@@ -18,6 +18,7 @@ from ..moments import Reason
 from ..replaying.lasso import describe_loop
 from ..stored.states import encode_envelope
 from .assumed_state import list_assumed_entries, list_initialised_entries
+from .stall import is_story, tell_story
 
 LOOP_STARTS = "the loop starts here"
 
@@ -207,6 +208,9 @@ def format_violation_lines(trace: TraceData, *, in_full: bool = False) -> Iterat
         "error": f"model error in step {trace.length}",
         "step invariant": f"violated by step {trace.length}: {trace.violated}",
     }.get(trace.kind, f"violated {after}: {trace.violated}")
+    if is_story(trace.why):
+        yield from format_story_lines(trace.why, in_full=in_full)
+        return
     for cause, *bindings in format_causes(trace, in_full=in_full):
         yield f"  because {cause}"
         yield from (f"    {binding}" for binding in bindings)
@@ -224,6 +228,19 @@ def format_causes(trace: TraceData, *, in_full: bool = False) -> Iterator[list[s
         yield [explained.sentence + ("" if in_full else _format_location(explained))]
     if in_full or not explained:
         yield from map(_format_cause, trace.why)
+
+
+def format_story(reasons: Sequence[Reason], *, in_full: bool = False) -> Iterator[tuple[str, str]]:
+    """Yield the rows of the story of a stall, each with its label."""
+    for label, reason in tell_story(reasons, in_full=in_full):
+        cause, *bindings = _format_cause(reason)
+        yield label, cause
+        yield from (("", f"  {binding}") for binding in bindings)
+
+
+def format_story_lines(reasons: Sequence[Reason], *, in_full: bool = False) -> Iterator[str]:
+    """Yield the story of a stall as indented lines."""
+    yield from (f"  {label:<12}{row}" for label, row in format_story(reasons, in_full=in_full))
 
 
 def _format_cause(reason: Reason) -> list[str]:

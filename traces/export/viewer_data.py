@@ -43,7 +43,7 @@ def build_viewer_data(trace: TraceData) -> dict[str, Any]:
         about = {"said": format_headline(trace, number), "process": step["process"], "notes": notes.get(number, [])}
         steps.append({**about, "causes": causes, "fields": _diff_fields(known, fields)})
         known = fields
-    violated = list(format_violation_lines(trace))
+    violated = list(format_violation_lines(trace, in_full=trace.kind == "stuck"))  # a page has no -v
     if expected := property_summaries(trace.system).get(trace.violated):
         violated.insert(1, f"  expected: {expected}")
     return {

@@ -8,7 +8,8 @@ from enum import Enum
 
 from ...models.language.diagnostics import Diagnostic
 from ..display.model_values import pluralise
-from ..export.text import format_reason_lines
+from ..export.stall import is_story
+from ..export.text import format_reason_lines, format_story_lines
 from ..moments import Reason
 from ..stored.files import Recording
 from ..trace import Trace
@@ -150,8 +151,10 @@ class Replayed:
         if self.differs_from is not None:
             at = f"from step {self.differs_from} on"
             lines.append(f"  the states differ from the recorded ones {at}: {self.difference}")
-        for reason in self.why:
-            lines += format_reason_lines(reason)
+        if is_story(self.why):
+            lines += format_story_lines(self.why)
+        else:
+            lines += (line for reason in self.why for line in format_reason_lines(reason))
         return "\n".join(lines)
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from functools import lru_cache
 from importlib import import_module
 
@@ -16,9 +17,9 @@ from ...models.semantics.recovery.stall import Stall, find_stall
 from ...models.semantics.recovery.stuck import Certainty
 from ...models.semantics.timers.timing import declared_only
 from ..display.encoded_values import format_encoded, format_encoded_step
-from ..explanation.obstacles import list_guards, list_refusals
+from ..explanation.obstacles import list_obstacles
 from ..explanation.why import explain
-from ..moments import Reason
+from ..moments import Reason, StallPart
 from ..stored.steps import encode_step
 from ..stored.values import encode
 
@@ -63,9 +64,8 @@ def explain_stuck(system: System, name: str, scope: RecoveryScope, state: State)
     has_lost_messages = bool(system.under_way(state)) and not stuck.search.system.keeps_messages
     summary = _summarise(stuck, needs_loss=has_lost_messages and not checker.is_stuck_with_messages(state, stuck.down))
     stall = find_stall(stuck.search, stuck.start)
-    refusals = list(list_refusals(stuck, stall))
-    obstacles = *refusals, *list_guards(stuck, stall, has_refusals=bool(refusals))
-    return summary, *_describe_stall(stuck, stall), *_explain_goal(stuck, stall), *obstacles
+    unmet = (replace(reason, part=StallPart.GOAL) for reason in _explain_goal(stuck, stall))
+    return summary, *_describe_stall(stuck, stall), *unmet, *list_obstacles(stuck, stall)
 
 
 def _summarise(stuck: Stuck, *, needs_loss: bool) -> Reason:
@@ -87,25 +87,26 @@ def _describe_certainty(certainty: Certainty) -> str:
         return "certain: no bound limited the search"
     doubts = []
     if certainty.bounds:
-        doubts.append(f"none with {', '.join(certainty.bounds)} raised by {certainty.headroom}")
+        raised = " and ".join(certainty.bounds)
+        doubts.append(f"raising {raised} by {certainty.headroom} does not help, and higher values were not tried")
     if certainty.doubts:
         doubts.append(f"{', '.join(certainty.doubts)} may have limited the search")
-    return f"suspected: {'; '.join(doubts) or 'a bound may have limited the search'}"
+    return f"suspected, not certain: {'; '.join(doubts) or 'a bound may have limited the search'}"
 
 
 def _describe_stall(stuck: Stuck, stall: Stall) -> Iterator[Reason]:
     system = stuck.search.system.system
     fields = list_changed_fields(system, stuck.search.system.decode(stall.ends[0]), stuck.down)
     if not stall.steps:
-        yield Reason("recovery stalls in this state", "", 0, fields)
+        yield Reason("recovery stalls in this state", "", 0, fields, part=StallPart.STATE)
         return
     steps = [format_encoded_step(encode_step(system, step)) for step in stall.steps]
     rows = [(f"+{number}", step) for number, step in enumerate(steps, 1)]
     if len(rows) > MAX_STALL_STEPS:
         half = MAX_STALL_STEPS // 2
         rows[half:-half] = [(f"+{half + 1} to +{len(rows) - half}", "...")]
-    yield Reason("the attempt that gets furthest takes these steps", "", 0, tuple(rows))
-    yield Reason("it stalls in this state", "", 0, fields)
+    yield Reason("the attempt that gets furthest takes these steps", "", 0, tuple(rows), part=StallPart.ATTEMPT)
+    yield Reason("it stalls in this state", "", 0, fields, part=StallPart.STATE)
 
 
 def list_changed_fields(system: System, state: State, down: Sequence[object]) -> tuple[tuple[str, str], ...]:

@@ -32,7 +32,7 @@ def read(source: Source, system: System) -> Trace:
 
 
 def _restore_truth_values(trace: Trace) -> Trace:
-    """Recompute the values and sentences of reasons, which files do not store, unless the reasons have changed."""
+    """Recompute what files do not store of each reason, such as its truth value, unless the reasons have changed."""
     try:
         current = explained(trace).why
     except (ModelError, PropertyFailed):  # The model no longer has the property, or it now fails.
@@ -42,7 +42,8 @@ def _restore_truth_values(trace: Trace) -> Trace:
     if [(r.expression, r.bindings) for r in current] != [(r.expression, r.bindings) for r in trace.why]:
         return trace
     pairs = zip(trace.why, current, strict=True)
-    return replace(trace, why=tuple(replace(old, value=new.value, sentence=new.sentence) for old, new in pairs))
+    restored = (replace(old, value=new.value, sentence=new.sentence, part=new.part) for old, new in pairs)
+    return replace(trace, why=tuple(restored))
 
 
 def _require_parameters(system: System, header: Header) -> None:

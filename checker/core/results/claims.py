@@ -268,7 +268,7 @@ def _summarise(outcome: Outcome) -> RunSummary:
     run = outcome.run
     result = outcome.result
     if outcome.lacks_native:
-        ending = "the native engine has no code for these bounds"
+        ending = "the model cannot be compiled at these bounds"
     elif outcome.is_skipped:
         ending = "a step has too many choices" if run.left_out and isinstance(run, Search) else "the budget was used up"
     elif result is None:

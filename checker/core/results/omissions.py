@@ -26,6 +26,9 @@ from .search_result import SearchResult
 MAX_LISTED = 4
 """The most searches that a summary names. `-v` lists every run."""
 
+_WALKS_ABOVE = "most walks above "
+_UNCOMPILED = ": the model cannot be compiled at higher bounds, and runs far slower there"
+
 
 def list_fallbacks(log: Log) -> Iterator[Diagnostic]:
     """Yield a warning for each run that covered less because it was slower or lost a reduction."""
@@ -145,10 +148,7 @@ def list_simulated(coverage: Coverage) -> Iterator[Diagnostic]:
     if not coverage.simulated_only:
         return
     bounds = format_changes(coverage.simulated_only, coverage.given)
-    text = (
-        f"a change of leader{bounds} was covered only by simulation; "
-        "to explore it exhaustively, set those bounds with -p"
-    )
+    text = f"a larger case{bounds} was covered only by simulation; to explore it exhaustively, set those bounds with -p"
     yield Diagnostic(text, Code.SIMULATED_LEADER_CHANGE)
 
 
@@ -173,6 +173,22 @@ def _is_settled(shrunk: Outcome, log: Log) -> bool:
     return any(outcome.is_exhaustive and outcome.run.parameters == shrunk.run.stands_for for outcome in log.outcomes)
 
 
+def describe_uncompiled(reached: str) -> str:
+    """Return the line for walks that stayed at the bounds `reached`, since higher ones cannot be compiled."""
+    return f"{_WALKS_ABOVE}{reached}{_UNCOMPILED}"
+
+
+def _merge_uncompiled(lines: list[str]) -> list[str]:
+    """Give all lines of `describe_uncompiled` as one, which is first."""
+    reached = [line.removeprefix(_WALKS_ABOVE).removesuffix(_UNCOMPILED) for line in lines if _UNCOMPILED in line]
+    if not reached:
+        return lines
+    return [
+        describe_uncompiled(" or ".join(reached[:MAX_LISTED])),
+        *(line for line in lines if _UNCOMPILED not in line),
+    ]
+
+
 def list_left_out(log: Log, scope: Scope, *, is_final: bool) -> Iterator[str]:
     """Yield the lines of a summary. If the main search `is_final`, no higher bound could have added a state."""
     explored = [result.parameters for result in log.results if result.exhaustive]
@@ -185,7 +201,7 @@ def list_left_out(log: Log, scope: Scope, *, is_final: bool) -> Iterator[str]:
             yield f"a second round: no exhaustive search had {scope.rounds}=2"
     yield from scope.unplanned
     reduced = [outcome.run.left_out for outcome in log.outcomes if outcome.run.left_out and not outcome.lacks_native]
-    yield from list(dict.fromkeys(reduced))[:MAX_LISTED]
+    yield from _merge_uncompiled(list(dict.fromkeys(reduced)))[:MAX_LISTED]
     if is_final:
         return
     for name, reached in dict(find_plateaus(log.results, scope.interchangeable)).items():

@@ -41,7 +41,7 @@ class RecoveryResult:
         if self.certain:
             return f"{self.goal}: stuck (certain)"
         if self.certain is not None:
-            return f"{self.goal}: stuck (suspected, headroom {self.headroom})"
+            return f"{self.goal}: stuck (suspected, with the bounds raised by up to {self.headroom})"
         bounds = format_bounds({name: value for name, value in self.parameters.items() if value is not ANY}, str)
         scope = f"all {self.states:,} start states" if self.exhaustive else f"the first {self.states:,} start states"
         if bounds:

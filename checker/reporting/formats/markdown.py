@@ -9,7 +9,8 @@ from itertools import groupby
 from ....models.language import ModelError
 from ....traces import EXPORTERS
 from ....traces.display.model_values import printable
-from ....traces.export.text import format_reason_lines
+from ....traces.export.stall import is_story
+from ....traces.export.text import format_reason_lines, format_story_lines
 from ...core import Result
 from ...core.results.proof import Proof, ProofOutcome
 from ...core.results.search_result import Verdict
@@ -159,6 +160,8 @@ def _explain(case: ReportCase, entry: ReportEntry) -> list[str]:
     if isinstance(case.found, ChangeReview):
         return list(case.found.explain())
     reasons = entry.trace.why if entry.trace else ()
+    if is_story(reasons):
+        return [line.removeprefix("  ") for line in format_story_lines(reasons, in_full=True)]
     lines = [line.strip() for reason in reasons for line in format_reason_lines(reason)]
     is_news = entry.explanation and not any(entry.explanation in line for line in lines)
     return [f"because {entry.explanation}", *lines] if is_news else lines

@@ -89,6 +89,6 @@ def _confirm_notes(trace):
         if not changed <= analysis.record.writes.keys() or len(analysis.record.sends) != len(moment.sent):
             raise MismatchError("the tracer misses an effect", f"step {number} of\n{trace}")
         for outcome, _ in causes.list_tests(number):
-            kept = outcome.removeprefix("keeps ").partition("=")[0]
-            if (outcome.startswith("changes nothing") and changed) or kept in changed:
+            kept = outcome.removeprefix("keeps ").removeprefix("its own ").partition("=")[0]
+            if (outcome.startswith("changes no field") and changed) or kept in changed:
                 raise MismatchError("untrue note", f"{outcome} in step {number} of\n{trace}")

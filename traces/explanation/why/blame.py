@@ -12,8 +12,10 @@ from ....models.language.origins import Origin, origin_of
 from ....models.language.sources import FunctionNode
 from ...display.model_values import order_values
 from ...moments import Reason
+from .assignments import match_arguments
 from .operands import format_quantified, make_reason
 from .scope import (
+    Definition,
     EvaluationScope,
     Unexplained,
     find_function_node,
@@ -25,7 +27,12 @@ from .scope import (
 
 
 def blame(node: ast.expr, scope: EvaluationScope, truth: bool) -> list[Reason]:
-    """Return the smallest subexpressions that make `node` evaluate to `truth`."""
+    """Return the smallest subexpressions that make `node` evaluate to `truth`.
+
+    Raises: `Unexplained` if it does not.
+    """
+    if bool(scope.value(node)) != truth:
+        raise Unexplained("the expression has another value now")
     match node:
         case ast.UnaryOp(op=ast.Not(), operand=operand):
             return blame(operand, scope, not truth)
@@ -37,7 +44,9 @@ def blame(node: ast.expr, scope: EvaluationScope, truth: bool) -> list[Reason]:
                 else _blame_all_operands(node, operands, scope, truth)
             )
         case ast.IfExp(test=test, body=body, orelse=orelse):
-            return blame(body if scope.value(test) else orelse, scope, truth)
+            is_met = bool(scope.value(test))
+            chosen = body if is_met else orelse
+            return blame(test, scope, is_met) if isinstance(chosen, ast.Constant) else blame(chosen, scope, truth)
         case ast.NamedExpr(value=value):
             return blame(value, scope, truth)
         case ast.Compare() if len(node.ops) > 1:
@@ -46,13 +55,10 @@ def blame(node: ast.expr, scope: EvaluationScope, truth: bool) -> list[Reason]:
                 if not truth
                 else [make_reason(node, scope, truth)]
             )
-        case ast.Name(id=name) if name in scope.definitions:
-            definitions, where = scope.definitions[name]
-            return (
-                blame(definitions, where, truth)
-                if bool(where.value(definitions)) == truth
-                else [make_reason(node, scope, truth)]
-            )
+        case ast.Name() if definition := scope.follow(node):
+            if not isinstance(definition.node, ast.Constant):  # `False is false` would say less than the name
+                with if_explicable():
+                    return blame(definition.node, definition.scope, truth)
         case ast.Call():
             return _blame_call(node, scope, truth)
     return [make_reason(node, scope, truth)]
@@ -70,12 +76,25 @@ def _blame_all_operands(
 ) -> list[Reason]:
     """Report simple operands as one reason, and compound ones separately."""
     reasons = [blame(operand, scope, truth) for operand in operands]
-    if all(len(r) == 1 for r in reasons) and not any(isinstance(n, ast.comprehension) for n in ast.walk(node)):
+    is_simple = all(len(r) == 1 for r in reasons) and not any(isinstance(n, ast.comprehension) for n in ast.walk(node))
+    is_local = all(node.lineno <= r[0].line <= (node.end_lineno or 0) for r in reasons)
+    if is_simple and (is_local or _has_current_definitions(node, scope)):
         inner = {name: value for r in reasons for name, value in r[0].bindings}
         own = make_reason(node, scope, truth)
         sentence = own.sentence or next((r[0].sentence for r in reasons if r[0].sentence), "")
         return [replace(own, bindings=tuple({**inner, **dict(own.bindings)}.items()), sentence=sentence)]
     return [reason for r in reasons for reason in r]
+
+
+def _has_current_definitions(node: ast.expr, scope: EvaluationScope) -> bool:
+    """Return whether the values behind the local names of an expression still hold, and so can be shown beside it."""
+    for part in ast.walk(node):
+        if isinstance(part, ast.Name) and (definition := scope.follow(part)):
+            if definition.scope.copy_inputs(definition.node) != scope.copy_inputs(definition.node):
+                return False
+            if not _has_current_definitions(definition.node, definition.scope):
+                return False
+    return True
 
 
 def _find_false_comparison(node: ast.Compare, scope: EvaluationScope) -> ast.Compare:
@@ -115,8 +134,9 @@ def _blame_helper(node: ast.Call, scope: EvaluationScope, truth: bool) -> list[R
         return [make_reason(node, scope, truth)]
     with if_explicable():
         inner, body = _enter_function(plain, method.__self__ if method else None, node, scope)
+        is_connective = _is_connective(inner)
         reasons = blame_body(body, inner, truth)
-        if _is_connective(inner):
+        if is_connective:
             return reasons
         return [make_reason(node, scope, truth), *reasons]
     return [make_reason(node, scope, truth)]
@@ -124,9 +144,7 @@ def _blame_helper(node: ast.Call, scope: EvaluationScope, truth: bool) -> list[R
 
 def _is_connective(scope: EvaluationScope) -> bool:
     # A helper with only bool arguments, such as implies(p, q), is notation and gets no reason of its own.
-    return bool(scope.definitions) and all(
-        isinstance(where.value(node), bool) for node, where in scope.definitions.values()
-    )
+    return bool(scope.definitions) and all(isinstance(scope.names.get(name), bool) for name in scope.definitions)
 
 
 def _enter_function(
@@ -135,15 +153,14 @@ def _enter_function(
     receiver = [] if this is None else [this]
     signature = inspect.signature(function)
     values = [*receiver, *map(scope.value, node.args)]
+    given = match_arguments(node, list(signature.parameters)[len(receiver) :])
+    if given is None:
+        raise Unexplained("the call has * arguments")
     named = {k.arg: scope.value(k.value) for k in node.keywords if k.arg}
-    if len(named) < len(node.keywords):
-        raise Unexplained("the call has ** arguments")
     bound = signature.bind(*values, **named)
     bound.apply_defaults()
-    inner = make_function_scope(function, bound.arguments)
-    nodes = [None, *node.args] if receiver else list(node.args)
-    definitions = {p: (n, scope) for p, n in zip(signature.parameters, nodes, strict=False) if n is not None}
-    inner.definitions.update(definitions | {k.arg: (k.value, scope) for k in node.keywords if k.arg})
+    inner = replace(make_function_scope(function, bound.arguments), read_state=scope.read_state)
+    inner.definitions.update({name: Definition(argument, lambda: scope) for name, argument in given.items()})
     return inner, find_function_node(function.__code__, inner.source)
 
 
@@ -186,8 +203,6 @@ def _run_statement(statement: ast.stmt, scope: EvaluationScope, truth: bool) -> 
             raise _LoopContinue
         case ast.Break():
             raise _LoopBreak
-        case ast.Assign(targets=[ast.Name(id=name)], value=value):
-            scope.definitions[name] = (value, scope)
     scope.run(statement)
     return None
 
@@ -199,7 +214,8 @@ def _blame_return(statement: ast.stmt, value: ast.expr | None, scope: Evaluation
         if not scope.tests:
             text, bindings = scope.source.segment(statement), format_quantified(value, scope)
             return [Reason(text, *locate_node(scope, statement), bindings, sentence=scope.describe())]
-        return blame(scope.tests[-1][0], scope, scope.tests[-1][1])
+        test, taken = scope.tests[-1]
+        return blame(test.node, test.scope, taken)
     return blame(value, scope, truth)
 
 

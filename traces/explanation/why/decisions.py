@@ -3,21 +3,21 @@
 from __future__ import annotations
 
 import ast
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import fields
 from functools import cached_property
-from types import FrameType
 from typing import Any, NamedTuple
 
 from ...moments import Reason
+from .assignments import list_bound_names
 from .blame import blame
-from .scope import locate_node, make_frame_scope
-from .sending import explain_field
-from .statements import BoundStep, Executed, StepRecord, inspect_before, record_step, take_other_branch
+from .scope import Unexplained, if_explicable, locate_node
+from .sending import find_field_argument
+from .statements import Assigned, BoundStep, Executed, StepRecord, find_scope_before, record_step, take_other_branch
 
 
 class Decision(NamedTuple):
-    """An `outcome` of a step, such as `changes nothing`, and the parts of a test that led to it, outermost first."""
+    """An `outcome` of a step, such as `changes no field`, and the parts of a test that led to it, outermost first."""
 
     outcome: str
     reasons: tuple[Reason, ...] = ()
@@ -43,14 +43,17 @@ class StepAnalysis:
 
     def explain(self, test: Executed) -> tuple[Reason, ...]:
         """Return the deciding parts of a test, with the values that they had."""
-
-        def look(frame: FrameType) -> list[Reason]:
-            assert test.condition is not None
-            scope = make_frame_scope(frame)
-            return blame(test.condition, scope, bool(scope.value(test.condition)))
-
-        reasons = inspect_before(self._bind(), test, look) or ()
-        return tuple(reason for reason in reasons if reason.value is not None)  # `return True` explains nothing
+        condition = test.condition
+        assert condition is not None
+        with if_explicable():
+            scope = find_scope_before(self._bind, test)
+            reasons = blame(condition, scope, bool(scope.value(condition)))
+            return tuple(reason for reason in reasons if reason.value is not None)  # `return True` explains nothing
+        with if_explicable():  # a test with an effect can be evaluated only once, and so only as a whole
+            scope = find_scope_before(self._bind, test)
+            truth = bool(scope.evaluate_once(condition))
+            return (Reason(scope.source.segment(condition), *locate_node(scope, condition), value=truth),)
+        return ()
 
     def explain_arrival(self, statement: Executed) -> tuple[Reason, ...]:
         """Explain the last `if` that let the step get to a statement."""
@@ -74,12 +77,10 @@ class StepAnalysis:
         if not idle:
             return ()
         statement = max(idle, key=lambda statement: statement.number)
-
-        def quote(frame: FrameType) -> list[Reason]:
-            scope = make_frame_scope(frame)
-            return [Reason(scope.source.segment(statement.node), *locate_node(scope, statement.node))]
-
-        return tuple(inspect_before(self._bind(), statement, quote) or ())
+        with if_explicable():
+            scope = find_scope_before(self._bind, statement)
+            return (Reason(scope.source.segment(statement.node), *locate_node(scope, statement.node)),)
+        return ()
 
     def list_branches(self) -> list[Executed]:
         """Return the tests of the step's `if` statements."""
@@ -104,13 +105,59 @@ class StepAnalysis:
         if not refusals:
             return None
         message, name, statement = refusals[0]
-        reason = inspect_before(self._bind(), statement, lambda frame: explain_field(frame, message, name))
-        if reason is not None and reason.expression.endswith(f".{name}"):  # it only passes on data
-            return None
-        if reason is not None and not reason.expression.isidentifier():  # which a constant or a parameter would be
-            return Decision(f"answers {name}=False", (reason,))
-        reasons = self.explain_arrival(statement)
-        return Decision(f"answers {name}=False", reasons) if reasons else None
+        with if_explicable():
+            if reasons := self._explain_false_field(statement, message, name):
+                return Decision(f"answers {name}=False", reasons)
+        return None
+
+    def _explain_false_field(self, sending: Executed, message: Any, name: str) -> tuple[Reason, ...]:
+        value, statement = self._find_argument(sending, message, name)
+        reason = blame(value, find_scope_before(self._bind, statement), False)[-1]
+        if reason.expression.endswith(f".{name}"):  # it only passes on data
+            return ()
+        # A constant is explained by the test that chose it.
+        while isinstance(value, ast.Name) and value.id in statement.assigned:
+            variable, reader = value.id, statement
+            value, statement = statement.assigned[variable]
+            if isinstance(value, ast.Constant) and (test := self._find_choice(variable, statement, reader)):
+                return self.explain(test)
+        if isinstance(value, ast.Constant):
+            return self.explain_arrival(statement)
+        return () if reason.expression.isidentifier() or reason.value is None else (reason,)
+
+    def _find_argument(self, sending: Executed, message: Any, name: str) -> Assigned:
+        """Return the expression for a field of a message, which is constructed in the send or in a local name."""
+        sources = [(sending.parts, sending)]
+        for part in sending.parts:
+            statement = sending
+            while isinstance(part, ast.Name) and part.id in statement.assigned:
+                part, statement = statement.assigned[part.id]
+                sources.append((list(ast.walk(part)), statement))
+        for parts, statement in sources:
+            if argument := find_field_argument(parts, find_scope_before(self._bind, statement), message, name):
+                return Assigned(argument, statement)
+        raise Unexplained("the message is constructed elsewhere")
+
+    def _find_choice(self, variable: str, assignment: Executed, reader: Executed) -> Executed | None:
+        """Return the last `if` between an assignment and a statement that could have assigned the variable again."""
+        between = [test for test in self.list_branches() if assignment.number < test.number < reader.number]
+        for test in reversed(between):
+            is_same_variable = variable in test.assigned and test.assigned[variable].statement is assignment
+            if is_same_variable and variable in list_bound_names(ast.walk(test.node)):
+                return test
+        return None
+
+    def stores_elsewhere(self, name: str) -> bool:
+        """Return whether a field of the message goes into another field, and the one of its name plays no part.
+
+        Then the two only share their name, as `m.start` and `self.start` do in `self.commits[m.start] = m.commit`.
+        """
+
+        def list_owners(statements: Iterable[Executed]) -> set[str]:
+            parts = (part for statement in statements for part in statement.parts)
+            return {ast.unparse(part.value) for part in parts if isinstance(part, ast.Attribute) and part.attr == name}
+
+        return bool(list_owners(self.record.assignments.values())) and "self" not in list_owners(self.record.executed)
 
     def list_skipped_writes(self, test: Executed) -> dict[str, Any]:
         """Return the values that only the other branch of an `if` would have given to fields.

@@ -59,12 +59,8 @@ def _format_contributors(count: ast.expr, scope: EvaluationScope) -> str:
 
 def _follow_names(node: ast.expr, scope: EvaluationScope) -> tuple[ast.expr, EvaluationScope]:
     """Return the expression that a variable was given, if it still has that value."""
-    if isinstance(node, ast.Name) and node.id in scope.definitions:
-        definition, where = scope.definitions[node.id]
-        with if_explicable():
-            if where.value(definition) == scope.value(node):
-                return definition, where
-    return node, scope
+    definition = scope.follow(node)
+    return (definition.node, definition.scope) if definition else (node, scope)
 
 
 def _list_targets(comprehension: _Comprehension) -> set[str]:
@@ -149,13 +145,13 @@ def _is_redundant(part: ast.expr, scope: EvaluationScope) -> bool:
 def format_quantified(node: ast.expr, scope: EvaluationScope) -> tuple[tuple[str, str], ...]:
     """Show the quantified variables, each process with the fields that an expression reads."""
     nodes = [n for part in (*scope.filters, node) for n in ast.walk(part)]
-    return tuple(
-        (name, show(value) + _format_accessed_fields(name, nodes, scope)) for name, value in scope.quantified.items()
-    )
+    # The body of a loop may have assigned its variable since.
+    values = {name: scope.names.get(name, chosen) for name, chosen in scope.quantified.items()}
+    return tuple((name, show(value) + _format_accessed_fields(name, nodes, scope)) for name, value in values.items())
 
 
 def _format_accessed_fields(name: str, nodes: list[ast.AST], scope: EvaluationScope) -> str:
-    if not isinstance(scope.quantified[name], language.Process):
+    if not isinstance(scope.names.get(name), language.Process):
         return ""
     accessed = {}
     for node in nodes:
@@ -166,5 +162,5 @@ def _format_accessed_fields(name: str, nodes: list[ast.AST], scope: EvaluationSc
             case ast.Attribute(value=ast.Name(id=owner), attr=field) if owner == name and field != "id":
                 with if_explicable():
                     accessed[field] = scope.show(node)
-    plain = {f: v for f, v in accessed.items() if not callable(getattr(scope.quantified[name], f, None))}
+    plain = {f: v for f, v in accessed.items() if not callable(getattr(scope.names[name], f, None))}
     return f" ({', '.join(f'{k}={v}' for k, v in plain.items())})" if plain else ""

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import ast
 import inspect
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
-from functools import lru_cache
+from functools import cached_property, lru_cache
 from types import CodeType, FrameType, FunctionType, GeneratorType, GenericAlias
 from typing import Any
 
@@ -17,6 +17,7 @@ from ....models.language.parsing import synthetic_tree
 from ....models.language.sources import FunctionNode, find_nodes, parse_source, read_source
 from ...display.declared_values import item_hint, member_hint, show_declared
 from ...display.model_values import format_source_path, order_values, printable
+from .assignments import list_assignments, list_bound_names, list_read_names
 
 ZIP_INDEX = "zip_index"
 """The name by which an `@explanation` knows the position in a `zip`."""
@@ -84,6 +85,19 @@ def find_function_node(code: CodeType, source: SourceText) -> FunctionNode:
 
 
 @dataclass(frozen=True)
+class Definition:
+    """An expression that ran earlier, such as the value of a local name, and a way to get the scope in which it ran."""
+
+    node: ast.expr
+    find_scope: Callable[[], EvaluationScope]
+
+    @cached_property
+    def scope(self) -> EvaluationScope:
+        """The names and the state as they were then. Raises: `Unexplained` if they are lost."""
+        return self.find_scope()
+
+
+@dataclass(frozen=True)
 class EvaluationScope:
     """The names visible to an expression.
 
@@ -93,15 +107,17 @@ class EvaluationScope:
         definitions: Expressions assigned to local names.
         tests: Branches taken so far.
         sentences: The templates of the function's `@explanation`.
+        read_state: Returns a copy of the fields that the code may change.
     """
 
     source: SourceText
     names: dict[str, Any]
     quantified: Mapping[str, Any] = field(default_factory=dict)
     filters: tuple[ast.expr, ...] = ()
-    definitions: dict[str, tuple[ast.expr, EvaluationScope]] = field(default_factory=dict)
-    tests: tuple[tuple[ast.expr, bool], ...] = ()
+    definitions: dict[str, Definition] = field(default_factory=dict)
+    tests: tuple[tuple[Definition, bool], ...] = ()
     sentences: tuple[str, ...] = ()
+    read_state: Callable[[], object] = tuple
 
     def describe(self) -> str:
         """Fill in the first sentence that can be evaluated here. Return an empty string if there is none."""
@@ -131,14 +147,50 @@ class EvaluationScope:
             case ast.Call(func=ast.Name() | ast.Attribute() as function):
                 return member_hint(self.value(function), "return")
             case ast.Name(id=name) if name in self.definitions:
-                definition, where = self.definitions[name]
-                with if_explicable():  # its operands may have changed since
-                    return where.find_hint(definition)
+                with if_explicable():
+                    return self.definitions[name].scope.find_hint(self.definitions[name].node)
         return None
 
     def value(self, node: ast.expr) -> Any:
-        """Evaluate an expression."""
+        """Evaluate an expression. Raises: `Unexplained` if that has an effect, since the next time would differ."""
+        if not any(isinstance(part, ast.Call | ast.NamedExpr) for part in ast.walk(node)):
+            return self.evaluate_once(node)
+        inputs = self.copy_inputs(node)
+        value = self.evaluate_once(node)
+        if self.copy_inputs(node) != inputs:
+            raise Unexplained("the expression changes what it reads")
+        return value
+
+    def evaluate_once(self, node: ast.expr) -> Any:
+        """Evaluate an expression that may have effects."""
+        for part in ast.walk(node):
+            if isinstance(part, ast.NamedExpr):
+                self.definitions.pop(part.target.id, None)
         return eval(self._compile(ast.Expression(node), "eval"), self.names)
+
+    def copy_inputs(self, node: ast.expr) -> object:
+        """Return a value that changes whenever something changes that an expression may read."""
+        return self.read_state(), {name: _describe_input(self.names.get(name)) for name in list_read_names(node)}
+
+    def remember(self, node: ast.expr) -> Definition:
+        """Keep the present values of the names, to explain an expression after later statements have run."""
+        earlier = replace(self, names=dict(self.names), definitions=dict(self.definitions))
+        inputs = self.copy_inputs(node)
+
+        def find_scope() -> EvaluationScope:
+            if earlier.copy_inputs(node) != inputs:
+                raise Unexplained("a collection or a field has changed since")
+            return replace(earlier, names=self.names | earlier.names)  # an `@explanation` may use later names
+
+        return Definition(node, find_scope)
+
+    def follow(self, node: ast.expr) -> Definition | None:
+        """Return the definition of a local name, if it is confirmed to give the value that the name has now."""
+        if isinstance(node, ast.Name) and (definition := self.definitions.get(node.id)):
+            with if_explicable():
+                if definition.scope.value(definition.node) == self.value(node):
+                    return definition
+        return None
 
     def _compile(self, tree: ast.Expression | ast.Module, mode: str) -> CodeType:
         try:
@@ -149,21 +201,30 @@ class EvaluationScope:
 
     def run(self, statement: ast.stmt) -> None:
         """Execute a simple statement in this scope."""
+        assigned = {name: self.remember(value) for name, value in list_assignments(statement)}
         exec(self._compile(ast.Module([statement], []), "exec"), self.names)
+        self._forget(list_bound_names(ast.walk(statement)))
+        self.definitions.update(assigned)
         # Materialise iterators, because an explanation evaluates expressions repeatedly.
         once = {name: value for name, value in self.names.items() if isinstance(value, zip | enumerate | GeneratorType)}
         self.names.update((name, tuple(value)) for name, value in once.items())
+
+    def _forget(self, names: Iterable[str]) -> None:
+        for name in names:
+            self.definitions.pop(name, None)
 
     def choose(self, target: ast.expr, value: Any, filters: Iterable[ast.expr] = ()) -> EvaluationScope:
         """Return a nested scope with a quantified variable bound."""
         chosen = _unpack(target, value)
         names, quantified = {**self.names, **chosen}, {**self.quantified, **chosen}
-        return replace(self, names=names, quantified=quantified, filters=(*self.filters, *filters))
+        visible = {name: definition for name, definition in self.definitions.items() if name not in chosen}
+        return replace(self, names=names, quantified=quantified, filters=(*self.filters, *filters), definitions=visible)
 
     def loop(self, target: ast.expr, value: Any) -> EvaluationScope:
         """Bind a loop variable, sharing this scope's names."""
         chosen = _unpack(target, value)
         self.names.update(chosen)
+        self._forget(chosen)
         return replace(self, quantified={**self.quantified, **chosen})
 
     def at(self, iterable: ast.expr, position: int, value: Any) -> EvaluationScope:
@@ -176,7 +237,15 @@ class EvaluationScope:
 
     def branch(self, test: ast.expr, taken: bool) -> EvaluationScope:
         """Return this scope with a branch decision recorded."""
-        return replace(self, tests=(*self.tests, (test, taken)))
+        return replace(self, tests=(*self.tests, (self.remember(test), taken)))
+
+
+def _describe_input(value: object) -> object:
+    if isinstance(value, Iterator):
+        raise Unexplained("an iterator can be read only once")
+    if isinstance(value, FunctionType):  # a local function reads the present values of the names around it
+        return [repr(value.__globals__.get(name)) for name in value.__code__.co_names]
+    return repr(value)
 
 
 def _unpack(target: ast.expr, value: Any) -> dict[str, Any]:
@@ -197,13 +266,8 @@ def make_function_scope(function: FunctionType, arguments: Mapping[str, Any]) ->
 
 
 def make_frame_scope(frame: FrameType) -> EvaluationScope:
-    """Return the scope of a running function, with the assignments to local names that precede its current line."""
-    scope = EvaluationScope(load_source_text(frame.f_code), bind_super({**frame.f_globals, **frame.f_locals}))
-    for node in ast.walk(find_function_node(frame.f_code, scope.source)):
-        match node:
-            case ast.Assign(targets=[ast.Name(id=name)], value=value) if node.lineno < frame.f_lineno:
-                scope.definitions[name] = value, scope
-    return scope
+    """Return the scope of a running function."""
+    return EvaluationScope(load_source_text(frame.f_code), bind_super({**frame.f_globals, **frame.f_locals}))
 
 
 def bind_super(names: dict[str, Any]) -> dict[str, Any]:

@@ -6,10 +6,10 @@ import ast
 import warnings
 from collections.abc import Callable, Iterator
 from contextlib import suppress
-from dataclasses import dataclass, field
-from functools import lru_cache
+from dataclasses import dataclass, field, replace
+from functools import lru_cache, partial
 from types import CodeType, FrameType
-from typing import Any
+from typing import Any, NamedTuple
 
 from ....models.language.garbage import gc_disabled
 from ....models.language.origins import Origin, origin_of
@@ -18,7 +18,16 @@ from ....models.language.tracing import Tracing
 from ....models.semantics import State, Step, System
 from ....models.semantics.state import snapshot_value
 from ....models.semantics.timers.timing import is_generated_file
-from .scope import Unexplained, find_function_node, if_explicable, load_source_text
+from .assignments import find_arguments, list_assignments, list_bound_names
+from .scope import (
+    Definition,
+    EvaluationScope,
+    Unexplained,
+    find_function_node,
+    if_explicable,
+    load_source_text,
+    make_frame_scope,
+)
 
 Inputs = frozenset[str]
 """The inputs of a step: the names of fields, with their values before it, and the two constants below."""
@@ -31,7 +40,7 @@ MAX_STATEMENTS = 2_000
 
 
 class BoundStep:
-    """An action or a delivery on its own copy of a state. It can be called once."""
+    """An action or a delivery on its own copy of a state. It can be called once, and ends where a crash cuts it."""
 
     def __init__(self, system: System, state: State, step: Step, hear: Hear | None = None) -> None:
         view = system.new_view()
@@ -44,6 +53,9 @@ class BoundStep:
             self.owner = view.lend(number, state.processes[number])
             self.outbox = self.owner._seat.outbox
             self.owner._seat.hear = hear or self.owner._seat.hear
+            if step.crash is not None:
+                self._syncs_left = step.crash.sync
+                self.owner._seat.on_sync = self._pass_sync
             self._read, declared = lambda: view.locals(number), system.shape.shapes[step.process.cluster].fields
         self._names = [named.name for named in declared]
         self._method = getattr(self.owner, step.name)
@@ -52,9 +64,21 @@ class BoundStep:
     def __call__(self) -> None:
         self._method(*self._arguments)
 
+    def _pass_sync(self) -> None:
+        self._syncs_left -= 1
+        if not self._syncs_left:
+            raise _Finished
+
     def read_fields(self) -> dict[str, Any]:
         """Return the current values of the fields of the step's process, or of the protocol."""
         return dict(zip(self._names, snapshot_value(self._read()), strict=True))
+
+
+class Assigned(NamedTuple):
+    """The expression whose value a local name has, in the statement that assigned it or passed it to a helper."""
+
+    value: ast.expr
+    statement: Executed
 
 
 @dataclass(eq=False)
@@ -64,6 +88,7 @@ class Executed:
     Attributes:
         inputs: The inputs from which it computes its values.
         tests: The executions of the tests that let the step get there, in order.
+        assigned: The source of each local name before it, where that is one expression.
         decides_value: Whether it is part of a helper that returns a value.
     """
 
@@ -71,7 +96,13 @@ class Executed:
     node: ast.stmt
     inputs: Inputs
     tests: tuple[Executed, ...]
+    assigned: dict[str, Assigned] = field(repr=False)
     decides_value: bool = False
+
+    @property
+    def parts(self) -> list[ast.AST]:
+        """The statement and its expressions, without the statements inside it."""
+        return list(_walk_own(self.node))
 
     @property
     def condition(self) -> ast.expr | None:
@@ -125,17 +156,30 @@ def record_step(bound: BoundStep, visit: Visit | None = None) -> StepRecord:
     return tracer.record
 
 
-def inspect_before(bound: BoundStep, statement: Executed, look: Callable[[FrameType], Any]) -> Any:
-    """Run a step again up to a statement, and return what `look` makes of its frame, or None if that fails."""
+def find_scope_before(bind: Callable[[], BoundStep], statement: Executed) -> EvaluationScope:
+    """Run a step again up to a statement, and return the scope there, on its own copy of the state.
+
+    Each local name leads to the scope of its assignment in the same way, so it is explained with the values of then.
+    """
+    bound = bind()
     seen = []
 
     def visit(current: Executed, frame: FrameType) -> None:
         if (current.number, current.node) == (statement.number, statement.node):
-            seen.append(look(frame))
+            seen.append((make_frame_scope(frame), bound.read_fields()))
             raise _Finished
 
     record_step(bound, visit)
-    return seen[0] if seen else None
+    if not seen:
+        raise Unexplained("the step takes another way now")
+    scope, values = seen[0]
+    if values != bound.read_fields():
+        raise Unexplained("a `finally` has changed the state")
+    definitions = {
+        name: Definition(value, partial(find_scope_before, bind, earlier))
+        for name, (value, earlier) in statement.assigned.items()
+    }
+    return replace(scope, definitions=definitions, read_state=bound.read_fields)
 
 
 def take_other_branch(bound: BoundStep, record: StepRecord, test: Executed) -> StepRecord:
@@ -169,6 +213,7 @@ class _Call:
     variables: dict[str, Inputs]
     outer_tests: tuple[Executed, ...]
     first: int
+    assigned: dict[str, Assigned]
     tests: dict[ast.stmt, Executed] = field(default_factory=dict)
     current: Executed | None = None
 
@@ -189,7 +234,12 @@ class _Tracer:
         caller = self._calls[-1].current if self._calls else None
         inputs = frozenset([RECEIVED] if self._bound.is_delivery else []) if caller is None else caller.inputs
         variables = {name: inputs for name, value in frame.f_locals.items() if value is not self._bound.owner}
-        self._calls.append(_Call(statements, variables, caller.tests if caller else (), len(self.record.executed)))
+        assigned = {}
+        if caller is not None:
+            arguments = find_arguments(caller.parts, frame.f_code)
+            assigned = {name: Assigned(value, caller) for name, value in arguments.items()}
+        tests = caller.tests if caller else ()
+        self._calls.append(_Call(statements, variables, tests, len(self.record.executed), assigned))
         return self._follow
 
     def _follow(self, frame: FrameType, event: str, returned: object) -> Any:
@@ -210,7 +260,7 @@ class _Tracer:
         inputs = frozenset().union(*self._list_inputs(call, node, frame))
         if len(self.record.executed) == MAX_STATEMENTS:
             raise _Finished
-        call.current = Executed(len(self.record.executed), node, inputs, tuple(tests))
+        call.current = Executed(len(self.record.executed), node, inputs, tuple(tests), dict(call.assigned))
         self.record.executed.append(call.current)
         if isinstance(node, ast.If | ast.While | ast.Match):
             call.tests[node] = call.current
@@ -237,6 +287,7 @@ class _Tracer:
         self._note_effects()
         if call.current is None:
             return
+        self._note_assignments(call, call.current)
         for target in _list_targets(call.current.node):
             match target:
                 case ast.Name(id=name, ctx=ast.Store()):
@@ -246,6 +297,14 @@ class _Tracer:
                 case ast.Attribute(value=ast.Name(id=owner), attr=name) if name in self._fields:
                     if frame.f_locals.get(owner) is self._bound.owner:
                         self.record.assignments[name] = call.current
+
+    def _note_assignments(self, call: _Call, statement: Executed) -> None:
+        # The body of `if a: b = c` has no line of its own, and neither has the pattern of a `case`.
+        node = statement.node
+        parts = (part for part in ast.walk(node) if call.statements.get(getattr(part, "lineno", 0), node) is node)
+        for name in list_bound_names(parts):
+            call.assigned.pop(name, None)
+        call.assigned.update({name: Assigned(value, statement) for name, value in list_assignments(node)})
 
     def _note_effects(self) -> None:
         """Attribute the new values and messages to the statement that is running."""

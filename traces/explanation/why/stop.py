@@ -14,7 +14,8 @@ from ....models.language.origins import Origin, origin_of, origin_of_file
 from ...display.model_values import format_source_path, show
 from ...moments import Reason
 from .blame import blame
-from .scope import EvaluationScope, Unexplained, if_explicable, load_source_text
+from .effects import may_write
+from .scope import EvaluationScope, Unexplained, if_explicable, locate_node, make_frame_scope
 
 
 class StopSite(NamedTuple):
@@ -96,7 +97,7 @@ def _list_model_frames(traceback: TracebackType | None) -> Iterator[tuple[Evalua
     while traceback is not None:
         frame = traceback.tb_frame
         if origin_of(frame) in Origin.MODEL_CODE:
-            scope = EvaluationScope(load_source_text(frame.f_code), {**frame.f_globals, **frame.f_locals})
+            scope = make_frame_scope(frame)
             where = next(itertools.islice(frame.f_code.co_positions(), traceback.tb_lasti // 2, None))
             yield scope, where[0] or traceback.tb_lineno, where[2] or 0
         traceback = traceback.tb_next
@@ -127,10 +128,12 @@ def _explain_condition(node: ast.expr | ast.stmt, scope: EvaluationScope) -> tup
             ),
         )
     condition = node.test if isinstance(node, ast.Assert) else _get_call_argument(node, "require")
-    if condition is not None:
-        with if_explicable():
+    if condition is None:
+        return ()
+    with if_explicable():
+        if not may_write(condition, scope.names):
             return tuple(blame(condition, scope, False))
-    return ()
+    return (Reason(scope.source.segment(condition), *locate_node(scope, condition), value=False),)
 
 
 def _get_call_argument(node: ast.AST, function: str) -> ast.expr | None:
