@@ -127,9 +127,10 @@ class Deaf(Host):
         pass
 
 
-def test_actions_that_fail_alike_share_one_reason():
-    blocked = [shown["blocks"] for shown in bindings_with("blocks", Visit.with_process(Deaf))]
-    assert blocked == ["guests[0] sit(), guests[0] eat()"]
+def test_each_blocked_action_is_under_its_own_guard():
+    why = recover(Visit.with_process(Deaf)).violation.trace.why
+    blocked = [(reason.expression, dict(reason.bindings).get("blocks")) for reason in why[-2:]]
+    assert blocked == [("self.is_inside", "guests[0] sit()"), ("self.has_entered()", "guests[0] eat()")]
 
 
 def test_guards_that_fail_from_the_start_give_way_to_a_test_that_drops_a_message():

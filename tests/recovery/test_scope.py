@@ -295,11 +295,14 @@ class GuardedAndPausing(mirror.Pausing):
 @pytest.mark.parametrize(
     ("model", "doubt"),
     [
-        (Unraisable, "(suspected: tickets may have limited the search)"),
-        (ConstantInGuard, "(suspected: quota may have limited the search)"),
-        (Batched, "(suspected: batch may have limited the search)"),
-        (Pool, "(suspected: tickets may have limited the search)"),
-        (changed(GuardedAndPausing), "(suspected: none with versions raised by 6)"),
+        (Unraisable, "(suspected, not certain: tickets may have limited the search)"),
+        (ConstantInGuard, "(suspected, not certain: quota may have limited the search)"),
+        (Batched, "(suspected, not certain: batch may have limited the search)"),
+        (Pool, "(suspected, not certain: tickets may have limited the search)"),
+        (
+            changed(GuardedAndPausing),
+            "(suspected, not certain: raising versions by 6 does not help, and higher values were not tried)",
+        ),
     ],
 )
 def test_state_is_not_certainly_stuck_if_a_parameter_limits_a_step(model, doubt):

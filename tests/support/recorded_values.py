@@ -162,7 +162,8 @@ def is_confirmed(reason, evaluations):
             continue
         if (evaluation.text, evaluation.truth) == (text, reason.value):
             parts, earlier = evaluations[evaluation.first : last], evaluations[:last]
-            if all(has_value(name, shown, parts if name in text else earlier) for name, shown in list_values(reason)):
+            own = {ast.unparse(part) for part in ast.walk(ast.parse(text)) if isinstance(part, ast.expr)}
+            if all(has_value(name, shown, parts if name in own else earlier) for name, shown in list_values(reason)):
                 return True
         if (f"{evaluation.text} is not None", evaluation.shown, reason.value) == (text, "None", False):  # `present`
             return True
@@ -175,7 +176,9 @@ def list_values(reason):
         process = re.fullmatch(r"(\w+\[\d+\]) \((.*)\)", shown)
         if process:
             yield name, process[1]
-            for field, value in re.findall(r"(?:^|, )(\w+(?:\(\))?)=([\w\[\]]+)(?=, |$)", strip_nested(process[2])):
+            for field, value in re.findall(
+                r"(?:^|, )(\w+(?:\(\))?)=(\w+(?:\[\d+\])?)(?=, |$)", strip_nested(process[2])
+            ):
                 yield f"{name}.{field}", value
         elif name not in ("blocks", "message", *REFUSALS) and not re.match(r"\[\w+\[\d+\]", shown):
             yield normalise(name), shown.partition(", from ")[0]
@@ -189,8 +192,13 @@ def strip_nested(text):
 
 def has_value(name, shown, evaluations):
     """An operand that the run has skipped has no recorded value to contradict."""
-    values = {evaluation.shown for evaluation in evaluations if evaluation.text == name}
-    return not values or shown in values
+    values = {as_list(evaluation.shown) for evaluation in evaluations if evaluation.text == name}
+    return not values or as_list(shown) in values
+
+
+def as_list(shown):
+    """A reason writes a tuple as its declared type has it, which the run does not know."""
+    return shown.replace(",)", ")").replace("(", "[").replace(")", "]")
 
 
 def run_step(system, state, step, inbox=None):

@@ -166,30 +166,31 @@ def notes_of(trace, number, **options):
 
 STALE = "m.epoch >= self.epoch is false"
 VALUES = "  m.epoch = 0, self.epoch = 1"
+NOT_COPIED = "keeps its own version=0; copying Write.version=2 would avoid this violation"
 
 
 @pytest.mark.parametrize(
     ("store", "notes"),
     [
-        (Store, [f"changes nothing, because {STALE}", VALUES]),
+        (Store, [f"changes no field, because {STALE}", VALUES]),
         (SkipsOneField, [f"keeps version, because {STALE}", VALUES]),
         (SkipsInElse, ["keeps version, because m.epoch < self.epoch is true", VALUES]),
         (ChangesTested, [f"keeps version, because {STALE}", VALUES]),
-        (ForgetsField, ["keeps version=0, although the message has 2"]),
+        (ForgetsField, [NOT_COPIED]),
         (
             TakesLower,
             [
-                "changes nothing by self.version = min(self.version, m.epoch)",
-                "keeps version=0, although the message has 2",
+                "changes no field by self.version = min(self.version, m.epoch)",
+                NOT_COPIED,
             ],
         ),
-        (Refuses, [f"answers accepted=False, because {STALE}", VALUES, "keeps version=0, although the message has 2"]),
+        (Refuses, [f"answers accepted=False, because {STALE}", VALUES, NOT_COPIED]),
         (
             RefusesInBranch,
             [
                 "answers accepted=False, because m.epoch < self.epoch is true",
                 VALUES,
-                "keeps version=0, although the message has 2",
+                NOT_COPIED,
             ],
         ),
     ],
@@ -198,6 +199,22 @@ def test_a_step_shows_the_test_behind_what_it_did_not_do(store, notes):
     trace = counterexample(Replication if store is Store else Replication.with_process(store))
     assert notes_of(trace, 8) == notes
     assert not any(notes_of(trace, number) for number in range(1, 8))
+
+
+class IndexesByVersion(Store):
+    seen: frozenset[Annotated[int, Range(0, 9)]] = durable(frozenset())
+
+    def on_write(self, m: Write, sender: Ref[Writer]) -> None:
+        seen = set(self.seen)
+        seen.add(m.version)
+        self.seen = frozenset(seen)
+        self.send(sender, Done())
+
+
+def test_a_field_that_only_shares_its_name_with_a_key_in_the_message_is_no_lead():
+    trace = counterexample(Replication.with_process(IndexesByVersion))
+    assert trace.moments[8].step.name == "on_write"
+    assert notes_of(trace, 8) == []
 
 
 def test_code_that_the_garbage_collector_runs_is_no_part_of_a_step():
@@ -229,7 +246,7 @@ def test_the_other_tests_come_on_request():
     guard = "tests (self.ticks == 6 and self.version == 0) is true"
     assert notes_of(trace, 7, all_tests=True) == [guard, "  self.ticks = 6, self.version = 0"]
     assert notes_of(trace, 8, all_tests=True)[::2] == [
-        "changes nothing, because self.is_current(m) is false",
+        "changes no field, because self.is_current(m) is false",
         f"  where {STALE}",
     ]
     assert guard in trace.export("tests")
@@ -239,7 +256,7 @@ def test_the_other_tests_come_on_request():
 
 def test_the_diagram_has_the_test():
     picture = counterexample(Replication).export("svg")
-    assert "changes nothing, because" in picture
+    assert "changes no field, because" in picture
 
 
 class Asserting(Writer):

@@ -160,5 +160,5 @@ def _list_other_values(
                 yield Field(step.process, name), value, test
     for member in fields(step.envelope.message):
         value = getattr(step.envelope.message, member.name)
-        if is_other(member.name, value) and not analysis.stores_elsewhere(member.name):
+        if is_other(member.name, value) and not analysis.uses_as_key(member.name):
             yield Field(step.process, member.name), value, None

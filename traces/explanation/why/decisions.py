@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import ast
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from dataclasses import fields
 from functools import cached_property
 from typing import Any, NamedTuple
@@ -147,17 +147,22 @@ class StepAnalysis:
                 return test
         return None
 
-    def stores_elsewhere(self, name: str) -> bool:
-        """Return whether a field of the message goes into another field, and the one of its name plays no part.
+    def uses_as_key(self, name: str) -> bool:
+        """Return whether a field of the message names an item of a collection, and the own one plays no part.
 
         Then the two only share their name, as `m.start` and `self.start` do in `self.commits[m.start] = m.commit`.
         """
-
-        def list_owners(statements: Iterable[Executed]) -> set[str]:
-            parts = (part for statement in statements for part in statement.parts)
-            return {ast.unparse(part.value) for part in parts if isinstance(part, ast.Attribute) and part.attr == name}
-
-        return bool(list_owners(self.record.assignments.values())) and "self" not in list_owners(self.record.executed)
+        is_key = False
+        for part in (part for statement in self.record.executed for part in statement.parts):
+            match part:
+                case ast.Attribute(value=ast.Name(id="self"), attr=own) if own == name:
+                    return False
+                case (
+                    ast.Subscript(slice=ast.Attribute(attr=key))
+                    | ast.Call(func=ast.Attribute(attr="add" | "discard" | "remove"), args=[ast.Attribute(attr=key)])
+                ) if key == name:
+                    is_key = True
+        return is_key
 
     def list_skipped_writes(self, test: Executed) -> dict[str, Any]:
         """Return the values that only the other branch of an `if` would have given to fields.
