@@ -11,10 +11,12 @@ from typing import Any
 from ..models.language import Crash, Fifo, Map, Process, Ref
 from ..models.language.decorators import Disabled
 from ..models.language.tracing import Tracing
-from ..models.semantics import OutOfDomainError
+from ..models.semantics import Kind, OutOfDomainError, State, Step, System
 from ..models.semantics.interruptions import unsent_choices
 from ..models.semantics.shape import Shape
 from ..models.semantics.state import Locals, freeze_value
+from ..traces.explanation.why.decisions import StepAnalysis
+from ..traces.explanation.why.statements import BoundStep
 from .domain_checks import UpdateCheck, update_check
 from .hearing import Hearing, IsSent, may_be_sent
 from .line_tracer import LineTracer
@@ -91,6 +93,15 @@ class ProcessExecutor:
         except Disabled:
             return False
         return True
+
+    def analyse(self, call: StepCall) -> StepAnalysis:
+        """Return the means to explain a call. It runs on copies of the process, and hears as in `execute`."""
+        shape = self._shape
+        processes = tuple(call.fields if ref is self._who else shape.shapes[ref.cluster].initial for ref in shape.refs)
+        state = State(shape.initial, processes, None, (), frozenset())
+        step = Step(Kind.ACTION, call.method, self._who, call.arguments)
+        hear = partial(self._hearing.ask, self._who, call, may_be_sent)
+        return StepAnalysis(partial(BoundStep, System(shape.protocol), state, step, hear))
 
     def _note_sync(self) -> None:
         fields = self._converter.freeze(tuple(map(self._attributes.__getitem__, self._field_checks)))

@@ -2,20 +2,17 @@
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from itertools import islice
-from typing import Any
 
-from ..models.language import Place, Process, Ref, RestoredDisk
+from ..models.language import Place, RestoredDisk
 from ..models.language.decorators import Disabled
 from ..models.language.excuses import ExcusingModel
 from ..models.semantics import OutOfDomainError
 from ..models.semantics.locate import trace_assignments
 from ..traces.display.model_values import format_source_path
-from ..traces.explanation.why import StopSite, explain_assertion, explain_field, explain_guard
-from ..traces.moments import Reason
+from ..traces.explanation.why import StopSite, explain_assertion, explain_guard
 from .events import BacksUp, Crashes, Looks, Observation, Receives, Sent, Size
 from .execution import ProcessExecutor
 from .formatting import format_call, format_changes, format_event, format_message, format_sends, format_value
@@ -164,7 +161,9 @@ def _send_difference(process: ProcessValidator, state: LocalState, event: Sent) 
         return Objection(text)
     message = similar[0].message
     field = next(name for name, logged in event.fields.items() if not matches(logged, getattr(message, name)))
-    reason = _find_message_source(process.executor, call, event.target, message, field)
+    reason = None
+    with ExcusingModel("locating the source of a field", SearchLimitError):
+        reason = process.executor.analyse(call).explain_sent_field(event.target, event.message, field)
     if reason is None:
         return Objection(text)
     stop = StopSite(reason.expression, reason.file, reason.line, (reason,))
@@ -195,22 +194,6 @@ def _missing_message(process: ProcessValidator, event: Receives) -> Objection:
         return Objection(f"{event.source!r} has not sent any {event.message.__name__} to {event.who!r}")
     closest = max(sent, key=lambda m: sum(matches(logged, getattr(m, name)) for name, logged in event.fields.items()))
     return Objection(f"{event.source!r} has not sent this message; the closest is {format_message(closest)}")
-
-
-def _find_message_source(
-    executor: ProcessExecutor, call: StepCall, target: Ref[Any], message: Any, field: str
-) -> Reason | None:
-    """Return the expression that computed a field of a message sent by the call."""
-    reasons: list[Reason | None] = []
-    cls = type(executor.process)
-
-    def send(self: Process, to: Ref[Any], m: object) -> None:
-        if to is target and m == message:
-            reasons.append(explain_field(sys._getframe(1), m, field))
-        cls.send(self, to, m)
-
-    _execute_as(executor, call, type(cls.__name__, (cls,), {"send": send}))
-    return reasons[0] if reasons else None
 
 
 def _find_assignment(executor: ProcessExecutor, call: StepCall, field: str) -> Place | None:

@@ -21,6 +21,8 @@ from quorate.checker import check
 from quorate.checker.loading.model import load
 from quorate.models.mutants import MUTANTS
 from quorate.models.semantics import Outcome, PropertyEvaluator, System
+from quorate.traces import Moment, Trace
+from quorate.traces.replaying.violations import find_property
 
 FILE = Path(__file__).with_suffix(".txt")
 
@@ -77,6 +79,16 @@ def replay(protocol, labels, property_name):
             return number
         before = state
     return None
+
+
+def stored_trace(name):
+    system, moments = System(BUGS[name].instance()), []
+    for label in read()[name]:
+        successors = label_successors(system, moments[-1].state if moments else None)
+        step = next(step for each, step, _ in successors if each == label)
+        moments.append(Moment.of(step, system.take(moments[-1].state if moments else None, step)))
+    kind = "step invariant" if find_property(system, BUGS[name].breaks).on_step else "invariant"
+    return Trace(system, tuple(moments), kind, BUGS[name].breaks)
 
 
 def search(bug):

@@ -6,14 +6,14 @@ from quorate.checker.frontend import compile_model
 from quorate.checker.strategies.traces.recorded_violation import is_fixed_through_shared_code
 from quorate.models.mutants import MUTANTS
 from quorate.models.semantics import System
-from quorate.traces import Moment, Replay, Trace
+from quorate.traces import Replay
 from quorate.traces import replay as replay_trace
-from quorate.traces.replaying.violations import explained, find_property
+from quorate.traces.replaying.violations import explained
 from quorate.traces.stored.files import open_recording, write
 
 from ..tiers import thin
 from . import divergences
-from .counterexamples import BUGS, label_successors, read, replay
+from .counterexamples import BUGS, read, replay, stored_trace
 
 STORED = read()
 HINT = "if the change is intended, run: python -m tests.models.counterexamples"
@@ -29,16 +29,6 @@ def test_every_bug_has_a_stored_counterexample():
 def test_only_the_last_step_violates_the_property(name):
     bug = BUGS[name]
     assert replay(bug.instance(), STORED[name], bug.breaks) == bug.length, HINT
-
-
-def stored_trace(name):
-    system, moments = System(BUGS[name].instance()), []
-    for label in STORED[name]:
-        successors = label_successors(system, moments[-1].state if moments else None)
-        step = next(step for each, step, _ in successors if each == label)
-        moments.append(Moment.of(step, system.take(moments[-1].state if moments else None, step)))
-    kind = "step invariant" if find_property(system, BUGS[name].breaks).on_step else "invariant"
-    return Trace(system, tuple(moments), kind, BUGS[name].breaks)
 
 
 @thin(sample=15)

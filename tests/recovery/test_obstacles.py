@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import json
 from typing import Literal
 
 import pytest
 
 from quorate.checker import check
+from quorate.checker.reporting import brief
 from quorate.models.language import (
     Cluster,
     MessageSet,
@@ -24,6 +26,8 @@ from quorate.models.language import (
     require,
     timer,
 )
+from quorate.traces.export.text import format_story
+from quorate.traces.stored.decoding import read
 
 Door = Literal["front", "back"]
 
@@ -120,6 +124,32 @@ def test_a_stall_shows_the_test_that_turns_a_message_down(host, label):
     (shown,) = bindings_with(label, Visit if host is Host else Visit.with_process(host))
     assert shown.pop(label).startswith("hosts[0] on_knock(")
     assert shown == {"m.door": "back", "self.door": "front"}
+
+
+def test_the_report_says_what_cannot_happen_how_far_it_gets_and_what_stops_it():
+    report = brief.report(recover(Visit), lambda _: "")
+    rows = [line.partition("  (")[0] if "py:" in line else line for line in report.splitlines()]
+    first = next(number for number, row in enumerate(rows) if row.startswith("because"))
+    assert rows[first:-2] == [
+        "because     no recovery is possible after the last step",
+        "            (certain: no bound limited the search)",
+        "furthest    no further step makes progress",
+        "goal unmet  host.is_open is false",
+        "              host = hosts[0] (is_open=False)",
+        "stopped by  m.door != self.door is true",
+        "              ignores = hosts[0] on_knock(Knock(door=back), guests[0])",
+        "              m.door = back",
+        "              self.door = front",
+        "more        -v shows the state in which it stalls",
+    ]
+
+
+def test_a_saved_trace_tells_the_same_story():
+    trace = recover(Visit).violation.trace
+    saved = read(trace.export("json"), trace.system)
+    assert list(format_story(saved.why)) == list(format_story(trace.why))
+    reasons = json.loads(trace.export("json"))["why"]
+    assert {tuple(reason) for reason in reasons} == {("expression", "file", "line", "bindings")}
 
 
 class Deaf(Host):

@@ -283,6 +283,7 @@ def test_long_walks_take_fewer_rounds_if_a_message_is_too_wide_and_say_so(monkey
     result = check_for(Certified())
     assert (result.verdict, result.coverage.widest["rounds"], result.fallbacks) == ("holds", 7, ())
     assert "most walks above voters=3 rounds=6" in " ".join(result.coverage.left_out)
+    assert " ".join(result.coverage.left_out).count("cannot be compiled") == 1
 
 
 class CertifiedEarly(Certified):

@@ -10,7 +10,7 @@ from quorate.checker.loading.model import load
 from quorate.traces.explanation.causes import analyse_steps
 from quorate.traces.export.text import format_decisions
 
-from ..models.test_counterexamples import BUGS, stored_trace
+from ..models.counterexamples import BUGS, stored_trace
 from ..support.recorded_values import compare_trace, is_confirmed, recording, run_step
 from ..tiers import thin
 from . import shifting_values as shifting

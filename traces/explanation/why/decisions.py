@@ -110,6 +110,16 @@ class StepAnalysis:
                 return Decision(f"answers {name}=False", reasons)
         return None
 
+    def explain_sent_field(self, receiver: object, kind: type, name: str) -> Reason | None:
+        """Return the smallest expression that determines a field of the first message of a `kind` to a receiver."""
+        for to, sent, sending in self.record.sends:
+            if to is receiver and type(sent) is kind:
+                with if_explicable():
+                    value, statement = self._find_argument(sending, sent, name)
+                    return blame(value, find_scope_before(self._bind, statement), bool(getattr(sent, name)))[-1]
+                break
+        return None
+
     def _explain_false_field(self, sending: Executed, message: Any, name: str) -> tuple[Reason, ...]:
         value, statement = self._find_argument(sending, message, name)
         reason = blame(value, find_scope_before(self._bind, statement), False)[-1]

@@ -1,25 +1,26 @@
-"""Explanation of a field of a message, from the frame that is sending it."""
+"""The expression that gives a field of a sent message its value."""
 
 from __future__ import annotations
 
 import ast
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 from dataclasses import fields
 from types import FrameType
 from typing import Any
 
 from ....models.language.origins import Origin, origin_of
 from ...moments import Reason
-from .assignments import list_assignments, list_bound_names, list_calls, list_read_names, match_arguments
+from .assignments import list_calls, match_arguments
 from .blame import blame
 from .effects import may_write
-from .scope import Definition, EvaluationScope, Unexplained, find_function_node, if_explicable, make_frame_scope
+from .scope import EvaluationScope, Unexplained, find_function_node, if_explicable, make_frame_scope
 
 
 def explain_field(frame: FrameType | None, message: Any, field: str) -> Reason | None:
     """Return the smallest expression in the sending `frame` that determines a message's `field`.
 
-    Return None if it cannot be found, for example because the message was constructed elsewhere.
+    Return None if it cannot be found, for example because the message was constructed elsewhere. A frame has no earlier
+    states, so a local name is not explained further; `StepAnalysis.explain_sent_field` does that.
     """
     while frame is not None and origin_of(frame) is Origin.LANGUAGE:
         frame = frame.f_back
@@ -32,7 +33,6 @@ def explain_field(frame: FrameType | None, message: Any, field: str) -> Reason |
         argument = find_field_argument(on_line, scope, message, field)
         if argument is None or may_write(argument, scope.names):
             return None
-        _define_unchanged_names(function, frame.f_lineno, scope)
         return blame(argument, scope, bool(getattr(message, field)))[-1]
     return None
 
@@ -63,39 +63,6 @@ def _make_constant(default: object, call: ast.Call) -> ast.expr:
     if not isinstance(default, bool):
         raise Unexplained("the field is not an argument")
     return ast.copy_location(ast.Constant(default), call)
-
-
-def _define_unchanged_names(function: ast.AST, line: int, scope: EvaluationScope) -> None:
-    """Add the assignments before a line since which nothing that they read can have changed.
-
-    A running frame has no earlier states, in which the others could be explained.
-    """
-    for statement in _list_earlier_statements(function, line):
-        bound = list_bound_names(ast.walk(statement))
-        is_write = may_write(statement, scope.names)
-        for name, definition in list(scope.definitions.items()):
-            if is_write or name in bound or bound & list_read_names(definition.node):
-                del scope.definitions[name]
-        for name, value in list_assignments(statement):
-            if not is_write and not bound & list_read_names(value):
-                scope.definitions[name] = Definition(value, lambda: scope)
-
-
-def _list_earlier_statements(parent: ast.AST, line: int) -> Iterator[ast.stmt]:
-    """Yield the statements that may have run before a line of a compound statement, in their order."""
-    for block in (getattr(parent, "body", None), getattr(parent, "orelse", None)):
-        if not isinstance(block, list) or not any(_is_at(statement, line) for statement in block):
-            continue
-        for statement in block:
-            if not _is_at(statement, line):
-                yield statement
-                continue
-            if isinstance(statement, ast.If):
-                yield ast.Expr(statement.test)
-            elif hasattr(statement, "body") or isinstance(statement, ast.Match):
-                yield statement  # all of a loop may have run in an earlier turn
-            yield from _list_earlier_statements(statement, line)
-            return
 
 
 def _is_at(node: ast.AST, line: int) -> bool:
