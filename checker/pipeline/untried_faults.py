@@ -17,7 +17,10 @@ from ...models.language.parameters import format_parameter_value, source_paramet
 from ...models.language.protocol import try_parameters
 from ...models.semantics import Kind
 from ..core import ANY
+from ..frontend import compile_model
 from ..ir.literal_bounds import fault_budget
+from ..ir.roles import ParameterRole
+from ..strategies.bounds.facts import Bounds
 from .phases import CheckLog
 from .plan import choose_bounds, list_time_conflicts, side_effect_options
 from .request import BoundsMode, CheckRequest, Origin
@@ -33,14 +36,17 @@ class _Budget(NamedTuple):
 
     bound: str
     noun: str
-    rises_automatically: bool = False
+    is_promised: bool = False
 
 
 def list_untried_faults(protocol: Protocol, request: CheckRequest, log: CheckLog) -> tuple[str, ...]:
     """Return a line for each budget of faults that was 0 throughout a check, unless the user chose that."""
-    if log.result.violations or request.is_brief or request.is_auxiliary or not _fixes_in_passing(protocol, request):
+    if log.result.violations or request.is_brief or request.is_auxiliary or request.exactly:
         return ()
     budgets = [*_list_fault_budgets(protocol, request), *_list_network_budgets(protocol, log)]
+    is_fixed = _fixes_in_passing(protocol, request)
+    if not is_fixed:  # automatic bounds list the numbers that they keep, but a Boolean counts as a variant
+        budgets = [budget for budget in budgets if type(protocol.parameters.get(budget.bound)) is bool]
     searched = {name: 1 for name, value in log.result.parameters.items() if value is ANY}
     empty: dict[str, list[_Budget]] = {}
     tried_nouns = set()
@@ -57,13 +63,14 @@ def list_untried_faults(protocol: Protocol, request: CheckRequest, log: CheckLog
         what = " or ".join(f"further {noun}" if noun in tried_nouns else noun for noun in nouns)
         value = f"{bound}=0" if bound.isidentifier() else f"{bound} is 0"
         advice = _advise(sharing, protocol, request)
-        lines.append(f"{value} (fixed by {_name_cause(request)}): no {what} was tried; {advice}")
+        cause = f"fixed by {_name_cause(request)}" if is_fixed else "a Boolean"
+        lines.append(f"{value} ({cause}): no {what} was tried; {advice}")
     return tuple(lines)
 
 
 def _fixes_in_passing(protocol: Protocol, request: CheckRequest) -> bool:
-    """Return whether the bounds are fixed although the user did not say `exactly`."""
-    if request.exactly or choose_bounds(request) is BoundsMode.AUTOMATIC:
+    """Return whether the bounds are fixed, given that the user did not say `exactly`."""
+    if choose_bounds(request) is BoundsMode.AUTOMATIC:
         return False
     if is_external(protocol) and not request.walks:  # its walks raise every parameter that `-p` does not name
         return request.preset or request.bounds is not None or bool(side_effect_options(request))
@@ -92,15 +99,21 @@ def _list_network_budgets(protocol: Protocol, log: CheckLog) -> Iterator[_Budget
 
 
 def _is_chosen(bound: str, protocol: Protocol, request: CheckRequest) -> bool:
-    """Return whether the user set a parameter of a budget to 0. Setting the size of a cluster is no such choice."""
+    """Return whether the user set each parameter of a budget that is 0. The size of a cluster is no such choice."""
     sources = source_parameters(type(protocol), names_in(bound))
-    return any(not protocol.parameters[name] for name in sources & request.explicit)
+    zeros = {name for name in sources if not protocol.parameters[name]}
+    is_overridden = bound in request.explicit
+    return is_overridden or (bool(zeros & request.explicit) and zeros - _derived(protocol) <= request.explicit)
+
+
+def _derived(protocol: Protocol) -> set[str]:
+    return protocol.parameters.keys() - without_derived(type(protocol), protocol.parameters).keys()
 
 
 def _name_cause(request: CheckRequest) -> str:
     if request.origin is Origin.PYTHON:
         return "this call"
-    if options := side_effect_options(request):
+    if request.walks is None and (options := side_effect_options(request)):
         return options[0] if request.origin is Origin.COMMAND_LINE else options[0].removeprefix("--")
     if request.preset:
         return "the preset"
@@ -116,7 +129,7 @@ def _advise(sharing: Sequence[_Budget], protocol: Protocol, request: CheckReques
         return f"give the protocol {', '.join(f'{name}={value}' for name, value in values.items())}"
     texts = {name: format_parameter_value(value) for name, value in values.items()}
     may_add_time = not (request.walks or list_time_conflicts(request))
-    offers_time = may_add_time and all(budget.rises_automatically for budget in sharing)
+    offers_time = may_add_time and all(_rises_automatically(budget, protocol) for budget in sharing)
     if request.origin is Origin.CONFIGURATION:
         setting = f"set {', '.join(f'{name} = {text}' for name, text in texts.items())} in parameters"
         return f'add time = "1m", or {setting}' if offers_time else setting
@@ -124,6 +137,14 @@ def _advise(sharing: Sequence[_Budget], protocol: Protocol, request: CheckReques
     if not request.explicit.isdisjoint(values):  # a parameter cannot be given twice
         return f"add --time 1m, or change to {flags}" if offers_time else f"change to {flags}"
     return f"add --time 1m or {flags}" if offers_time else f"add {flags}"
+
+
+def _rises_automatically(budget: _Budget, protocol: Protocol) -> bool:
+    """Return whether automatic bounds raise a budget. They keep a constant, a design limit and a Boolean."""
+    if not budget.is_promised or is_external(protocol):
+        return budget.is_promised
+    roles = Bounds.of(compile_model(protocol), protocol).roles
+    return any(roles.get(name) is ParameterRole.FAULTS for name in names_in(budget.bound))
 
 
 def _find_allowing_values(bound: str, protocol: Protocol, request: CheckRequest) -> Mapping[str, Any] | None:

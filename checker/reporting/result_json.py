@@ -40,6 +40,7 @@ def _header(result: Result) -> dict[str, Any]:
         "assumptions": list(result.assumptions),
         "faults": list(result.faults),
         "literals": list(result.literals),
+        "untried_faults": list(result.untried_faults),
         "design_limits": list(result.design_limits),
         "exceeded": list(result.exceeded),
         "from": result.beginning and _start_state(result.beginning),

@@ -31,7 +31,7 @@ from .never import NeverInvariant
 from .parameter_constraints import add_tied_bounds, validate_parameters
 from .parameters import without_derived
 from .process import Process
-from .sizes import Size, Sizes
+from .sizes import Size, Sizes, sizes_by_name
 from .temporal import is_fairness_setting
 from .values import Ref
 
@@ -204,7 +204,7 @@ class Protocol:
     @classmethod
     def size_named(cls, name: str) -> Size:
         """Return the size with this name. Raise `ModelError` if there is none."""
-        by_name = {size.name: size for size in cls.sizes}
+        by_name = sizes_by_name(cls)
         if name not in by_name:
             raise ModelError(
                 "unknown-size", f"{cls.__name__} has no size {name}", instead=suggest_names(name, list(by_name))

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
-from typing import NamedTuple
+from typing import Any, NamedTuple
+
+from .errors import ModelError, place_of_attribute
 
 
 class Figures(NamedTuple):
@@ -31,3 +33,16 @@ class Size:
 
 Sizes = tuple[Size, ...]
 """The type of `Protocol.sizes`."""
+
+
+def sizes_by_name(protocol: type[Any]) -> dict[str, Size]:
+    """Return the `sizes` of a protocol class. Raise `ModelError` if they are anything else."""
+    sizes = protocol.sizes
+    if not isinstance(sizes, Iterable) or not all(isinstance(size, Size) for size in sizes):
+        raise ModelError(
+            "bad-setting",
+            f"sizes must be a tuple of Size, got a {type(sizes).__name__}",
+            place=place_of_attribute(protocol, "sizes"),
+            instead='write sizes = (Size("small", {"terms": 2}),)',
+        )
+    return {size.name: size for size in sizes}

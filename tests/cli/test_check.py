@@ -50,7 +50,7 @@ FIELDS: dict[str, Any] = {
     "symmetry": {"type": "array", "items": {"type": "string"}},
     "without": {"type": "array", "items": {"type": "string"}},
     "assumptions": {"type": "array", "items": {"type": "string"}},
-    "faults": {"type": "array", "items": {"type": "string"}},
+    **{key: {"type": "array", "items": {"type": "string"}} for key in ("faults", "untried_faults")},
     **{key: {"type": "array", "items": {"type": "string"}} for key in ("literals", "design_limits", "exceeded")},
     "from": {"type": ["object", "null"]},
     "verdict": VERDICT,
@@ -209,6 +209,7 @@ def test_json_of_a_model_that_holds(quorate: Quorate) -> None:
         "fallbacks": [],
         "faults": [],
         "literals": [],
+        "untried_faults": [],
         "design_limits": [],
         "exceeded": [],
         "interrupted": False,
@@ -445,3 +446,12 @@ def test_time_conflicts_with_exactly(quorate: Quorate) -> None:
     result = quorate("check", "counter.py", "--time", "5", "--exactly")
     assert result.exit_code == 2
     assert "error[conflicting-options]" in result.stderr
+
+
+@pytest.mark.parametrize("options", [[], ["--size", "small"]])
+def test_sizes_of_the_wrong_type_are_a_model_error(quorate, tmp_path, options):
+    source = "from quorate.models.language import *\n\n\nclass Idle(Protocol):\n    sizes = {'small': {}}\n"
+    (tmp_path / "idle.py").write_text(source)
+    result = quorate("check", str(tmp_path / "idle.py"), *options)
+    assert result.exit_code == 2
+    assert "idle.py:5:1: error[bad-setting]" in result.stderr

@@ -68,11 +68,32 @@ def test_layout_depends_on_parameters(quorate: Quorate) -> None:
     assert wide["bits"] > narrow["bits"]
 
 
+WIDE_MAP = """\
+from typing import Annotated
+
+from quorate.models.language import *
+
+
+class Wide(Protocol):
+    marks: Map[Annotated[int, Range(0, 4097)], Annotated[int, Range(0, 3)]] = shared(every(0))
+
+    @action
+    def mark(self) -> None:
+        self.marks[0] = 1
+"""
+
+
 @pytest.mark.slow
-def test_oversized_field_suggests_the_reference_engine(quorate: Quorate) -> None:
-    result = quorate("layout", "voting", "-p", "ballots=2049")
+def test_oversized_field_suggests_the_reference_engine(quorate: Quorate, tmp_path) -> None:
+    (tmp_path / "wide.py").write_text(WIDE_MAP)
+    result = quorate("layout", str(tmp_path / "wide.py"))
     assert result.exit_code == 2
-    assert mentions(result.stderr, "voting.py:", "error[no-layout]", "votes", 4098, 4096, "--engine reference")
+    assert mentions(result.stderr, "wide.py:", "error[no-layout]", 4097, "marks", 4096, "--engine reference")
+
+
+@pytest.mark.slow
+def test_a_set_with_too_many_values_for_a_bit_set_has_a_layout(quorate: Quorate) -> None:
+    assert quorate("layout", "voting", "-p", "ballots=2049").exit_code == 0
 
 
 def test_layout_describes_the_queues_of_a_fifo(quorate: Quorate) -> None:

@@ -136,7 +136,7 @@ def test_each_pull_request_gets_the_right_exit_status(quorate):
     edit(("Yield", "Concede"), ("def claim", "def bid"), ("one_owner", "is_exclusive"))
     expect(quorate("ci"), 2, "stale")
     update = quorate("traces", "update", "traces/contest", "--model", "contest.py")
-    expect(update, 0, "claim is now bid", "Yield is now Concede", "one_owner is now is_exclusive")
+    expect(update, 0, "Yield is now Concede", "claim is now bid", "one_owner is now is_exclusive")
     expect(quorate("ci"), 0, "fixed: step 6")
 
     edit(("votes", "backers"), ("    owns: bool", "    is_idle: bool = volatile(False)\n    owns: bool"))

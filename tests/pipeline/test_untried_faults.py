@@ -1,5 +1,6 @@
 """A check at fixed bounds names each declared fault that it leaves at 0, and its advice gets that fault tried."""
 
+import json
 import re
 import shlex
 import subprocess
@@ -184,3 +185,37 @@ def test_pytest_lists_the_line_and_stays_green(tmp_path):
     done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout
     assert re.search(r"test_pair: quorate: not raised: Election: crashes=0 .* give the protocol crashes=1", done.stdout)
+
+
+@pytest.mark.parametrize(
+    ("declaration", "advice"),
+    [("crashes: int = design_limit(0)", "-p crashes=1"), ("crashes: bool = False", "-p crashes=true")],
+)
+def test_more_time_is_not_advised_for_a_budget_that_it_keeps(quorate, tmp_path, declaration, advice):  # noqa: F811 (a fixture)
+    command = ["check", str(write(tmp_path, CRASH.replace("crashes: int = 0", declaration))), "-p", "nodes=3"]
+    assert not_raised(quorate(*command).stdout) == [f"crashes=0 (fixed by -p): no crash was tried; add {advice}"]
+    assert quorate(*command, *advice.split()).exit_code == 1
+
+
+def test_automatic_bounds_name_a_boolean_budget(quorate, tmp_path):  # noqa: F811 (a fixture)
+    result = quorate("check", str(write(tmp_path, CRASH.replace("int = 0", "bool = False"))))
+    assert not_raised(result.stdout) == ["crashes=0 (a Boolean): no crash was tried; add -p crashes=true"]
+
+
+def test_one_zero_of_a_sum_is_no_choice(quorate, tmp_path):  # noqa: F811 (a fixture)
+    file = write(tmp_path, 'j: int = 0; k: int = 0; faults = (Crash(times="j + k"),)')
+    assert not_raised(quorate("check", str(file), "-p", "j=0", "--engine", "reference").stdout)
+    assert not not_raised(quorate("check", str(file), "-p", "j=0", "-p", "k=0", "--engine", "reference").stdout)
+
+
+def test_a_simulation_blames_only_the_option_that_fixes_its_bounds(quorate, tmp_path):  # noqa: F811 (a fixture)
+    result = quorate("simulate", str(write(tmp_path)), "-p", "nodes=2", "--engine", "reference", "--walks", "5")
+    assert not_raised(result.stdout) == ["crashes=0 (fixed by -p): no crash was tried; add -p crashes=1"]
+
+
+def test_json_and_junit_have_the_line(quorate, tmp_path):  # noqa: F811 (a fixture)
+    report = tmp_path / "report.xml"
+    result = quorate("check", str(write(tmp_path)), "-p", "nodes=2", "--format", "json", "--report", f"junit={report}")
+    (line,) = json.loads(result.stdout)["untried_faults"]
+    assert "no crash was tried" in line
+    assert line in report.read_text()

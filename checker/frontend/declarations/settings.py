@@ -21,6 +21,7 @@ from ....models.language.domains import Bound
 from ....models.language.faults import Fault
 from ....models.language.limits import is_limit
 from ....models.language.protocol import source_class
+from ....models.language.sizes import sizes_by_name
 from ....models.language.sources import function_of
 from ... import ir
 from ..errors import make_error, suggest_name, unsupported
@@ -39,7 +40,7 @@ _TUPLE_SETTINGS: dict[str, tuple[tuple[type, ...], str]] = {
 
 
 def check_settings(cls: type[Protocol], sources: SourceIndex) -> None:
-    """Raise `bad-setting` if `network`, `faults` or a property list is invalid."""
+    """Raise `bad-setting` if `network`, `faults`, `sizes` or a property list is invalid."""
     if not isinstance(cls.network, _NETWORKS):
         raise _setting_error(cls, sources, "network", cls.network, "a network such as Bag()")
     for name, (kinds, wanted) in _TUPLE_SETTINGS.items():
@@ -49,6 +50,7 @@ def check_settings(cls: type[Protocol], sources: SourceIndex) -> None:
         for item in given:
             if not isinstance(item, kinds):
                 raise _setting_error(cls, sources, name, item, f"a tuple of {wanted}")
+    sizes_by_name(cls)
     for setting, class_name, name, bound in _bounds(cls):
         if class_name == Clocks.__name__ and type(bound) not in (int, str):
             details = {"setting": f"{name} of Clocks", "actual": repr(bound), "wanted": "an int (round up) or a name"}
