@@ -17,7 +17,7 @@ from .events import BacksUp, Crashes, Looks, Observation, Receives, Sent, Size
 from .execution import ProcessExecutor
 from .formatting import format_call, format_changes, format_event, format_message, format_sends, format_value
 from .limits import SearchLimitError
-from .messages import matches
+from .messages import Packet, matches
 from .process import ProcessValidator
 from .steps import LocalState, LocalTransition, LogStep, StepCall
 from .validator import LogValidator
@@ -157,17 +157,35 @@ def _send_difference(process: ProcessValidator, state: LocalState, event: Sent) 
     similar = tuple(p for p in state.sent if p.target is event.target and type(p.message) is event.message)
     text = f"its latest step {'; '.join(format_sends(similar or state.sent)) or 'sends nothing'}"
     call = next((transition.moves[-1].call for _, transition in _recent_moves(process, state)), None)
-    if not similar or call is None:
+    position = _find_closest_message(similar, event)
+    if position is None or call is None:
         return Objection(text)
-    message = similar[0].message
+    message = similar[position].message
     field = next(name for name, logged in event.fields.items() if not matches(logged, getattr(message, name)))
     reason = None
     with ExcusingModel("locating the source of a field", SearchLimitError):
-        reason = process.executor.analyse(call).explain_sent_field(event.target, event.message, field)
+        reason = process.executor.analyse(call).explain_sent_field(event.target, event.message, field, position)
     if reason is None:
         return Objection(text)
     stop = StopSite(reason.expression, reason.file, reason.line, (reason,))
-    return Objection(f"{text}, where {field} comes from {stop}", stop)
+    which = f" of {format_message(message)}" if any(packet.message != message for packet in similar) else ""
+    return Objection(f"{text}, where {field}{which} comes from {stop}", stop)
+
+
+def _find_closest_message(similar: tuple[Packet, ...], event: Sent) -> int | None:
+    """Return the position of the message that is most like a logged one, or None if no single one is.
+
+    Boolean fields only break a tie, since they agree by chance too often to say which message is meant.
+    """
+
+    def count_differences(message: object) -> tuple[int, int]:
+        values = [logged for name, logged in event.fields.items() if not matches(logged, getattr(message, name))]
+        return sum(not isinstance(logged, bool) for logged in values), len(values)
+
+    messages = [packet.message for packet in similar]
+    fewest = min(map(count_differences, messages), default=None)
+    closest = {message for message in messages if count_differences(message) == fewest}
+    return messages.index(closest.pop()) if len(closest) == 1 else None
 
 
 def _call_failure(process: ProcessValidator, call: StepCall) -> Iterator[Objection]:

@@ -2,10 +2,25 @@
 
 from __future__ import annotations
 
+from typing import Annotated
+
 import pytest
 
 from quorate.logs import Crashes, Followed, Looks, Observation, Receives, Sent, Takes, Verdict
-from quorate.models.language import ModelError, Ref
+from quorate.models.language import (
+    Cluster,
+    MessageSet,
+    ModelError,
+    Process,
+    Protocol,
+    Range,
+    Ref,
+    action,
+    cluster,
+    durable,
+    message,
+    receive,
+)
 from quorate.models.raft import Raft, RequestVote, Vote
 from quorate.traces import verify
 
@@ -141,3 +156,44 @@ def test_failed_search_for_unlogged_steps_is_inconclusive() -> None:
 def test_unknown_unlogged_step_is_an_error() -> None:
     with pytest.raises(ModelError, match=r"unknown-name.*on_tel"):
         run(DECIDES, unlogged=("on_tel",))
+
+
+@message
+class Report:
+    number: Annotated[int, Range(0, 3)]
+    is_ready: bool
+
+
+class Reporter(Process):
+    has_begun: bool = durable(False)
+
+    @action
+    def report(self) -> None:
+        self.send(self.id, Report(1, self.has_begun))
+        self.has_begun = True
+        self.send(self.id, Report(2, bool(self.has_begun)))
+
+    @receive
+    def on_report(self, m: Report) -> None:
+        pass
+
+
+class Reporting(Protocol):
+    reporters: Cluster[Reporter] = cluster(1)
+    network = MessageSet()
+
+
+@pytest.mark.parametrize(
+    ("fields", "source"),
+    [
+        ({"number": 1, "is_ready": True}, ("is_ready of Report(number=1, is_ready=False)", False)),
+        ({"number": 2, "is_ready": False}, ("is_ready of Report(number=2, is_ready=True)", True)),
+        ({"number": 3}, None),
+    ],
+)
+def test_explains_the_closest_of_two_messages_to_one_receiver(fields, source) -> None:
+    reporter = Ref("reporters", 0)
+    result = run(Takes(reporter, "report"), Sent(reporter, reporter, Report, fields), protocol=Reporting())
+    (objection,) = result.refusal.objections
+    subject = objection.says.partition(", where ")[2].partition(" comes from")[0]
+    assert (objection.stop and (subject, objection.stop.because[0].value)) == source

@@ -27,6 +27,7 @@ from quorate.models.language import (
     timer,
 )
 from quorate.traces.export.text import format_story
+from quorate.traces.moments import StallPart
 from quorate.traces.stored.decoding import read
 
 Door = Literal["front", "back"]
@@ -226,3 +227,63 @@ def test_an_error_in_an_option_has_the_name_of_its_function(option):
         recover(Mistaken)
     assert raised.value.what.startswith(f"{function.__name__} raised AttributeError")
     assert "senders are identities" in raised.value.because
+
+
+class Tidying(Host):
+    def on_knock(self, m: Knock, sender: Ref[Guest]) -> None:
+        if m.door == self.door:
+            self.is_open = True
+        if self.is_open:
+            self.door = "front"
+
+
+class Forgetting(Host):
+    is_asleep: bool = durable(True)
+
+    def on_knock(self, m: Knock, sender: Ref[Guest]) -> None:
+        if not self.is_asleep:
+            self.is_open = m.door == "back"
+        if m.door == "front":
+            self.is_asleep = False
+
+
+class Shy(Guest):
+    is_shy: bool = durable(True)
+
+    def knock(self) -> None:
+        if not self.is_shy:
+            self.broadcast(Knock("front"), to=Host)
+
+
+class Choosy(Shy):
+    def knock(self) -> None:
+        match self.is_shy:
+            case False:
+                self.broadcast(Knock("front"), to=Host)
+
+
+class Recounting(Shy):
+    def knock(self) -> None:
+        is_shy = self.is_shy
+        require(is_shy and (is_shy := self.is_inside))
+
+
+@pytest.mark.parametrize(
+    ("process", "summary", "label"),
+    [
+        (Tidying, "m.door == self.door is false", "ignores"),
+        (Forgetting, "self.is_asleep is true", "ignores"),
+        (Shy, "self.is_shy is true", "blocks"),
+        (Choosy, "match self.is_shy", "blocks"),
+    ],
+)
+def test_a_stall_is_stopped_by_the_branch_that_decides(process, summary, label):
+    why = recover(Visit.with_process(process)).violation.trace.why
+    causes = [(reason.summary, reason.bindings[0][0]) for reason in why if reason.part is StallPart.OBSTACLE]
+    assert causes == [(summary, label)]
+
+
+def test_a_guard_that_rebinds_a_name_is_shown_whole():
+    why = recover(Visit.with_process(Recounting)).violation.trace.why
+    (guard,) = [reason for reason in why if ("blocks", "guests[0] knock()") in reason.bindings]
+    assert (guard.expression, guard.value) == ("is_shy and (is_shy := self.is_inside)", False)

@@ -78,6 +78,19 @@ class Recorder(ast.NodeTransformer):
         return node
 
 
+class Forcer(ast.NodeTransformer):
+    """Gives the `if` statements of some lines a fixed outcome, after their tests have run."""
+
+    def __init__(self, outcomes):
+        self.outcomes = outcomes
+
+    def visit_If(self, node):
+        if node.lineno in self.outcomes:
+            outcome = self.outcomes[node.lineno]
+            node.test = ast.BoolOp(ast.Or() if outcome else ast.And(), [node.test, ast.Constant(outcome)])
+        return self.generic_visit(node)
+
+
 def call(name, *arguments):
     return ast.Call(ast.Name(name, ast.Load()), list(arguments), [])
 
@@ -92,7 +105,11 @@ def parse(text, place):
 @cache
 def compile_recording(file):
     """Return the recording version of each function of a file, by its name and line."""
-    tree = ast.fix_missing_locations(Recorder(file).visit(ast.parse(Path(file).read_text())))
+    return compile_functions(file, Recorder(file))
+
+
+def compile_functions(file, transformer):
+    tree = ast.fix_missing_locations(transformer.visit(ast.parse(Path(file).read_text())))
     codes, todo = {}, [compile(tree, file, "exec")]
     while todo:
         code = todo.pop()
@@ -207,6 +224,24 @@ def run_step(system, state, step, inbox=None):
         return system.take(state, step)
     number, inbox = system.number(step.process), inbox or system.inbox(state, step.process)
     return system.moves.call(step, number, state.processes[number], inbox.hear(system.shape) if inbox else None)
+
+
+def decides(line, handler, observe, *, skipped=()):
+    """Return whether the result of `observe` depends on the `if` in a line of a handler, which is compiled again.
+
+    If several tests each suffice for an outcome, the lines of the others are `skipped` in both runs.
+    """
+    code = handler.__code__
+
+    def observe_with(outcome):
+        codes = compile_functions(code.co_filename, Forcer(dict.fromkeys(skipped, False) | {line: outcome}))
+        handler.__code__ = codes[code.co_qualname, code.co_firstlineno]
+        try:
+            return observe()
+        finally:
+            handler.__code__ = code
+
+    return observe_with(True) != observe_with(False)
 
 
 def run_property(trace):

@@ -11,8 +11,9 @@ from quorate.traces.explanation.causes import analyse_steps
 from quorate.traces.export.text import format_decisions
 
 from ..models.counterexamples import BUGS, stored_trace
-from ..support.recorded_values import compare_trace, is_confirmed, recording, run_step
+from ..support.recorded_values import compare_trace, decides, is_confirmed, recording, run_step
 from ..tiers import thin
+from . import deciding_tests as deciding
 from . import shifting_values as shifting
 
 STALLS = Path(__file__).parents[2] / "benchmarks" / "cases" / "stalls"
@@ -108,5 +109,75 @@ def test_a_step_has_no_tests_beyond_the_crash_that_cuts_it():
 )
 def test_an_invariant_is_explained_by_the_values_that_decided_it(name, summary, values):
     trace = counterexample(shifting.Properties, properties=[name])
+    assert [(reason.summary, dict(reason.bindings)) for reason in trace.why] == [(summary, values)]
+    confirm(trace)
+
+
+def refuse(server):
+    """Return the trace in which a server refuses, the lines of its note, and a way to get its answers again."""
+    trace = counterexample(shifting.Service.with_process(server))
+    lines = format_decisions(analyse_steps(trace), 2, has_lines=False)
+
+    def list_answers():
+        system, step = trace.system, trace.moments[2].step
+        process = system.new_view().lend(0, trace.moments[1].state.processes[0])
+        process.on_ask(*step.arguments)
+        return [reply.is_granted for _, reply in process._seat.outbox]
+
+    return trace, [line.strip().removeprefix("answers is_granted=False, because ") for line in lines], list_answers
+
+
+@pytest.mark.parametrize(
+    ("server", "note", "other_reasons"),
+    [
+        (shifting.KeepsDefault, BUSY, []),
+        (shifting.PassesConstant, BUSY, []),
+        (deciding.RefusesEarly, BUSY, []),
+        (deciding.NeverGrants, BUSY, []),
+        (deciding.RefusesInBothBranches, BUSY, []),
+        (deciding.RefusesInLoop, ["item in self.queue is true", "item = 2, self.queue = {1, 2}"], []),
+        (deciding.BindsInTest, ["(spare := 9 - self.load) > 7 is false", "spare := 9 - self.load = 6"], []),
+        (deciding.RebindsInTest, ["(count < 4 and (count := self.load + 2) > 4) is true"], []),
+        (deciding.HasTwoReasons, BUSY, [-2]),
+        (deciding.ReturnsAtFirstReason, BUSY, [3]),
+    ],
+)
+def test_the_test_that_is_given_for_an_answer_decides_it(server, note, other_reasons):
+    trace, lines, list_answers = refuse(server)
+    assert lines == note
+    confirm(trace)
+    line = analyse_steps(trace).decisions[2][0].reasons[0].line
+    assert decides(line, server.on_ask, list_answers, skipped=[line + offset for offset in other_reasons])
+
+
+def test_the_oracle_rejects_a_test_that_decides_nothing():
+    trace, _, list_answers = refuse(deciding.RefusesEarly)
+    last = analyse_steps(trace).list_tests(2)[-1].reasons[0]
+    assert last.summary == "self.load > 5 is false"
+    assert not decides(last.line, deciding.RefusesEarly.on_ask, list_answers)
+
+
+@pytest.mark.parametrize(
+    ("server", "note"),
+    [
+        (deciding.Matches, ["answers is_granted=False by match self.load", "self.load = 3, case = 2 | 3"]),
+        (deciding.RefusesAnyway, []),
+        (deciding.AnswersWithProperty, []),
+    ],
+)
+def test_an_answer_that_no_if_decides_names_none(server, note):
+    assert refuse(server)[1] == note
+
+
+@pytest.mark.parametrize(
+    ("server", "summary", "values"),
+    [
+        (deciding.RebindsInAssertion, "(count < 4 and (count := self.load + 2) < 5) is false", {}),
+        (deciding.BindsInAssertion, "count < 5 is false", {"count": "5"}),
+        (deciding.AssertsWithProperty, "self.ticket < 2 is false", {}),
+    ],
+)
+def test_an_assertion_is_taken_apart_only_if_it_has_changed_nothing_that_it_reads(server, summary, values):
+    trace = counterexample(shifting.Service.with_process(server))
     assert [(reason.summary, dict(reason.bindings)) for reason in trace.why] == [(summary, values)]
     confirm(trace)

@@ -94,11 +94,11 @@ def _explain_refusal(trace: TraceData, number: int, analysis: StepAnalysis) -> D
 
 
 def _explain_violating_write(analyses: Mapping[int, StepAnalysis], sliced: Slice) -> Iterator[tuple[int, Decision]]:
-    """Yield the `if` behind the last write of a violated value, if there is one."""
+    """Yield the test behind the last write of a violated value, if there is one."""
     for number, field, write in sliced.violating:
         if number != sliced.violating[0][0]:
             return
-        if declared_only({field.name: None}) and (reasons := analyses[number].explain_arrival(write)):
+        if declared_only({field.name: None}) and (reasons := analyses[number].explain_write(field.name, write)):
             yield number, Decision(f"sets {field.name}", reasons)
             return
 

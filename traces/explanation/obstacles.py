@@ -15,7 +15,7 @@ from ...models.language import heard
 from ...models.language.decorators import Disabled
 from ...models.language.excuses import ExcusingModel
 from ...models.language.fields import ParameterDescriptor
-from ...models.language.origins import Origin
+from ...models.language.origins import Origin, origin_of_file
 from ...models.semantics import Kind, Outcome, Step, System
 from ...models.semantics.recovery import Stuck
 from ...models.semantics.recovery.stall import Stall
@@ -38,11 +38,12 @@ MAX_LISTED = 4096
 
 
 class _Blocked(NamedTuple):
-    """A step whose guard fails, with the number of `senders` that it has heard on the way."""
+    """A step that a guard or an `if` stops, with the number of `senders` that it has heard on the way."""
 
     step: Step
     site: StopSite
     senders: int
+    is_idle: bool = False
 
     @property
     def progress(self) -> tuple[tuple[int, ...], int]:
@@ -137,6 +138,7 @@ def _describe_guards(system: System, alike: Sequence[_Blocked]) -> Iterator[Reas
 def _find_guards(stuck: Stuck, stall: Stall, *, has_refusals: bool) -> tuple[list[list[_Blocked]], list[str]]:
     """Return the failing guards, grouped by their values, and the processes whose timers are reset before they fire.
 
+    An `if` by which an action does nothing counts as its guard, and comes first, as it is confirmed to matter.
     The guards are those in the user's code or, failing that, those of actions that no process can take. Each action has
     one: that of the process and the arguments that get furthest. Guards that restate the symptom are left out if there
     is another guard, or if the stall `has_refusals`.
@@ -149,7 +151,7 @@ def _find_guards(stuck: Stuck, stall: Stall, *, has_refusals: bool) -> tuple[lis
         for action in system.steps.possible(number, system.locals.value[local].fields, listed_up_to=MAX_LISTED):
             if action.step.process in absent:
                 continue
-            blocked = _find_failed_guard(system, node, action.step)
+            blocked = _find_failed_guard(system, node, action.step) or _find_idle_test(system, node, action.step)
             if blocked is not None and is_generated_file(blocked.site.file):
                 continue  # the expiry of a timer that does not run
             if blocked is not None:
@@ -164,7 +166,7 @@ def _find_guards(stuck: Stuck, stall: Stall, *, has_refusals: bool) -> tuple[lis
                 enabled.add(action.step.title)
     guards = [guard for guard in furthest.values() if guard.step.title not in enabled | waiting]
     own = [guard for guard in furthest.values() if not _is_bundled(guard.site)]
-    own.sort(key=lambda guard: guard not in guards)
+    own.sort(key=lambda guard: (guard not in guards, not guard.is_idle))
     groups = _group_by_values(own or guards)
     causes = [alike for alike in groups if not _restates_symptom(system.system, alike)]
     return (causes if causes or has_refusals else groups)[:MAX_GUARDS], list(dict.fromkeys(reset))
@@ -189,8 +191,25 @@ def _restates_symptom(system: System, alike: Sequence[_Blocked]) -> bool:
 
 def _find_guard_at_start(system: System, step: Step) -> StopSite | None:
     start = next(tried.state for _, tried in system.initial() if isinstance(tried, Outcome))
-    disabled = _catch_guard(BoundStep(system, start, step))
-    return explain_guard(disabled) if disabled else None
+    bind = partial(BoundStep, system, start, step)
+    disabled = _catch_guard(bind())
+    return explain_guard(disabled) if disabled else _explain_idle_action(bind)
+
+
+def _explain_idle_action(bind: Callable[[], BoundStep]) -> StopSite | None:
+    """Return the `if` or the `match` by which an enabled action changes nothing and sends nothing."""
+    bound = bind()
+    before = bound.read_fields()
+    _catch_guard(bound)
+    if bound.outbox or bound.read_fields() != before:
+        return None
+    analysis = StepAnalysis(bind)
+    cause = None if analysis.record.has_failed else analysis.find_cause_of_inaction()
+    if cause is None or not (reasons := analysis.explain(cause)):
+        return None
+    first = reasons[0]
+    origin = origin_of_file(cause.file)
+    return StopSite(first.expression, first.file, first.line, reasons, (first.line,), origin)
 
 
 def _catch_guard(run_step: Callable[[], object]) -> Disabled | None:
@@ -299,6 +318,8 @@ def _may_read_field(system: System, step: Step, site: StopSite) -> bool:
     own, *arguments = inspect.signature(method).parameters
     constants = {**vars(builtins), **method.__globals__}
     expression = site.because[0].expression if site.because else site.statement
+    if site.because and site.because[0].value is None:
+        expression = expression.removeprefix("match ")
     for node in ast.walk(ast.parse(f"({expression})")):
         match node:
             case ast.Attribute(value=ast.Name(id=name), attr=attribute) if name == own:
@@ -327,6 +348,11 @@ def _find_failed_guard(system: RecoverySystem, node: Node, step: Step) -> _Block
     senders = sum(counts)  # the explanation calls `heard` again
     site = explain_guard(disabled)
     return _Blocked(step, site, senders) if site else None
+
+
+def _find_idle_test(system: RecoverySystem, node: Node, step: Step) -> _Blocked | None:
+    site = _explain_idle_action(partial(_bind_step, system, node, step, []))
+    return _Blocked(step, site, 0, is_idle=True) if site else None
 
 
 def _bind_step(recovery: RecoverySystem, node: Node, step: Step, counts: list[int]) -> BoundStep:

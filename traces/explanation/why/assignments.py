@@ -43,16 +43,28 @@ def list_bound_names(nodes: Iterable[ast.AST]) -> set[str]:
 
 
 def list_read_names(node: ast.AST) -> set[str]:
-    """Return the names that an expression reads from outside. One that it binds by `:=` counts only in `n := n + 1`."""
-    read = _list_loaded_names(node)
-    for part in ast.walk(node):
-        if isinstance(part, ast.NamedExpr) and part.target.id not in _list_loaded_names(part.value):
-            read.discard(part.target.id)
+    """Return the names that an expression reads, but for those whose only value is the one that it binds by `:=`."""
+    parts = list(ast.walk(node))
+    loads = [part for part in parts if isinstance(part, ast.Name) and isinstance(part.ctx, ast.Load)]
+    bindings = [part for part in parts if isinstance(part, ast.NamedExpr)]
+    read = {load.id for load in loads}
+    for binding in bindings:
+        name = binding.target.id
+        is_only = all(other is binding or other.target.id != name for other in bindings)
+        if is_only and all(_runs_before(binding, load, parts) for load in loads if load.id == name):
+            read.discard(name)
     return read
 
 
-def _list_loaded_names(node: ast.AST) -> set[str]:
-    return {part.id for part in ast.walk(node) if isinstance(part, ast.Name) and isinstance(part.ctx, ast.Load)}
+def _runs_before(binding: ast.NamedExpr, load: ast.Name, parts: list[ast.AST]) -> bool:
+    """Return whether a `:=` comes before a use of its name. Two forms do not run in the order of their text."""
+    for part in parts:
+        match part:
+            case ast.IfExp(body=late) | ast.GeneratorExp(elt=late) | ast.ListComp(elt=late) | ast.SetComp(elt=late):
+                inside, around = set(ast.walk(late)), set(ast.walk(part))
+                if {binding, load} <= around and (binding in inside) != (load in inside):
+                    return load in inside and not (isinstance(part, ast.IfExp) and binding in ast.walk(part.orelse))
+    return (binding.end_lineno or 0, binding.end_col_offset or 0) <= (load.lineno, load.col_offset)
 
 
 def list_calls(nodes: Iterable[ast.AST], name: str) -> list[ast.Call]:

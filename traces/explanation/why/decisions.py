@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import ast
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import fields
 from functools import cached_property
 from typing import Any, NamedTuple
@@ -11,9 +11,10 @@ from typing import Any, NamedTuple
 from ...moments import Reason
 from .assignments import list_bound_names
 from .blame import blame
+from .experiments import Experiments, find_case, list_turns, take_other_branch
 from .scope import Unexplained, if_explicable, locate_node
 from .sending import find_field_argument
-from .statements import Assigned, BoundStep, Executed, StepRecord, find_scope_before, record_step, take_other_branch
+from .statements import RECEIVED, Assigned, BoundStep, Executed, StepRecord, find_scope_before, record_step
 
 
 class Decision(NamedTuple):
@@ -24,7 +25,7 @@ class Decision(NamedTuple):
 
     @property
     def lead(self) -> str:
-        """The words before the first reason. One that is no condition is a statement without effect."""
+        """The words before the first reason. One that is no condition is a `match`, or a statement without effect."""
         if not self.outcome:
             return "tests"
         return f"{self.outcome} by" if self.reasons[0].value is None else f"{self.outcome}, because"
@@ -41,8 +42,14 @@ class StepAnalysis:
         """The statements that the step runs."""
         return record_step(self._bind())
 
+    @cached_property
+    def _experiments(self) -> Experiments:
+        return Experiments(self._bind, self.record)
+
     def explain(self, test: Executed) -> tuple[Reason, ...]:
         """Return the deciding parts of a test, with the values that they had."""
+        if isinstance(test.node, ast.Match):
+            return self._explain_match(test, test.node.subject)
         condition = test.condition
         assert condition is not None
         with if_explicable():
@@ -55,21 +62,58 @@ class StepAnalysis:
             return (Reason(scope.source.segment(condition), *locate_node(scope, condition), value=truth),)
         return ()
 
-    def explain_arrival(self, statement: Executed) -> tuple[Reason, ...]:
-        """Explain the last `if` that let the step get to a statement."""
-        tests = [test for test in statement.tests if isinstance(test.node, ast.If)]
-        return self.explain(tests[-1]) if tests else ()
+    def _explain_match(self, test: Executed, subject: ast.expr) -> tuple[Reason, ...]:
+        with if_explicable():
+            scope = find_scope_before(self._bind, test)
+            text, case = scope.source.segment(subject), find_case(self.record, test)
+            values = [(text, scope.show(subject))]
+            if case is not None:
+                guard = f" if {scope.source.segment(case.guard)}" if case.guard else ""
+                values.append(("case", scope.source.segment(case.pattern) + guard))
+            return (Reason(f"match {text}", *locate_node(scope, test.node), tuple(values)),)
+        return ()
+
+    def _explain_cause(self, tests: Sequence[Executed], differs: Callable[[StepRecord], bool]) -> tuple[Reason, ...]:
+        """Explain the last `if` or `match` among some tests without which the outcome `differs`."""
+        cause = self._experiments.find_cause([test for test in tests if test.is_branch], differs)
+        return self.explain(cause) if cause else ()
+
+    def explain_write(self, name: str, write: Executed) -> tuple[Reason, ...]:
+        """Explain the test on the way to a write without which the field would have another value."""
+        return self._explain_cause(write.tests, lambda other: other.values[name] != self.record.values[name])
 
     def explain_inaction(self) -> tuple[Reason, ...]:
-        """Explain a step that changes no field by its last `if`, unless that only let it answer."""
-        branches = self.list_branches()
-        if not branches:
-            return ()
-        if answers := {type(message) for _, message, _ in self.record.sends}:
-            other = take_other_branch(self._bind(), self.record, branches[-1])
-            if not other.writes and all(type(message) in answers for _, message, _ in other.sends):
-                return ()
-        return self.explain(branches[-1])
+        """Explain a step that changes no field by a test without which it would do more than answer."""
+        cause = self.find_cause_of_inaction()
+        return self.explain(cause) if cause else ()
+
+    def find_cause_of_inaction(self) -> Executed | None:
+        """Return the test without which the step would change a field, or send another kind of message."""
+        branches, find_cause = self.record.branches, self._experiments.find_cause
+        answers = {type(message) for _, message, _ in self.record.sends}
+
+        def list_tested(other: StepRecord) -> set[str]:
+            """Return the fields that a run assigns under a test of their own value, as in `if m.term > self.term`."""
+            new = {name: write for name, write in other.assignments.items() if name not in self.record.assignments}
+            return {name for name, write in new.items() if name in write.tested_inputs}
+
+        def acts(other: StepRecord) -> bool:
+            if other.values != self.record.values or any(type(sent) not in answers for _, sent, _ in other.sends):
+                return True
+            # A jump keeps the values for which the test has failed, so the branch may assign what is there already.
+            return bool(list_tested(other))
+
+        def stores_message(other: StepRecord) -> bool:
+            return any(
+                RECEIVED in write.inputs for name, write in other.writes.items() if name not in list_tested(other)
+            )
+
+        cause = find_cause(branches, acts)
+        if cause is None:  # the other branch may need what the test asks for, such as a key
+            return None if answers else find_cause(branches, lambda other: other.has_failed)
+        # Of several independent causes, the one that keeps the content of the message out says most.
+        independent = [test for test in branches[: branches.index(cause) + 1] if test not in cause.tests]
+        return find_cause(independent, stores_message) or cause
 
     def quote_idle_assignment(self) -> tuple[Reason, ...]:
         """Quote the last statement that assigns a field, or calls its method, without changing it."""
@@ -84,7 +128,7 @@ class StepAnalysis:
 
     def list_branches(self) -> list[Executed]:
         """Return the tests of the step's `if` statements."""
-        return [test for test in self.record.tests if isinstance(test.node, ast.If)]
+        return [test for test in self.record.branches if isinstance(test.node, ast.If)]
 
     def list_answers(self, sender: object) -> list[tuple[Any, str, Executed]]:
         """Return each Boolean field of a message to the `sender`, with that message and the statement that sends it."""
@@ -106,34 +150,48 @@ class StepAnalysis:
             return None
         message, name, statement = refusals[0]
         with if_explicable():
-            if reasons := self._explain_false_field(statement, message, name):
+            if reasons := self._explain_false_field(statement, sender, message, name):
                 return Decision(f"answers {name}=False", reasons)
         return None
 
-    def explain_sent_field(self, receiver: object, kind: type, name: str) -> Reason | None:
-        """Return the smallest expression that determines a field of the first message of a `kind` to a receiver."""
-        for to, sent, sending in self.record.sends:
-            if to is receiver and type(sent) is kind:
-                with if_explicable():
-                    value, statement = self._find_argument(sending, sent, name)
-                    return blame(value, find_scope_before(self._bind, statement), bool(getattr(sent, name)))[-1]
-                break
+    def explain_sent_field(self, receiver: object, kind: type, name: str, position: int = 0) -> Reason | None:
+        """Return the smallest expression that determines a field of one of the messages of a `kind` to a receiver."""
+        similar = [(sent, sending) for to, sent, sending in self.record.sends if to is receiver and type(sent) is kind]
+        if position < len(similar):
+            sent, sending = similar[position]
+            with if_explicable():
+                value, statement = self._find_argument(sending, sent, name)
+                return blame(value, find_scope_before(self._bind, statement), bool(getattr(sent, name)))[-1]
         return None
 
-    def _explain_false_field(self, sending: Executed, message: Any, name: str) -> tuple[Reason, ...]:
+    def _explain_false_field(self, sending: Executed, sender: object, message: Any, name: str) -> tuple[Reason, ...]:
         value, statement = self._find_argument(sending, message, name)
         reason = blame(value, find_scope_before(self._bind, statement), False)[-1]
         if reason.expression.endswith(f".{name}"):  # it only passes on data
             return ()
-        # A constant is explained by the test that chose it.
+        variables = set[str]()
         while isinstance(value, ast.Name) and value.id in statement.assigned:
-            variable, reader = value.id, statement
-            value, statement = statement.assigned[variable]
-            if isinstance(value, ast.Constant) and (test := self._find_choice(variable, statement, reader)):
-                return self.explain(test)
-        if isinstance(value, ast.Constant):
-            return self.explain_arrival(statement)
-        return () if reason.expression.isidentifier() or reason.value is None else (reason,)
+            variables.add(value.id)
+            value, statement = statement.assigned[value.id]
+        if not isinstance(value, ast.Constant):
+            return () if reason.expression.isidentifier() or reason.value is None else (reason,)
+
+        def count_answers(record: StepRecord, answer: bool) -> int:
+            replies = [sent for to, sent, _ in record.sends if to is sender and type(sent) is type(message)]
+            return sum(getattr(reply, name) is answer for reply in replies)
+
+        def grants(other: StepRecord) -> bool:
+            return count_answers(other, True) > count_answers(self.record, True)
+
+        def refuses_less(other: StepRecord) -> bool:
+            return count_answers(other, False) < count_answers(self.record, False)
+
+        # A constant is explained by a test that chose it among other values, or else by one that led to it.
+        earlier = [test for test in self.record.branches if test.number < sending.number]
+        choices = [test for test in earlier if variables & list_bound_names(ast.walk(test.node))]
+        if choice := self._experiments.find_cause(choices, grants):
+            return self.explain(choice)
+        return self._explain_cause(statement.tests, refuses_less)
 
     def _find_argument(self, sending: Executed, message: Any, name: str) -> Assigned:
         """Return the expression for a field of a message, which is constructed in the send or in a local name."""
@@ -147,15 +205,6 @@ class StepAnalysis:
             if argument := find_field_argument(parts, find_scope_before(self._bind, statement), message, name):
                 return Assigned(argument, statement)
         raise Unexplained("the message is constructed elsewhere")
-
-    def _find_choice(self, variable: str, assignment: Executed, reader: Executed) -> Executed | None:
-        """Return the last `if` between an assignment and a statement that could have assigned the variable again."""
-        between = [test for test in self.list_branches() if assignment.number < test.number < reader.number]
-        for test in reversed(between):
-            is_same_variable = variable in test.assigned and test.assigned[variable].statement is assignment
-            if is_same_variable and variable in list_bound_names(ast.walk(test.node)):
-                return test
-        return None
 
     def uses_as_key(self, name: str) -> bool:
         """Return whether a field of the message names an item of a collection, and the own one plays no part.
@@ -180,8 +229,8 @@ class StepAnalysis:
         A branch that resets several fields to constants, as when a leader steps down, is a change of role, and the
         constants are left out.
         """
-        bound = self._bind()
-        other = take_other_branch(bound, self.record, test)
+        other = take_other_branch(self._bind(), list_turns(self.record, test))
+        if other is None:
+            return {}
         skipped = {name: write for name, write in other.writes.items() if name not in self.record.writes}
-        values = bound.read_fields()
-        return {name: values[name] for name, write in skipped.items() if write.inputs or len(skipped) == 1}
+        return {name: other.values[name] for name, write in skipped.items() if write.inputs or len(skipped) == 1}

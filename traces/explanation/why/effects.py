@@ -9,12 +9,15 @@ Calling harmless code a write only costs detail. So every doubt means a write.
 from __future__ import annotations
 
 import ast
+import inspect
 from collections.abc import Iterator, Mapping
+from functools import cached_property
 from types import FunctionType
 from typing import Any
 
+from ....models.language import Process, Protocol
 from ....models.language.origins import Origin, origin_of
-from .assignments import list_assignments
+from .assignments import list_assignments, list_read_names
 from .scope import find_function_node, load_source_text
 
 _MUTATORS = frozenset(
@@ -25,11 +28,13 @@ _MUTATORS = frozenset(
 
 
 def may_write(node: ast.AST, names: Mapping[str, Any]) -> bool:
-    """Return whether some code, or a helper that it calls, may assign a field or change a collection in place."""
-    if _writes_directly(node, own=set()):
+    """Return whether some code, or a helper that it calls, may change a field, a collection or a name that it reads."""
+    rebound = {part.target.id for part in ast.walk(node) if isinstance(part, ast.NamedExpr)}
+    if rebound & list_read_names(node) or _writes_directly(node, own=set()):
         return True
-    owner = type(names.get("self"))
-    todo, seen = list(_list_helpers(node, names, owner)), set()
+    owners = [value for name, value in names.items() if name == "self" or isinstance(value, Process | Protocol)]
+    classes = {cls for owner in owners for cls in type(owner).__mro__}
+    todo, seen = list(_list_helpers(node, names, classes)), set()
     while todo:
         helper = todo.pop()
         if helper in seen:
@@ -38,7 +43,7 @@ def may_write(node: ast.AST, names: Mapping[str, Any]) -> bool:
         body = find_function_node(helper.__code__, load_source_text(helper.__code__))
         if _writes_directly(body, _list_own_collections(body)):
             return True
-        todo += _list_helpers(body, helper.__globals__, owner)
+        todo += _list_helpers(body, helper.__globals__, classes)
     return False
 
 
@@ -67,16 +72,29 @@ def _list_own_collections(function: ast.AST) -> set[str]:
     return {name for name, _ in assignments} - aliases
 
 
-def _list_helpers(node: ast.AST, names: Mapping[str, Any], owner: type) -> Iterator[FunctionType]:
+def _list_helpers(node: ast.AST, names: Mapping[str, Any], classes: set[type]) -> Iterator[FunctionType]:
     """Yield the model's functions that some code names, with every version of a method that `super()` may reach."""
     for part in ast.walk(node):
         match part:
             case ast.Name(id=name):
                 candidates = [names.get(name)]
             case ast.Attribute(attr=name):
-                candidates = [vars(cls).get(name) for cls in owner.__mro__]
+                candidates = [vars(cls).get(name) for cls in classes]
             case _:
                 continue
         for candidate in candidates:
-            if isinstance(candidate, FunctionType) and origin_of(candidate) in Origin.MODEL_CODE:
-                yield candidate
+            for function in _list_functions(candidate):
+                if isinstance(function, FunctionType) and origin_of(function) in Origin.MODEL_CODE:
+                    yield function
+
+
+def _list_functions(member: object) -> list[object]:
+    """Return what runs when a member of a class or of a module is read or called."""
+    match member:
+        case property(fget=function) | cached_property(func=function):
+            return _list_functions(function)
+        case staticmethod() | classmethod():
+            return _list_functions(member.__func__)
+        case FunctionType():
+            return [member, inspect.unwrap(member)]
+    return []

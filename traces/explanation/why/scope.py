@@ -153,7 +153,7 @@ class EvaluationScope:
 
     def value(self, node: ast.expr) -> Any:
         """Evaluate an expression. Raises: `Unexplained` if that has an effect, since the next time would differ."""
-        if not any(isinstance(part, ast.Call | ast.NamedExpr) for part in ast.walk(node)):
+        if isinstance(node, ast.Name | ast.Constant):  # anything else may run model code, such as a property
             return self.evaluate_once(node)
         inputs = self.copy_inputs(node)
         value = self.evaluate_once(node)

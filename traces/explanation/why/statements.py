@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import ast
-import warnings
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -67,7 +66,7 @@ class BoundStep:
     def _pass_sync(self) -> None:
         self._syncs_left -= 1
         if not self._syncs_left:
-            raise _Finished
+            raise Finished
 
     def read_fields(self) -> dict[str, Any]:
         """Return the current values of the fields of the step's process, or of the protocol."""
@@ -94,6 +93,7 @@ class Executed:
 
     number: int
     node: ast.stmt
+    file: str
     inputs: Inputs
     tests: tuple[Executed, ...]
     assigned: dict[str, Assigned] = field(repr=False)
@@ -113,6 +113,11 @@ class Executed:
         return None
 
     @property
+    def is_branch(self) -> bool:
+        """Whether it is an `if` or a `match`."""
+        return isinstance(self.node, ast.If | ast.Match)
+
+    @property
     def tested_inputs(self) -> Inputs:
         """The inputs of its `tests`."""
         return frozenset().union(*(test.inputs for test in self.tests))
@@ -126,23 +131,32 @@ class StepRecord:
         writes: The last statement that has changed each field.
         assignments: The same, but with statements that assign a field or call its method to no effect.
         sends: The receiver, the message and the statement of each send.
+        values: The fields after the last statement.
+        has_failed: Whether a guard or an exception has ended the step.
     """
 
     executed: list[Executed] = field(default_factory=list)
     writes: dict[str, Executed] = field(default_factory=dict)
     assignments: dict[str, Executed] = field(default_factory=dict)
     sends: list[tuple[Any, Any, Executed]] = field(default_factory=list)
+    values: dict[str, Any] = field(default_factory=dict)
+    has_failed: bool = True
 
     @property
     def tests(self) -> list[Executed]:
         """The tests of the step itself. A helper that returns a value is a part of the test that calls it."""
         return [statement for statement in self.executed if statement.condition and not statement.decides_value]
 
+    @property
+    def branches(self) -> list[Executed]:
+        """The `if` and `match` statements of the step itself."""
+        return [statement for statement in self.executed if statement.is_branch and not statement.decides_value]
+
 
 Visit = Callable[[Executed, FrameType], None]
 
 
-class _Finished(BaseException):
+class Finished(BaseException):
     """Raised to end a step early."""
 
 
@@ -151,8 +165,11 @@ def record_step(bound: BoundStep, visit: Visit | None = None) -> StepRecord:
     tracer = _Tracer(bound, visit)
     # A collection would run finalizers, whose statements would count as the step's.
     # An explanation is optional, and the search reports a failing step.
-    with gc_disabled(), suppress(_Finished), if_explicable(), Tracing(tracer.enter):
-        bound()
+    with gc_disabled(), if_explicable():
+        with suppress(Finished), Tracing(tracer.enter):
+            bound()
+        tracer.record.has_failed = False
+    tracer.finish()
     return tracer.record
 
 
@@ -167,7 +184,7 @@ def find_scope_before(bind: Callable[[], BoundStep], statement: Executed) -> Eva
     def visit(current: Executed, frame: FrameType) -> None:
         if (current.number, current.node) == (statement.number, statement.node):
             seen.append((make_frame_scope(frame), bound.read_fields()))
-            raise _Finished
+            raise Finished
 
     record_step(bound, visit)
     if not seen:
@@ -180,29 +197,6 @@ def find_scope_before(bind: Callable[[], BoundStep], statement: Executed) -> Eva
         for name, (value, earlier) in statement.assigned.items()
     }
     return replace(scope, definitions=definitions, read_state=bound.read_fields)
-
-
-def take_other_branch(bound: BoundStep, record: StepRecord, test: Executed) -> StepRecord:
-    """Run the step of a `record` again, but jump from one `if` to the branch that it did not take, if there is one."""
-    node = test.node
-    assert isinstance(node, ast.If)
-    later = [statement for statement in record.executed if test in statement.tests]
-    is_taken = bool(later) and _encloses(node.body, later[0].node)
-
-    def visit(current: Executed, frame: FrameType) -> None:
-        if (current.number, current.node) != (test.number, node):
-            return
-        branch = node.orelse if is_taken else node.body
-        lines = [line for line in _index_statements(frame.f_code) if line > (node.end_lineno or 0)]
-        if not (branch or (lines and _may_leave(node))):
-            raise _Finished
-        with warnings.catch_warnings(action="ignore"):  # newer Pythons warn about unbound variables
-            try:
-                frame.f_lineno = branch[0].lineno if branch else min(lines)  # type: ignore[misc]  # a tracer may jump
-            except ValueError as error:  # Python forbids some jumps, such as those into a loop
-                raise Unexplained(str(error)) from error
-
-    return record_step(bound, visit)
 
 
 @dataclass
@@ -242,6 +236,12 @@ class _Tracer:
         self._calls.append(_Call(statements, variables, tests, len(self.record.executed), assigned))
         return self._follow
 
+    def finish(self) -> None:
+        """Note the effects of the statement at which the step has ended."""
+        with if_explicable():
+            self._note_effects()
+        self.record.values = self._fields
+
     def _follow(self, frame: FrameType, event: str, returned: object) -> Any:
         call = self._calls[-1]
         node = call.statements.get(frame.f_lineno)
@@ -259,8 +259,9 @@ class _Tracer:
         tests = sorted({*self._guards, *call.outer_tests, *own}, key=lambda test: test.number)
         inputs = frozenset().union(*self._list_inputs(call, node, frame))
         if len(self.record.executed) == MAX_STATEMENTS:
-            raise _Finished
-        call.current = Executed(len(self.record.executed), node, inputs, tuple(tests), dict(call.assigned))
+            raise Finished
+        number, file = len(self.record.executed), frame.f_code.co_filename
+        call.current = Executed(number, node, file, inputs, tuple(tests), dict(call.assigned))
         self.record.executed.append(call.current)
         if isinstance(node, ast.If | ast.While | ast.Match):
             call.tests[node] = call.current
@@ -268,6 +269,9 @@ class _Tracer:
             self._guards.append(call.current)
         if self._visit:
             self._visit(call.current, frame)
+            if (target := call.statements.get(frame.f_lineno, node)) is not node:  # a jump causes no line event
+                self._end_statement(call, frame)
+                self._begin_statement(call, target, frame)
 
     def _list_inputs(self, call: _Call, node: ast.stmt, frame: FrameType) -> Iterator[Inputs]:
         for part in _walk_own(node):
