@@ -12,9 +12,10 @@ from ...moments import Reason
 from .assignments import list_bound_names
 from .blame import blame
 from .experiments import Experiments, find_case, list_turns, take_other_branch
+from .inaction import find_cause_of_inaction
 from .scope import Unexplained, if_explicable, locate_node
 from .sending import find_field_argument
-from .statements import RECEIVED, Assigned, BoundStep, Executed, StepRecord, find_scope_before, record_step
+from .statements import Assigned, BoundStep, Executed, StepRecord, find_scope_before, record_step
 
 
 class Decision(NamedTuple):
@@ -89,31 +90,7 @@ class StepAnalysis:
 
     def find_cause_of_inaction(self) -> Executed | None:
         """Return the test without which the step would change a field, or send another kind of message."""
-        branches, find_cause = self.record.branches, self._experiments.find_cause
-        answers = {type(message) for _, message, _ in self.record.sends}
-
-        def list_tested(other: StepRecord) -> set[str]:
-            """Return the fields that a run assigns under a test of their own value, as in `if m.term > self.term`."""
-            new = {name: write for name, write in other.assignments.items() if name not in self.record.assignments}
-            return {name for name, write in new.items() if name in write.tested_inputs}
-
-        def acts(other: StepRecord) -> bool:
-            if other.values != self.record.values or any(type(sent) not in answers for _, sent, _ in other.sends):
-                return True
-            # A jump keeps the values for which the test has failed, so the branch may assign what is there already.
-            return bool(list_tested(other))
-
-        def stores_message(other: StepRecord) -> bool:
-            return any(
-                RECEIVED in write.inputs for name, write in other.writes.items() if name not in list_tested(other)
-            )
-
-        cause = find_cause(branches, acts)
-        if cause is None:  # the other branch may need what the test asks for, such as a key
-            return None if answers else find_cause(branches, lambda other: other.has_failed)
-        # Of several independent causes, the one that keeps the content of the message out says most.
-        independent = [test for test in branches[: branches.index(cause) + 1] if test not in cause.tests]
-        return find_cause(independent, stores_message) or cause
+        return find_cause_of_inaction(self.record, self._experiments)
 
     def quote_idle_assignment(self) -> tuple[Reason, ...]:
         """Quote the last statement that assigns a field, or calls its method, without changing it."""

@@ -11,8 +11,8 @@ from types import FrameType
 from typing import NamedTuple
 
 from .assignments import list_bound_names
-from .scope import EvaluationScope, Unexplained, find_function_node, make_frame_scope
-from .statements import BoundStep, Executed, Finished, StepRecord, record_step
+from .scope import Unexplained, make_frame_scope
+from .statements import BoundStep, Executed, Finished, StepRecord, index_statements, record_step
 
 MAX_TURNS = 4
 """The most tests that go the other way in one run."""
@@ -89,20 +89,32 @@ def _prepare_jump(turn: Turn, frame: FrameType) -> ast.stmt | None:
             names |= list_bound_names(ast.walk(statement))
         branch = []
     frame.f_locals.update({name: scope.names[name] for name in names & scope.names.keys()})
-    return branch[0] if branch else _find_next_statement(node, frame, scope)
+    return branch[0] if branch else _find_next_statement(node, frame)
 
 
-def _find_next_statement(node: ast.AST, frame: FrameType, scope: EvaluationScope) -> ast.stmt | None:
-    """Return the statement after one. No jump leads to the next round of a loop, so its other rounds are skipped."""
-    function = find_function_node(frame.f_code, scope.source)
-    parents = {child: parent for parent in ast.walk(function) for child in ast.iter_child_nodes(parent)}
-    while node is not function:
-        for _, block in ast.iter_fields(parents[node]):
-            if isinstance(node, ast.stmt) and isinstance(block, list) and node in block[:-1]:
-                following: ast.stmt = block[block.index(node) + 1]
-                return following
-        node = parents[node]
-    return None
+def _find_next_statement(test: ast.stmt, frame: FrameType) -> ast.stmt | None:
+    """Return the statement after a test. No jump leads to the next round of a loop, so its other rounds are skipped."""
+    statements = sorted(set(index_statements(frame.f_code).values()), key=lambda statement: statement.lineno)
+    # The branches beside the one that contains the test are no part of the way on.
+    beside = set[ast.AST]()
+    for outer in statements:
+        if outer.lineno < test.lineno <= (outer.end_lineno or 0):
+            for block in _list_blocks(outer):
+                if not block[0].lineno <= test.lineno <= (block[-1].end_lineno or 0):
+                    beside.update(part for statement in block for part in ast.walk(statement))
+    later = (statement for statement in statements if statement.lineno > (test.end_lineno or 0))
+    return next((statement for statement in later if statement not in beside), None)
+
+
+def _list_blocks(node: ast.stmt) -> list[list[ast.stmt]]:
+    """Return the blocks of a statement of which one does not lead to the next."""
+    blocks = []
+    match node:
+        case ast.If(body=body, orelse=orelse):
+            blocks = [body, orelse]
+        case ast.Match(cases=parts) | ast.Try(handlers=parts):
+            blocks = [part.body for part in parts]
+    return [block for block in blocks if block]
 
 
 def _jump(frame: FrameType, target: ast.stmt) -> None:

@@ -222,7 +222,7 @@ class _Tracer:
 
     def enter(self, frame: FrameType, event: str, _: object) -> Any:
         """Handle the start of a function, and return the tracer for its lines if it is model code."""
-        if not (_is_model_code(frame) and (statements := _index_statements(frame.f_code))):
+        if not (_is_model_code(frame) and (statements := index_statements(frame.f_code))):
             return None
         self._note_effects()
         caller = self._calls[-1].current if self._calls else None
@@ -337,7 +337,7 @@ def _is_model_code(frame: FrameType) -> bool:
 
 
 @lru_cache(maxsize=256)
-def _index_statements(code: CodeType) -> dict[int, ast.stmt]:
+def index_statements(code: CodeType) -> dict[int, ast.stmt]:
     """Return the statement of each line of a function. A compound one has only the lines of its head."""
     try:
         function = find_function_node(code, load_source_text(code))
