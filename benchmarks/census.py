@@ -42,7 +42,7 @@ ENCODING_WORK = Work(20.0)
 
 
 class Coverage(StrEnum):
-    """How much of a model can be encoded."""
+    """The extent to which a model can be encoded."""
 
     WHOLE = "encodes"
     PARTIAL = "omits code"

@@ -51,7 +51,7 @@ NO_EVIDENCE = Evidence()
 
 
 class StallPart(Enum):
-    """What a reason says about a stall."""
+    """The role of a reason in the story of a stall."""
 
     ATTEMPT = auto()
     STATE = auto()

@@ -81,7 +81,7 @@ class Topic(Enum):
 
 
 class Fixes(Enum):
-    """What an option fixes as a side effect, because it applies to a single search."""
+    """The bounds that an option fixes as a side effect, because it applies to a single search."""
 
     BOUNDS = auto()
     BOUNDS_AND_MESSAGES = auto()

@@ -31,7 +31,7 @@ class NetworkMode(Enum):
 
 
 class Origin(Enum):
-    """Where a user wrote a request. Advice uses the same syntax."""
+    """The entry point at which a user wrote a request. Advice uses the same syntax."""
 
     COMMAND_LINE = auto()
     CONFIGURATION = auto()

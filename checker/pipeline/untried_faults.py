@@ -26,7 +26,7 @@ from .plan import choose_bounds, list_time_conflicts, side_effect_options
 from .request import BoundsMode, CheckRequest, Origin
 
 MAX_RISE = 6
-"""How far the advice may raise a parameter. A Byzantine member can take five more processes."""
+"""The largest rise of a parameter that the advice suggests. A Byzantine member can take five more processes."""
 
 _DUPLICATE = "duplicated message"
 

@@ -1,4 +1,4 @@
-"""What the short report of `prove` shows of a counterexample to induction, and of the obligations after a stop."""
+"""The short report of `prove`: counterexamples to induction, and the open obligations after a stop."""
 
 import json
 import re

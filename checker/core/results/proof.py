@@ -95,7 +95,7 @@ class ObligationResult:
 
 
 BlindSpot = Literal["copies", "order", "budget"]
-"""What `under_way` and fields do not tell a lemma: copies in a `Bag`, the order in a `Fifo`, or a fault's budget."""
+"""A part of the state that no lemma can read: copies in a `Bag`, the order in a `Fifo`, or a fault's budget."""
 
 
 @dataclass(frozen=True)

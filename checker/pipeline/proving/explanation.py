@@ -83,7 +83,7 @@ def explain_gap(trace: Trace) -> InductionGap:
 
 @dataclass(frozen=True)
 class _Reads:
-    """What decides whether a step breaks a property."""
+    """The parts of a state that decide whether a step breaks a property."""
 
     everywhere: frozenset[str]
     """The fields that matter in any process."""
