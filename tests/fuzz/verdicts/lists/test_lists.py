@@ -74,7 +74,7 @@ def describe_outcome(induction, taken, system, state):
 
 
 def judge(source, folder, states=4):
-    """Count the comparisons in which the outcome is the only one, and those that leave it open."""
+    """Count the comparisons in which the outcome is the only one, those that allow another, and the rest."""
     model = load(folder, source).Model
     try:
         induction, taken = encode(model)
@@ -94,8 +94,11 @@ def judge(source, folder, states=4):
         pinned = PinnedState(matcher, [*map(matcher.grounded, start.facts), *matcher.state(start.states[0], state)])
         answer = pinned.admits([*taken.facts, disj(expected, has_quantifier and taken.failed)])
         assert answer is not Sat.UNSAT, f"the encoding lacks the outcome in {state}\n{source}"
-        is_exact = pinned.admits([*taken.facts, neg(expected)]) is Sat.UNSAT
-        counts["exact" if is_exact and answer is Sat.SAT else "open"] += 1
+        other = pinned.admits([*taken.facts, neg(expected)])
+        if Sat.UNKNOWN in (answer, other):
+            counts["undecided"] += 1
+        else:
+            counts["exact" if other is Sat.UNSAT else "open"] += 1
     return counts
 
 
@@ -104,7 +107,7 @@ def judge(source, folder, states=4):
 def test_a_generated_step_has_the_outcome_of_the_reference_engine(tmp_path, start):
     counts = sum((judge(generate(seed), tmp_path) for seed in range(start, start + 30)), Counter())
     assert counts["encoded"] >= 15
-    assert counts["exact"] >= 10 * counts["open"]
+    assert counts["exact"] >= 10 * (counts["open"] + counts["undecided"])
 
 
 def ignore_bound_variables(patch):
@@ -148,6 +151,7 @@ TRAPS = {
 @pytest.mark.parametrize("plant", TRAPS, ids=lambda plant: plant.__name__)
 def test_the_fuzzer_notices_a_planted_fault(tmp_path, monkeypatch, plant):
     source = with_step(TRAPS[plant])
+    # Which queries exceed the solver's limit depends on the terms that earlier tests have made.
     assert not judge(source, tmp_path, states=12)["open"]
     plant(monkeypatch)
     with pytest.raises(AssertionError, match="lacks the outcome"):
