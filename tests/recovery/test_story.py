@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from quorate.checker import check
+from quorate.checker import check_for
 from quorate.checker.loading.model import load
 from quorate.traces.export.text import format_story
 from quorate.traces.export.viewer_data import build_viewer_data
@@ -28,7 +28,7 @@ def list_labels(trace, **options):
     ],
 )
 def test_the_story_of_a_reported_stall_has_its_cause_and_leaves_the_rest_to_the_full_form(name, cause):
-    trace = check(load(str(STALLS / f"{name}.py"), []).model(), recovery=True).violation.trace
+    trace = check_for(load(str(STALLS / f"{name}.py"), []).model()).violation.trace
     assert list_labels(trace) == ["because", "furthest", "goal unmet", "stopped by"]
     assert dict(format_story(trace.why))["furthest"].startswith("the best attempt to recover takes ")
     assert dict(format_story(trace.why))["stopped by"].startswith(cause)

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from quorate.checker import check
+from quorate.checker import check, check_for
 from quorate.checker.loading.model import load
 from quorate.traces.explanation.causes import analyse_steps
 from quorate.traces.export.text import format_decisions
@@ -39,7 +39,7 @@ def test_the_conditions_of_a_known_bug_are_true(name):
 @thin("isr_change_dropped")
 @pytest.mark.parametrize("name", ["dead_after_restart", "isr_change_dropped", "leaked_credit", "outdated_config_epoch"])
 def test_the_conditions_of_a_stall_are_true(name):
-    trace = check(load(str(STALLS / f"{name}.py"), []).model(), recovery=True).violation.trace
+    trace = check_for(load(str(STALLS / f"{name}.py"), []).model()).violation.trace
     assert trace.kind == "stuck"
     assert confirm(trace)
 
