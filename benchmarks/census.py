@@ -1,4 +1,4 @@
-"""Which corrected protocols from bug reports `prove` can encode with every bound lifted. Nothing is solved."""
+"""Count the corrected protocols from bug reports that `prove` can encode without bounds. No solver runs."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Whoever may still lead has every acknowledged record, and a truncation spares those.
+"""Lemmas: each possible leader has every acknowledged record, and no truncation removes one.
 
 The argument is for two brokers, as declared: a log is cut only on the word of the other broker.
 """
