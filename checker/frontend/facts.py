@@ -13,7 +13,7 @@ from .caching.translations import translation_of
 def translate_for_facts(model: type[Protocol]) -> ModelFacts:
     """Return the facts of a protocol class, from the cache of translations if it compiles."""
     if is_external(model):
-        return _partial_facts(model, None)
+        return _external_facts(model)
     try:
         program, facts = translation_of(model)
     except ModelError as error:
@@ -21,6 +21,15 @@ def translate_for_facts(model: type[Protocol]) -> ModelFacts:
     if program.uncompiled:
         return _partial_facts(model, facts)
     return facts
+
+
+def _external_facts(model: type[Protocol]) -> ModelFacts:
+    """Return the facts of a model with external processes. Raises: `ModelError` for a setting of the wrong type."""
+    from .declarations.settings import check_setting_types  # a cached model does not need these
+    from .declarations.source import SourceIndex
+
+    check_setting_types(model, SourceIndex(), is_compiled=False)
+    return _partial_facts(model, None)
 
 
 def _partial_facts(model: type[Protocol], compiled: ModelFacts | ModelError | None) -> ModelFacts:

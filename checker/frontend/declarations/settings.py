@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from types import FunctionType
 from typing import get_args
 
@@ -41,15 +41,7 @@ _TUPLE_SETTINGS: dict[str, tuple[tuple[type, ...], str]] = {
 
 def check_settings(cls: type[Protocol], sources: SourceIndex) -> None:
     """Raise `bad-setting` if `network`, `faults`, `sizes` or a property list is invalid."""
-    if not isinstance(cls.network, _NETWORKS):
-        raise _setting_error(cls, sources, "network", cls.network, "a network such as Bag()")
-    for name, (kinds, wanted) in _TUPLE_SETTINGS.items():
-        given = getattr(cls, name)
-        if not isinstance(given, tuple):
-            raise _setting_error(cls, sources, name, given, f"a tuple of {wanted}")
-        for item in given:
-            if not isinstance(item, kinds):
-                raise _setting_error(cls, sources, name, item, f"a tuple of {wanted}")
+    check_setting_types(cls, sources, is_compiled=True)
     sizes_by_name(cls)
     for setting, class_name, name, bound in _bounds(cls):
         if class_name == Clocks.__name__ and type(bound) not in (int, str):
@@ -70,6 +62,23 @@ def check_settings(cls: type[Protocol], sources: SourceIndex) -> None:
                 "wanted": f"at least {_MINIMUMS[name]}",
             }
             raise make_error("bad-setting", sources.attribute(defining_class(cls, setting), setting), **details)
+
+
+def check_setting_types(cls: type[Protocol], sources: SourceIndex, *, is_compiled: bool) -> None:
+    """Raise `bad-setting` if `network`, `faults` or a property list has a value of the wrong type.
+
+    A model that is only run, as one with external processes is, may use any collection and any callable.
+    """
+    if not isinstance(cls.network, _NETWORKS):
+        raise _setting_error(cls, sources, "network", cls.network, "a network such as Bag()")
+    for name, (kinds, wanted) in _TUPLE_SETTINGS.items():
+        given = getattr(cls, name)
+        if not isinstance(given, tuple if is_compiled else Collection):
+            raise _setting_error(cls, sources, name, given, f"a tuple of {wanted}")
+        takes_callables = FunctionType in kinds and not is_compiled
+        for item in given:
+            if not isinstance(item, kinds) and not (takes_callables and callable(item)):
+                raise _setting_error(cls, sources, name, item, f"a tuple of {wanted}")
 
 
 def _setting_error(cls: type[Protocol], sources: SourceIndex, name: str, given: object, wanted: str) -> ModelError:
