@@ -21,7 +21,7 @@ from ..workflows.compare.version import Version, Versions
 from . import options
 from .command import Subcommand
 from .compare_json import as_json
-from .compare_text import STATUSES, describe_weakenings, report, summary
+from .compare_text import STATUSES, describe_weakenings, list_untried_faults, report, summary
 from .driver import CHECK_RENDERER, OutputOptions, ResultRenderer, command_limits, run_and_report
 from .progress import ProgressMeter
 from .quantities import as_seconds
@@ -125,6 +125,7 @@ def _make_renderer(display_paths: Callable[[str], str], *, fails_on_weakening: b
         lambda result: [warning.with_text(display_paths(warning)) for warning in result.warnings],
         _unfinished,
         has_begun=_has_begun,
+        untried_faults=list_untried_faults,
     )
 
 

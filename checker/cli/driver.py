@@ -25,6 +25,7 @@ from ...models.language.diagnostics import (
 from ...traces import Trace
 from ...traces.display.model_values import pluralise
 from ..core import LimitExceeded, Limits, ModelFailed, Result, Stop
+from ..core.results.result import NOT_RAISED
 from ..core.watchdog import enforce_limits
 from ..loading.model import ModelSpec
 from ..reporting import brief, text, trace_files
@@ -101,6 +102,8 @@ class ResultRenderer(Generic[R]):
     """The text without `--verbose`, if it is shorter than `report`."""
     with_warnings: Callable[[R, tuple[Diagnostic, ...]], R] | None = field(default=None, kw_only=True)
     """Replace the warnings, for a command that has `--accept`."""
+    untried_faults: Callable[[R], Sequence[str]] = field(default=lambda found: (), kw_only=True)
+    """Return the lines on faults that stayed at 0. `--quiet` prints them on standard error."""
 
 
 def command_limits(depth: int | None, states: int | None, seconds: float | None, memory: int | None) -> Limits:
@@ -183,6 +186,8 @@ def _print(result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> Non
     if report.is_text and report.quiet:
         for warning in renderer.warnings(result):
             print_stderr(f"{warning.label}: {warning.named}")
+        for line in renderer.untried_faults(result):
+            print_stderr(f"{NOT_RAISED}: {line}")
 
 
 def _save(result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> None:
@@ -244,4 +249,5 @@ CHECK_RENDERER = ResultRenderer(
     has_begun=has_begun,
     with_warnings=lambda result, warnings: replace(result, warnings=warnings),
     brief=partial(brief.report, command=reproduction_command),
+    untried_faults=lambda result: result.untried_faults,
 )

@@ -219,3 +219,25 @@ def test_json_and_junit_have_the_line(quorate, tmp_path):  # noqa: F811 (a fixtu
     (line,) = json.loads(result.stdout)["untried_faults"]
     assert "no crash was tried" in line
     assert line in report.read_text()
+
+
+@pytest.mark.parametrize("command", ["check", "compare"])
+def test_a_quiet_command_has_the_line_on_standard_error(quorate, tmp_path, command):  # noqa: F811 (a fixture)
+    file = str(write(tmp_path))
+    models = [file, file] if command == "compare" else [file]
+    result = quorate(command, *models, "-p", "nodes=2", "--quiet")
+    assert result.exit_code == 0
+    assert len(result.stdout.splitlines()) == 1
+    assert "not raised: crashes=0 (fixed by -p): no crash was tried" in result.stderr
+
+
+@pytest.mark.parametrize("body", [CRASH, f'{CRASH}; copies: int = 1; network = Bag(copies="copies")'])
+def test_a_comparison_advises_bounds_that_show_the_new_bug(quorate, tmp_path, body):  # noqa: F811 (a fixture)
+    candidate, base = write(tmp_path, body), tmp_path / "base.py"
+    base.write_text(candidate.read_text().replace("volatile", "durable"))
+    command = ["compare", str(base), str(candidate), "-p", "nodes=3"]
+    passed = quorate(*command)
+    assert passed.exit_code == 0
+    assert "fixed     crashes=0 (fixed by -p): no crash was tried; add -p crashes=1\n" in passed.stdout
+    assert quorate(*command, "-p", "crashes=1").exit_code == 1
+    assert "was tried" not in quorate(*command, "--exactly").stdout

@@ -13,8 +13,10 @@ from ....models.language.recovery import recovery_goals
 from ...core import ANY, Limits, ModelFailed, Progress, Result, Verdict
 from ...frontend import compile_model
 from ...pipeline.execute import run_check
+from ...pipeline.phases import CheckLog
 from ...pipeline.plan import is_exact, with_deadline
 from ...pipeline.request import BoundsMode, CheckRequest
+from ...pipeline.untried_faults import list_untried_faults
 from ...strategies.problem import has_safety_properties
 from .builder import build_comparison
 from .comparison import Comparison
@@ -42,8 +44,11 @@ def compare(
     with _attribute_errors_to(base):
         before = _check(base, exact.with_limits(_share_time(limits, 1 / 3)), progress)
     after = _check(candidate, exact.with_limits(_share_time(limits, 1 / 2)), progress)
+    has_exact_bounds = is_exact(candidate.protocol, request)
     verdicts = None
-    if _violated(after) <= _violated(before) and not is_exact(candidate.protocol, request):
+    if has_exact_bounds:
+        after = _with_untried_faults(after, candidate, with_deadline(request, limits.seconds))
+    elif _violated(after) <= _violated(before):
         verdicts = _check_fully(base, candidate, request, before, after, limits, progress)
 
     @cache
@@ -53,7 +58,6 @@ def compare(
             return fixed[0]
         return _seek_fixed_bug(base, candidate, request, limits) if seeks_bug and not remaining else ""
 
-    has_exact_bounds = is_exact(candidate.protocol, request)
     gated = None
     lockstep_limits = limits
     if seeks_bug:  # the search for losses follows the one in lockstep, which seldom ends before its time
@@ -61,6 +65,12 @@ def compare(
         lockstep_limits = _share_time(limits, 1 / 2).begun()
     checks = before, after, lockstep_limits, progress, verdicts
     return build_comparison(base, candidate, *checks, find_bug=find_bug, is_exact=has_exact_bounds, request=gated)
+
+
+def _with_untried_faults(counted: Result, candidate: Version, request: CheckRequest) -> Result:
+    """Add the faults that `request` leaves at 0 to the count of states, which stands for its check."""
+    with candidate.imported.activate():
+        return replace(counted, untried_faults=list_untried_faults(candidate.protocol, request, CheckLog(counted)))
 
 
 def _seek_fixed_bug(base: Version, candidate: Version, request: CheckRequest, limits: Limits) -> str:
