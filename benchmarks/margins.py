@@ -14,8 +14,8 @@ bugs would be lost without it, since the other rows keep their seeds. Without th
 example, no seed could find `lone_commit`. Two rows that can each go may not go together, if each finds what the other
 would miss. A row that finds no bug first can still be needed: a pass names its cluster sizes and bounds as simulated.
 
-Updates `margins.json` after each bug, skips the work that it already holds, and writes `margins.md`. Exits with 1 if
-fewer than four of the five seeds find some bug.
+Updates `margins.json` after each bug, skips the work that it already holds, and writes `margins.md`. A bug that two
+seeds miss gets no further seed. Exits with 1 if there is such a bug, unless it is in `NEVER_FOUND`.
 """
 
 from __future__ import annotations
@@ -66,6 +66,9 @@ SEEDS, LEAST_SEEDS = 5, 4
 
 OUT_OF_REACH = ("raft-learners-counts-learners",)
 """The bugs that are left out, because they need a parameter which no check raises."""
+
+NEVER_FOUND = ("planted-wal-reconfig-catches-up-by-length", "planted-etcd-counts-old-votes")
+"""The bugs that no release finds. They are measured and listed as misses, but cannot be lost."""
 
 WHOLE_CHECK = "the whole check"
 
@@ -171,8 +174,8 @@ def complete(cache: str, seeds: int, job: tuple[BoundsCase, Row], *, ablates: bo
 
 
 def is_complete(row: Row, seeds: int) -> bool:
-    """Return whether a search finds the bug, or all seeds have been tried."""
-    return "search" in row and (row["search"] is not None or len(row["seeds"]) >= seeds)
+    """Return whether a search finds the bug, all seeds have been tried, or too many have missed it."""
+    return "search" in row and (row["search"] is not None or len(row["seeds"]) >= seeds or is_missed(row))
 
 
 def list_shares(row: Row) -> list[float]:
@@ -180,9 +183,14 @@ def list_shares(row: Row) -> list[float]:
     return [found["share"] for found in row["seeds"] if found]
 
 
-def is_lost(row: Row) -> bool:
+def is_missed(row: Row) -> bool:
     """Return whether too many seeds miss a bug."""
     return len(row["seeds"]) - len(list_shares(row)) > SEEDS - LEAST_SEEDS
+
+
+def is_lost(row: Row) -> bool:
+    """Return whether a bug is missed that the default check is known to find."""
+    return is_missed(row) and row["name"] not in NEVER_FOUND
 
 
 def markdown(table: Sequence[Row]) -> str:

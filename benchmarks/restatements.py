@@ -16,7 +16,7 @@ from pathlib import Path
 
 from .bounds import Row
 from .global_bugs import GlobalBug, list_global_bugs
-from .margins import SEEDS, is_complete, is_lost, list_shares
+from .margins import SEEDS, is_complete, is_missed, list_shares
 
 Results = Mapping[str, Row]
 """The rows of one run of `benchmarks.margins`, by the name of the bug."""
@@ -32,11 +32,11 @@ def describe_bug(row: Row | None) -> str:
 
 
 def describe_total(rows: Sequence[Row | None]) -> str:
-    """Return how many bugs are found, of those that were measured with all seeds."""
+    """Return how many bugs are found, of those whose measurement is complete."""
     measured = [row for row in rows if row is not None and is_complete(row, SEEDS)]
     if not measured:
         return ""
-    return f"**{sum(not is_lost(row) for row in measured)} of {len(measured)}**"
+    return f"**{sum(not is_missed(row) for row in measured)} of {len(measured)}**"
 
 
 def list_rows(bug: GlobalBug, runs: Mapping[str, Results]) -> list[Row | None]:
