@@ -14,6 +14,7 @@ from quorate.traces.stored.states import encode_state
 from quorate.traces.timing.times import find_times
 
 from ..oracle.language import Timer
+from ..oracle.system import PRUNED
 from .case import agrees
 from .system import FreeSystem
 
@@ -85,6 +86,8 @@ def compare_runs(case, seed, runs, length=14):
         for number in range(1, length):
             offered, choices = [list(each.successors()) for each in followers], []
             for step in oracle.steps(state):
+                if step.result == PRUNED:  # a full queue ends it before there is a state to compare
+                    continue
                 needs, wanted = list(_constraints(oracle, state, step, number)), _expected(oracle, step)
                 is_possible = solver.check(z3.And(needs)) == z3.sat
                 loose, exact = (

@@ -51,6 +51,7 @@ def test_steps_match_the_solver(tmp_path):
 
     @examples(40)
     @example(8)  # few seeds have impossible runs, and the drawn ones change with the constants in the source
+    @example(405)  # it fills a queue
     @given(strategies.integers(0, 2**32))
     def run(seed):
         counts.update(compare_runs(TimedCase(generate_steps(seed), tmp_path), seed, runs=4))
