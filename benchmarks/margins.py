@@ -68,7 +68,7 @@ OUT_OF_REACH = ("raft-learners-counts-learners",)
 """The bugs that are left out, because they need a parameter which no check raises."""
 
 NEVER_FOUND = ("planted-wal-reconfig-catches-up-by-length", "planted-etcd-counts-old-votes")
-"""The bugs that no release finds. They are measured and listed as misses, but cannot be lost."""
+"""The bugs that the last release does not find either. They are listed as misses, but cannot be lost."""
 
 WHOLE_CHECK = "the whole check"
 
