@@ -1,4 +1,4 @@
-# A tag such as v0.8.0 publishes this version. CONTRIBUTING.md has the steps.
+# A tag such as v0.9.0 publishes this version. CONTRIBUTING.md has the steps.
 name: release
 on:
   push:
