@@ -27,7 +27,6 @@ from ..models.language import ModelError, Protocol
 from ..models.language.diagnostics import Code, Diagnostic, parse_acceptances
 from ..models.language.external import node_arguments
 from ..models.language.protocol import explicit_parameters
-from ..traces import Replay
 from .budget import BUDGET
 from .failures import report_failure, report_untried_faults, report_warnings
 
@@ -56,7 +55,7 @@ def assert_holds(
     as it is. Recovery goals are checked with increasing bounds, or as `recovery` says. The other arguments are those of
     `check`. Counterexamples are saved in the folder `keep`, and saved ones are replayed first. With `strict`, a warning
     fails too, unless you `accept` it by `CODE` or `CODE:SUBJECT`. With `allow_inconclusive`, a check passes that ends
-    its budget without a violation.
+    its budget without a failing run.
 
     Raises: `AssertionError`, also for an inconclusive check; `ModelError` as `check`.
     """
@@ -122,7 +121,7 @@ def _replay_all(
                 ["quorate", "replay", str(file.path), *options_for(loaded.name), *node_arguments(model)]
             )
             replayed = follow(recording, model, checked=checked)
-            if replayed.outcome is Replay.FIXED and (warning := check_stop(file.path, replayed)):
+            if replayed.is_gone and (warning := check_stop(file.path, replayed)):
                 replayed = replace(
                     replayed, warnings=(*replayed.warnings, Diagnostic(warning, Code.EARLY_STOP, file.path.name))
                 )

@@ -14,14 +14,7 @@ from typing import Generic, Literal, TypeVar
 import click
 
 from ...models.language import Protocol
-from ...models.language.diagnostics import (
-    Acceptance,
-    Code,
-    Diagnostic,
-    accept_warnings,
-    list_unaccepted,
-    select_warnings,
-)
+from ...models.language.diagnostics import Acceptance, Code, Diagnostic, list_unaccepted, select_warnings
 from ...traces import Trace
 from ...traces.display.model_values import pluralise
 from ..core import LimitExceeded, Limits, ModelFailed, Result, Stop
@@ -100,8 +93,8 @@ class ResultRenderer(Generic[R]):
     """Return whether the run checked anything before it was stopped."""
     brief: Callable[[R], str] | None = field(default=None, kw_only=True)
     """The text without `--verbose`, if it is shorter than `report`."""
-    with_warnings: Callable[[R, tuple[Diagnostic, ...]], R] | None = field(default=None, kw_only=True)
-    """Replace the warnings, for a command that has `--accept`."""
+    accept: Callable[[R, Sequence[str]], R] | None = field(default=None, kw_only=True)
+    """Accept the named warnings, for a command that has `--accept`."""
     untried_faults: Callable[[R], Sequence[str]] = field(default=lambda found: (), kw_only=True)
     """Return the lines on faults that stayed at 0. `--quiet` prints them on standard error."""
 
@@ -141,10 +134,8 @@ def run_and_report(
     except Exception as failure:
         report_error(str(spec), classify_failure(failure), report.reports)
         raise
-    if report.accept and renderer.with_warnings:
-        is_complete = renderer.status(result) is ExitStatus.HOLDS
-        warnings = accept_warnings(renderer.warnings(result), report.accept, is_complete=is_complete)
-        result = renderer.with_warnings(result, warnings)
+    if report.accept and renderer.accept:
+        result = renderer.accept(result, [str(acceptance) for acceptance in report.accept])
     with ignoring_first_stop() if renderer.traces(result) else nullcontext():
         try:
             _print(result, report, renderer)
@@ -247,7 +238,7 @@ CHECK_RENDERER = ResultRenderer(
     is_unfinished,
     lambda result, report: report_result(result, report.reports, is_strict=report.strict),
     has_begun=has_begun,
-    with_warnings=lambda result, warnings: replace(result, warnings=warnings),
+    accept=lambda result, names: result.accept(*names),
     brief=partial(brief.report, command=reproduction_command),
     untried_faults=lambda result: result.untried_faults,
 )

@@ -8,6 +8,7 @@ from dataclasses import replace
 import click
 
 from ...logs import Coverage, Followed, Refusal, Verdict
+from ...models.language.diagnostics import accept_warnings, add_unused, parse_acceptances
 from ...traces import Trace
 from ...traces.display.model_values import pluralise
 from ..reporting.text import format_labelled_rows
@@ -109,6 +110,14 @@ def _status(result: Followed) -> ExitStatus:
     return ExitStatus.INTERRUPTED if result.interrupted else _STATUSES[result.verdict]
 
 
+def _accept(result: Followed, names: Sequence[str]) -> Followed:
+    acceptances = parse_acceptances(names)
+    warnings = accept_warnings(result.warnings, acceptances)
+    if _status(result) is ExitStatus.HOLDS:
+        warnings = add_unused(warnings, acceptances)
+    return replace(result, warnings=warnings)
+
+
 def _has_begun(result: Followed) -> bool:
     return result.observations > 0
 
@@ -123,6 +132,6 @@ RENDERER = ResultRenderer(
     "inconclusive",
     lambda result: result.warnings,
     has_begun=_has_begun,
-    with_warnings=lambda result, warnings: replace(result, warnings=warnings),
+    accept=_accept,
 )
 """Output formats and exit status of `quorate follow`."""

@@ -224,8 +224,8 @@ PROOF_RENDERER = ResultRenderer[ProofReport](
     _status,
     "unknown",
     warnings=lambda account: account.proof.warnings,
-    unfinished=lambda account: not account.proof.failures,
+    unfinished=lambda account: not (account.proof.failures or account.proof.open_runs),
     has_begun=_has_begun,
-    with_warnings=lambda account, warnings: replace(account, proof=replace(account.proof, warnings=warnings)),
+    accept=lambda account, names: replace(account, proof=account.proof.accept(*names)),
     brief=lambda account: brief_report(account, _explain_gap),
 )

@@ -13,10 +13,10 @@ import click
 
 from ...models.language import ModelError
 from ...models.language.external import Implementation
-from ...traces import Replay, Replayed
+from ...traces import Replayed
 from ..loading.model_errors import relativize_error
 from ..reporting.console import print_stderr, print_stdout
-from ..reporting.verdicts import colour_of
+from ..reporting.verdicts import REPLAY_SEVERITIES, colour_of, replay_status
 from ..reporting.warnings import warnings_as_data
 from ..reporting.wrapping import fit_terminal
 from ..runtime.exit_status import ExitStatus
@@ -59,9 +59,10 @@ def command(
     """Replay each TRACE and report whether it still violates its property.
 
     A folder expands to its .json files; traces of other models in it are replayed on their own model or skipped. Each
-    trace is reproduced, fixed (with the reason), or stale (it refers to something that the model no longer has, or
-    only its property has changed). The exit status is 1 if any violation is reproduced, 2 if any trace is stale or
-    invalid, and 0 otherwise.
+    trace is reproduced, fixed (with the reason), stale (it refers to something that the model no longer has, or only
+    its property has changed), or inconclusive (a weaker property or an undeclared limit may be all that ends it). The
+    exit status is 1 if any violation is reproduced, 2 if any trace is stale or invalid, 3 if any is inconclusive, and
+    0 otherwise.
     """
     models = ModelResolver(model, candidates, parameters, node)
     results = [_replay_file(file, models) for file in find_trace_files(traces)]
@@ -90,18 +91,12 @@ def _error_messages(results: list[FileReplay]) -> Iterable[str]:
 
 def _status(results: Iterable[FileReplay]) -> ExitStatus:
     statuses = {_status_of(result) for result in results if not result.skipped}
-    return next(
-        (s for s in (ExitStatus.VIOLATED, ExitStatus.ERROR, ExitStatus.HOLDS) if s in statuses), ExitStatus.ERROR
-    )
+    worst_first = ExitStatus.VIOLATED, ExitStatus.ERROR, ExitStatus.INCONCLUSIVE, ExitStatus.HOLDS
+    return next((status for status in worst_first if status in statuses), ExitStatus.ERROR)
 
 
 def _status_of(result: FileReplay) -> ExitStatus:
-    if result.replayed is None or result.replayed.outcome is Replay.STALE:
-        return ExitStatus.ERROR
-    return ExitStatus.VIOLATED if result.replayed.shows_violation else ExitStatus.HOLDS
-
-
-_SEVERITIES = {Replay.REPRODUCED: ExitStatus.VIOLATED, Replay.FIXED: ExitStatus.HOLDS, Replay.STALE: ExitStatus.ERROR}
+    return ExitStatus.ERROR if result.replayed is None else replay_status(result.replayed)
 
 
 def _as_text(results: list[FileReplay]) -> str:
@@ -118,7 +113,7 @@ def _format_replay(result: FileReplay) -> str:
         return click.style(f"{_outcome(result)}: {why}", fg="yellow")
     first, *others = result.replayed.describe().splitlines()
     own = [f"  replayed on its own model, {result.model}"] if result.on_own_model else []
-    return "\n".join([click.style(first, fg=colour_of(_SEVERITIES[result.replayed.outcome])), *own, *others])
+    return "\n".join([click.style(first, fg=colour_of(REPLAY_SEVERITIES[result.replayed.outcome])), *own, *others])
 
 
 def _outcome(result: FileReplay) -> str:

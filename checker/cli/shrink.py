@@ -10,7 +10,7 @@ from typing import Any
 import click
 
 from ...models.language.external import Implementation
-from ...traces import Replay, Replayed, write
+from ...traces import Replayed, write
 from ...traces.display.model_values import format_bounds, pluralise
 from .. import Limits, Violation, shrink
 from ..core.watchdog import Watchdog, enforce_limits
@@ -20,6 +20,7 @@ from ..reporting.console import print_stdout
 from ..reporting.coverage_text import find_changed_bounds
 from ..reporting.output import require_writable
 from ..reporting.text import format_counterexample
+from ..reporting.verdicts import replay_status
 from ..reporting.wrapping import fit_terminal
 from ..runtime.exit_status import ExitStatus
 from ..workflows.saved_traces import ModelResolver, read_saved_trace
@@ -86,9 +87,7 @@ def command(
         for line in trace_files.save_counterexamples(shrunk_traces, output):
             if style == "text":
                 print_stdout(fit_terminal(f"\n{line}"))
-    if result.replayed.outcome is Replay.STALE:
-        raise click.exceptions.Exit(ExitStatus.ERROR)
-    raise click.exceptions.Exit(ExitStatus.VIOLATED if shrunk_traces else ExitStatus.HOLDS)
+    raise click.exceptions.Exit(ExitStatus.VIOLATED if shrunk_traces else replay_status(result.replayed))
 
 
 def _shrink_file(

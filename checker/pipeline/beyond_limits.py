@@ -8,24 +8,24 @@ That line needs a finished search with enough room for every such step.
 
 The excess is an ordinary bound. It starts at 1, and rises until it suffices for every step from a state within the
 declared types. A counter can go on past any excess, so several such steps get only a short search, with `FAR_EXCESS`.
-The warning `undeclared-limit` means that a step stays pruned, the code raises an error beyond the limit, only the types
-of a specification forbid the step, or the search did not finish.
+The warning `undeclared-limit` means that a step stays pruned, that the search did not finish, or that a run fails which
+may rest on the room alone. It has that run then, and the result is inconclusive.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import replace
 from typing import NamedTuple
 
 from ...models.language import ModelError, Protocol
 from ...models.language.arithmetic import names_in
-from ...models.language.diagnostics import Code, Diagnostic, select_warnings
+from ...models.language.diagnostics import Code, Diagnostic
 from ...models.language.excess import NETWORK, excess_of, name_excess
 from ...models.language.external import is_external
 from ...traces import Trace
 from ..core import INTERRUPTED, Doubt, ModelFailed, SearchResult, StopReason, Violation
-from ..core.results.excess import describe_excess, warn_beyond
+from ..core.results.excess import describe_excess, warn_beyond, warn_of_overrun
 from ..core.results.verdict import restate
 from ..core.stages import stage
 from ..ir.parameter_kinds import find_parameter_kinds
@@ -75,6 +75,8 @@ class _Search(NamedTuple):
     log: CheckLog
     unfinished: frozenset[str] = frozenset()
     reason: str = ""
+    violation: Violation | None = None
+    """A violation that only a search with a constraint on the room has found."""
 
 
 class _Repetition:
@@ -154,14 +156,14 @@ class _Repetition:
 
     def _report_error(self, names: set[str], error: ModelError) -> None:
         """Warn of an error, since the code need not work beyond its types. Raise it if the room is no excuse."""
-        trace = None
-        if isinstance(error, ModelFailed):
-            trace = error.found
-            is_own_error = names == {NETWORK} and not error.is_overflow
-            counts = (error.exceeds_limit or is_own_error) and rests_on_enforced(self._protocol, names, trace)
-            if counts and not excuse_overrun(self._protocol, names, trace):
-                raise error
-        self._warn(self._describe(names, error.what, trace))
+        if not isinstance(error, ModelFailed):
+            self._warn_of_gap(names, error.what)
+            return
+        is_own_error = names == {NETWORK} and not error.is_overflow
+        counts = (error.exceeds_limit or is_own_error) and rests_on_enforced(self._protocol, names, error.found)
+        if counts and not excuse_overrun(self._protocol, names, error.found):
+            raise error
+        self._warn_of_run(names, error.what, error.found)
 
     def _search_with_room(self, names: set[str], candidates: Collection[str]) -> _Search:
         """Return the search that decides. Add to `names` the candidates that prune a step only beyond them."""
@@ -190,7 +192,7 @@ class _Repetition:
         capacities = tight & self._capacities
         search = self._take_every_step(names, tight - capacities, near) if tight - capacities else _Search(near)
         reason = search.reason or "the network fills up again, so some steps may stay unchecked"
-        return _Search(search.log, search.unfinished | capacities, reason)
+        return search._replace(unfinished=search.unfinished | capacities, reason=reason)
 
     def _search_far(self, names: Collection[str], tight: Collection[str], near: SearchResult) -> CheckLog:
         """Return the log of a short search with much room. It can find a violation that needs several such steps."""
@@ -213,7 +215,7 @@ class _Repetition:
                 log = self._run(amounts, self._plan_request())
                 if self._list_news(log.result):
                     return _Search(log)
-                return _Search(near, tight, f"{news[0].name} is violated")
+                return _Search(near, tight, f"{news[0].name} is violated", news[0])
             if not self._is_finished(confined):
                 return _Search(near, tight, f"the check did not finish: {confined.reason}")
             # The room beyond one bound may let a step reach the end of another.
@@ -235,27 +237,35 @@ class _Repetition:
                 self._log = log
                 self._warn(describe_excess(self._protocol, names))
             else:
-                self._warn(self._describe(names, f"{news[0].name} is violated", news[0].found))
+                self._warn_of_run(names, f"{news[0].name} is violated", news[0].found)
         elif self._is_interrupted:
             return
         elif not self._is_finished(result):
-            self._warn(self._describe(names, f"the check did not finish: {result.reason}"))
+            self._warn_of_gap(names, f"the check did not finish: {result.reason}", result)
         elif unwidened := names & self._list_pruning(result):
             what = "some steps stay unchecked, because the search lists every value of their record or key"
-            self._warn(self._describe(unwidened, what))
+            self._warn_of_gap(unwidened, what)
         else:
             passed = names - search.unfinished - self._blamed
             self._log = replace(self._log, exceeded=tuple(dict.fromkeys((*self._log.exceeded, *sorted(passed)))))
             self._warn_of_unfinished(search)
-            known = {warning.name for warning in first.warnings}
-            for warning in select_warnings(result.warnings, *_LOST_WORK):
-                if warning.name not in known:
-                    self._warn(warning)
+            self._take_over([warning for warning in result.warnings if warning.code in _LOST_WORK])
+        self._take_over([warning for warning in result.warnings if warning.run])
+
+    def _take_over(self, warnings: Iterable[Diagnostic]) -> None:
+        """Add the warnings of the repetition that say more than those of the first check."""
+        for warning in warnings:
+            alike = [known for known in self._log.result.warnings if known.name == warning.name]
+            if not alike or (warning.run and not any(known.run for known in alike)):
+                self._warn(warning)
 
     def _warn_of_unfinished(self, search: _Search) -> None:
         # The `literal` line already says that higher capacities are not checked.
-        if names := search.unfinished - {NETWORK}:
-            self._warn(self._describe(names, search.reason))
+        names = search.unfinished - {NETWORK}
+        if search.violation is not None:
+            self._warn_of_run(names or search.unfinished, search.reason, search.violation.found)
+        elif names:
+            self._warn_of_gap(names, search.reason)
 
     def _run(self, amounts: Mapping[str, int], request: CheckRequest, *, is_confined: bool = False) -> CheckLog:
         roomy = with_excess(self._protocol, amounts)
@@ -325,10 +335,19 @@ class _Repetition:
         is_idle = any(doubt.is_vacuity or doubt.lacks_progress for doubt in result.doubts)
         return not result.doubts or is_idle or result.stop_reason is StopReason.WALKS
 
-    def _describe(self, names: Collection[str], finding: str, trace: Trace | None = None) -> Diagnostic:
-        """Return a warning about a search. If it had room for both kinds, the enforced ones have passed alone."""
-        observed = set(names) - self._kinds.enforced - {NETWORK}
-        return warn_beyond(self._protocol, observed or names, finding, trace)
+    def _name_suspects(self, names: Collection[str]) -> Collection[str]:
+        """Return the subject of a warning. If a search had room for both kinds, the enforced ones have passed alone."""
+        return set(names) - self._kinds.enforced - {NETWORK} or names
+
+    def _warn_of_run(self, names: Collection[str], finding: str, trace: Trace | None) -> None:
+        self._warn(warn_of_overrun(self._protocol, self._name_suspects(names), finding, trace))
+
+    def _warn_of_gap(self, names: Collection[str], finding: str, undecided: SearchResult | None = None) -> None:
+        """Warn of steps that stay unchecked. An `undecided` search of them may have a failing run of its own."""
+        if undecided is not None and undecided.has_unrefuted_run:
+            self._warn_of_run(names, finding, undecided.unconfirmed)
+        else:
+            self._warn(warn_beyond(self._protocol, self._name_suspects(names), finding))
 
     def _warn(self, warning: Diagnostic) -> None:
         result = self._log.result

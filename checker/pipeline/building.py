@@ -12,6 +12,7 @@ from ...models.language.limits import declared_limits
 from ...models.language.recovery import recovery_goals
 from ..core import Result, SearchResult, Violation
 from ..core.counterexamples.reconstruction import FailedExplanation
+from ..core.results.verdict import settle
 from ..ir.parameter_kinds import find_parameter_kinds
 from .diagnosis.explosion import diagnose
 from .fallbacks import explain_bounded_network, list_fallbacks, merge_fallback_warnings
@@ -19,8 +20,8 @@ from .phases import CheckLog, PhaseKind
 from .warning_lines import add_line
 
 
-def build_result(model: type[Protocol], log: CheckLog, *, is_stopped: bool = False) -> Result:
-    """Return the result of a check of a model."""
+def build_result(model: type[Protocol], log: CheckLog, expected: str = "", *, is_stopped: bool = False) -> Result:
+    """Return the result of a check of a model, which may have `expected` the violation of a property."""
     found = log.result
     result = _extend(found)
     warnings: Sequence[Diagnostic] = found.warnings
@@ -46,6 +47,7 @@ def build_result(model: type[Protocol], log: CheckLog, *, is_stopped: bool = Fal
         passing=log.commands.passing,
         literals=log.literals,
     )
+    result = settle(result, expected)
     if (guarantees := log.guarantees) is not None:
         own_log = CheckLog(guarantees.result, commands=guarantees.commands, literals=guarantees.literals)
         result = replace(result, guarantees=build_result(model, own_log))

@@ -129,6 +129,8 @@ def combine(ranking: Ranking) -> CheckLog:
     warnings = [text for finished in ranking.reported for text in finished.result.warnings]
     if guarantees is not None:
         warnings += guarantees.result.warnings
+    if not ranking.has_failed(deciding):
+        warnings += [warning for finished in ran for warning in finished.result.warnings if warning.run]
     result = replace(
         deciding.result,
         violations=violations,
@@ -195,7 +197,8 @@ def _require_decided(result: SearchResult, ranking: Ranking) -> SearchResult:
     trace = next((finished.result.unconfirmed for finished in undecided if finished.result.unconfirmed), None)
     doubts = [doubt for finished in undecided for doubt in finished.result.doubts]
     lacks_progress = any(raised.is_vacuity or raised.lacks_progress for raised in doubts)
-    doubt = Doubt(str(stop), is_partial=True, trace=trace, lacks_progress=lacks_progress)
+    has_failure = any(raised.has_failure for raised in doubts)
+    doubt = Doubt(str(stop), is_partial=True, trace=trace, lacks_progress=lacks_progress, has_failure=has_failure)
     return restate(result, [doubt], ranking.expected)
 
 
@@ -215,7 +218,8 @@ def _is_decided(finished: PhaseResult) -> bool:
         return True
     if is_remainder:
         return has_verdict and result.exhaustive
-    return has_verdict or (phase.search.optional and not (result.interrupted or result.unconfirmed))
+    has_failure = any(doubt.has_failure for doubt in result.doubts)
+    return has_verdict or (phase.search.optional and not (result.interrupted or result.unconfirmed or has_failure))
 
 
 def _was_aborted(result: SearchResult) -> bool:

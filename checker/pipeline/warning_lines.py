@@ -23,8 +23,7 @@ def add_line(warning: Diagnostic, model: type[Protocol]) -> Diagnostic:
     """Give a warning about a method the line of that method, unless it has a better one."""
     if warning.place is not None or warning.code not in _ABOUT_METHODS:
         return warning
-    place = _locate_method(model, warning.subject)
-    return Diagnostic(warning, warning.code, warning.subject, place, detail=warning.detail)
+    return warning.changed(place=_locate_method(model, warning.subject))
 
 
 def _locate_method(model: type[Protocol], title: str) -> Place | None:

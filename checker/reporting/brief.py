@@ -19,8 +19,8 @@ from ..core.results.recovery import RecoveryResult
 from ..core.results.result import NOT_RAISED
 from . import coverage_table, coverage_text, shards, text
 from .fallbacks import fallback_rows
+from .open_runs import format_open_runs, format_other_warnings
 from .verdicts import headline_label
-from .warnings import format_warnings
 from .wrapping import terminal_width
 
 Rows = Iterator[tuple[str, str]]
@@ -30,16 +30,18 @@ _COVER_MORE = "to check these too, set bounds with -p, or give more --time"
 
 def report(result: Result, command: Callable[[Result], str]) -> str:
     """Return the short report. `command` gives the command line that repeats a violated result."""
-    warnings = format_warnings(result.warnings)
+    warnings = format_other_warnings(result.warnings)
+    open_runs = format_open_runs(result.warnings)
     if result.violations:
         blocks = [block for violation in result.violations for block in _violation_blocks(result, violation, command)]
-        return "\n\n".join(filter(None, [warnings, *blocks]))
+        return "\n\n".join(filter(None, [warnings, open_runs, *blocks]))
     label = headline_label(result)
     # A longer label, such as INCONCLUSIVE, moves every row to the right.
     indent = max(0, len(click.unstyle(label)) - coverage_table.LABEL_WIDTH)
     width = min(terminal_width() or coverage_table.MAX_WIDTH, coverage_table.MAX_WIDTH) - indent
     rows = [*_coverage_rows(result, width), (label, _conclusion(result))]
-    blocks = [text.format_unconfirmed(result, format_steps), str(result.diagnosis or ""), warnings, _format_rows(rows)]
+    blocks = [text.format_unconfirmed(result, format_steps), open_runs, str(result.diagnosis or "")]
+    blocks += [warnings, _format_rows(rows)]
     return "\n\n".join(filter(None, blocks))
 
 
@@ -201,7 +203,7 @@ def _larger_bounds_rows(result: Result, coverage: Coverage) -> Rows:
         yield NOT_RAISED, coverage_text.describe_kept(coverage)
     if result.passing:
         yield "passes", coverage_text.command(replace(result, follow_up=result.passing))
-    if result.verdict is not Verdict.HOLDS and not (coverage.is_final or coverage_text.shows_loop(result)):
+    if result.verdict is not Verdict.HOLDS and not coverage.is_final and coverage_text.may_need_time(result):
         yield "continue", coverage_text.command(result)
 
 

@@ -6,13 +6,14 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from ...models.language import ModelError
-from ...traces import Replay, Replayed
+from ...traces import Replayed
 from ...traces.display.model_values import format_bounds, pluralise
 from ..core import Result, Verdict
 from ..core.results.proof import Proof, ProofOutcome
 from ..core.results.search_result import describe_assumptions
 from . import coverage_text
 from .formats import CaseOutcome, ChangeReview, ReportCase
+from .open_runs import format_open_runs
 from .proof_text import describe_scope, format_proof_counterexample, reason
 from .text import format_counterexample, format_titled_trace
 from .verdicts import format_label
@@ -46,7 +47,7 @@ def format_replay_details(case: ReportCase) -> Iterator[str]:
     replayed = case.found
     if not isinstance(replayed, Replayed):
         return
-    if replayed.outcome is Replay.FIXED or replayed.remarks:
+    if replayed.is_gone or replayed.remarks:
         yield f"{case.name}: {replayed}"
         yield from (f"  {remark}" for remark in replayed.remarks)
 
@@ -119,7 +120,9 @@ def format_counterexamples(case: ReportCase) -> Iterator[str]:
     """Yield the counterexamples of a failing case, each with its reproduction command."""
     if case.lenient_outcome is CaseOutcome.PASSED:
         return
-    if isinstance(case.found, Result):
+    if case.outcome is CaseOutcome.INCONCLUSIVE and (open_runs := format_open_runs(case.warnings)):
+        yield f"{open_runs}\n\nrerun     {case.command}"
+    elif isinstance(case.found, Result):
         for violation in case.found.violations:
             own = violation.follow_up and coverage_text.command(replace(case.found, follow_up=violation.follow_up))
             yield f"{format_counterexample(violation)}\n\nrerun     {own or case.command}"

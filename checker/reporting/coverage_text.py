@@ -157,6 +157,11 @@ def shows_loop(result: Result) -> bool:
     return trace.kind == "run" and trace.violated in result.temporal.undecided
 
 
+def may_need_time(result: Result) -> bool:
+    """Return whether a longer search might decide a result. No time settles an open run or a suspected loop."""
+    return result.standing is None and not shows_loop(result)
+
+
 def command(result: Result, *options: str) -> str:
     """Return the command that reproduces a result's violations or, without any, searches for longer.
 

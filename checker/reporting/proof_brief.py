@@ -19,6 +19,7 @@ from ..core.results.proof import (
     ProofNews,
     ProofOutcome,
 )
+from .open_runs import format_open_runs, format_other_warnings
 from .proof_text import (
     ProofReport,
     describe_other_sizes,
@@ -61,6 +62,9 @@ def brief_report(account: ProofReport, explain: Callable[[Trace], InductionGap])
     proof = account.proof
     if proof.outcome is not ProofOutcome.NOT_PROVED:
         return report(account)
+    if proof.open_runs and not (proof.failures or proof.interrupted):
+        blocks = [headline(proof), format_open_runs(proof.warnings), format_other_warnings(proof.warnings)]
+        return "\n\n".join(filter(None, blocks))
     rows = [("proved", ", ".join(proof.proved))] if proof.proved else []
     if run := format_refuting_run(proof):  # a reachable state says more than a counterexample to induction
         rows += limit_rows(proof)
@@ -182,7 +186,7 @@ def _gap_rows(trace: Trace, gap: InductionGap, name: str) -> Iterator[tuple[str,
 
 
 def _warning_rows(proof: Proof) -> Iterator[tuple[str, str]]:
-    for label in ("warning", "accepted"):
+    for label in ("warning", "accepted", "note"):
         yield from _rows(label, [warning.named for warning in proof.warnings if warning.label == label], MAX_WARNINGS)
 
 

@@ -59,6 +59,7 @@ def _outcomes(proof: Proof) -> dict[str, Any]:
         "reason": reason(proof),
         **warnings_as_data(proof.warnings),
         "violation": None if proof.violation is None else _violation(proof.violation),
+        "unconfirmed": next((json.loads(write(run.trace)) for run in proof.open_runs if run.trace), None),
         "interrupted": proof.interrupted,
         "failure": None if failure is None else _outcome(failure),
         "obligations": [_outcome(outcome) for outcome in proof.outcomes],

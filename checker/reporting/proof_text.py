@@ -20,9 +20,9 @@ from ...traces.export.text import export_text
 from ..core.results.proof import Answer, Obligation, ObligationResult, Proof, ProofOutcome
 from ..core.results.search_result import Violation, describe_assumptions
 from ..runtime.exit_status import ExitStatus
+from .open_runs import format_open_runs, format_other_warnings
 from .text import assumption_rows, format_counterexample, format_labelled_rows, format_titled_trace
 from .verdicts import colour_of, format_label
-from .warnings import format_warnings
 
 _SEVERITIES = {
     Answer.PROVED: ExitStatus.HOLDS,
@@ -59,7 +59,8 @@ def report(proof_report: ProofReport) -> str:
         _properties("invariants", proof.invariants, proof_report),
         _properties("lemmas", tuple(n for n in proof.lemmas if f"def {n}(" not in proof.inferred), proof_report),
         _inferred(proof),
-        format_warnings(proof.warnings),
+        format_other_warnings(proof.warnings),
+        format_open_runs(proof.warnings, export_text),
         format_proof_counterexample(proof),
         format_refuting_run(proof),
     ]
@@ -91,6 +92,8 @@ def reason(proof: Proof) -> str:
         return _describe_violation(proof, proof.violation)
     if proof.failures:
         return _with_others(_describe_counterexample(proof, proof.failures[0]), proof.failures)
+    if proof.open_runs:
+        return proof.open_runs[0].finding
     if proof.interrupted:
         return f"interrupted after {pluralise(len(proof.outcomes) - len(undecided), 'obligation')}"
     if undecided:

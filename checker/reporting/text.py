@@ -19,8 +19,8 @@ from ..core import Coverage, Result, StartState, StopReason, Verdict, Violation
 from ..core.results.result import NOT_RAISED
 from . import coverage_table, coverage_text, shards
 from .fallbacks import fallback_rows
+from .open_runs import format_open_runs, format_other_warnings
 from .verdicts import VERDICT_WIDTH, headline_label, verdict_label
-from .warnings import format_warnings
 from .wrapping import terminal_width
 
 MIN_STATES_FOR_AVERAGE = 100_000
@@ -33,8 +33,9 @@ def report(result: Result) -> str:
     statistics = _summary_table(result), bounds, shards.format_shards(result.usage.shards), _actions(result)
     counterexamples = (_format_with_command(result, violation) for violation in result.violations)
     runs = coverage_text.format_runs(result.coverage) if result.coverage and not result.violations else ""
-    blocks = [_format_verdicts(result), *counterexamples, format_unconfirmed(result), *statistics, runs]
-    blocks += [str(result.diagnosis or ""), format_warnings(result.warnings)]
+    blocks = [_format_verdicts(result), *counterexamples, format_unconfirmed(result)]
+    blocks += [format_open_runs(result.warnings, EXPORTERS["text"]), *statistics, runs]
+    blocks += [str(result.diagnosis or ""), format_other_warnings(result.warnings)]
     return "\n\n".join(block for block in blocks if block)
 
 
@@ -260,7 +261,7 @@ def _automatic_bounds_rows(result: Result, coverage: Coverage) -> Iterator[tuple
             yield "simulated", f"no violation in {coverage.walked:,} random steps{there} (not exhaustive){sizes}"
         if result.passing:
             yield "passes", coverage_text.command(replace(result, follow_up=result.passing))
-        if not coverage_text.shows_loop(result):
+        if coverage_text.may_need_time(result):
             yield "continue", coverage_text.command(result)
     if coverage.up_to and not result.violations:
         yield "up to", coverage_text.describe_lower(coverage)
@@ -318,8 +319,8 @@ def format_counterexample(violation: Violation, render: Callable[[Trace], str] =
 
 
 def format_unconfirmed(result: Result, render: Callable[[Trace], str] = EXPORTERS["text"]) -> str:
-    """Format the trace of what has been neither confirmed nor ruled out, if there is one."""
-    if result.unconfirmed is None:
+    """Format the trace of what has been neither confirmed nor ruled out, if there is one besides the open runs."""
+    if (result.standing or result).unconfirmed is None or result.unconfirmed is None:
         return ""
     why = "without real times" if result.unconfirmed.is_impossible else _MAY_REPEAT
     if coverage_text.shows_loop(result):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import click
 
+from ...traces import Replay, Replayed
 from ..core import Result, StopReason, Verdict
 from ..runtime.exit_status import ExitStatus
 
@@ -11,6 +12,13 @@ STATUSES = {
     Verdict.HOLDS: ExitStatus.HOLDS,
     Verdict.VIOLATED: ExitStatus.VIOLATED,
     Verdict.INCONCLUSIVE: ExitStatus.INCONCLUSIVE,
+}
+
+REPLAY_SEVERITIES = {
+    Replay.REPRODUCED: ExitStatus.VIOLATED,
+    Replay.FIXED: ExitStatus.HOLDS,
+    Replay.STALE: ExitStatus.ERROR,
+    Replay.INCONCLUSIVE: ExitStatus.INCONCLUSIVE,
 }
 
 _COLOURS = {ExitStatus.HOLDS: "green", ExitStatus.VIOLATED: "red"}
@@ -43,8 +51,8 @@ VERDICT_WIDTH = max(len(verdict.value) for verdict in Verdict)
 
 
 def is_unfinished(result: Result) -> bool:
-    """Return whether a limit or a budget has stopped a check, so that a job may choose to pass."""
-    return not result.exhaustive and result.stop_reason is not StopReason.WORKER_LOST
+    """Return whether a limit or a budget has stopped a check that has no failing run, so that a job may pass."""
+    return not (result.exhaustive or result.has_unrefuted_run) and result.stop_reason is not StopReason.WORKER_LOST
 
 
 def has_begun(result: Result) -> bool:
@@ -56,6 +64,13 @@ def has_begun(result: Result) -> bool:
         return False
     is_counted = result.stop_reason in (StopReason.STATES, StopReason.DEPTH, StopReason.WALKS)
     return any(result.actions.values()) or result.depth > (0 if is_counted else 1)
+
+
+def replay_status(replayed: Replayed) -> ExitStatus:
+    """Return the exit status of a replay. A plain run that is still possible shows no violation."""
+    if replayed.outcome is Replay.REPRODUCED and not replayed.shows_violation:
+        return ExitStatus.HOLDS
+    return REPLAY_SEVERITIES[replayed.outcome]
 
 
 def status(result: Result) -> ExitStatus:

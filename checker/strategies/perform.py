@@ -1,8 +1,8 @@
 """One search or batch of walks at fixed bounds, as a worker performs it.
 
 Suppose that `only(self.peers)` raises in a search with three nodes, and `bounds/failures.py` blames the size. The
-outcome is then a warning. But those bounds are not given up: the run is repeated without that step, so that a real bug
-with three nodes is still found.
+outcome is then a warning with that run. But those bounds are not given up: the search is repeated without that step, so
+that a real bug with three nodes is still found.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from dataclasses import replace
 from functools import partial
 
 from ...models.language import ModelError
-from ...models.language.diagnostics import Code, Diagnostic
+from ...models.language.diagnostics import Code, Diagnostic, FailingRun, checksum
 from ..core import (
     Doubt,
     LimitExceeded,
@@ -39,7 +39,7 @@ from ..ir.features import constant_invariants
 from ..runtime.deadline import Deadline
 from ..runtime.meter import measuring
 from .bounds.facts import Bounds
-from .bounds.failures import Dismissal, FailureJudge, replay_on_declared_clusters
+from .bounds.failures import FITS_HINT, Dismissal, FailureJudge, replay_on_declared_clusters
 from .bounds.remainders import list_remainders
 from .exhaustive import Engine, explore, run_on_engine
 from .network_levels import FIRST_ATTEMPT_SECONDS, TRACING_FACTOR
@@ -84,7 +84,8 @@ def _fall_back_at_limit(query: SearchQuery, attempt: Outcome) -> Outcome:
     if attempt.is_untraced and not (isinstance(run, Search) and run.is_initial):
         what = f"a property fails on the unbounded network{query.describe_changes(run.parameters)}"
         text = f"{what}, but its trace is too deep to try on the protocol's own network"
-        run = replace(run, shortfall=Diagnostic(text, Code.SKIPPED_BOUNDS, detail="deep-trace"))
+        failing = FailingRun(text, "check those bounds with -p")
+        run = replace(run, shortfall=Diagnostic(text, Code.SKIPPED_BOUNDS, detail="deep-trace", run=failing))
     if attempt.is_untraced or attempt.unfinished:
         return Outcome(run, fallback=TOO_MANY_STATES)
     return attempt
@@ -192,7 +193,10 @@ def _confirm_on_declared_clusters(query: SearchQuery, run: Search, result: Searc
     trace = replay_on_declared_clusters(run, violation.found)
     if not trace:
         what = f"{violation.name} fails, but not by the same steps with the declared clusters"
-        warning = f"skipped these bounds: {what}{query.describe_changes(run.parameters)}"
+        what += query.describe_changes(run.parameters)
+        text = f"skipped these bounds: {what}"
+        failing = FailingRun(what, FITS_HINT, violation.name, violation.found)
+        warning = Diagnostic(text, Code.SKIPPED_BOUNDS, detail=checksum(text), run=failing)
         return Outcome(run, invalid=warning, needs_declared=True)
     violation = replace(violation, found=verify_and_explain(trace), shortest=False)
     return Outcome(run, replace(result, parameters=trace.system.protocol.parameters, violations=(violation,)))

@@ -68,7 +68,7 @@ class UnconfirmedTrace(NotReducible):
         reason = f"on an unbounded network, which the protocol may not allow, {result.reason}"
         undecided = dict.fromkeys(result.properties, Verdict.INCONCLUSIVE)
         result = replace(result, properties=undecided, violations=(), exhaustive=False)
-        self.result = restate(result, [Doubt(reason, result.stop_reason)])
+        self.result = restate(result, [Doubt(reason, result.stop_reason, has_failure=True)])
 
 
 class SpuriousTrace(NotReducible):

@@ -81,6 +81,7 @@ class Code(StrEnum):
     UNCHECKED_LOG = "unchecked-log"
 
     UNUSED_ACCEPTANCE = "unused-acceptance"
+    NEEDLESS_ACCEPTANCE = "needless-acceptance"
     OTHER = "other"
     DOUBT = "doubt"
 
@@ -96,6 +97,51 @@ ENGINE_FALLBACKS = Code.ENGINE_FALLBACK, Code.RARE_FALLBACK
 REPLAY_CODES = Code.WEAKENED_TRACE, Code.EARLY_STOP, Code.MIXED_DESIGNS, Code.CONSTANT_FIELD
 """The codes that only the replay of a saved trace gives."""
 
+CHECKER_LIMITS = (
+    Code.UNCOMPARED_ASSUMPTION,
+    Code.LOOKUP_IN_GUARD,
+    Code.UNCONFIRMED_PROGRESS,
+    Code.DEFAULT_BOUNDS,
+    Code.BOUNDED_MESSAGES,
+    Code.BOUNDED_RETRANSMISSIONS,
+    Code.SKIPPED_BOUNDS,
+    Code.UNRAISED_BOUND,
+    Code.UNDECLARED_LIMIT,
+    Code.UNFINISHED_SEARCH,
+    Code.SIMULATED_LEADER_CHANGE,
+    Code.FINGERPRINT_COLLISION,
+    Code.ENGINE_FALLBACK,
+    Code.SYMMETRY_OFF,
+    Code.HIDDEN_ASYMMETRY,
+    Code.RECOMPUTED_CHECKPOINT,
+    Code.PARTIAL_RECOVERY,
+    Code.RECOVERY_NEEDS_HEADROOM,
+    Code.UNTIMED_RECOVERY,
+    Code.PARTIAL_TEMPORAL,
+    Code.BOUNDED_LOOP,
+    Code.UNTESTED_LOOP,
+    Code.INFERENCE_FAILED,
+    Code.BOUND_KEPT,
+    Code.UNPROVED_PROPERTY,
+)
+"""The codes that say what quorate cannot do or cannot tell. An upgrade may end one although the model is the same."""
+
+
+class FailingRun(NamedTuple):
+    """A run that fails, but may rest on something that the model does not declare.
+
+    Attributes:
+        finding: The failure, and what it may rest on.
+        remedy: The declarations that settle it either way.
+        name: The property or goal that fails, or an empty string.
+        trace: The `Trace`, or None if it was not reconstructed.
+    """
+
+    finding: str
+    remedy: str
+    name: str = ""
+    trace: Any = None
+
 
 class Diagnostic(str):
     """A warning. It is a `str` with its text, because `Result.warnings` holds strings.
@@ -106,6 +152,7 @@ class Diagnostic(str):
         place: The line that is responsible, if there is one.
         is_accepted: Whether the user has accepted it, so that it fails no strict check.
         detail: The word that tells it from other findings about the same subject, or an empty string.
+        run: The failing run that it reports, if any. Until the warning is accepted, the result is then no pass.
     """
 
     code: Code
@@ -113,6 +160,7 @@ class Diagnostic(str):
     place: Place | None
     is_accepted: bool
     detail: str
+    run: FailingRun | None
 
     def __new__(
         cls,
@@ -122,18 +170,24 @@ class Diagnostic(str):
         place: Place | None = None,
         is_accepted: bool = False,
         detail: str = "",
+        run: FailingRun | None = None,
     ) -> Diagnostic:
         warning = super().__new__(cls, text)
         warning.code, warning.subject, warning.place, warning.is_accepted = code, subject, place, is_accepted
         warning.detail = detail
+        warning.run = run
         return warning
 
     def __reduce__(self) -> tuple[Any, ...]:
-        return Diagnostic, (str(self), self.code, self.subject, self.place, self.is_accepted, self.detail)
+        return Diagnostic, (str(self), self.code, self.subject, self.place, self.is_accepted, self.detail, self.run)
+
+    def changed(self, **attributes: Any) -> Diagnostic:
+        """Return the same text with other attributes."""
+        return Diagnostic(self, **(vars(self) | attributes))
 
     def with_text(self, text: str) -> Diagnostic:
         """Return the same finding in other words."""
-        return Diagnostic(text, self.code, self.subject, self.place, self.is_accepted, self.detail)
+        return Diagnostic(text, **vars(self))
 
     @property
     def name(self) -> str:
@@ -148,11 +202,13 @@ class Diagnostic(str):
     def with_detail(self, detail: str) -> Diagnostic:
         """Return the same warning with a longer name."""
         whole = "/".join(_as_word(part) for part in (self.detail, detail) if part)
-        return Diagnostic(self, self.code, self.subject, self.place, self.is_accepted, whole)
+        return self.changed(detail=whole)
 
     @property
     def label(self) -> str:
         """The word that precedes it."""
+        if self.code is Code.NEEDLESS_ACCEPTANCE:
+            return "note"
         return "accepted" if self.is_accepted else "warning"
 
     @property
@@ -234,24 +290,30 @@ def parse_acceptances(texts: Iterable[str] | str) -> tuple[Acceptance, ...]:
     return tuple(dict.fromkeys(map(Acceptance.parse, [texts] if isinstance(texts, str) else texts)))
 
 
-def accept_warnings(
-    warnings: Iterable[Diagnostic], acceptances: Sequence[Acceptance], *, is_complete: bool
-) -> tuple[Diagnostic, ...]:
-    """Mark the accepted warnings. If the list `is_complete`, as that of a pass is, warn about needless acceptances."""
-    warnings = list(warnings)
-    for acceptance in acceptances if is_complete else ():
+def accept_warnings(warnings: Iterable[Diagnostic], acceptances: Sequence[Acceptance]) -> tuple[Diagnostic, ...]:
+    """Mark the accepted warnings."""
+    marked = []
+    for warning in warnings:
+        is_accepted = warning.is_accepted or any(acceptance.covers(warning) for acceptance in acceptances)
+        marked.append(warning.changed(is_accepted=is_accepted))
+    return tuple(marked)
+
+
+def add_unused(warnings: Sequence[Diagnostic], acceptances: Sequence[Acceptance]) -> tuple[Diagnostic, ...]:
+    """Add a warning or a note for each acceptance that matches none of the warnings of a pass."""
+    unused = []
+    for acceptance in acceptances:
         is_for_others = acceptance.code in (Code.UNUSED_ACCEPTANCE, Code.UNKNOWN_LOSS, *REPLAY_CODES)
         if is_for_others or any(map(acceptance.covers, warnings)):
             continue
         alike = [warning.name for warning in warnings if warning.code is acceptance.code]
         advice = f"did you mean {alike[0]}?" if alike else "remove it"
         text = f"{acceptance} is accepted, but there is no such warning; {advice}"
-        warnings.append(Diagnostic(text, Code.UNUSED_ACCEPTANCE, str(acceptance)))
-    marked = []
-    for warning in warnings:
-        is_accepted = warning.is_accepted or any(acceptance.covers(warning) for acceptance in acceptances)
-        marked.append(Diagnostic(warning, warning.code, warning.subject, warning.place, is_accepted, warning.detail))
-    return tuple(marked)
+        if acceptance.code in CHECKER_LIMITS:
+            unused.append(Diagnostic(text, Code.NEEDLESS_ACCEPTANCE, str(acceptance), is_accepted=True))
+        else:
+            unused.append(Diagnostic(text, Code.UNUSED_ACCEPTANCE, str(acceptance)))
+    return (*warnings, *accept_warnings(unused, acceptances))
 
 
 def name_line(place: Place) -> str:
@@ -262,6 +324,11 @@ def name_line(place: Place) -> str:
 def list_unaccepted(warnings: Iterable[Diagnostic]) -> list[Diagnostic]:
     """Return the warnings that fail a strict check."""
     return [warning for warning in warnings if not warning.is_accepted]
+
+
+def list_open_runs(warnings: Iterable[Diagnostic]) -> list[FailingRun]:
+    """Return the failing runs that the user has not accepted. No command may pass with one."""
+    return [warning.run for warning in list_unaccepted(warnings) if warning.run is not None]
 
 
 def select_warnings(warnings: Iterable[Diagnostic], *codes: Code) -> list[Diagnostic]:
@@ -276,9 +343,14 @@ def drop_warnings(warnings: Iterable[Diagnostic], code: Code, subjects: Iterable
 
 
 def distinct_causes(warnings: Iterable[Diagnostic]) -> tuple[Diagnostic, ...]:
-    """Return the warnings without repeats, and with only the first of those that skip bounds for the same cause."""
+    """Return the warnings without repeats, and with only the first of those that skip bounds for the same cause.
+
+    One with a failing run takes the place of one without.
+    """
     kept: dict[object, Diagnostic] = {}
     for warning in warnings:
         has_cause = warning.code is Code.SKIPPED_BOUNDS and warning.subject
-        kept.setdefault((warning.code, warning.subject) if has_cause else warning, warning)
+        key = (warning.code, warning.subject) if has_cause else warning
+        if key not in kept or (warning.run and not kept[key].run):
+            kept[key] = warning
     return tuple(kept.values())

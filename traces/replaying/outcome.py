@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import Enum
 
-from ...models.language.diagnostics import Diagnostic
+from ...models.language.diagnostics import Diagnostic, accept_warnings, list_open_runs, parse_acceptances
 from ..display.model_values import pluralise
 from ..export.stall import is_story
 from ..export.text import format_reason_lines, format_story_lines
@@ -20,12 +20,14 @@ class Replay(str, Enum):  # noqa: UP042 (StrEnum would change str())
 
     `FIXED`: neither the recorded steps nor detours around them lead to the violation. `STALE`: the trace uses
     names that the model lacks, exceeds its bounds, or has the same states under a changed property, so it is no
-    evidence either way.
+    evidence either way. `INCONCLUSIVE`: it would be fixed, but a weaker property or an undeclared limit may be the
+    cause.
     """
 
     REPRODUCED = "reproduced"
     FIXED = "fixed"
     STALE = "stale"
+    INCONCLUSIVE = "inconclusive"
 
     # Deprecated names. `Replayed.reason` tells the two cases apart: it is empty if every step was possible.
     NOT_POSSIBLE = FIXED
@@ -52,7 +54,7 @@ class Replayed:
         raised: Bounds that were raised to fit the trace.
         loop_defect: The reason that a lasso, whose steps are all possible, is no longer a counterexample.
         has_detours: Whether other steps stand in for some of the recorded ones.
-        warnings: Doubts that do not change the outcome.
+        warnings: Caveats. Only one with a `run` changes the outcome, until it is accepted.
         remarks: The parameters in which the trace and the model differ, and the value that was used.
         detours_reach: The step that no detour gets past, if that is later than `step`.
         lacks_message: Whether the `reason` is a message that is not in the network.
@@ -92,9 +94,26 @@ class Replayed:
                 return f"reproduced: {self._violation_text} after {pluralise(self.step, 'step')}{self._origin_text}"
             case Replay.STALE:
                 return f"stale: {f'step {self.step}, {self.action}: ' if self.action else ''}{self.reason}"
+            case Replay.INCONCLUSIVE:
+                return f"inconclusive: {list_open_runs(self.warnings)[0].finding}"
         if self.reason:
             return f"fixed: step {self.step}, {self.action}, is no longer possible: {self.reason}"
         return f"fixed: {_all_possible(self.recorded_length)}, and {self.loop_defect or self._fixed_text}"
+
+    def settled(self) -> Replayed:
+        """Return the final result, which is not fixed as long as a warning has an open run."""
+        if not self.is_gone:
+            return self
+        return replace(self, outcome=Replay.INCONCLUSIVE if list_open_runs(self.warnings) else Replay.FIXED)
+
+    def accept(self, *names: str) -> Replayed:
+        """Return a copy in which some warnings are accepted. Raises: `ModelError` for an unknown code."""
+        return replace(self, warnings=accept_warnings(self.warnings, parse_acceptances(names))).settled()
+
+    @property
+    def is_gone(self) -> bool:
+        """Whether the steps no longer lead to the violation, even if that may be no fix."""
+        return self.outcome in (Replay.FIXED, Replay.INCONCLUSIVE)
 
     @property
     def shows_violation(self) -> bool:

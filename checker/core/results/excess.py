@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from ....models.language import Protocol
-from ....models.language.diagnostics import Code, Diagnostic
+from ....models.language.diagnostics import Code, Diagnostic, FailingRun
 from ....models.language.errors import place_of_attribute
 from ....models.language.excess import NETWORK, name_excess
 from ....models.language.excuses import ExcusingModel
@@ -22,15 +22,21 @@ def describe_excess(protocol: Protocol, names: Collection[str]) -> Diagnostic:
     return _make_warning(protocol, names, f"{text}; {advise_on_kind(protocol, names)}", Code.UNUSUAL_BOUNDS)
 
 
-def warn_beyond(protocol: Protocol, names: Collection[str], finding: str, trace: Trace | None = None) -> Diagnostic:
-    """Return the warning of a pass about the steps that these parameters prune."""
-    run = ""
+def warn_beyond(protocol: Protocol, names: Collection[str], finding: str) -> Diagnostic:
+    """Return the warning of a pass that does not cover all the steps which these parameters prune."""
+    text = f"if steps may exceed {_list(names)}, {finding}; {advise_on_kind(protocol, names)}"
+    return _make_warning(protocol, names, text, Code.UNDECLARED_LIMIT)
+
+
+def warn_of_overrun(protocol: Protocol, names: Collection[str], finding: str, trace: Trace | None) -> Diagnostic:
+    """Return the warning for a run that exceeds these parameters and fails."""
     if trace is not None:
         used = trace.system.protocol.parameters
         finding += format_changes({name: used[name] for name in protocol.parameters}, protocol.parameters)
-        run = f". {describe_steps(trace)}"
-    text = f"if steps may exceed {_list(names)}, {finding}; {advise_on_kind(protocol, names)}{run}"
-    return _make_warning(protocol, names, text, Code.UNDECLARED_LIMIT)
+    name = trace.violated if trace else ""
+    run = FailingRun(f"if steps may exceed {_list(names)}, {finding}", advise_on_kind(protocol, names), name, trace)
+    warning = warn_beyond(protocol, names, finding).changed(run=run)
+    return warning.with_text(f"{warning}. {describe_steps(trace)}") if trace else warning
 
 
 def find_outgrown_specification(trace: Trace, exceeded: Collection[str] = ()) -> str:

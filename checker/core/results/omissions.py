@@ -3,8 +3,9 @@
 What the user can repair is a warning, which fails a strict check. A limit that is normal for a check is a line of its
 summary.
 
-Suppose that a literal `Range(0, 3)` overflows at `terms=4`. That search is skipped with a warning, since the user can
-write `Range(0, "terms")`. If `terms=4` merely has too many states, the summary says so under `left out`.
+Suppose that a literal `Range(0, 3)` overflows at `terms=4`. That search is skipped with a warning that has the run,
+since the user can write `Range(0, "terms")`. If `terms=4` merely has too many states, the summary says so under
+`left out`.
 
 A search is `too large` if one at those or lower bounds ran out of work, and `not tried` if the growth of smaller
 searches or the budget ruled it out. A higher bound is not listed if a finished search shows that it can add no state.
@@ -21,9 +22,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ....models.language import Place
 from ....models.language.diagnostics import ENGINE_FALLBACKS, Code, Diagnostic, checksum, select_warnings
-from ....models.semantics import Step, System
 from ....traces import Trace
 from ....traces.display.encoded_values import format_encoded_step
 from ....traces.display.model_values import format_bounds, format_changes
@@ -71,7 +70,8 @@ def list_gaps(log: Log, scope: Scope) -> Iterator[Diagnostic]:
             cause = cause.subject
         skipped.setdefault(cause, []).append(outcome)
     for outcomes in skipped.values():
-        invalid = _nearest(outcomes, log).invalid
+        failing = [outcome for outcome in outcomes if isinstance(outcome.invalid, Diagnostic) and outcome.invalid.run]
+        invalid = _nearest(failing or outcomes, log).invalid
         if isinstance(invalid, Diagnostic):
             yield invalid
         else:
@@ -105,23 +105,14 @@ def describe_unrefuted(trace: Trace, changed: str) -> Diagnostic:
         "protocol's own network has too many states"
     )
     advice = "let the handler ignore a repeat, or check those bounds with -p"
-    return describe_undecided(what, trace, advice, subject=f"repeats:{name}")
-
-
-def describe_undecided(what: str, trace: Trace, advice: str, subject: str, place: Place | None = None) -> Diagnostic:
-    """Return the warning for a failure that an experiment has neither confirmed nor removed, with its steps."""
     text = f"skipped these bounds: {what}; {advice}. {describe_steps(trace)}"
-    return Diagnostic(text, Code.SKIPPED_BOUNDS, subject, place)
+    return Diagnostic(text, Code.SKIPPED_BOUNDS, f"repeats:{name}")
 
 
 def describe_steps(trace: Trace) -> str:
     """Return the sentence that gives a trace within a warning."""
-    return describe_run(trace.system, [moment.step for moment in trace.moments])
-
-
-def describe_run(system: System, steps: Sequence[Step]) -> str:
-    """Return the same for steps that begin with the initial one."""
-    texts = [format_encoded_step(encode_step(system, step)) for step in steps]
+    system = trace.system
+    texts = [format_encoded_step(encode_step(system, moment.step)) for moment in trace.moments]
     numbered = [f"({number}) {text}" for number, text in enumerate(texts) if number or system.shape.initials]
     return f"The trace: {' '.join(numbered)}" if numbered else "That is in the initial state."
 

@@ -9,8 +9,11 @@ from typing import Any, Literal
 
 from ....models.language.diagnostics import (
     Diagnostic,
+    FailingRun,
     accept_warnings,
+    add_unused,
     as_diagnostics,
+    list_open_runs,
     list_unaccepted,
     parse_acceptances,
 )
@@ -223,6 +226,8 @@ class Proof:
     """The obligations of the induction. After a stop, some have no outcome."""
     is_strict: bool = field(default=False, kw_only=True)
     """Whether a warning that is not accepted makes it falsy. The `outcome` stays."""
+    is_final: bool = field(default=False, compare=False, repr=False, kw_only=True)
+    """Internal: whether the attempts are over. Until then, an open run must not send them after other lemmas."""
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "warnings", as_diagnostics(self.warnings))
@@ -242,12 +247,22 @@ class Proof:
         return cls(model, dict(parameters), invariants, (), (), 0.0, interrupted=True)
 
     def accept(self, *names: str) -> Proof:
-        """Return a copy in which some warnings are accepted, each by `CODE` or `CODE:SUBJECT`. The outcome stays.
+        """Return a copy in which some warnings are accepted, each by `CODE` or `CODE:SUBJECT`.
 
-        If it is proved, a name that matches no warning adds one. Raises: `ModelError` for an unknown code.
+        An accepted failing run no longer prevents a proof. If it is proved, a name that matches no warning adds one.
+
+        Raises: `ModelError` for an unknown code.
         """
-        is_complete = self.outcome is ProofOutcome.PROVED
-        return replace(self, warnings=accept_warnings(self.warnings, parse_acceptances(names), is_complete=is_complete))
+        acceptances = parse_acceptances(names)
+        proof = replace(self, warnings=accept_warnings(self.warnings, acceptances))
+        if proof.outcome is not ProofOutcome.PROVED:
+            return proof
+        return replace(proof, warnings=add_unused(proof.warnings, acceptances))
+
+    @property
+    def open_runs(self) -> list[FailingRun]:
+        """The failing runs that may rest on something undeclared, and that the user has not accepted."""
+        return list_open_runs(self.warnings) if self.is_final and not self.violation else []
 
     @property
     def unaccepted(self) -> tuple[Diagnostic, ...]:
@@ -266,11 +281,13 @@ class Proof:
 
     @property
     def answer(self) -> Answer:
-        """The overall status. An interrupted proof, or one without obligations, is never proved."""
+        """The overall status. A proof that is interrupted, has an open run or has no obligations is never proved."""
         answers = {outcome.answer for outcome in self.outcomes}
         if Answer.NOT_INDUCTIVE in answers or self.violation:
             return Answer.NOT_INDUCTIVE
-        return Answer.PROVED if answers == {Answer.PROVED} and not self.interrupted else Answer.UNKNOWN
+        if self.interrupted or self.open_runs:
+            return Answer.UNKNOWN
+        return Answer.PROVED if answers == {Answer.PROVED} else Answer.UNKNOWN
 
     @property
     def outcome(self) -> ProofOutcome:

@@ -7,12 +7,13 @@ from html import escape
 from typing import TYPE_CHECKING
 
 from ....models.language import ModelError
-from ....models.language.diagnostics import Diagnostic, accept_warnings, list_unaccepted, parse_acceptances
+from ....models.language.diagnostics import Diagnostic, accept_warnings, add_unused, list_unaccepted, parse_acceptances
 from ....models.language.excess import NETWORK
 from ....traces.display.model_values import format_keyword_call, show
 from ...plots import notebook
 from .diagnosis import Diagnosis, DisabledOptimisation
-from .search_result import SearchResult, Verdict
+from .search_result import SearchResult
+from .verdict import settle
 
 if TYPE_CHECKING:
     from ...plots.states import StateGraph
@@ -76,6 +77,8 @@ class Result(SearchResult):
         verdicts = {name: verdict.value for name, verdict in self.properties.items()}
         parts = [notebook.render_verdict(self.verdict.value, self.reason, details, verdicts)]
         parts += [notebook.render_counterexample(violation.name, violation.found) for violation in self.violations]
+        if self.unconfirmed:
+            parts.append(notebook.render_counterexample(self.unconfirmed.violated, self.unconfirmed))
         if self.levels and not (self.exhaustive or self.violations):  # the plot shows whether the search would end
             parts.append(notebook.render_plot(self.curves()))
         if self.diagnosis:
@@ -110,12 +113,15 @@ class Result(SearchResult):
         return rows
 
     def accept(self, *names: str) -> Result:
-        """Return a copy in which some warnings are accepted, each by `CODE` or `CODE:SUBJECT`. The verdict stays.
+        """Return a copy in which some warnings are accepted, each by `CODE` or `CODE:SUBJECT`.
 
-        In a pass, a name that matches no warning adds one. Raises: `ModelError` for an unknown code.
+        An accepted failing run no longer prevents a pass. In a pass, a name that matches no warning adds one.
+
+        Raises: `ModelError` for an unknown code.
         """
-        is_complete = self.verdict is Verdict.HOLDS
-        return replace(self, warnings=accept_warnings(self.warnings, parse_acceptances(names), is_complete=is_complete))
+        acceptances = parse_acceptances(names)
+        result = settle(replace(self, warnings=accept_warnings(self.warnings, acceptances)))
+        return replace(result, warnings=add_unused(result.warnings, acceptances)) if result else result
 
     @property
     def unaccepted(self) -> tuple[Diagnostic, ...]:
@@ -125,7 +131,8 @@ class Result(SearchResult):
     def named(self, model: str) -> Result:
         """Return a copy in which the result and its traces use the given model name."""
         violations = tuple(replace(v, found=v.found and replace(v.found, model=model)) for v in self.violations)
-        return replace(self, model=model, violations=violations)
+        unconfirmed = self.unconfirmed and replace(self.unconfirmed, model=model)
+        return replace(self, model=model, violations=violations, unconfirmed=unconfirmed)
 
     def curves(self) -> str:
         """Return an SVG plot of states, frontier size and throughput by depth.

@@ -5,12 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from enum import Enum
-from typing import TYPE_CHECKING, Any, Self
+from typing import TYPE_CHECKING, Any, NamedTuple, Self
 
-from ....models.language.diagnostics import (
-    Diagnostic,
-    as_diagnostics,
-)
+from ....models.language.diagnostics import Diagnostic, as_diagnostics
 from ....traces import Trace
 from ....traces.display.model_values import format_keyword_call
 from ...runtime.stop import StopReason
@@ -127,6 +124,17 @@ class Doubt:
     trace: Trace | None = None
     lacks_progress: bool = False
     """Whether the model never does something that a pass requires, as opposed to a search that fell short."""
+    has_failure: bool = False
+    """Whether some run fails, although there may be no `trace` of it."""
+
+
+class Standing(NamedTuple):
+    """The members of a result that its open runs have replaced. They return if the user accepts those runs."""
+
+    verdict: Verdict
+    reason: str
+    properties: Mapping[str, Verdict]
+    unconfirmed: Trace | None
 
 
 @dataclass(frozen=True)
@@ -160,7 +168,7 @@ class SearchResult:
     actions: Mapping[str, int]
     """The number of times each action, handler and fault was taken."""
     warnings: tuple[Diagnostic, ...] = ()
-    """Caveats that do not change the verdict, such as an action that was never taken. Each has a `code`."""
+    """Caveats, such as an action that was never taken. Each has a `code`. Only one with a `run` prevents a pass."""
     symmetry: tuple[str, ...] = ()
     """The clusters and symbol classes to which symmetry reduction was applied."""
     constraints: tuple[str, ...] = ()
@@ -210,7 +218,9 @@ class SearchResult:
     faults: tuple[str, ...] = field(default=(), compare=False)
     """Descriptions of the covered Byzantine faults, sync points, backups and fault conditions."""
     unconfirmed: Trace | None = field(default=None, compare=False, repr=False)
-    """A counterexample that has no real times, or that the protocol's own network neither confirmed nor ruled out."""
+    """A failing run that was neither confirmed nor ruled out, such as one that may rest on an undeclared limit."""
+    standing: Standing | None = field(default=None, compare=False, repr=False, kw_only=True)
+    """Internal: the verdict without the open runs, if they have replaced it."""
     doubts: tuple[Doubt, ...] = field(default=(), compare=False, repr=False)
     """Internal: the reasons that the verdict is not *holds*, apart from violations."""
     unexercised: tuple[str, ...] = field(default=(), compare=False, repr=False)
@@ -245,12 +255,19 @@ class SearchResult:
         return self.violations[0] if self.violations else None
 
     @property
+    def has_unrefuted_run(self) -> bool:
+        """Whether a run fails that is no violation, but is not ruled out either. An accepted one does not count."""
+        is_open = self.standing is not None  # only `settle` makes open runs count
+        return is_open or self.unconfirmed is not None or any(doubt.has_failure for doubt in self.doubts)
+
+    @property
     def covered(self) -> str:
         """A description of the explored part of the state space."""
+        searched = self.standing or self
         if not self.exhaustive:
-            return f"part of the state space: {self.reason}"
-        if self.verdict is Verdict.INCONCLUSIVE:
-            return self.reason
+            return f"part of the state space: {searched.reason}"
+        if searched.verdict is Verdict.INCONCLUSIVE:
+            return searched.reason
         seen = describe_state_space(self.constraints, self.any_messages, self.consumed)
         scope = describe_start(self.beginning) + describe_disabled(self.without)
         return seen + scope + describe_assumptions(self.assumptions)

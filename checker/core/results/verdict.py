@@ -4,6 +4,10 @@ Other code supplies evidence: the violations that an engine found, whether its s
 doubts. A pass needs a finished search. Only the functions here remove a doubt, and none of them can restore a pass
 without other evidence.
 
+A failing run that may rest on something undeclared travels as a warning with a `run`, since the search goes on and a
+later violation outranks it. `settle` has the last word on every result: no such run leaves a pass, unless the user has
+accepted its warning.
+
 For example, a search may finish without a violation while a required one beside it loses its worker. The log then
 yields a doubt, and the result is inconclusive. Had either found a violation, that would stand whatever the doubts.
 """
@@ -12,14 +16,18 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
+from typing import TypeVar
 
+from ....models.language.diagnostics import list_open_runs
 from ....traces.display.model_values import format_bounds, pluralise
 from ...runtime.stop import COMPLETED, StopReason
 from ..runs import Log, Outcome, Scope, Search
 from ..statistics import Statistics
 from .claims import build_coverage, merge_usage
 from .omissions import is_unrefuted, list_fallbacks, list_gaps, list_simulated, list_unfinished, list_unraised
-from .search_result import Doubt, SearchResult, Verdict, collect_pruned
+from .search_result import Doubt, SearchResult, Standing, Verdict, collect_pruned
+
+R = TypeVar("R", bound=SearchResult)
 
 UNDECIDED = Verdict.INCONCLUSIVE
 """The verdict with which a result is created."""
@@ -56,6 +64,34 @@ def decide(
     if not (result.exhaustive or passes_on_sample):
         return _withdraw(result, (Doubt(NO_EVIDENCE),))
     return replace(result, verdict=Verdict.HOLDS)
+
+
+def settle(result: R, expected: str = "") -> R:
+    """Return the final result, which is inconclusive if it has an open run and no unexpected violation.
+
+    Call it again after warnings have been accepted.
+    """
+    if result.standing is not None:
+        result = replace(result, **result.standing._asdict(), standing=None)
+    elif any(violation.name != expected for violation in result.violations):
+        return result
+    runs = list_open_runs(result.warnings)
+    if not runs:
+        return result
+    names = {run.name for run in runs}
+    is_general = not names <= result.properties.keys()  # a step fails, so no property is known to hold after it
+    properties = dict(result.properties)
+    for name, verdict in result.properties.items():
+        if verdict is Verdict.HOLDS and (is_general or name in names):
+            properties[name] = Verdict.INCONCLUSIVE
+    return replace(
+        result,
+        verdict=Verdict.INCONCLUSIVE,
+        reason=runs[0].finding,
+        properties=properties,
+        unconfirmed=result.unconfirmed or next((run.trace for run in runs if run.trace), None),
+        standing=Standing(result.verdict, result.reason, result.properties, result.unconfirmed),
+    )
 
 
 def restate(result: SearchResult, doubts: Sequence[Doubt], expected: str = "") -> SearchResult:
@@ -136,7 +172,7 @@ def _doubts_about(log: Log, expected: str) -> Iterator[Doubt]:
     for result in log.results:
         for violation in result.violations:
             if violation.name != expected:
-                yield Doubt(f"{violation.name} is violated with {format_bounds(result.parameters)}")
+                yield Doubt(f"{violation.name} is violated with {format_bounds(result.parameters)}", has_failure=True)
 
 
 def doubt_unconfirmed(outcome: Outcome) -> Doubt:

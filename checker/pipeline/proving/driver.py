@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 
 from ....models.language import ModelError, Protocol
-from ....models.language.diagnostics import Code, Diagnostic, with_distinct_names
+from ....models.language.diagnostics import Code, Diagnostic, FailingRun, with_distinct_names
 from ....models.language.parameters import dependent_parameters
 from ....models.language.proofs import proof_ghosts
 from ...core import ModelFailed, SelfCheckFailed, Statistics, Stop, StopReason, Violation
@@ -227,7 +227,9 @@ class ProofDriver:
             # A command that names invariants reports its failed obligation in this case, and scripts rely on that.
             if is_proved or self._request.invariants is None:
                 raise evidence
-            note = Diagnostic(f"a reachable step fails: {describe_error(evidence)}", Code.FAILING_STEP)
+            finding = f"a reachable step fails: {describe_error(evidence)}"
+            run = FailingRun(finding, "correct that step", trace=evidence.found)
+            note = Diagnostic(finding, Code.FAILING_STEP, run=run)
             return result._replace(notes=(*result.notes, note))
         if evidence is not None and is_proved and not has_ghosts and self._contradicts(evidence, proof):
             raise SelfCheckFailed(
@@ -283,6 +285,7 @@ class ProofDriver:
                 (*self._warnings, *proof.warnings, *result.notes, *model_caveats(model.program))
             ),
             elapsed_seconds=time.monotonic() - self._started,
+            is_final=True,
         )
 
 

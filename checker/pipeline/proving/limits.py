@@ -2,7 +2,7 @@
 
 With `held: Annotated[int, Range(0, "permits")]`, the induction assumes `held <= permits`. If that is what the protocol
 should enforce, the proof would assume its own claim. So the solver must show that no step exceeds `permits`. Failing
-that, a search takes those steps, and the proof gets a violation or a warning.
+that, a search takes those steps, and the proof gets a violation, an open run or a warning.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from ....models.language.excess import excess_of, name_excess
 from ....models.language.protocol import Extension, as_instance_of, with_extension
 from ...core import ModelFailed, Violation
 from ...core.counterexamples.keeping import Kept, keep_violation, keeping
-from ...core.results.excess import describe_excess, warn_beyond
+from ...core.results.excess import describe_excess, warn_beyond, warn_of_overrun
 from ...core.results.proof import Answer, Proof
 from ...engines.symbolic.deadline import LimitReached
 from ...engines.symbolic.prove import Prover
@@ -62,9 +62,9 @@ def check_limits(proof: Proof, prover: Prover, search: ViolationSearch) -> Proof
         if group & observed:  # the others have had their warning
             names &= observed
         if isinstance(found, Violation):
-            warnings.append(warn_beyond(protocol, names or observed, f"{found.name} is violated", found.found))
+            warnings.append(warn_of_overrun(protocol, names or observed, f"{found.name} is violated", found.found))
         elif isinstance(found, ModelFailed):
-            warnings.append(warn_beyond(protocol, names or observed, found.what, found.found))
+            warnings.append(warn_of_overrun(protocol, names or observed, found.what, found.found))
         elif invariants == search.goal.searched and (uncovered := _list_uncovered(names, proof, prover)):
             finding = "the proof does not cover them, and its lemmas do not rule them out"
             warnings.append(warn_beyond(protocol, uncovered, finding))

@@ -8,14 +8,14 @@ from enum import Enum
 from typing import NamedTuple
 
 from ....models.language import ModelError, Place
-from ....models.language.diagnostics import Acceptance, Diagnostic, accept_warnings, list_unaccepted
-from ....traces import Replay, Replayed, Trace
+from ....models.language.diagnostics import Acceptance, Diagnostic, list_unaccepted
+from ....traces import Replayed, Trace
 from ....traces.display.model_values import format_bounds, pluralise, show
 from ...core import Result, Verdict
 from ...core.results.proof import Proof, ProofOutcome
 from ...runtime.exit_status import ExitStatus
 from ..proof_text import PROOF_STATUSES, describe_scope
-from ..verdicts import STATUSES, has_begun, is_unfinished
+from ..verdicts import STATUSES, has_begun, is_unfinished, replay_status
 from .review import ChangeReview
 
 CaseResult = Result | Proof | Replayed | ChangeReview | ModelError
@@ -43,7 +43,11 @@ class CaseOutcome(Enum):
     @classmethod
     def of(cls, verdict: Verdict | ProofOutcome) -> CaseOutcome:
         """Return the outcome of a verdict if no violation is expected."""
-        status = STATUSES[verdict] if isinstance(verdict, Verdict) else PROOF_STATUSES[verdict]
+        return cls.with_status(STATUSES[verdict] if isinstance(verdict, Verdict) else PROOF_STATUSES[verdict])
+
+    @classmethod
+    def with_status(cls, status: ExitStatus) -> CaseOutcome:
+        """Return the outcome that an exit status stands for."""
         return next(outcome for outcome in cls if outcome.status is status)
 
 
@@ -84,7 +88,7 @@ class ReportCase:
     is_strict: bool = False
     """Whether a warning turns a pass into an error."""
     allows_inconclusive: bool = False
-    """Whether a check passes that a limit or its budget has ended without a violation."""
+    """Whether a check passes that a limit or its budget has ended without a failing run."""
     remedy: NextStep | None = None
     """The next step, if there is a better one than `command`."""
     place: Place | None = None
@@ -122,9 +126,7 @@ class ReportCase:
         found = self.found
         if isinstance(found, ModelError) or not acceptances:
             return self
-        is_complete = isinstance(found, Result | Proof) and _outcome(found) is CaseOutcome.PASSED
-        warnings = accept_warnings(found.warnings, acceptances, is_complete=is_complete)
-        return replace(self, found=replace(found, warnings=warnings))
+        return replace(self, found=found.accept(*map(str, acceptances)))
 
     @property
     def fails_on_warnings(self) -> bool:
@@ -172,10 +174,8 @@ def _outcome(found: CaseResult) -> CaseOutcome:
     match found:
         case ModelError():
             return CaseOutcome.ERROR
-        case Replayed(outcome=Replay.STALE):
-            return CaseOutcome.ERROR
         case Replayed():
-            return CaseOutcome.VIOLATED if found.shows_violation else CaseOutcome.PASSED
+            return CaseOutcome.with_status(replay_status(found))
         case ChangeReview():
             return CaseOutcome.VIOLATED if found.is_weakened else CaseOutcome.PASSED
         case Proof():

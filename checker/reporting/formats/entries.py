@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import json
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from typing import Any
 
@@ -82,11 +82,14 @@ def report_entries(case: ReportCase) -> tuple[ReportEntry, ...]:
                 entries = tuple(
                     replace(entry, is_cut_short=entry.outcome is CaseOutcome.INCONCLUSIVE) for entry in entries
                 )
+            if result.standing is not None:
+                entries = _with_open_runs(entries, result.warnings)
             if case.passes_unfinished:
                 entries = tuple(replace(entry, outcome=CaseOutcome.PASSED) for entry in entries)
             return _apply_expectation(case, entries) if case.known else entries
         case Proof() as proof:
-            return tuple(_proof_entries(proof))
+            entries = tuple(_proof_entries(proof))
+            return _with_open_runs(entries, proof.warnings) if proof.open_runs else entries
         case ChangeReview() as review:
             table = replace(review.place, file=repository_path(review.place.file))
             message = f"{review.label}: {review}" if review.is_weakened else str(review)
@@ -137,6 +140,22 @@ def _result_entries(result: Result) -> Iterator[ReportEntry]:
         yield ReportEntry(
             "deadlock", CaseOutcome.of(result.verdict), f"no deadlock was found: {printable(result.reason)}"
         )
+
+
+def _with_open_runs(entries: Iterable[ReportEntry], warnings: Iterable[Diagnostic]) -> tuple[ReportEntry, ...]:
+    """Give each open run to the entry of its property, or else to one of its own."""
+    by_name = {entry.name: entry for entry in entries}
+    taken = {entry.name for entry in by_name.values() if entry.failed}
+    for warning in list_unaccepted(warnings):
+        if (run := warning.run) is None:
+            continue
+        name = printable(run.name)
+        if name not in by_name or name in taken:
+            name = printable(warning.name)
+        taken.add(name)
+        message = printable(f"{run.finding}; {run.remedy} [{warning.name}]")
+        by_name[name] = ReportEntry(name, CaseOutcome.INCONCLUSIVE, message, run.trace, locate_warning(warning))
+    return tuple(by_name.values())
 
 
 def _withdraw_pass(entry: ReportEntry) -> ReportEntry:

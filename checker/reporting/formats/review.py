@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import NamedTuple
 
 from ....models.language import Place
-from ....models.language.diagnostics import Diagnostic
+from ....models.language.diagnostics import Diagnostic, accept_warnings, parse_acceptances
 
 
 class WeakeningReport(NamedTuple):
@@ -50,6 +50,10 @@ class ChangeReview:
         if self.is_weakened:
             return texts
         return "; ".join([f"accepted: {texts}" if texts else "no weakening", *self.notes])
+
+    def accept(self, *names: str) -> ChangeReview:
+        """Return a copy in which some warnings are accepted."""
+        return replace(self, warnings=accept_warnings(self.warnings, parse_acceptances(names)))
 
     def explain(self) -> Iterator[str]:
         """Yield the states and steps that show the weakenings, and the way to accept them."""

@@ -5,9 +5,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager, suppress
-from enum import Enum, auto
 from itertools import islice
-from random import Random
 from types import CodeType, FrameType
 from typing import Any
 
@@ -24,15 +22,13 @@ from ....models.semantics.walks import advance
 from ....traces import Trace
 from ....traces.replaying.verify import retake
 from ...core.source_files import raising_line
-from ..vacuity.walks import list_initial_moments, take_walk
+from ..vacuity.walks import list_initial_moments
 
 SLACK = 6
 """The amount by which literal ranges are widened."""
 
 WIDENED_STATES = 200
 """The states after an overflow in which the properties are evaluated."""
-
-WALKS = 8
 
 DIVE_STEPS = 20
 """The steps that take about as long as a dive towards a recovery goal."""
@@ -70,15 +66,6 @@ def find_violation_with_wider_ranges(trace: Trace, names: Collection[str] | None
     return next((name for name in violated if name != ignored), "")
 
 
-class Experiment(Enum):
-    """The outcome of the search for an operation."""
-
-    SUCCEEDS = auto()
-    NEVER_SUCCEEDS = auto()
-    """It fails there too, or no state runs it."""
-    UNDECIDED = auto()
-
-
 class OperationSearch:
     """A search for a state of `system` in which an operation runs. A `place` without a column stands for its line.
 
@@ -97,32 +84,20 @@ class OperationSearch:
         self._has_failed = False
         self._steps = 0
 
-    def run(self, guide: Trace | None, max_steps: int) -> Experiment:
-        """Find out whether the operation runs without failing.
+    def never_succeeds(self, guide: Trace | None, max_steps: int) -> bool:
+        """Return whether the operation fails here too, or no state runs it.
 
-        It first follows a `guide` as far as the system allows, and then searches all states. Random walks come last.
+        It first follows a `guide` as far as the system allows, and then searches all states.
         """
         with self._tracing():
             for state in self._follow(guide):
                 self._expand(state)
-                if self._outcome is not Experiment.UNDECIDED:
-                    return self._outcome
+                if self._has_run or self._has_failed:
+                    return self._has_failed
             for _ in BreadthFirst[State | None]([None], self._expand):
-                if self._outcome is not Experiment.UNDECIDED or self._steps > max_steps:
-                    break
-            else:  # there is no other state
-                return Experiment.SUCCEEDS if self._outcome is Experiment.SUCCEEDS else Experiment.NEVER_SUCCEEDS
-            for state in self._walk():
-                if self._outcome is not Experiment.UNDECIDED:
-                    break
-                self._expand(state)
-        return self._outcome
-
-    @property
-    def _outcome(self) -> Experiment:
-        if self._has_failed:
-            return Experiment.NEVER_SUCCEEDS
-        return Experiment.SUCCEEDS if self._has_run else Experiment.UNDECIDED
+                if self._has_run or self._has_failed or self._steps > max_steps:
+                    return self._has_failed
+        return self._has_failed or not self._has_run
 
     def _follow(self, guide: Trace | None) -> Iterator[State | None]:
         yield None
@@ -141,12 +116,6 @@ class OperationSearch:
                     state = tried.state
                     break
         yield state
-
-    def _walk(self) -> Iterator[State | None]:
-        random = Random(0)
-        initial = list_initial_moments(self._system)
-        for _ in range(WALKS if initial else 0):
-            yield from (moment.state for moment in take_walk(self._system, random.choice(initial), random))
 
     def _expand(self, state: State | None) -> list[State | None]:
         """Run all code of a state and its steps, and return its successors."""

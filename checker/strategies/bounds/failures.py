@@ -1,21 +1,17 @@
-"""Decide whether a failure at changed bounds counts, or says only that the model is not meant for those bounds.
+"""Decide whether a failure at changed bounds is a violation, or may only say that the model is not meant for them.
 
     only(self.peers)     # fails with three nodes, and succeeds with the declared two: the size is to blame
     votes[len(votes)]    # fails in a tie, which the declared three voters never have: it counts
 
-The source can only suggest an explanation. A failure is dismissed once an experiment has removed it, and every other
-counts as it would at the declared bounds. If the experiment is undecided, the warning shows the trace.
-
-A failure is dismissed if it:
+Only the author knows which bounds are meant, so a dismissed failure is no pass. Its warning has the run, which makes
+the check inconclusive and asks for `@fits`. The search goes on without those bounds. A failure is dismissed if it:
 
 - depends only on sizes, ranks and literals, or is an operation other than `raise` and `assert` in a smaller cluster,
-  and the same operation runs and succeeds at the declared sizes;
+  unless the same operation fails at the declared sizes too, or never runs there;
 - occurs in every initial state, but not at the declared bounds;
 - exceeds a literal range, and no property fails in the next `WIDENED_STATES` states once the range is `SLACK` wider;
 - maps to a state beyond a literal range of the specification, which allows the step without that range;
 - is a stuck state from which a step exceeds a literal range, and which recovers once all those are `SLACK` wider.
-
-The warning also shows the trace if a goal outside the compiled subset raises an error.
 """
 
 from __future__ import annotations
@@ -26,7 +22,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from ....models.language import Fifo, ModelError, Place, Protocol, rank
-from ....models.language.diagnostics import Code, Diagnostic, name_line
+from ....models.language.diagnostics import Code, Diagnostic, FailingRun, name_line
 from ....models.language.never import NeverInvariant
 from ....models.language.protocol import as_instance_of, with_never
 from ....models.language.recovery import RecoveryGoal
@@ -35,12 +31,11 @@ from ....models.semantics.evaluator import violated_properties
 from ....models.semantics.properties import properties
 from ....models.semantics.recovery import Undecided
 from ....traces import Trace
-from ....traces.display.model_values import format_bounds, format_changes
+from ....traces.display.model_values import format_changes
 from ....traces.replaying.recovery import recovery_checker
 from ...core import ModelFailed, Parameters, Violation, assertion_place
 from ...core.failures import E, amend
 from ...core.results.excess import find_outgrown_specification
-from ...core.results.omissions import describe_undecided
 from ...core.runs import Run, Search
 from ...core.source_files import locate_exception
 from ...frontend import compile_model
@@ -56,10 +51,17 @@ from ...ir.size_failures import (
 from ...reduction.abstraction import abstract_network
 from ..traces.declared_clusters import replay_with_sizes
 from . import adjust
-from .experiments import Experiment, OperationSearch, find_violation_with_wider_ranges
+from .experiments import OperationSearch, find_violation_with_wider_ranges
 from .facts import Bounds
 
-FITS_HINT = "if the model is not meant for them, declare that with @fits"
+FITS_HINT = "correct the model if it has to work with these bounds, and otherwise say so with @fits"
+
+_OVERFLOW_HINT = (
+    "if the protocol must keep to that bound it has a bug; otherwise give the bound a parameter, "
+    "or declare the valid bounds with @fits"
+)
+
+_SKIPPED = "skipped these bounds"
 
 STEPS_AT_DECLARED_BOUNDS = 40_000
 STEPS_AT_OTHER_BOUNDS = 4_000
@@ -86,8 +88,6 @@ class _Site(NamedTuple):
     sizes: Collection[str]
     parameters: Parameters
     trace: Trace | None
-    is_only_suspected: bool = False
-    """Whether the operation may also depend on the run."""
 
 
 @dataclass(frozen=True)
@@ -117,12 +117,12 @@ class FailureJudge:
             return dismissal
         counted = amend(error, suffix=changed)
         if not isinstance(counted, ModelFailed):  # the model cannot even be built
-            return _skip(counted.what, counted.code)
+            return Dismissal(Diagnostic(f"{_SKIPPED}: {counted.what}", Code.SKIPPED_BOUNDS, counted.code))
         trace = counted.found
         if isinstance(run, Search) and run.stands_for is not None:
             if trace and not counted.is_overflow and replay_on_declared_clusters(run, trace):
                 return counted
-            return _skip(f"{counted.what}; {FITS_HINT}", counted.place, trace)
+            return _doubt_failure(counted.what, FITS_HINT, counted.place, trace)
         if counted.exceeds_limit:
             return counted
         if not counted.is_overflow:
@@ -131,7 +131,7 @@ class FailureJudge:
             because = f"the overflow hides a bug: if the range is widened, {violated} is then violated"
             advice = "widen the range to get that counterexample, and correct the protocol"
             return amend(counted, because=because, instead=advice)
-        return _skip(counted.what, counted.place, trace)
+        return _doubt_failure(counted.what, _OVERFLOW_HINT, counted.place, trace)
 
     def dismiss_or_raise(self, error: ModelError, run: Run) -> Dismissal:
         """Return the reason that an error in a run does not count. Raises: the error, if it does."""
@@ -171,9 +171,7 @@ class FailureJudge:
             what = f"{failure.name} fails{changed}"
             subject = f"{cluster}:{failure.name}"
         advice = f"if it has to work with {parameters[cluster]} {cluster} it has a bug, and otherwise say so with @fits"
-        if failure.found is None:
-            return _skip(f"{what}; {advice}", subject)
-        return Dismissal(describe_undecided(what, failure.found, advice, subject))
+        return _doubt_failure(what, advice, subject, failure.found)._replace(traces=())
 
     def _dismiss_violation(self, violation: Violation, changed: str) -> Dismissal | None:
         trace = violation.found
@@ -196,11 +194,11 @@ class FailureJudge:
         if spec := find_outgrown_specification(trace):
             what = f"a step exceeds a literal range of {spec}{changed}, so {violation.name} is not checked there"
             advice = "if the protocol must keep to that range it has a bug, and otherwise give the range a parameter"
-            return Dismissal(describe_undecided(what, trace, advice, subject=f"ranges:{violation.name}"), (trace,))
+            return _doubt_failure(what, advice, f"ranges:{violation.name}", trace)
         # The check has evaluated it in the initial states of the declared bounds, where it holds.
         if _fails_in_every_initial_state(trace):
             cause = f"{violation.name} fails in every initial state"
-            return _skip(f"{cause}{changed}; {FITS_HINT}", cause, trace)
+            return _doubt_failure(f"{cause}{changed}", FITS_HINT, cause, trace)
         return None
 
     def _recover_with_wider_ranges(self, trace: Trace, changed: str) -> Dismissal | None:
@@ -217,9 +215,10 @@ class FailureJudge:
             stuck = checker.with_wider_ranges.find_stuck(state)
         except (Undecided, PropertyFailed):
             what = f"{name} is unreachable{changed}, and the search with wider literal ranges did not finish"
-            return Dismissal(describe_undecided(what, trace, advice, subject=f"ranges:{name}"))
+            return _doubt_failure(what, advice, f"ranges:{name}", trace)._replace(traces=())
         if stuck is None:
-            return _skip(f"{name} is unreachable because a step would exceed a literal range{changed}; {advice}", name)
+            what = f"{name} is unreachable because a step would exceed a literal range{changed}"
+            return _doubt_failure(what, advice, name, trace)._replace(traces=())
         if (failed := stuck.search.system.failure) is None:
             return None
         error = amend(ModelFailed(None, failed.cause, failed.step.name), suffix=changed)
@@ -234,7 +233,7 @@ class FailureJudge:
         site = _Site(error.what, place, place, (), parameters, trace)
         if trace is not None and trace.kind == "run":  # it ends in a state in which the goal raises the error
             if (with_goal := self._compile_goal(place)) is None:
-                return site._replace(sizes=self._changed(parameters, self.bounds.clusters), is_only_suspected=True)
+                return site._replace(sizes=self._changed(parameters, self.bounds.clusters))
             program = with_goal
         is_explicit = is_explicit_failure(program, place)
         if is_explicit:
@@ -275,7 +274,7 @@ class FailureJudge:
         return [name for name, value in self.bounds.declared.items() if name in names and parameters[name] != value]
 
     def _run_at_declared_sizes(self, site: _Site | None) -> Dismissal | None:
-        """Dismiss a failure if the same operation runs, and succeeds, once the sizes that it reads are as declared."""
+        """Dismiss a failure if the same operation may succeed once the sizes that it reads are as declared."""
         if site is None or not site.sizes:
             return None
         declared = {name: self.bounds.declared[name] for name in site.sizes}
@@ -284,19 +283,9 @@ class FailureJudge:
         system = System(protocol if is_ordered else abstract_network(protocol) or protocol)
         is_declared = not self._changed(protocol.parameters, set(protocol.parameters) - set(self.bounds.on_messages))
         search = OperationSearch(system, site.operation, site.place, self.goal)
-        experiment = search.run(site.trace, STEPS_AT_DECLARED_BOUNDS if is_declared else STEPS_AT_OTHER_BOUNDS)
-        if experiment is Experiment.NEVER_SUCCEEDS:
+        if search.never_succeeds(site.trace, STEPS_AT_DECLARED_BOUNDS if is_declared else STEPS_AT_OTHER_BOUNDS):
             return None  # the failure counts
-        is_explained = experiment is Experiment.SUCCEEDS and not site.is_only_suspected
-        if is_explained or site.trace is None:
-            return _skip(f"{site.what}; {FITS_HINT}", site.place, site.trace)
-        doubt = "the sizes may not be the cause"
-        if experiment is Experiment.UNDECIDED:
-            doubt = f"no run with {format_bounds(declared)} got there"
-        warning = describe_undecided(
-            f"{site.what} at {site.place}, and {doubt}", site.trace, FITS_HINT, name_line(site.place), site.place
-        )
-        return Dismissal(warning, (site.trace,))
+        return _doubt_failure(site.what, FITS_HINT, site.place, site.trace)
 
     def _with_sizes(self, parameters: Parameters, sizes: Parameters) -> Protocol:
         """Return the protocol with some bounds set, or with all as declared if it does not allow that."""
@@ -306,10 +295,12 @@ class FailureJudge:
         return type(self.bounds.protocol)(**lowered)
 
 
-def _skip(text: str, subject: object, trace: Trace | None = None) -> Dismissal:
+def _doubt_failure(finding: str, remedy: str, subject: Place | str | None, trace: Trace | None) -> Dismissal:
+    """Return the dismissal of a failing run. It leaves the check inconclusive until the user settles it."""
     place = subject if isinstance(subject, Place) else None
     name = name_line(place) if place else str(subject or "")
-    warning = Diagnostic(f"skipped these bounds: {text}", Code.SKIPPED_BOUNDS, name, place)
+    run = FailingRun(finding, remedy, trace.violated if trace else "", trace)
+    warning = Diagnostic(f"{_SKIPPED}: {finding}; {remedy}", Code.SKIPPED_BOUNDS, name, place, run=run)
     return Dismissal(warning, (trace,) if trace else ())
 
 

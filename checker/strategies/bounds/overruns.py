@@ -31,7 +31,7 @@ from ....models.semantics import Kind, Step, System
 from ....traces import Trace
 from ....traces.display.model_values import format_source_path
 from ... import ir
-from ...core.results.excess import find_outgrown_specification, warn_beyond
+from ...core.results.excess import find_outgrown_specification, warn_of_overrun
 from ...definitions.compiled import source_name
 from ...frontend import compile_model
 from ...ir.parameter_flow import Located, ParameterFlow
@@ -51,7 +51,7 @@ def excuse_overrun(protocol: Protocol, names: Collection[str], trace: Trace | No
     if trace is None:
         return None
     if spec := find_outgrown_specification(trace, names):
-        return Excuse(warn_beyond(protocol, names, f"they leave the types of {spec}", trace), frozenset(names))
+        return Excuse(warn_of_overrun(protocol, names, f"they leave the types of {spec}", trace), frozenset(names))
     return excuse_partial_room(protocol, names, trace)
 
 
@@ -66,7 +66,7 @@ def excuse_partial_room(protocol: Protocol, names: Collection[str], trace: Trace
         reason = run.find_doubt()
         if reason and not fails_at_higher_value(trace, name):
             failure = "a step fails" if trace.kind == "error" else f"{trace.violated} is violated"
-            return Excuse(warn_beyond(protocol, [name], f"{failure}, but {reason}", trace), run.related)
+            return Excuse(warn_of_overrun(protocol, [name], f"{failure}, but {reason}", trace), run.related)
     return None
 
 

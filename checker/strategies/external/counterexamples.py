@@ -29,7 +29,7 @@ from ...engines.external.shortening import Shortener
 from ...nodes.lifetime import asking_until
 from ...runtime.deadline import Deadline
 from .jobs import Counterexample, Selection
-from .premises import warn_of_failure
+from .premises import find_premise, warn_of_failure
 
 ATTEMPTS = 3
 """The number of times that a counterexample is run again, since a node with threads may give a rare reply."""
@@ -83,7 +83,12 @@ class FoundRun:
         if self._shortener is not None and self._shortener.steps:
             steps = self._shortener.steps
             silence = self._shortener.silence
-        return warn_of_failure(self._problem.system, self._name, steps, silence)
+        premise = find_premise(self._problem.system, steps, silence)
+        if not premise:
+            return None
+        trace = self.finish().trace
+        assert trace is not None
+        return warn_of_failure(premise, trace, silence)
 
     def finish(self) -> Finding:
         """Return the verified trace. Raises: `ModelError` if the node does not repeat it."""

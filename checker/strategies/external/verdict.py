@@ -256,7 +256,7 @@ class Evidence:
 
     def _review_sample(self, result: SearchResult, problem: Problem, activity: Activity) -> SearchResult:
         """Add the reason that an unfinished check has tested nothing, since a job may pass on such a result."""
-        if self.simulation and not self.has_clocks:
+        if self.simulation and not (self.has_clocks or self.untraced):
             return result
         gaps = list(self._list_sample_gaps(problem, activity))
         result = replace(result, warnings=(*result.warnings, *(gap.warning for gap in gaps if not gap.is_fatal)))

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable
 from typing import TYPE_CHECKING
 
+from ....models.language.limits import declared_bounds
 from ....models.semantics import PropertyFailed, State
 from ....models.semantics.recovery import RecoveryChecker, Undecided
 from ....models.semantics.recovery.checker import UnknownStart
@@ -70,6 +71,11 @@ class StuckDetector:
         self.example = ""
         """The first undecided state as text."""
         self.example_state: State | None = None
+        self.needs_headroom: State | None = None
+        """The first state that has recovered only with a higher value of an undeclared parameter."""
+        self.needs_silence: State | None = None
+        """The first that has recovered only because a bound silences a sender."""
+        self._declared = declared_bounds(type(checker.system.protocol))
         self.failure: PropertyFailed | None = None
         self._reader: StateReader | None = None
         self._checked: set[Hashable] = set()
@@ -188,6 +194,10 @@ class StuckDetector:
         except Undecided as undecided:
             self._note_undecided(state, undecided.down, work_done() - started)
         self.states += checker.applied > applied
+        if self.needs_headroom is None and checker.needed - self._declared:
+            self.needs_headroom = state
+        if self.needs_silence is None and checker.used_up:
+            self.needs_silence = state
         if is_stuck:
             self.stuck = state
             self.failure = failure

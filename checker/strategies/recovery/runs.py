@@ -56,6 +56,13 @@ SHORTER_TRACE_STATES = 10_000
 """The further states in which a breadth-first search may look for an undecided state of a listing."""
 
 
+class Reliance(NamedTuple):
+    """The bounds on which the recovery of some states rests, and the trace to the first such state."""
+
+    names: frozenset[str] = frozenset()
+    trace: Trace | None = None
+
+
 class Checked(NamedTuple):
     """The `detail` of a run: the numbers of its start states, and the trace to a stuck one if it `found` any."""
 
@@ -65,14 +72,14 @@ class Checked(NamedTuple):
     stop: Stop = COMPLETED
     """The reason that the run ended early, unless that is its own budget."""
     has_run_out: bool = False
-    needed: frozenset[str] = frozenset()
+    needed: Reliance = Reliance()
     """The silent bounds without whose increase some state did not recover."""
     example: str = ""
     example_trace: Trace | None = None
     """An undecided state as text, and the trace to it."""
     obstacle: str = ""
     """The reason that it could not use machine code."""
-    used_up: frozenset[str] = frozenset()
+    used_up: Reliance = Reliance()
     """The silent bounds without which no timer would have fired in some state."""
     unknown: int = 0
     """The states that were not checked, because their fields at higher bounds are not known."""
@@ -164,8 +171,8 @@ class GoalRunner:
             explored.states,
             len(detector.undecided),
             has_run_out=not result.exhaustive and (detector.is_spent or options.limits.is_out_of_work),
-            needed=frozenset(checker.needed),
-            used_up=checker.used_up,
+            needed=Reliance(frozenset(checker.needed)),
+            used_up=Reliance(checker.used_up),
             unknown=detector.unknown,
             capacity=explored.capacity,
             raised=checker.raised,
@@ -209,14 +216,18 @@ class GoalRunner:
     def _with_ending(
         self, run: Search | Walks, checked: Checked, result: SearchResult, detector: StuckDetector, options: Options
     ) -> Checked:
-        """Add the reason that a run without a violation ended early, and its first undecided state."""
+        """Add the reason that a run without a violation ended early, and the traces to its doubtful states."""
         has_own_limit = self.schedule is not None and result.stop_reason in (StopReason.STATES, StopReason.WALKS)
         is_users_limit = options.limits.states is not None and not checked.has_run_out
         if not (result.exhaustive or detector.has_given_up or (has_own_limit and not is_users_limit)):
             checked = checked._replace(stop=Stop(result.reason, result.stop_reason))
-        if detector.undecided:
-            checked = checked._replace(example=detector.example, example_trace=self._find_trace(run, detector, options))
-        return checked
+        trace_to = partial(self._find_trace, run, detector, options)
+        return checked._replace(
+            example=detector.example,
+            example_trace=trace_to(detector.example_state),
+            needed=checked.needed._replace(trace=trace_to(detector.needs_headroom)),
+            used_up=checked.used_up._replace(trace=trace_to(detector.needs_silence)),
+        )
 
     def _options(self, run: Search | Walks) -> Options:
         options = replace(self.query.options, limits=self.query.options.limits.begun(), brief=True)
@@ -266,12 +277,15 @@ class GoalRunner:
             return run_on_engine(self.engine, problem, options, *runners, kernels=WALK_KERNELS).result()
         return self.explore(problem, options)
 
-    def _find_trace(self, run: Search | Walks, detector: StuckDetector, options: Options) -> Trace | None:
-        """Repeat a run up to its first undecided state, and return the trace to that."""
+    def _find_trace(
+        self, run: Search | Walks, detector: StuckDetector, options: Options, target: State | None
+    ) -> Trace | None:
+        """Repeat a run up to one of its states, if there is a `target`, and return the trace to that."""
+        if target is None:
+            return None
         numbers = count(1)
-        assert detector.example_state is not None
         identify = detector.checker.identify
-        wanted = identify(detector.example_state)
+        wanted = identify(target)
         # A listing is followed by a breadth-first search for a shorter trace, which offers the states again.
         most = detector.offered + (SHORTER_TRACE_STATES if detector.is_listing else 0)
 

@@ -1,9 +1,10 @@
 """The check of one recovery goal: its schedule, and the verdict that follows from its runs.
 
 One stuck state, in any run, violates the goal. One state that stays undecided makes the check inconclusive, and so does
-a precondition that no state meets. Otherwise the goal holds, with a warning if the budget ended before all states at
-the declared bounds were tested. A smaller cluster then takes the place of the higher bounds. If the cost of the safety
-search shows that somewhat more work would finish the declared bounds, they are searched again.
+a precondition that no state meets, or an open run of `headroom.py`. Otherwise the goal holds, with a warning if the
+budget ended before all states at the declared bounds were tested. A smaller cluster then takes the place of the higher
+bounds. If the cost of the safety search shows that somewhat more work would finish the declared bounds, they are
+searched again.
 """
 
 from __future__ import annotations
@@ -12,7 +13,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from ....models.language.diagnostics import ENGINE_FALLBACKS, Code, Diagnostic, distinct_causes, select_warnings
-from ....models.language.limits import declared_bounds
 from ....models.language.parameters import without_derived
 from ....models.semantics import System
 from ....models.semantics.recovery.checker import HEADROOM
@@ -42,6 +42,7 @@ from ...core.run_kinds import SearchKind
 from ...core.runs import Log, Outcome, Run, Search, Walks
 from ...core.symmetry.canonical import Symmetry
 from ..schedules import Schedule, is_violation, perform_run
+from .headroom import warn_of_headroom
 from .runs import Checked, GoalRunner
 from .undecided import advise, is_undecided, merge_repetitions, repeat_if_undecided
 
@@ -180,6 +181,9 @@ class StuckSearch:
         reported = [outcome for outcome in outcomes if not _is_smaller(outcome.run)]
         result = replace(self._summarise(initial, reported), properties={name: Verdict.HOLDS})
         result = replace(result, stop_reason=stop.reason, interrupted=stop.reason is StopReason.INTERRUPTED)
+        dismissed = distinct_causes(filter(None, (_checked(outcome).warning for outcome in outcomes)))
+        headroom = warn_of_headroom(self._runner, [_checked(outcome) for outcome in outcomes])
+        result = replace(result, warnings=(*result.warnings, *dismissed, *headroom))
         (report,) = result.recovery
         if report.undecided:
             first = next(checked for checked in map(_checked, outcomes) if checked.undecided)
@@ -244,22 +248,6 @@ class StuckSearch:
                 "check it with lower bounds too"
             )
             yield Diagnostic(text, Code.PARTIAL_RECOVERY, name, detail="stored-bounds")
-        yield from distinct_causes(filter(None, (_checked(outcome).warning for outcome in outcomes)))
-        if used_up := tuple(sorted({name for outcome in outcomes for name in _checked(outcome).used_up})):
-            text = (
-                f"some states reached {name} only because a timer fired after a sender had used up "
-                f"{' or '.join(used_up)}; if only the search has that limit they are stuck, and "
-                f"headroom={(*self._runner.goal.headroom, *used_up)!r} in @recovery_goal shows how; if the protocol "
-                "has it too, declare it with design_limit"
-            )
-            yield Diagnostic(text, Code.RECOVERY_NEEDS_HEADROOM, name, detail="timer")
-        raised = {name for outcome in outcomes for name in _checked(outcome).needed}
-        if needed := tuple(sorted(raised - declared_bounds(self._runner.query.program.cls))):
-            text = (
-                f"some states reached {name} only with a higher {' or '.join(needed)}; if the protocol itself has that "
-                f"limit they are stuck, and if only the search does, declare headroom={needed!r} in @recovery_goal"
-            )
-            yield Diagnostic(text, Code.RECOVERY_NEEDS_HEADROOM, name, detail=",".join(needed))
 
 
 def _checked(outcome: Outcome) -> Checked:

@@ -74,6 +74,8 @@ class FormulaVerdict(NamedTuple):
     """The bounds without which it may be violated, although they prune no step."""
     untested: tuple[str, ...] = ()
     """The bounds that may end a loop unnoticed, because the model does not run with a higher value."""
+    ended_loop: SuspectedLoop | None = None
+    """The loop that the bounds of `ended_by` end, if one was found."""
 
     def gravity(self) -> tuple[bool, ...]:
         """Return a key that is highest for the outcome that a property with several formulas should report."""
@@ -130,9 +132,25 @@ class FormulaChecker:
         disabled = {step for node in sample for step in self._view(bounds).disabled(node)}
         if not disabled:
             return verdict
-        if len(self._graph) <= FOLLOWED_STATES and self._find_loop_beyond(goal, pattern, bounds) is _NoLoop.ABSENT:
+        loop = self._find_loop_beyond(goal, pattern, bounds) if len(self._graph) <= FOLLOWED_STATES else _NoLoop.UNKNOWN
+        if loop is _NoLoop.ABSENT:
             return verdict
-        return verdict._replace(ended_by=tuple(sorted(self._behind(bounds, disabled))))
+        ending = tuple(sorted(self._behind(bounds, disabled)))
+        if isinstance(loop, SuspectedLoop) and not all(self._sizes_a_ring(name, sample) for name in ending):
+            verdict = verdict._replace(ended_loop=loop)
+        return verdict._replace(ended_by=ending)
+
+    def _sizes_a_ring(self, name: str, nodes: Iterable[int]) -> bool:
+        """Return whether a parameter numbers the participants, and a higher value changes the steps of the others.
+
+        A loop beyond it then joins the steps of two different systems, and is a run of neither.
+        """
+        counters = declared_bounds(self._program.cls) | find_parameter_kinds(self._program).run_lengths
+        if name in counters or name not in self._bounds.uses.used_as([Use.MAP_KEY]):
+            return False
+        beyond = self._view([name])
+        edges = ((node, step, target) for node in nodes for step, target in beyond.edges(node))
+        return any(beyond.changes(node, step, target) for node, step, target in edges if target not in (node, PRUNED))
 
     def _decide_pruned(self, goal: Atom, pattern: Pattern) -> FormulaVerdict:
         """Decide a formula that has no lasso within the bounds."""

@@ -79,7 +79,7 @@ class TemporalSearch:
         # A larger graph may not be followed beyond its bounds, so a warning about a smaller one stands.
         loops = [warning for result in log.results for warning in self._list_loop_warnings(result)]
         loops = [warning for warning in loops if best.properties.get(warning.subject) is Verdict.HOLDS]
-        own = [warning for warning in best.warnings if warning.code is not Code.UNTESTED_LOOP]
+        own = [warning for warning in best.warnings if warning.code not in (Code.BOUNDED_LOOP, Code.UNTESTED_LOOP)]
         best = replace(best, warnings=distinct_causes((*own, *loops, *warnings)), elapsed_seconds=seconds)
         best = _with_first_trace(best, log.results)
         outcomes = [

@@ -8,7 +8,7 @@ from dataclasses import replace
 from functools import partial
 
 from ....models.language import ModelError
-from ....models.language.diagnostics import Code, Diagnostic
+from ....models.language.diagnostics import Code, Diagnostic, FailingRun
 from ....models.language.temporal import Operator
 from ....models.semantics import PropertyFailed
 from ....models.semantics.temporal import Atom, Formula, TemporalSpecification
@@ -214,12 +214,16 @@ class _TemporalSearch:
         ending = {bound for judgement in judgements for bound in judgement.ended_by}
         untested = {bound for judgement in judgements for bound in judgement.untested}
         for bound in sorted(ending):
-            text = (
-                f"{name} may hold only because {bound} ends a loop: with ever higher values, a fair behaviour "
-                f"could repeat its steps without satisfying it; if the protocol has that limit, declare {bound} "
-                "with design_limit, and otherwise remove the livelock or assume more fairness"
+            finding = f"{name} may hold only because {bound} ends a loop"
+            remedy = (
+                f"if the protocol has that limit, declare {bound} with design_limit, and otherwise remove the livelock "
+                "or assume more fairness"
             )
-            self.warnings.append(Diagnostic(text, Code.BOUNDED_LOOP, name, detail=bound))
+            loops = (judgement.ended_loop for judgement in judgements if bound in judgement.ended_by)
+            loop = next(filter(None, loops), None)
+            run = FailingRun(finding, remedy, name, self._trace_to_loop(name, loop)) if loop else None
+            text = f"{finding}: with ever higher values, a fair behaviour could repeat its steps without satisfying it"
+            self.warnings.append(Diagnostic(f"{text}; {remedy}", Code.BOUNDED_LOOP, name, detail=bound, run=run))
         for bound in sorted(untested - ending):
             text = (
                 f"{name} was not tested for a livelock that only {bound} ends, since the model does not run with a "

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from ....models.language import Protocol
-from ....models.language.diagnostics import Code, Diagnostic
+from ....models.language.diagnostics import Code, Diagnostic, FailingRun
 from ....models.language.recovery import recovery_goals
 from ....models.semantics import PropertyFailed, System
 from ....models.semantics.properties import evaluate_predicate
@@ -24,7 +24,7 @@ from ...ir import Assert, Program
 from ...ir.callgraph import walk_reachable
 from .recorded_violation import LastStep, is_fixed_through_shared_code, judge_last_step
 
-_CONSEQUENCE = "so the trace would not notice if its bug came back"
+_UPDATE = "if it can still catch that bug, run quorate traces update"
 
 OTHER_SCHEME = "the trace has digests of scheme"
 CHANGED_PROPERTY = "has changed since the trace was saved"
@@ -58,15 +58,15 @@ def judge_fixed(
         if fixed.has_recorded_behaviour and not is_cleared and _is_only_cause(fixed, edits):
             return blame_the_property(fixed, edits)
         if has_other_monitor or (not is_invariant and fixed.has_recorded_behaviour):
-            advice = "if it can still catch that bug, run quorate traces update"
-            return _warn(fixed, f"{_name_of(fixed)} {CHANGED_PROPERTY}{_describe_causes(edits)}; {advice}")
+            finding = f"{_name_of(fixed)} {CHANGED_PROPERTY}{_describe_causes(edits)}"
+            return _warn(fixed, f"{finding}; {_UPDATE}", FailingRun(finding, _UPDATE, fixed.violated))
     if header.definition is not None and edits is None:
         cause = f"{OTHER_SCHEME} {header.definition.scheme}, so a change of its property goes unnoticed"
-        return _warn(fixed, f"{cause}; if it can still catch that bug, run quorate traces update")
+        return _warn(fixed, f"{cause}; {_UPDATE}")
     if last_step is LastStep.ALLOWED and not is_rule_fixed:
-        return _warn(fixed, f"{header.violated} no longer forbids the recorded violation, {_CONSEQUENCE}")
+        return _warn_of_loss(fixed, f"{header.violated} no longer forbids the recorded violation")
     if header.kind == "assertion" and not _has_assertions(program):
-        return _warn(fixed, f"the model has no assertion any more, {_CONSEQUENCE}")
+        return _warn_of_loss(fixed, "the model has no assertion any more")
     return fixed
 
 
@@ -112,8 +112,14 @@ def _describe_causes(edits: Edits | None) -> str:
     return f" (through {', '.join(causes)})" if causes else ""
 
 
-def _warn(fixed: Replayed, warning: str) -> Replayed:
-    return replace(fixed, warnings=(*fixed.warnings, Diagnostic(warning, Code.WEAKENED_TRACE, fixed.violated)))
+def _warn_of_loss(fixed: Replayed, finding: str) -> Replayed:
+    run = FailingRun(finding, "restore it if the run was a bug, and otherwise remove the trace", fixed.violated)
+    return _warn(fixed, f"{finding}, so the trace would not notice if its bug came back", run)
+
+
+def _warn(fixed: Replayed, text: str, run: FailingRun | None = None) -> Replayed:
+    warning = Diagnostic(text, Code.WEAKENED_TRACE, fixed.violated, run=run)
+    return replace(fixed, warnings=(*fixed.warnings, warning))
 
 
 def _has_assertions(program: Program) -> bool:

@@ -52,10 +52,12 @@ def replay(
     """Replay a saved trace on a model: `replay(Path("lost.json"), Raft)`.
 
     The outcome is *reproduced*; *fixed*, with the guard or missing message that now blocks it; or *stale*, if the trace
-    refers to something that the model no longer has, or only its property has changed. `parameters` overrides the
-    recorded parameters. So do the protocol constants of `checked`, the instance whose check the trace guards. A bound
-    that prunes a recorded step is raised, unless it is a limit of the design. The content of a trace never causes code
-    to be imported or run.
+    refers to something that the model no longer has, or only its property has changed. It is *inconclusive* if a
+    weaker property or an undeclared limit may be all that ends the violation.
+
+    `parameters` overrides the recorded parameters. So do the protocol constants of `checked`, the instance whose check
+    the trace guards. A bound that prunes a recorded step is raised, unless it is a limit of the design. The content of
+    a trace never causes code to be imported or run.
 
     Raises: `TraceError` for an invalid trace; `OSError` if it cannot be read; `ModelError` for an invalid model.
     """
@@ -83,7 +85,7 @@ def replay(
             "reason alone; undo the fix and save the trace again, or remove it"
         )
         replayed = replace(replayed, warnings=(*replayed.warnings, Diagnostic(warning, Code.MIXED_DESIGNS)))
-    return replace(replayed, remarks=(*_describe_parameters(own, protocol, checked), *replayed.remarks))
+    return replace(replayed, remarks=(*_describe_parameters(own, protocol, checked), *replayed.remarks)).settled()
 
 
 def list_constants(protocol: Protocol) -> dict[str, object]:

@@ -227,7 +227,7 @@ def _move_stop(before: int | None, ends: list[int], again: Replayed) -> int | No
     """Return the same place in the new trace. The replay may get further than that of a check, with its constants."""
     if before is None or not 0 <= before < len(ends):
         return before
-    if again.outcome is Replay.FIXED and _count_recorded(ends, again.possible_steps) == before:
+    if again.is_gone and _count_recorded(ends, again.possible_steps) == before:
         return again.possible_steps
     return ends[before]
 
@@ -258,7 +258,7 @@ def _renew_definition(draft: Recording, replayed: Replayed, protocol: Protocol, 
     # The assertions are those of the last step, which a trace that stops early has not reached.
     is_incomplete = header.kind == "assertion" and replayed.reason
     # A replay blames a changed goal only if no step has changed, so a stall keeps the steps that had it.
-    if not has_changed and replayed.outcome is Replay.FIXED and (is_incomplete or header.kind == "stuck"):
+    if not has_changed and replayed.is_gone and (is_incomplete or header.kind == "stuck"):
         return draft
     definition = describe_property(protocol, header.kind, header.violated, last)
     return replace(draft, header=replace(header, definition=definition))

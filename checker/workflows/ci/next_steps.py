@@ -89,7 +89,7 @@ def _advise_on_inconclusive(result: Result, entry: ConfiguredCheck) -> NextStep 
     unlimited = replace(entry.request, max_depth=None, max_states=None, state_limit=None, time_limit=None)
     if unlimited != entry.request:
         return NextStep("to search without its limits", replace(entry, request=unlimited).command)
-    if result.coverage and not (result.coverage.is_final or coverage_text.shows_loop(result)):
+    if result.coverage and not result.coverage.is_final:
         return NextStep("to search for longer", coverage_text.command(result))
     return None
 

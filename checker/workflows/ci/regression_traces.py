@@ -13,7 +13,7 @@ from pathlib import Path
 from ....models.language import ModelError, Place
 from ....models.language.diagnostics import Code, Diagnostic, list_unaccepted
 from ....models.language.parameters import format_parameter_value, without_derived
-from ....traces import Header, Replay, Replayed
+from ....traces import Header, Replayed
 from ....traces.stored.files import encode_parameters
 from ...loading.importing import importable_from
 from ...loading.model import load, options_for
@@ -139,7 +139,7 @@ def _replay_file(
         return None
     except ModelError as error:
         return error
-    if replayed.outcome is Replay.FIXED and (warning := note_stop(file.path, checks, entry.configured, replayed)):
+    if replayed.is_gone and (warning := note_stop(file.path, checks, entry.configured, replayed)):
         return replace(replayed, warnings=(*replayed.warnings, Diagnostic(warning, Code.EARLY_STOP, file.path.name)))
     return replayed
 
@@ -159,4 +159,4 @@ def _clear_changed_property(case: ReportCase, entry: ConfiguredCheck) -> ReportC
             return case
     warnings = tuple(warning for warning in replayed.warnings if warning not in changed)
     remark = "its property has changed since it was saved, and is proved to say no less"
-    return replace(case, found=replace(replayed, warnings=warnings, remarks=(*replayed.remarks, remark)))
+    return replace(case, found=replace(replayed, warnings=warnings, remarks=(*replayed.remarks, remark)).settled())
