@@ -18,9 +18,12 @@ ROOMS = (1, 4, 16, 64, 256)
 """The excesses that are tried in turn, until one suffices for each single step."""
 
 
-def with_excess(protocol: Protocol, amounts: Mapping[str, int]) -> Protocol:
-    """Return an instance whose values may exceed each of these parameters by its amount. Raises: `ModelError`."""
-    model = _make_variant(type(protocol), amounts.keys())
+def with_excess(protocol: Protocol, amounts: Mapping[str, int], keys: Collection[str] = ()) -> Protocol:
+    """Return an instance whose values may exceed each of these parameters by its amount.
+
+    The keys of its maps exceed only those among the `keys`. Raises: `ModelError`.
+    """
+    model = _make_variant(type(protocol), amounts.keys(), keys)
     excesses = {name_excess(model, name): amount for name, amount in amounts.items()}
     return with_explicit(model(**{**protocol.parameters, **excesses}), explicit_parameters(protocol))
 
@@ -31,7 +34,7 @@ def with_named_excess(model: type[Protocol], parameters: Collection[str]) -> typ
     return _make_variant(model, [name for name in names if name_excess(model, name) in parameters])
 
 
-def _make_variant(model: type[Protocol], names: Collection[str]) -> type[Protocol]:
+def _make_variant(model: type[Protocol], names: Collection[str], keys: Collection[str] = ()) -> type[Protocol]:
     earlier = dict(excess_of(model).parameters)
     if earlier.keys() >= set(names):
         return model
@@ -41,7 +44,7 @@ def _make_variant(model: type[Protocol], names: Collection[str]) -> type[Protoco
     full_keys = ParameterReads(program).full_keys
     enumerated = walk_types([*_list_enumerated_types(program, nodes), *full_keys])
     records = sorted({type_.cls.__name__ for type_ in enumerated if isinstance(type_, ir.RecordT)})
-    return with_extension(model, Excess(parameters, tuple(records), bool(full_keys)))
+    return with_extension(model, Excess(parameters, tuple(records), bool(full_keys), tuple(sorted(keys))))
 
 
 def _list_enumerated_types(program: ir.Program, nodes: Collection[ir.Node]) -> Iterator[ir.Type]:

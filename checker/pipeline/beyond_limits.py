@@ -32,7 +32,7 @@ from ..ir.parameter_kinds import find_parameter_kinds
 from ..ir.parameter_uses import ParameterUses
 from ..ir.type_bounds import names_in_bounds
 from ..loading.excess import ROOMS, with_excess
-from ..strategies.bounds.overruns import excuse_overrun, rests_on_enforced
+from ..strategies.bounds.overruns import excuse_overrun, list_missing_keys, rests_on_enforced
 from ..strategies.bounds.within_types import within_types
 from .budget import seconds_beyond_limits
 from .phases import CheckLog
@@ -93,6 +93,8 @@ class _Repetition:
         self._capacities = {NETWORK, *names_in_bounds([getattr(self._program.network, "capacity", None)])}
         """The bounds on the messages in flight, which no constraint can count."""
         self._blamed = set[str]()
+        self._keys = frozenset[str]()
+        """The parameters beyond which the keys of maps have room too."""
         self._pruning_beyond = set[str]()
         """The parameters that have pruned a step although others had room."""
 
@@ -130,7 +132,11 @@ class _Repetition:
         try:
             search = self._search_with_room(names, candidates)
         except ModelError as error:
-            self._report_error(names, error)
+            if keys := list_missing_keys(self._protocol, names, error) - self._keys:
+                self._keys |= keys
+                self._repeat(names, candidates)
+            else:
+                self._report_error(names, error)
             return
         result = search.log.result
         self._pruning_beyond |= self._list_pruning(result)
@@ -268,7 +274,7 @@ class _Repetition:
             self._warn_of_gap(names, search.reason)
 
     def _run(self, amounts: Mapping[str, int], request: CheckRequest, *, is_confined: bool = False) -> CheckLog:
-        roomy = with_excess(self._protocol, amounts)
+        roomy = with_excess(self._protocol, amounts, self._keys)
         if is_confined:
             roomy = within_types(roomy, self._program, amounts.keys())
         with stage("checking the pruned steps"):

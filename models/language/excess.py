@@ -40,11 +40,13 @@ class Excess(Extension):
         parameters: The name of each parameter, with that of its excess.
         enumerated: The records whose values a search lists. More values would add steps, so they get no room.
         has_full_dicts: Whether a dict may be given all its keys, so that those get none either.
+        keys: The parameters beyond which a `Map` has keys too. That changes its length, which code may read as a limit.
     """
 
     parameters: tuple[tuple[str, str], ...] = ()
     enumerated: tuple[str, ...] = ()
     has_full_dicts: bool = False
+    keys: tuple[str, ...] = ()
 
     def members(self, cls: type[Protocol]) -> dict[str, object]:
         added = {name: excess for name, excess in self.parameters if excess not in cls._parameter_names}
@@ -69,7 +71,8 @@ class Excess(Extension):
             return Annotated[self.widen(written[0], owner), *map(self._widen_bound, written[1:])]
         arguments = [self.widen(argument, owner) for argument in written]
         if origin is Map or (origin is dict and self.has_full_dicts):
-            arguments[0] = written[0]
+            with_keys = tuple(pair for pair in self.parameters if pair[0] in self.keys)
+            arguments[0] = replace(self, parameters=with_keys).widen(written[0], owner)
         generic: Any = typing.Union if origin is UnionType else origin
         return generic[tuple(arguments)]
 

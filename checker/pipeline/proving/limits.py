@@ -22,7 +22,7 @@ from ...engines.symbolic.prove import Prover
 from ...ir.parameter_kinds import find_parameter_kinds
 from ...ir.type_bounds import bounds_of, names_in_bounds, state_types, walk_types
 from ...loading.excess import with_excess
-from ...strategies.bounds.overruns import excuse_overrun, rests_on_enforced
+from ...strategies.bounds.overruns import excuse_overrun, list_missing_keys, rests_on_enforced
 from .goal import ProofModel
 from .search import Evidence, ViolationSearch
 
@@ -126,8 +126,17 @@ def _omits_bounded_write(names: Collection[str], proof: Proof, prover: Prover) -
 
 
 def _search_beyond(names: Collection[str], search: ViolationSearch, invariants: tuple[str, ...]) -> Evidence:
+    found = _search_with_room(names, (), search, invariants)
+    if isinstance(found, ModelFailed) and (keys := list_missing_keys(search.goal.plain.protocol, names, found)):
+        return _search_with_room(names, keys, search, invariants)
+    return found
+
+
+def _search_with_room(
+    names: Collection[str], keys: Collection[str], search: ViolationSearch, invariants: tuple[str, ...]
+) -> Evidence:
     try:
-        variant = ProofModel.compile(with_excess(search.goal.plain.protocol, dict.fromkeys(names, 1)))
+        variant = ProofModel.compile(with_excess(search.goal.plain.protocol, dict.fromkeys(names, 1), keys))
     except ModelError:  # the caller warns that these steps are not covered
         return None
     free = (*search.free, *(name_excess(variant.program.cls, name) for name in sorted(names)))

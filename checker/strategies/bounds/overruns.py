@@ -21,7 +21,7 @@ from functools import cached_property
 from types import FrameType
 from typing import NamedTuple
 
-from ....models.language import Protocol
+from ....models.language import ModelError, Protocol
 from ....models.language.diagnostics import Diagnostic
 from ....models.language.errors import SPECIFICATION_FILE
 from ....models.language.excess import NETWORK
@@ -68,6 +68,16 @@ def excuse_partial_room(protocol: Protocol, names: Collection[str], trace: Trace
             failure = "a step fails" if trace.kind == "error" else f"{trace.violated} is violated"
             return Excuse(warn_of_overrun(protocol, [name], f"{failure}, but {reason}", trace), run.related)
     return None
+
+
+def list_missing_keys(protocol: Protocol, names: Collection[str], error: ModelError) -> frozenset[str]:
+    """Return the parameters whose room may have led to this error by a key that a `Map` lacks.
+
+    A counter that no step compares with its bound only indexes that map, so the keys need the same room.
+    """
+    if not isinstance(error.__cause__, KeyError):
+        return frozenset()
+    return frozenset(names) - find_parameter_kinds(compile_model(protocol)).enforced - {NETWORK}
 
 
 def rests_on_enforced(protocol: Protocol, names: Collection[str], trace: Trace | None) -> bool:
