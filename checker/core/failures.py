@@ -33,6 +33,7 @@ class ModelFailed(ModelError):
             instead=error.instead if error else _instead(cause),
         )
         self.found = trace
+        self.lacks_key = isinstance(cause, KeyError)
         self.is_underflow = _is_below_range(cause)
         self.exceeds_limit = isinstance(cause, OutOfDomainError) and bool(cause.limit)
         is_bug = _is_none(cause) or self.is_underflow or self.exceeds_limit

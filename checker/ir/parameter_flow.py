@@ -80,6 +80,11 @@ class ParameterFlow:
         """Return whether some functions read the parameter in any way."""
         return not self.names.isdisjoint(self._reads.in_any_way(node for _, node in self.list_code(functions)))
 
+    def is_read_as_number(self) -> bool:
+        """Return whether any code reads the parameter by its name or as a size."""
+        code = self.list_code(self._program.functions)
+        return any(self._is_spelling(Value(owner.name, node)) for owner, node in code if isinstance(node, ir.Expr))
+
     def touches_bounded_field(self, functions: Collection[str], access: type[ir.ReadField | ir.ToField]) -> bool:
         """Return whether some functions read, or write, a field that the parameter bounds."""
         return any(isinstance(node, access) and self._is_bounded_field(node) for _, node in self.list_code(functions))

@@ -28,6 +28,7 @@ from ..core import INTERRUPTED, Doubt, ModelFailed, SearchResult, StopReason, Vi
 from ..core.results.excess import describe_excess, warn_beyond, warn_of_overrun
 from ..core.results.verdict import restate
 from ..core.stages import stage
+from ..ir.parameter_flow import ParameterFlow
 from ..ir.parameter_kinds import find_parameter_kinds
 from ..ir.parameter_uses import ParameterUses
 from ..ir.type_bounds import names_in_bounds
@@ -133,8 +134,7 @@ class _Repetition:
             search = self._search_with_room(names, candidates)
         except ModelError as error:
             if keys := list_missing_keys(self._protocol, names, error) - self._keys:
-                self._keys |= keys
-                self._repeat(names, candidates)
+                self._repeat_with_keys(names, candidates, keys)
             else:
                 self._report_error(names, error)
             return
@@ -143,7 +143,7 @@ class _Repetition:
         excuses = {}
         for violation in self._list_news(result):
             if not rests_on_enforced(self._protocol, names, violation.found):
-                continue  # it is only a warning anyway
+                continue  # it is no violation anyway
             if excuse := excuse_overrun(self._protocol, names, violation.found):
                 self._warn(excuse.warning)
                 excuses[violation.name] = excuse
@@ -159,6 +159,14 @@ class _Repetition:
         elif others and excuses.keys() <= result.properties.keys() - {ASSERTION}:
             self._request = replace(self._request, properties=others)
             self._repeat(names, candidates)
+
+    def _repeat_with_keys(self, names: set[str], candidates: Collection[str], keys: frozenset[str]) -> None:
+        """Check again, since the keys of a map need the room beyond some parameters too."""
+        self._keys |= keys
+        # Code that only lists those keys would see just a higher value of the parameter, which is no claim.
+        listed = {name for name in keys if not ParameterFlow(self._program, name).is_read_as_number()}
+        if names - listed:
+            self._repeat(names - listed, {*candidates} - listed)
 
     def _report_error(self, names: set[str], error: ModelError) -> None:
         """Warn of an error, since the code need not work beyond its types. Raise it if the room is no excuse."""

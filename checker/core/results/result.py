@@ -12,7 +12,7 @@ from ....models.language.excess import NETWORK
 from ....traces.display.model_values import format_keyword_call, show
 from ...plots import notebook
 from .diagnosis import Diagnosis, DisabledOptimisation
-from .search_result import SearchResult
+from .search_result import SearchResult, Verdict
 from .verdict import settle
 
 if TYPE_CHECKING:
@@ -121,7 +121,9 @@ class Result(SearchResult):
         """
         acceptances = parse_acceptances(names)
         result = settle(replace(self, warnings=accept_warnings(self.warnings, acceptances)))
-        return replace(result, warnings=add_unused(result.warnings, acceptances)) if result else result
+        if result.verdict is not Verdict.HOLDS or result.interrupted:
+            return result
+        return replace(result, warnings=add_unused(result.warnings, acceptances))
 
     @property
     def unaccepted(self) -> tuple[Diagnostic, ...]:

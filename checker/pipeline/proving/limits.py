@@ -146,7 +146,7 @@ def _search_with_room(
         with keeping(beyond):
             return replace(search, goal=goal, free=free).thorough
     finally:
-        for violation in beyond.violations.values():  # the others become warnings
+        for violation in beyond.violations.values():  # the others become open runs
             given = search.goal.plain.protocol, names, violation.found
             if rests_on_enforced(*given) and not excuse_overrun(*given):
                 keep_violation(violation)

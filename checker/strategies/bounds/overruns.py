@@ -1,8 +1,9 @@
-"""Decide whether a counterexample that exceeds a parameter counts, or is only a warning.
+"""Decide whether a counterexample that exceeds a parameter is a violation, or leaves the result inconclusive.
 
 Fields and messages get room beyond the parameter, but the code still reads its old value. For a semaphore that is the
 point. A journal that looks through `range(self.terms + 1)` then misses a term, although it is correct at every value of
-`terms`. Checks, proofs and replay all tell these apart here. A doubt gives a warning with the trace.
+`terms`. No analysis can tell these apart, so neither answer is a pass: an excuse is a warning with an open run, which
+a declaration settles. It is also the only answer that a user can accept, so a run that a guard let through has none.
 
 A run is excused only if all of these hold:
 
@@ -31,6 +32,7 @@ from ....models.semantics import Kind, Step, System
 from ....traces import Trace
 from ....traces.display.model_values import format_source_path
 from ... import ir
+from ...core import ModelFailed
 from ...core.results.excess import find_outgrown_specification, warn_of_overrun
 from ...definitions.compiled import source_name
 from ...frontend import compile_model
@@ -71,13 +73,18 @@ def excuse_partial_room(protocol: Protocol, names: Collection[str], trace: Trace
 
 
 def list_missing_keys(protocol: Protocol, names: Collection[str], error: ModelError) -> frozenset[str]:
-    """Return the parameters whose room may have led to this error by a key that a `Map` lacks.
+    """Return the parameters whose room has led to this error by a key that a `Map` lacks.
 
-    A counter that no step compares with its bound only indexes that map, so the keys need the same room.
+    That is no fault of the model if nothing in it tries to keep to the parameter. The keys need the same room then.
     """
-    if not isinstance(error.__cause__, KeyError):
+    if not (isinstance(error, ModelFailed) and error.lacks_key and error.found):
         return frozenset()
-    return frozenset(names) - find_parameter_kinds(compile_model(protocol)).enforced - {NETWORK}
+    unguarded = set()
+    for name in set(names) - find_parameter_kinds(compile_model(protocol)).enforced - {NETWORK}:
+        overrun = find_overrun(error.found, name)
+        if overrun is not None and find_stop_at_lower_value(error.found, name, overrun) is None:
+            unguarded.add(name)
+    return frozenset(unguarded)
 
 
 def rests_on_enforced(protocol: Protocol, names: Collection[str], trace: Trace | None) -> bool:
