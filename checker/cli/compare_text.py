@@ -101,7 +101,7 @@ def _verdict(results: Sequence[Result], name: str) -> str:
     if violation:
         return f"violated after {pluralise(violation.length, 'step')}" if violation.found else "violated"
     verdict = results[0].properties.get(name)
-    if verdict is Verdict.INCONCLUSIVE and results[0].exhaustive:
+    if verdict is Verdict.INCONCLUSIVE and results[0].exhaustive and not results[0].open_runs:
         return "vacuous"
     return verdict.value if verdict else "absent"
 

@@ -14,7 +14,7 @@ from typing import Generic, Literal, TypeVar
 import click
 
 from ...models.language import Protocol
-from ...models.language.diagnostics import Acceptance, Code, Diagnostic, list_unaccepted, select_warnings
+from ...models.language.diagnostics import Acceptance, Code, Diagnostic, FailingRun, list_unaccepted, select_warnings
 from ...traces import Trace
 from ...traces.display.model_values import pluralise
 from ..core import LimitExceeded, Limits, ModelFailed, Result, Stop
@@ -95,6 +95,8 @@ class ResultRenderer(Generic[R]):
     """The text without `--verbose`, if it is shorter than `report`."""
     accept: Callable[[R, Sequence[str]], R] | None = field(default=None, kw_only=True)
     """Accept the named warnings, for a command that has `--accept`."""
+    open_runs: Callable[[R], Sequence[FailingRun]] = field(default=lambda found: (), kw_only=True)
+    """Return the failing runs that have made it inconclusive."""
     untried_faults: Callable[[R], Sequence[str]] = field(default=lambda found: (), kw_only=True)
     """Return the lines on faults that stayed at 0. `--quiet` prints them on standard error."""
 
@@ -185,7 +187,10 @@ def _save(result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> None
     if report.output:
         with keep_verdict():
             write(report.output, f"{_format(result, report.style, renderer)}\n")
-    for line in trace_files.save_counterexamples(renderer.traces(result), report.trace, report.keep):
+    found, folder = renderer.traces(result), report.keep
+    if not found:  # an open run may be no bug, so it is not kept as a regression test
+        found, folder = trace_files.list_open_traces(renderer.open_runs(result)), None
+    for line in trace_files.save_counterexamples(found, report.trace, folder):
         if report.is_text and not report.quiet:
             print_stdout(fit_terminal(f"\n{line}"))
 
@@ -240,5 +245,6 @@ CHECK_RENDERER = ResultRenderer(
     has_begun=has_begun,
     accept=lambda result, names: result.accept(*names),
     brief=partial(brief.report, command=reproduction_command),
+    open_runs=lambda result: result.open_runs,
     untried_faults=lambda result: result.untried_faults,
 )

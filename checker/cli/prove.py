@@ -227,5 +227,6 @@ PROOF_RENDERER = ResultRenderer[ProofReport](
     unfinished=lambda account: not (account.proof.failures or account.proof.open_runs),
     has_begun=_has_begun,
     accept=lambda account, names: replace(account, proof=account.proof.accept(*names)),
+    open_runs=lambda account: account.proof.open_runs,
     brief=lambda account: brief_report(account, _explain_gap),
 )

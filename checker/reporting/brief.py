@@ -30,8 +30,8 @@ _COVER_MORE = "to check these too, set bounds with -p, or give more --time"
 
 def report(result: Result, command: Callable[[Result], str]) -> str:
     """Return the short report. `command` gives the command line that repeats a violated result."""
-    warnings = format_other_warnings(result.warnings)
-    open_runs = format_open_runs(result.warnings)
+    warnings = format_other_warnings(result)
+    open_runs = format_open_runs(result)
     if result.violations:
         blocks = [block for violation in result.violations for block in _violation_blocks(result, violation, command)]
         return "\n\n".join(filter(None, [warnings, open_runs, *blocks]))

@@ -120,8 +120,8 @@ def format_counterexamples(case: ReportCase) -> Iterator[str]:
     """Yield the counterexamples of a failing case, each with its reproduction command."""
     if case.lenient_outcome is CaseOutcome.PASSED:
         return
-    if case.outcome is CaseOutcome.INCONCLUSIVE and (open_runs := format_open_runs(case.warnings)):
-        yield f"{open_runs}\n\nrerun     {case.command}"
+    if isinstance(case.found, Result | Proof) and case.found.open_runs:
+        yield f"{format_open_runs(case.found)}\n\nrerun     {case.command}"
     elif isinstance(case.found, Result):
         for violation in case.found.violations:
             own = violation.follow_up and coverage_text.command(replace(case.found, follow_up=violation.follow_up))

@@ -159,7 +159,7 @@ def shows_loop(result: Result) -> bool:
 
 def may_need_time(result: Result) -> bool:
     """Return whether a longer search might decide a result. No time settles an open run or a suspected loop."""
-    return result.standing is None and not shows_loop(result)
+    return not (result.open_runs or shows_loop(result))
 
 
 def command(result: Result, *options: str) -> str:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterator
 
 import click
 
@@ -10,25 +10,31 @@ from ...models.language.diagnostics import Diagnostic, list_unaccepted
 from ...traces import Trace
 from ...traces.display.model_values import format_source_path, printable
 from ...traces.export.text import format_causes, format_steps
+from ..core import Result
+from ..core.results.proof import Proof
 from .warnings import format_warnings
 
 LABEL_WIDTH = 10
 
 
-def format_open_runs(warnings: Iterable[Diagnostic], render: Callable[[Trace], str] | None = None) -> str:
+def format_open_runs(found: Result | Proof, render: Callable[[Trace], str] | None = None) -> str:
     """Return each open run with the lines that settle it. By default, a trace has only its steps and causes."""
-    return "\n\n".join(block for warning in list_unaccepted(warnings) for block in _list_blocks(warning, render))
+    return "\n\n".join(block for warning in _select_open(found) for block in _list_blocks(warning, render))
 
 
-def format_other_warnings(warnings: Iterable[Diagnostic]) -> str:
+def format_other_warnings(found: Result | Proof) -> str:
     """Return a line for each warning that `format_open_runs` does not show."""
-    return format_warnings(warning for warning in warnings if warning.run is None or warning.is_accepted)
+    shown = _select_open(found)
+    return format_warnings(warning for warning in found.warnings if warning not in shown)
+
+
+def _select_open(found: Result | Proof) -> list[Diagnostic]:
+    return [warning for warning in list_unaccepted(found.warnings) if warning.run and found.open_runs]
 
 
 def _list_blocks(warning: Diagnostic, render: Callable[[Trace], str] | None) -> Iterator[str]:
     run = warning.run
-    if run is None:
-        return
+    assert run is not None
     rows = [("found", run.finding)]
     if run.trace is not None:
         title = "unconfirmed counterexample" + (f" to {run.name}" if run.name and run.trace.kind != "error" else "")

@@ -63,7 +63,7 @@ def brief_report(account: ProofReport, explain: Callable[[Trace], InductionGap])
     if proof.outcome is not ProofOutcome.NOT_PROVED:
         return report(account)
     if proof.open_runs and not (proof.failures or proof.interrupted):
-        blocks = [headline(proof), format_open_runs(proof.warnings), format_other_warnings(proof.warnings)]
+        blocks = [headline(proof), format_open_runs(proof), format_other_warnings(proof)]
         return "\n\n".join(filter(None, blocks))
     rows = [("proved", ", ".join(proof.proved))] if proof.proved else []
     if run := format_refuting_run(proof):  # a reachable state says more than a counterexample to induction

@@ -59,8 +59,8 @@ def report(proof_report: ProofReport) -> str:
         _properties("invariants", proof.invariants, proof_report),
         _properties("lemmas", tuple(n for n in proof.lemmas if f"def {n}(" not in proof.inferred), proof_report),
         _inferred(proof),
-        format_other_warnings(proof.warnings),
-        format_open_runs(proof.warnings, export_text),
+        format_other_warnings(proof),
+        format_open_runs(proof, export_text),
         format_proof_counterexample(proof),
         format_refuting_run(proof),
     ]

@@ -34,8 +34,8 @@ def report(result: Result) -> str:
     counterexamples = (_format_with_command(result, violation) for violation in result.violations)
     runs = coverage_text.format_runs(result.coverage) if result.coverage and not result.violations else ""
     blocks = [_format_verdicts(result), *counterexamples, format_unconfirmed(result)]
-    blocks += [format_open_runs(result.warnings, EXPORTERS["text"]), *statistics, runs]
-    blocks += [str(result.diagnosis or ""), format_other_warnings(result.warnings)]
+    blocks += [format_open_runs(result, EXPORTERS["text"]), *statistics, runs]
+    blocks += [str(result.diagnosis or ""), format_other_warnings(result)]
     return "\n\n".join(block for block in blocks if block)
 
 

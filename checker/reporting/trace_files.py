@@ -11,6 +11,7 @@ from functools import partial
 from itertools import chain, count
 from pathlib import Path
 
+from ...models.language.diagnostics import FailingRun
 from ...models.language.external import node_arguments
 from ...traces import EXPORTERS, Trace, name_of, open_recording
 from ...traces import write as as_json
@@ -59,6 +60,11 @@ def format_of(path: Path) -> str:
 def traces(result: Result) -> Sequence[tuple[str, Trace]]:
     """Return a result's counterexamples, each with the name of its property."""
     return [(v.name, v.found) for v in result.violations if v.found]
+
+
+def list_open_traces(runs: Sequence[FailingRun]) -> Sequence[tuple[str, Trace]]:
+    """Return the traces of some open runs, each with the name of its property."""
+    return [(run.name, run.trace) for run in runs if run.trace]
 
 
 def save_counterexamples(

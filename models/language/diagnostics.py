@@ -7,6 +7,7 @@ import re
 import zlib
 from collections import Counter
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 from enum import StrEnum
 from typing import Any, NamedTuple
 
@@ -329,6 +330,16 @@ def list_unaccepted(warnings: Iterable[Diagnostic]) -> list[Diagnostic]:
 def list_open_runs(warnings: Iterable[Diagnostic]) -> list[FailingRun]:
     """Return the failing runs that the user has not accepted. No command may pass with one."""
     return [warning.run for warning in list_unaccepted(warnings) if warning.run is not None]
+
+
+def name_traces(warnings: Iterable[Diagnostic], model: str) -> tuple[Diagnostic, ...]:
+    """Give the traces of the failing runs the name of their model on the command line."""
+    named = []
+    for warning in warnings:
+        if warning.run is not None and warning.run.trace is not None:
+            warning = warning.changed(run=warning.run._replace(trace=replace(warning.run.trace, model=model)))
+        named.append(warning)
+    return tuple(named)
 
 
 def select_warnings(warnings: Iterable[Diagnostic], *codes: Code) -> list[Diagnostic]:

@@ -15,6 +15,7 @@ from ....models.language.diagnostics import (
     as_diagnostics,
     list_open_runs,
     list_unaccepted,
+    name_traces,
     parse_acceptances,
 )
 from ....traces import Trace
@@ -277,7 +278,8 @@ class Proof:
         violation = self.violation
         if violation and violation.found:
             violation = replace(violation, found=replace(violation.found, model=model))
-        return replace(self, model=model, outcomes=tuple(outcomes), violation=violation)
+        warnings = name_traces(self.warnings, model)
+        return replace(self, model=model, outcomes=tuple(outcomes), violation=violation, warnings=warnings)
 
     @property
     def answer(self) -> Answer:

@@ -7,7 +7,14 @@ from html import escape
 from typing import TYPE_CHECKING
 
 from ....models.language import ModelError
-from ....models.language.diagnostics import Diagnostic, accept_warnings, add_unused, list_unaccepted, parse_acceptances
+from ....models.language.diagnostics import (
+    Diagnostic,
+    accept_warnings,
+    add_unused,
+    list_unaccepted,
+    name_traces,
+    parse_acceptances,
+)
 from ....models.language.excess import NETWORK
 from ....traces.display.model_values import format_keyword_call, show
 from ...plots import notebook
@@ -134,7 +141,8 @@ class Result(SearchResult):
         """Return a copy in which the result and its traces use the given model name."""
         violations = tuple(replace(v, found=v.found and replace(v.found, model=model)) for v in self.violations)
         unconfirmed = self.unconfirmed and replace(self.unconfirmed, model=model)
-        return replace(self, model=model, violations=violations, unconfirmed=unconfirmed)
+        warnings = name_traces(self.warnings, model)
+        return replace(self, model=model, violations=violations, unconfirmed=unconfirmed, warnings=warnings)
 
     def curves(self) -> str:
         """Return an SVG plot of states, frontier size and throughput by depth.

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 from enum import Enum
 from typing import TYPE_CHECKING, Any, NamedTuple, Self
 
-from ....models.language.diagnostics import Diagnostic, as_diagnostics
+from ....models.language.diagnostics import Diagnostic, FailingRun, as_diagnostics, list_open_runs
 from ....traces import Trace
 from ....traces.display.model_values import format_keyword_call
 from ...runtime.stop import StopReason
@@ -255,10 +255,14 @@ class SearchResult:
         return self.violations[0] if self.violations else None
 
     @property
+    def open_runs(self) -> list[FailingRun]:
+        """The failing runs that may rest on something undeclared, and that make the result inconclusive."""
+        return list_open_runs(self.warnings) if self.standing else []
+
+    @property
     def has_unrefuted_run(self) -> bool:
         """Whether a run fails that is no violation, but is not ruled out either. An accepted one does not count."""
-        is_open = self.standing is not None  # only `settle` makes open runs count
-        return is_open or self.unconfirmed is not None or any(doubt.has_failure for doubt in self.doubts)
+        return bool(self.open_runs or self.unconfirmed) or any(doubt.has_failure for doubt in self.doubts)
 
     @property
     def covered(self) -> str:

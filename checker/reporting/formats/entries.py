@@ -82,7 +82,7 @@ def report_entries(case: ReportCase) -> tuple[ReportEntry, ...]:
                 entries = tuple(
                     replace(entry, is_cut_short=entry.outcome is CaseOutcome.INCONCLUSIVE) for entry in entries
                 )
-            if result.standing is not None:
+            if result.open_runs:
                 entries = _with_open_runs(entries, result.warnings)
             if case.passes_unfinished:
                 entries = tuple(replace(entry, outcome=CaseOutcome.PASSED) for entry in entries)

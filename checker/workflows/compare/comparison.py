@@ -178,9 +178,8 @@ def abbreviate(properties: Sequence[str]) -> Sequence[str]:
 
 
 def _vacuous(result: Result) -> Sequence[str]:
-    return [
-        name for name, verdict in result.properties.items() if result.exhaustive and verdict is Verdict.INCONCLUSIVE
-    ]
+    verdicts = (result.standing or result).properties
+    return [name for name, verdict in verdicts.items() if result.exhaustive and verdict is Verdict.INCONCLUSIVE]
 
 
 def _violated(*results: Result) -> tuple[str, ...]:

@@ -28,7 +28,8 @@ class Trial:
     verdict: Verdict | None
     violated: tuple[str, ...] = ()
     reason: str = ""
-    lacks_progress: bool = False
+    is_refused: bool = False
+    """Whether it is inconclusive for a reason that no budget ends: the model is dead, or has an open run."""
     unexercised: Mapping[str, str] = field(default_factory=dict)
     """The warning about each step that was never taken, and each vacuous property."""
     states: Mapping[str, int] = field(default_factory=dict)
@@ -43,7 +44,7 @@ class Trial:
             result.verdict,
             tuple(violation.name for violation in result.violations),
             result.reason,
-            any(doubt.lacks_progress for doubt in result.doubts),
+            bool(result.open_runs) or any(doubt.lacks_progress for doubt in result.doubts),
             {warning.subject: str(warning) for warning in warnings},
             {format_bounds(result.parameters): result.distinct_states} if result.exhaustive else {},
         )
@@ -90,8 +91,8 @@ def judge(edit: Edit, trial: Trial, original: Trial) -> EditResult:
     if trial.verdict is Verdict.VIOLATED:
         return EditResult(edit, Fate.CAUGHT, trial.violated)
     if trial.verdict is not Verdict.HOLDS:
-        # A check that finds the model dead fails a gate just as a violation does.
-        return EditResult(edit, Fate.CAUGHT if trial.lacks_progress else Fate.UNDECIDED, reason=trial.reason)
+        # Such a check fails a gate just as a violation does.
+        return EditResult(edit, Fate.CAUGHT if trial.is_refused else Fate.UNDECIDED, reason=trial.reason)
     if lost := [text for name, text in trial.unexercised.items() if name not in original.unexercised]:
         return EditResult(edit, Fate.STOPS_PROGRESS, reason=lost[0])
     # An omitted assignment nearly always gives some new state, so a stall has to be recognised first.
