@@ -218,7 +218,7 @@ def _status(result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> Ex
 
 def _with_model_name(result: Result, model: str) -> Result:
     """Use the model's command-line name, and paths relative to the current folder."""
-    return replace(result.named(model), warnings=relativise_warnings(result.warnings))
+    return replace(result, warnings=relativise_warnings(result.warnings)).named(model)
 
 
 def relativise_paths(text: str) -> str:

@@ -228,5 +228,5 @@ accept = click.option(
     metavar="CODE[:SUBJECT]",
     multiple=True,
     callback=_parse_accepted,
-    help="Accept this warning, for --strict or to settle its failing run; its name is in the brackets after it. May be repeated.",
+    help="Accept this warning, and its failing run; its name is in the brackets after it. May be repeated.",
 )

@@ -190,11 +190,11 @@ def _status(account: ProofReport) -> ExitStatus:
 
 def _with_model_name(account: ProofReport, model: str) -> ProofReport:
     """Use the model's command-line name, and paths relative to the current folder."""
-    proof = account.proof
+    proof = account.proof.named(model)
     return replace(
         account,
         proof=replace(
-            proof.named(model),
+            proof,
             weakened=tuple(map(relativise_paths, proof.weakened)),
             omitted=tuple(map(relativise_paths, proof.omitted)),
             assumes=tuple(map(relativise_paths, proof.assumes)),

@@ -40,7 +40,8 @@ def _list_blocks(warning: Diagnostic, render: Callable[[Trace], str] | None) -> 
         title = "unconfirmed counterexample" + (f" to {run.name}" if run.name and run.trace.kind != "error" else "")
         yield f"{click.style(printable(title), bold=True)}\n\n{(render or format_steps)(run.trace).rstrip()}"
         for cause, *bindings in format_causes(run.trace) if render is None else ():
-            rows += [("because", cause), *(("", f"  {binding}") for binding in bindings)]
+            if cause not in run.finding:
+                rows += [("because", cause), *(("", f"  {binding}") for binding in bindings)]
     if warning.place:
         rows.append(("at", f"{format_source_path(warning.place.file)}:{warning.place.line}"))
     rows.append(("to settle", f"{run.remedy} [{warning.name}]"))
