@@ -113,8 +113,8 @@ def _describe_causes(edits: Edits | None) -> str:
 
 
 def _warn_of_loss(fixed: Replayed, finding: str) -> Replayed:
-    run = FailingRun(finding, "restore it if the run was a bug, and otherwise remove the trace", fixed.violated)
-    return _warn(fixed, f"{finding}, so the trace would not notice if its bug came back", run)
+    run = FailingRun(finding, "restore it if that run is a bug, and otherwise remove the trace", fixed.violated)
+    return _warn(fixed, f"{finding}, so the trace would not notice if its bug came back; {run.remedy}", run)
 
 
 def _warn(fixed: Replayed, text: str, run: FailingRun | None = None) -> Replayed:
