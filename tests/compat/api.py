@@ -1,40 +1,21 @@
-"""Describe the public API as a mapping from names to details, and find what breaks a stored description."""
+"""Describe the documented API as a mapping from names to details, and find what breaks a stored description."""
 
 import dataclasses
 import enum
 import importlib
-import importlib.util
 import inspect
-import pkgutil
 
 import click
 
-from quorate import models
 from quorate.checker.cli import main
 from quorate.checker.loading.bundled import everything, mutants
 from quorate.models.language import Process, Protocol
 from quorate.models.semantics import System
 from quorate.models.semantics.properties import properties
 
-PACKAGES = ("checker", "invariants", "logs", "models.language", "models.mutants", "testing", "traces")
+from .taught import read_manual, taught_objects
+
 BUILT_BY_USERS = ("Limits", "Scale")
-
-
-def public_objects():
-    internal = ("._", ".language", ".semantics", ".mutants")
-    found = (each.name for each in pkgutil.walk_packages(models.__path__, "quorate.models."))
-    protocols = [name for name in found if not any(part in name for part in internal)]
-    for path in filter(importlib.util.find_spec, (*(f"quorate.{name}" for name in PACKAGES), *protocols)):
-        module = importlib.import_module(path)
-        source = inspect.getsource(module)
-        own = [
-            n
-            for n in vars(module)
-            if any(f"\n{s}" in source for s in (f"class {n}(", f"class {n}:", f"def {n}(", f"{n} ="))
-        ]
-        for name in getattr(module, "__all__", own):
-            if not name.startswith("_"):
-                yield f"{path}:{name}", getattr(module, name)
 
 
 def parameters(function):
@@ -48,25 +29,32 @@ def members(classes):
     return {name for each in ours for name in (*vars(each), *inspect.get_annotations(each)) if name[0] != "_"}
 
 
-def python_api():
-    objects = dict(public_objects())
-    keys = {value: key for key, value in reversed(objects.items()) if inspect.isclass(value)}
-    api = {}
-    for key, value in objects.items():
-        api[key] = parameters(value) if inspect.isfunction(value) else []
-        if not inspect.isclass(value) or keys[value] != key:
-            continue
-        if dataclasses.is_dataclass(value) and (".models." in key or value.__name__ in BUILT_BY_USERS):
-            api[key] = parameters(value)
-        bases = [base for base in value.__mro__[1:] if base in keys]
-        api |= {f"{key}<{keys[base]}": [] for base in bases if base in value.__bases__}
-        inherited = members(each for base in bases for each in base.__mro__)
-        for name in members(value.__mro__) - inherited:
-            member = getattr(value, name, None)
-            api[f"{key}.{name}"] = parameters(member) if inspect.isfunction(member) or inspect.ismethod(member) else []
-            if isinstance(member, enum.Enum) and isinstance(member, value) and isinstance(member.value, str):
-                api[f"{key}.{name}"] = [member.value]
+def python_api(pages=None):
+    """Describe the names that these pages teach, by default those of the manual."""
+    taught = list(taught_objects(pages or read_manual()))
+    api = {key: parameters(value) if is_called_by_users(key, value) else [] for key, value, _ in taught}
+    classes = [(key, value, members(value.__mro__) & words) for key, value, words in taught if inspect.isclass(value)]
+    for key, cls, names in classes:
+        bases = [(base_key, base, inherited) for base_key, base, inherited in classes if base in cls.__mro__[1:]]
+        api |= {f"{key}<{base_key}": [] for base_key, base, _ in bases if base in cls.__bases__}
+        pinned_by_bases = {name for _, base, inherited in bases if base in cls.__bases__ for name in inherited}
+        api |= {f"{key}.{name}": describe_member(cls, name) for name in names - pinned_by_bases}
     return api
+
+
+def is_called_by_users(key, value):
+    """Return whether the parameters of an object count. Those of a result do not, since users only receive it."""
+    if not inspect.isclass(value):
+        return inspect.isfunction(value)
+    is_built = (".models." in key and ".semantics" not in key) or value.__name__ in BUILT_BY_USERS
+    return is_built and dataclasses.is_dataclass(value)
+
+
+def describe_member(cls, name):
+    member = getattr(cls, name, None)
+    if isinstance(member, enum.Enum) and isinstance(member, cls) and isinstance(member.value, str):
+        return [member.value]
+    return parameters(member) if inspect.isfunction(member) or inspect.ismethod(member) else []
 
 
 def resolve(key):

@@ -1,7 +1,7 @@
 """Record the installed quorate as a release: `python -m tests.compat.record LABEL [PREFIX...]`.
 
-This extends the API snapshot and writes the files that `releases/LABEL` lacks, or those whose names begin with a
-prefix. It never removes a name or overwrites a stored file.
+This adds the names that the manual teaches to the API snapshot, and writes the files that `releases/LABEL` lacks, or
+those whose names begin with a prefix. It never removes a name or overwrites a stored file.
 """
 
 import json

@@ -2,8 +2,9 @@
 
 import pytest
 
-from .api import SECTIONS, accepts, read_snapshot, still_works
+from .api import SECTIONS, accepts, python_api, read_snapshot, still_works
 from .record import HERE
+from .taught import read_manual
 
 
 def test_python_names_and_signatures_still_work():
@@ -40,3 +41,21 @@ def test_removed_members_and_changed_overridable_methods_are_noticed():
     assert not still_works("quorate.models.raft:Server.gone", [])
     assert not still_works("quorate.models.refinements.paxos:RefinedPaxos.is_voting.gone", [])
     assert not still_works("quorate.models.raft:Server.merge", ["self"])
+
+
+def test_only_names_in_code_are_recorded():
+    recorded = python_api(["Call `check`, or simulate. Then read `Result` and its `verdict`, or its depth."])
+    assert {"quorate.checker:check", "quorate.checker:Result.verdict"} <= recorded.keys()
+    assert not {"quorate.checker:simulate", "quorate.checker:Result.depth"} & recorded.keys()
+
+
+def test_a_name_of_a_protocol_is_recorded_only_from_a_page_that_gives_its_module():
+    pages = ["`from quorate.models.raft import Server`, and override `timeout`", "`Raft` and `Server.follow`"]
+    recorded = {key for key in python_api(pages) if key.startswith("quorate.models.")}
+    assert recorded == {"quorate.models.raft:Server", "quorate.models.raft:Server.timeout"}
+
+
+def test_internals_and_old_names_are_not_the_manual():
+    titles = {page.partition("\n")[0] for page in read_manual()}
+    assert "# Language reference" in titles
+    assert not {"# Compatibility", "# The native engine"} & titles
