@@ -1,7 +1,7 @@
 """The relative paths that a program uses while it is imported, such as those of its settings and its saved state.
 
-The first import happens in the user's directory. Each node gets a copy of what it has found there, and the result of
-that import is right for a node as long as the node has not changed any of it.
+The first import happens in a mirror of the user's directory. Each node gets a copy of what it has found there, and the
+result of that import is right for a node as long as the node has not changed any of it.
 """
 
 from __future__ import annotations

@@ -104,6 +104,9 @@ class Files:
 
     def crash(self) -> None:
         """Lose the writes that have not been synced, if this crash is a loss of power."""
+        for path in list(self._synced):
+            if not os.path.realpath(path).startswith(self._directory):  # a link has taken its place
+                del self._synced[path]
         unsynced = [path for path, content in self._synced.items() if os.path.isfile(path) and _read(path) != content]
         names = ", ".join(map(self._name, unsynced))
         if unsynced and self._wire.strikes(POWER_LOSS, f"loses the unsynced writes to {names}"):

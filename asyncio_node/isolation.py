@@ -5,6 +5,7 @@ They are installed before the program is imported, so that `from time import mon
 
 from __future__ import annotations
 
+import _posixsubprocess
 import asyncio
 import datetime
 import os
@@ -14,13 +15,15 @@ import sys
 import tempfile
 import threading
 import time
+from collections.abc import Callable
 from typing import Any, NoReturn
 
-from . import files, reports
+from . import changes, files, reports
+from .boundary import Boundary
 from .clocks import Clocks, make_virtual_datetime
 from .loop import REPLACE_SUBPROCESS, Loop
 from .remains import Remains
-from .script import Script
+from .script import Script, is_probing_machine
 from .sockets import USE_ENDPOINTS, Socket
 
 _USE_JOBS = "use asyncio.to_thread or a task; if the thread is needless, turn it off in the adapter"
@@ -32,9 +35,11 @@ _REFUSALS = {
     **dict.fromkeys(_PROCESS_EVENTS, ("starts a subprocess", REPLACE_SUBPROCESS)),
     **dict.fromkeys(("_thread.start_new_thread", "_thread.start_joinable_thread"), ("starts a thread", _USE_JOBS)),
 }
-_PATH_EVENTS = ("open", "os.listdir", "os.scandir", "os.mkdir", "sqlite3.connect")
+_PATH_EVENTS = ("open", "stat", "os.listdir", "os.scandir", "os.mkdir", "sqlite3.connect")
 _NAMING_EVENTS = ("os.rename", "os.link", "os.symlink")
 """The events after which the program can read a file under another name."""
+
+_FILE_EVENTS = frozenset((*_PATH_EVENTS, *changes.EVENTS, *files.EVENTS))
 
 _SILENT_READERS = {name: getattr(os, name) for name in ("stat", "lstat", "access")}
 """The functions that look at a file without an audit event."""
@@ -46,8 +51,9 @@ class Isolation:
     `enter` sets `directory` and `files`.
     """
 
-    def __init__(self, script: Script) -> None:
+    def __init__(self, script: Script, boundary: Boundary) -> None:
         self.script = script
+        self.boundary = boundary
         self.loop = Loop()
         self.directory = ""
         self.files: files.Files | None = None
@@ -56,7 +62,11 @@ class Isolation:
         self._unseeded: list[random.Random] = [random._inst]  # behind `random.random`
 
     def install(self) -> None:
-        """Replace the event loop, the clocks and the sources of randomness in this process."""
+        """Replace the event loop, the clocks, the sources of randomness and the current directory of this process."""
+        os.chdir(self.boundary.mirror.directory)
+        reports.mirror_root = self.boundary.mirror.root
+        tempfile.tempdir = self.boundary.temporary
+        changes.add_missing_events()
         asyncio.set_event_loop(self.loop)
         replacements: dict[Any, dict[str, Any]] = {
             asyncio: {"new_event_loop": lambda: self.loop},
@@ -65,8 +75,12 @@ class Isolation:
                 "fsync": self._sync,
                 "fdatasync": self._sync,
                 "sync": self._sync_all,
+                "getcwd": self._watch_folder(os.getcwd),
                 **{name: self._watch_reader(reader) for name, reader in _SILENT_READERS.items()},
             },
+            tempfile: {"gettempdir": self._watch_folder(tempfile.gettempdir)},
+            # `multiprocessing` starts a new interpreter with it, and has no audit event for that.
+            _posixsubprocess: {"fork_exec": lambda *_: _refuse("os.fork")},
             random: {"_urandom": self._draw_bytes},
             threading.Thread: {"start": lambda thread: _refuse("_thread.start_new_thread")},
             time: self.clocks.list_functions(),
@@ -77,23 +91,23 @@ class Isolation:
                 setattr(owner, name, member)
         self._seed_generators_from_entropy()
         random.seed(0)
-        real_getcwd = os.getcwd
-
-        def getcwd() -> str:
-            self._note_effect("reads the current directory", is_usual=True)
-            return real_getcwd()
-
-        os.getcwd = getcwd
         sys.addaudithook(self._audit)
 
     def _note_effect(self, what: str, *, is_usual: bool = False) -> None:
         if self.script.is_first_run:
             self.script.note_effect(what, is_usual=is_usual)
 
+    def _watch_folder(self, getter: Callable[[], str]) -> Callable[[], str]:
+        def get() -> str:
+            self._note_effect("reads the name of a directory", is_usual=True)
+            return getter()
+
+        return get
+
     def _watch_reader(self, reader: Any) -> Any:
         def read(path: Any, *arguments: Any, **options: Any) -> Any:
             if not isinstance(path, int):
-                self._check_path("stat", os.fsdecode(path), ())
+                self._audit("stat", (path,))
             return reader(path, *arguments, **options)
 
         return read
@@ -134,6 +148,7 @@ class Isolation:
         self.files = files.Files(directory, remains.synced, remains.wire)
         Socket.draw_port = remains.wire.draw_port
         self.directory = directory
+        self.boundary.folders = [directory]
         if not self.script.outputs:
             vars(os).update(_SILENT_READERS)
         os.chdir(directory)
@@ -150,16 +165,35 @@ class Isolation:
 
     def _audit(self, event: str, arguments: tuple[Any, ...]) -> None:
         if event in _REFUSALS:
-            if self.directory:  # a library may probe the machine while it is imported
-                _refuse(event)
-        elif event in _PATH_EVENTS and isinstance(arguments[0], str | bytes | os.PathLike):
-            self._check_path(event, os.fsdecode(arguments[0]), arguments)
+            self._check_refusal(event)
+        elif event in _FILE_EVENTS and not self.boundary.is_busy:
+            self._follow_file(event, arguments)
+
+    def _check_refusal(self, event: str) -> None:
+        if self.directory:
+            _refuse(event)
+        if event == "os.fork":  # each node begins so, and the new process keeps this hook
+            return
+        # A library may probe the machine while it is imported. The program's own subprocess could change any file.
+        if event in _PROCESS_EVENTS and not is_probing_machine():
+            _refuse(event)
+
+    def _follow_file(self, event: str, arguments: tuple[Any, ...]) -> None:
+        path = None
+        if event in _PATH_EVENTS and isinstance(arguments[0], str | bytes | os.PathLike):
+            path = os.fsdecode(arguments[0])
+        if self.script.is_first_run:
+            self.boundary.prepare(event, arguments, path)
+        if event in changes.EVENTS:
+            self.boundary.check(event, arguments, self.script.outputs.is_log)
+        if path is not None:
+            self._note_path(event, path, arguments)
         elif event in _NAMING_EVENTS:
             self._note_read(os.fsdecode(arguments[0]))
         if self.files is not None and event in files.EVENTS:
             self.files.follow(event, arguments)
 
-    def _check_path(self, event: str, path: str, arguments: tuple[Any, ...]) -> None:
+    def _note_path(self, event: str, path: str, arguments: tuple[Any, ...]) -> None:
         if path.startswith("/dev/") or "__pycache__" in path or path == ":memory:":
             return
         is_written = event == "sqlite3.connect" or (event == "open" and bool(arguments[2] & os.O_ACCMODE))
@@ -171,21 +205,14 @@ class Isolation:
             self.script.note_path(path, "write" if is_written else event)
             if is_written:
                 self.script.note_writing(path, is_output=is_output)
-        elif self.directory and is_written:
-            self._check_write(path, is_output)
+        elif self.directory and is_output:
+            self.script.outputs.note_write(path.removeprefix(self.directory + os.sep))
 
     def _note_read(self, path: str) -> None:
         if self.script.is_first_run:
             self.script.outputs.note_early_read(path)
         elif self.directory:
             self.script.outputs.note_read(path.removeprefix(self.directory + os.sep))
-
-    def _check_write(self, path: str, is_output: bool) -> None:
-        if is_output and self.script.outputs.note_write(path.removeprefix(self.directory + os.sep)):
-            return
-        if path.startswith((os.sep, os.pardir)) and not path.startswith(self.directory):
-            problem = "the program writes outside its directory, where all nodes and runs share the file"
-            reports.remark("warnings", f"{reports.current_line()}: {problem}; give it a relative path\n{path}")
 
 
 def refuse_native_threads() -> None:

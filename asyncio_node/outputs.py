@@ -6,13 +6,11 @@ Elsewhere the nodes share the file, which is harmless until one of them reads it
 
 from __future__ import annotations
 
-import mmap
 import os
 import sys
 import traceback
 from collections.abc import Callable
-from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
 from . import reports
 
@@ -25,17 +23,13 @@ class _Output:
     note_effect: Callable[[], None]
     """Treats the file as data, like one that is also open for reading."""
     is_of_library: bool
-    descriptor: int | None = None
-    """The file of the first import, if that has left it open and the nodes have their own."""
-    is_read: mmap.mmap = field(default_factory=lambda: mmap.mmap(-1, 1))
-    """A flag that all processes share. It decides only whether the user sees what the nodes write."""
 
 
 class Outputs:
-    """The files, by normalised path."""
+    """The files, by normalised path. The first import runs in `folder`."""
 
-    def __init__(self) -> None:
-        self._folder = os.getcwd() + os.sep
+    def __init__(self, folder: str) -> None:
+        self._folder = folder + os.sep
         self._outputs: dict[str, _Output] = {}
         self._read_early: set[str] = set()
         self._own: set[str] = set()
@@ -58,18 +52,18 @@ class Outputs:
         for path in list(self._outputs):
             if path.removeprefix(self._folder) in self._read_early:
                 self._outputs.pop(path).note_effect()
-        own = [path for path, output in self._outputs.items() if _is_inside(path) and not output.is_of_library]
-        for path in own:
-            self._outputs[path].descriptor = _find_descriptor(path)
-        return bool(own)
+        return any(_is_inside(path) and not output.is_of_library for path, output in self._outputs.items())
 
-    def note_write(self, path: str) -> bool:
-        """Note that a node opens a file only for writing. Return whether the first import has done the same."""
+    def note_write(self, path: str) -> None:
+        """Note that a node opens a file only for writing."""
         path = os.path.normpath(path)
         output = self._find(path)
         if output is not None and _is_inside(path) and not output.is_of_library:
             self._own.add(path)
-        return output is not None
+
+    def is_log(self, path: str) -> bool:
+        """Return whether a file that a node is changing is one of these, or one that `logging` opens or rotates."""
+        return path in self._outputs or not _is_called_by_program()
 
     def note_read(self, path: str) -> None:
         """Note that a node looks at a path, which is relative if it is in the node's directory."""
@@ -77,7 +71,6 @@ class Outputs:
         output = self._find(path)
         if output is None or not _is_called_by_program():
             return
-        output.is_read[0] = 1
         if path not in self._own:
             problem = "the program reads a file that it opened while it was imported, and that all nodes and runs share"
             advice = "open it inside main, with a relative path"
@@ -90,17 +83,6 @@ class Outputs:
     def share_all(self) -> None:
         """Note that this node goes on with the files of the first import."""
         self._own.clear()
-
-    def pass_on(self, directory: str, positions: dict[str, int]) -> None:
-        """Append what a node has added to its logs to the user's files, and advance the node's `positions` in them."""
-        for path, output in self._outputs.items():
-            if output.descriptor is None or output.is_read[0]:
-                continue
-            with suppress(OSError), open(os.path.join(directory, path), "rb") as file:
-                if file.seek(positions.get(path, 0)) > os.fstat(file.fileno()).st_size:  # a restart has emptied it
-                    file.seek(0)
-                os.write(output.descriptor, file.read())
-                positions[path] = file.tell()
 
 
 def _is_inside(path: str) -> bool:
@@ -115,12 +97,3 @@ def _is_called_by_program() -> bool:
         if reports.is_program(frame.f_code.co_filename):
             return True
     return False
-
-
-def _find_descriptor(path: str) -> int | None:
-    """Return a new descriptor for a file that this process has open, or None."""
-    for descriptor in map(int, os.listdir("/dev/fd")):
-        with suppress(OSError):
-            if os.path.samestat(os.fstat(descriptor), os.stat(path)):
-                return os.dup(descriptor)
-    return None

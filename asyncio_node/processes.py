@@ -46,7 +46,6 @@ class LiveNode:
         self._isolation = isolation
         self._directory = directory
         self._pid = 0
-        self._log_positions: dict[str, int] = {}
         os.mkdir(directory)
         isolation.script.paths.copy_to(directory)
 
@@ -90,7 +89,6 @@ class LiveNode:
             self._reap()
             remains, events = json.loads(line.removeprefix(_CRASHED))
             self._fork(pickle.loads(bytes.fromhex(remains)), events)
-        self._isolation.script.outputs.pass_on(self._directory, self._log_positions)
         if not line:
             raise NodeEnded(self._reap())
         return line.rstrip()

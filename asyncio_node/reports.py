@@ -26,6 +26,9 @@ reply_descriptor = 1
 remarks: dict[str, list[str]] = {"warnings": [], "notes": [], "suspicions": [], "cleared": []}
 """The texts for the next reply. A note is no doubt about the program, and a suspicion is one until it is cleared."""
 
+mirror_root = ""
+"""The start of the path of a module that the first import has found through the current directory."""
+
 is_import_optional = False
 """Whether the program is being imported again, and the node can do without that."""
 
@@ -57,7 +60,7 @@ def is_installed(file: str) -> bool:
 
 
 def _format_place(frame: FrameType, line: int) -> str:
-    return f"{frame.f_code.co_filename.removeprefix(_FOLDER)}:{line}"
+    return f"{frame.f_code.co_filename.removeprefix(mirror_root).removeprefix(_FOLDER)}:{line}"
 
 
 def _list_places(frames: Frames) -> list[str]:
@@ -82,6 +85,14 @@ def current_own_line() -> str:
     return ""
 
 
+def find_caller() -> str:
+    """Return the name of the innermost running module outside this package."""
+    for frame, _ in traceback.walk_stack(sys._getframe()):
+        if not frame.f_code.co_filename.startswith(_OWN_FOLDER):
+            return str(frame.f_globals.get("__name__"))
+    return ""
+
+
 def describe_exception(error: BaseException, context: str) -> str:
     """Describe an exception. The first line has no values, so that it stands for all repetitions."""
     places = _list_places(traceback.walk_tb(error.__traceback__))
@@ -99,7 +110,7 @@ def remark(kind: str, text: str) -> None:
         remarks[kind].append(text)
 
 
-def refuse(what: str, instead: str) -> NoReturn:
+def refuse(what: str, instead: str, *, detail: str = "") -> NoReturn:
     """End the check with a usage error at the running line. A running node cannot catch that."""
     if is_import_optional:
         raise ImportRefused
@@ -109,6 +120,8 @@ def refuse(what: str, instead: str) -> NoReturn:
     callers = sorted(callers, key=is_installed)[:SHOWN_CALLERS]  # the user's own say most
     if callers:
         what += f" (called from {', '.join(callers)})"
+    if detail:
+        what += f"\n{detail}"
     end_with_error(": ".join([*innermost, what]), instead)
 
 
@@ -123,7 +136,8 @@ def format_traceback(error: BaseException) -> str:
     frames = error.__traceback__
     while frames and frames.tb_next and not is_program(frames.tb_frame.f_code.co_filename):
         frames = frames.tb_next
-    return "".join(traceback.format_exception(type(error), error, frames)).replace(_FOLDER, "")
+    text = "".join(traceback.format_exception(type(error), error, frames))
+    return text.replace(mirror_root, "").replace(_FOLDER, "")
 
 
 def panic(error: BaseException) -> NoReturn:

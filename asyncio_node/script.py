@@ -21,16 +21,17 @@ from .node import Node
 from .outputs import Outputs
 
 _SHARED = "while it is imported, so all nodes and restarts share that; import the module inside main"
+_PROBERS = ("ctypes.util", "platform", "uuid")
 
 
 class Script:
-    """A file or a `module` that ends with `serve`, which calls `on_serve`."""
+    """A file or a `module` that ends with `serve`, which calls `on_serve`. Its first run is in `folder`."""
 
-    def __init__(self, module: str | None, on_serve: Callable[[type[Node]], None]) -> None:
+    def __init__(self, module: str | None, folder: str, on_serve: Callable[[type[Node]], None]) -> None:
         self.on_serve = on_serve
         self.is_first_run = True
         self.paths = EarlyPaths()
-        self.outputs = Outputs()
+        self.outputs = Outputs(folder)
         self._module = module
         self._path = os.path.abspath(sys.argv[0])
         self._is_impure = False
@@ -121,6 +122,14 @@ class Script:
             self.outputs.share_all()
             run_node(cls)
         reports.end_with_error("the adapter did not call serve when it ran again", "call it whenever the script runs")
+
+
+def is_probing_machine() -> bool:
+    """Return whether a subprocess of the first run is a library's own, such as a search for a shared object."""
+    module = _find_importing_module()
+    if not reports.is_program(module) or reports.is_installed(module):
+        return True
+    return any(frame.f_globals.get("__name__") in _PROBERS for frame, _ in traceback.walk_stack(sys._getframe()))
 
 
 def _find_importing_module() -> str:

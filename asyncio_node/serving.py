@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
+import atexit
 import gc
 import inspect
 import json
 import os
 import re
+import shutil
 import sys
 import tempfile
 from collections.abc import Iterable
 from functools import partial
 
 from . import reports
+from .boundary import Boundary
 from .isolation import Isolation
 from .node import Node
 from .processes import LiveNode, NodeEnded
@@ -34,50 +37,58 @@ _isolation: Isolation | None = None
 def serve(cls: type[Node]) -> None:
     """Answer quorate's requests with nodes of this class. Call it last in the adapter's script.
 
-    The first call runs that script again, with a fixed hash seed and with clocks that its imports cannot tell from the
-    real ones.
+    The script runs with a fixed hash seed, with clocks that its imports cannot tell from the real ones, and without the
+    right to change real files. Unless quorate has started it in that way, the first call runs it again.
     """
     if not (isinstance(cls, type) and issubclass(cls, Node)):
         reports.refuse(f"serve needs a subclass of Node, not {cls!r}", "pass the class itself, as in serve(StoreNode)")
     if cls.main is Node.main or not inspect.iscoroutinefunction(cls.main):
         reports.refuse(f"{cls.__name__} has no coroutine main", "add async def main(self), which starts the program")
     if _isolation is None:
-        _restart()
+        spec = sys.modules["__main__"].__spec__
+        restart(spec.name if spec else None)
     else:
         _isolation.script.on_serve(cls)
 
 
-def _serve_forks(requests: int, cls: type[Node]) -> None:
+def _serve_forks(requests: int, scratch: str, cls: type[Node]) -> None:
     assert _isolation is not None
     _isolation.script.end_first_run()
     # Collections would run finalisers at moments that depend on earlier requests. A node does not live long.
     gc.disable()
-    with (
-        tempfile.TemporaryDirectory(dir=os.environ.get("QUORATE_SCRATCH"), ignore_cleanup_errors=True) as scratch,
-        open(requests, "rb") as lines,
-    ):
-        _answer(cls, _isolation, os.path.realpath(scratch), lines)
+    _isolation.boundary.folders = [scratch]
+    with open(requests, "rb") as lines:
+        _answer(cls, _isolation, scratch, lines)
 
 
-def _restart() -> None:
-    spec = sys.modules["__main__"].__spec__
-    if spec is None and not os.path.isfile(sys.argv[0]):
+def restart(module: str | None) -> None:
+    """Replace this process by one that runs a module in isolation, or else the script in `sys.argv`."""
+    if module is None and not os.path.isfile(sys.argv[0]):
         reports.refuse("serve is not called from a file", 'save the adapter, and pass --node "python node.py"')
-    settings = json.dumps([sys.path, sys.argv, spec and spec.name])
+    settings = json.dumps([sys.path, sys.argv, module])
     os.execve(sys.executable, [sys.executable, "-c", _RESTART, settings], {**os.environ, "PYTHONHASHSEED": "0"})
 
 
 def run_isolated(module: str | None) -> None:
-    """Run the adapter's script or module again. The program can neither read the requests nor write among replies."""
+    """Run the adapter's script or module. The program can neither read the requests nor write among replies."""
     global _isolation
     requests, reports.reply_descriptor = os.dup(0), os.dup(1)
     os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
     os.dup2(2, 1)
     sys.stdout = sys.stderr
-    tempfile.gettempdir()  # it draws random names
-    _isolation = Isolation(Script(module, partial(_serve_forks, requests)))
+    scratch = os.path.realpath(tempfile.mkdtemp(dir=os.environ.get("QUORATE_SCRATCH")))
+    # The program's own exit handlers run before this one. `TemporaryDirectory` may change modes through a link.
+    atexit.register(shutil.rmtree, scratch, ignore_errors=True)
+    boundary = Boundary(scratch)
+    script = Script(module, boundary.mirror.directory, partial(_serve_forks, requests, scratch))
+    _isolation = Isolation(script, boundary)
     _isolation.install()
-    _isolation.script.run()
+    try:
+        script.run()
+    except Exception as error:
+        sys.exit(reports.format_traceback(error))
+    finally:
+        boundary.folders = [scratch]
 
 
 def _answer(cls: type[Node], isolation: Isolation, scratch: str, requests: Iterable[bytes]) -> None:

@@ -22,6 +22,7 @@ from ...models.language import ModelError
 from ...models.language.external import Connection, NodePanicked
 from ...models.semantics.node_protocol import ONE_REPLY, describe_request, excerpt
 from ..runtime.supervisor import SpawnedWorker, describe_exit
+from .early_isolation import isolate_early
 from .lifetime import check_time, register
 
 REPLY_SECONDS = 10.0
@@ -81,7 +82,7 @@ class _Program:
         pipe = subprocess.PIPE
         scratch = os.path.join(tempfile.gettempdir(), f"quorate-node-{os.urandom(8).hex()}")
         try:
-            arguments = (str(self.owner), str(report), scratch, folder, *command)
+            arguments = (str(self.owner), str(report), scratch, folder, *isolate_early(command, folder))
             worker = SpawnedWorker(
                 _LAUNCHER,
                 *arguments,
