@@ -7,7 +7,9 @@ from contextvars import ContextVar
 from enum import Enum
 from typing import Any, TypeVar, overload
 
+from .errors import ModelError, place_of
 from .memo import once_per_check
+from .needs import Need, declare_need
 
 F = TypeVar("F", bound=Callable[..., Any])
 T = TypeVar("T")
@@ -59,8 +61,22 @@ _KEEPS = "__quorate_keeps__"
 
 
 def _set_role(method: F, mark: MethodRole) -> F:
+    earlier = method_role(method)
+    if earlier and earlier is not mark and {earlier, mark} != {MethodRole.LEMMA, MethodRole.INVARIANT}:
+        raise make_conflict_error(method, f"@{mark.name.lower()}", f"@{earlier.name.lower()}")
     vars(method)["__quorate_mark__"] = mark
     return method
+
+
+def make_conflict_error(method: F, outer: str, inner: str) -> ModelError:
+    """Return the error for two decorators of which a method could keep only one."""
+    return ModelError(
+        "two-roles",
+        f"{method.__name__} has both {outer} and {inner}",
+        place=place_of(method),
+        because="a method can have only one of them, so the check would ignore the other",
+        instead="remove one, or write a method for each",
+    )
 
 
 def action(method: F) -> F:
@@ -186,6 +202,7 @@ def vacuous_unless(witness: Callable[[Any], bool], *, required: bool = False) ->
     """
 
     def mark(function: F) -> F:
+        declare_need(function, "@vacuous_unless", Need.PROPERTY)
         vars(function).update(__quorate_witness__=witness, __quorate_required__=required)
         return function
 
@@ -198,6 +215,7 @@ def design_rule(method: F) -> F:
     A safe optimisation may break a rule, so `--waive` can skip it. Every other property is a guarantee. A rule
     that is a step invariant does not apply to a step that loses or restores a disk.
     """
+    declare_need(method, "@design_rule", Need.PROPERTY)
     vars(method)[_RULE] = True
     return method
 
@@ -225,6 +243,7 @@ def is_quorum_predicate(method: object) -> bool:
 
 def between_crashes(function: F) -> F:
     """Exempt crash steps, which reset volatile fields, from a step invariant."""
+    declare_need(function, "@between_crashes", Need.STEP_INVARIANT)
     vars(function)["__quorate_between_crashes__"] = True
     return function
 
@@ -241,19 +260,23 @@ class CostRole(Enum):
 _COST_ROLE = "__quorate_part__"
 
 
-def _set_cost_role(method: F, part: CostRole) -> F:
+def _set_cost_role(method: F, part: CostRole, need: Need) -> F:
+    earlier = getattr(method, _COST_ROLE, part)
+    if earlier is not part:
+        raise make_conflict_error(method, part.value, earlier.value)
+    declare_need(method, part.value, need)
     vars(method)[_COST_ROLE] = part
     return method
 
 
 def from_client(method: F) -> F:
     """Mark the action in which a process accepts a client request. `quorate cost` measures from this step."""
-    return _set_cost_role(method, CostRole.REQUEST)
+    return _set_cost_role(method, CostRole.REQUEST, Need.ACTION)
 
 
 def knows_decision(method: F) -> F:
     """Mark the helper that returns whether a process knows of a decision: `def has_committed(self) -> bool`."""
-    return _set_cost_role(method, CostRole.DECISION)
+    return _set_cost_role(method, CostRole.DECISION, Need.PROCESS_HELPER)
 
 
 def has_answer(method: F) -> F:
@@ -261,7 +284,7 @@ def has_answer(method: F) -> F:
 
     In a model without clients, a request is answered once the process that accepted it knows the decision.
     """
-    return _set_cost_role(method, CostRole.ANSWER)
+    return _set_cost_role(method, CostRole.ANSWER, Need.PROCESS_HELPER)
 
 
 def failure(method: F) -> F:
@@ -270,7 +293,7 @@ def failure(method: F) -> F:
     Use it for failures that are not declared in `faults`. Cost analysis excludes these steps, and so does
     recovery unless they are also marked `@timer`.
     """
-    return _set_cost_role(method, CostRole.FAILURE)
+    return _set_cost_role(method, CostRole.FAILURE, Need.ACTION)
 
 
 def has_cost_role(cls: type, name: str, part: CostRole) -> bool:

@@ -7,6 +7,7 @@ from typing import Literal, get_args
 
 from .decorators import F
 from .errors import ModelError
+from .needs import Need, declare_need
 
 Phase = Literal["initialise", "vote", "decide", "notify"]
 
@@ -33,6 +34,7 @@ def in_phase(phase: Phase) -> Callable[[F], F]:
         )
 
     def mark(method: F) -> F:
+        declare_need(method, "@in_phase", Need.STEP)
         vars(method)[_PHASE] = phase
         return method
 

@@ -17,6 +17,7 @@ from .errors import ModelError, Place, place_of, suggest_names
 from .fields import FieldDeclaration, StorageClass, ghost
 from .hints import annotated_names, expand_aliases
 from .inheritance import PROPERTY_LISTS
+from .needs import Need, declare_need
 from .parsing import parse_python, register_source
 from .protocol import Extension, Protocol, model_globals, with_extension
 from .recovery import recovery_goals
@@ -132,6 +133,7 @@ def follows_from(*lemma_names: str) -> Callable[[F], F]:
     _require_names("follows_from", lemma_names)
 
     def mark(function: F) -> F:
+        declare_need(function, "@follows_from", Need.PROPERTY)
         vars(function)[_PREMISES] = (*lemma_names, *premises_of(function))
         return function
 
@@ -146,6 +148,7 @@ def uses(*lemma_names: str) -> Callable[[F], F]:
     _require_names("uses", lemma_names)
 
     def mark(function: F) -> F:
+        declare_need(function, "@uses", Need.PROPERTY)
         vars(function)[_USES] = (*lemma_names, *getattr(function, _USES, ()))
         return function
 

@@ -9,8 +9,9 @@ from enum import Enum
 from types import CodeType, FunctionType
 from typing import Any
 
-from .decorators import F, method_role
+from .decorators import F, make_conflict_error, method_role
 from .errors import ModelError, place_of
+from .needs import Need, declare_need
 from .origins import Origin, origin_of
 from .parameters import parameter_type
 from .values import Ref
@@ -76,6 +77,7 @@ def recovery_goal(
     """
 
     def mark(method: F) -> F:
+        declare_need(method, "@recovery_goal", Need.PROTOCOL_METHOD)
         vars(method)[_GOAL] = RecoveryGoal(
             method, when, headroom, probe, resets_timer, down, reliable, "", idle, forwarded
         )
@@ -92,16 +94,23 @@ class RecoveryRole(Enum):
     RETRANSMISSION = "@retransmission"
 
 
+def _set_role(method: F, role: RecoveryRole) -> F:
+    earlier = getattr(method, _ROLE, role)
+    if earlier not in (role, RecoveryRole.RETRANSMISSION):
+        raise make_conflict_error(method, role.value, earlier.value)
+    declare_need(method, role.value, Need.ACTION)
+    vars(method)[_ROLE] = role
+    return method
+
+
 def timer(method: F) -> F:
     """Mark an action as a timeout, which cannot fire during recovery while the goal's `resets_timer` is true."""
-    vars(method)[_ROLE] = RecoveryRole.TIMER
-    return method
+    return _set_role(method, RecoveryRole.TIMER)
 
 
 def operator_action(method: F) -> F:
     """Mark an action that recovery must not depend on, such as an operator's command or optional housekeeping."""
-    vars(method)[_ROLE] = RecoveryRole.OPERATOR
-    return method
+    return _set_role(method, RecoveryRole.OPERATOR)
 
 
 def retransmission(method: F) -> F:
@@ -110,8 +119,9 @@ def retransmission(method: F) -> F:
     It is an action in every check and proof, so whatever it sends is checked. It must not change a field. Unlike
     `@action`, it leaves the state space finite on a network without bounds, and `cost` does not count it.
     """
-    vars(method)[_ROLE] = RecoveryRole.RETRANSMISSION
-    vars(method)[_RETRANSMITS] = True  # an outer @timer replaces the role
+    declare_need(method, "@retransmission", Need.ACTION)  # which it meets itself, unless the method has another role
+    vars(method).setdefault(_ROLE, RecoveryRole.RETRANSMISSION)  # @timer decides the role, in either order
+    vars(method)[_RETRANSMITS] = True
     return method
 
 
@@ -182,8 +192,6 @@ def _validate(goal: RecoveryGoal, cls: Any) -> RecoveryGoal:
         place = place_of(goal.method if inspect.isfunction(goal.method) else cls)
         return ModelError("recovery-goal", f"the goal {goal.name} {what}", place=place, instead=instead)
 
-    if not hasattr(cls, "_defaults"):
-        raise reject("is declared in a process", "move it to the protocol, which sees all processes")
     if not inspect.isfunction(goal.method) or len(inspect.signature(goal.method).parameters) != 1:
         raise reject("is not a method without arguments", f"write def {goal.name}(self) -> bool")
     bounds = [name for name, value in cls._defaults.items() if parameter_type(value) is int]

@@ -37,6 +37,7 @@ from .facts import ModelFacts, facts_of
 from .mutable import Converter, MessageConverter, freezing
 from .resolve import Resolver
 from .retransmissions import takes_retransmissions
+from .roles import require_roles
 from .state import freeze_value
 from .timers.timing import ASSUMPTION, HISTORY, RESTART, Ghost, Timing
 
@@ -187,6 +188,7 @@ class Shape:
         cls = type(protocol)
         reject_assignments(protocol)
         self.classes = cluster_classes(cls)
+        require_roles(cls)
         facts = self.facts
         self.refs = tuple(Ref[Any](c, i) for c in self.classes for i in range(protocol.parameters[c]))
         self._members: dict[type[Process], tuple[Ref[Any], ...]] = {}

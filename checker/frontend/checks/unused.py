@@ -24,6 +24,7 @@ from ....models.language.protocol import cluster_classes, source_class
 from ....models.language.recovery import recovery_functions
 from ....models.language.sources import MAX_CACHED_FILES, function_of, walk_ast_statements
 from ....models.semantics.properties import interface
+from ....models.semantics.roles import require_roles
 from ... import ir
 from ..declarations.source import SourceIndex, nodes_of
 from ..declarations.symbols import find_method
@@ -47,6 +48,7 @@ def check_unused(program: ir.Program) -> tuple[Diagnostic, ...]:
     Raises:
         ModelError: If an unused definition was clearly meant to change the model.
     """
+    require_roles(program.cls)  # its error says more about such a method
     search = _UnusedFinder(program)
     unused = [*search.classes(), *search.attributes()]
     errors = [definition.to_error() for definition in unused if definition.is_error]
@@ -154,7 +156,8 @@ class _UnusedFinder:
         if any(name == excess for _, excess in excess_of(self._program.cls).parameters):
             return True
         method = find_method(cls, name)
-        if name in {find_cost_method(cls, part) for part in CostRole} or name in self._used_in_recovery:
+        cost_helpers = find_cost_method(cls, CostRole.DECISION), find_cost_method(cls, CostRole.ANSWER)
+        if name in cost_helpers or name in self._used_in_recovery:
             return True
         if method is not None and method[1] is cls:
             return self._is_called(method[0]) or self._used_by_overridden(cls, name)
