@@ -19,7 +19,7 @@ from quorate.models.two_phase_commit import TwoPhaseCommit
 
 from ..tiers import thin
 from .chains import is_reached_within
-from .toys import Careful, Prepared, Relay, Twice
+from .toys import Careful, Prepared, Relay, Twice, Wary
 
 
 @cache
@@ -37,6 +37,10 @@ def test_fastest_run_is_found_even_if_it_needs_more_actions() -> None:
 
 def test_failure_actions_are_avoided_when_possible() -> None:
     assert format_delays(measure_cost(Relay.with_process(Careful)()))["decision"] == "3"
+
+
+def test_every_failure_action_of_a_process_is_avoided() -> None:
+    assert format_delays(measure_cost(Relay.with_process(Wary)()))["decision"] == "3"
 
 
 def test_messages_sent_before_the_request_add_no_delay() -> None:

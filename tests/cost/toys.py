@@ -82,6 +82,15 @@ class Careful(Member):
         self.hurries = True
 
 
+class Wary(Careful):
+    """Member with a second `@failure` action."""
+
+    @action
+    @failure
+    def panic(self) -> None:
+        self.hurries = True
+
+
 @message
 class Ping:
     """Request to increment the counter."""

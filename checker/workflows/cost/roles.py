@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection
 from typing import Any
 
 from ....models.language import ModelError, Protocol, Ref
-from ....models.language.decorators import CostRole, find_cost_method
+from ....models.language.decorators import CostRole, find_cost_method, has_cost_role
 from ....models.language.errors import place_of
 from ....models.semantics import State, Step, System
 from ....models.semantics.inbox import Inbox
@@ -27,6 +27,7 @@ class RequestRoles:
         self._system = system
         self._view = system.new_view()
         self._methods = {part: self._find_decorated_methods(part) for part in CostRole}
+        self._marked = {part: self._list_marked_methods(part) for part in CostRole}
         self.askable, self.learners, self.clients, _ = (self._find_processes(part) for part in CostRole)
         if not self.askable or not (self.learners or self.clients):
             raise _make_missing_decorator_error(
@@ -37,12 +38,18 @@ class RequestRoles:
         methods = {name: find_cost_method(cls, part) for name, cls in self._system.shape.classes.items()}
         return {name: method for name, method in methods.items() if method}
 
+    def _list_marked_methods(self, part: CostRole) -> dict[str, set[str]]:
+        classes = self._system.shape.classes
+        return {
+            name: {method for method in dir(cls) if has_cost_role(cls, method, part)} for name, cls in classes.items()
+        }
+
     def _find_processes(self, part: CostRole) -> tuple[Ref[Any], ...]:
         return tuple(ref for ref in self._system.refs if ref.cluster in self._methods[part])
 
     def is_part(self, part: CostRole, step: Step) -> bool:
         """Return whether a step's method has the decorator `part`."""
-        return step.process is not None and self._methods[part].get(step.process.cluster) == step.name
+        return step.process is not None and step.name in self._marked[part][step.process.cluster]
 
     def allows(self, step: Step, asked: Collection[Ref[Any]], failure_free: bool) -> bool:
         """Return whether a step is allowed if only `asked` take requests. `failure_free` excludes `@failure`."""
@@ -56,7 +63,7 @@ class RequestRoles:
             return False
         if part is CostRole.REQUEST:
             moves = self._system.moves.actions(number, fields, inbox)
-            return any(step.name == method and isinstance(done, Effect) for step, done in moves)
+            return any(self.is_part(part, step) and isinstance(done, Effect) for step, done in moves)
         try:
             return bool(getattr(self._view.lend(number, fields), method)())
         except Exception as cause:
