@@ -2,18 +2,20 @@
 
 from __future__ import annotations
 
-import os
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
 
+from .arguments import NamedConfigurations
 from .budget import BUDGET
 
 if TYPE_CHECKING:
     from _pytest.terminal import TerminalReporter  # public only since pytest 8.4
 
     from .checks import ConfigurationFile
+
+_NAMED = pytest.StashKey[NamedConfigurations]()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -50,16 +52,26 @@ def pytest_terminal_summary(terminalreporter: TerminalReporter) -> None:
                 terminalreporter.line(f"{report.nodeid}: {line}")
 
 
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection(session: pytest.Session) -> None:
+    """Note the configurations among the arguments, and keep pytest from skipping the folders that hold them."""
+    named = session.config.stash[_NAMED] = NamedConfigurations(session.config)
+    session.config.args = named.list_other_arguments()
+
+
 def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> ConfigurationFile | None:
     """Collect a configuration's checks if the file is named explicitly: `pytest tests quorate.toml`."""
-    if file_path.suffix != ".toml" or not _is_named(file_path, parent.config):
+    named = parent.config.stash.get(_NAMED, None)
+    if named is None or file_path not in named.files:
         return None
     from .checks import collect_configuration
 
+    named.found.add(file_path)
     return collect_configuration(file_path, parent)
 
 
-def _is_named(file: Path, config: pytest.Config) -> bool:
-    # pytest drops a file argument if its folder is also an argument
-    folder = config.invocation_params.dir
-    return any(file == Path(os.path.abspath(folder / argument.partition("::")[0])) for argument in config.args)
+def pytest_collection_modifyitems(session: pytest.Session) -> None:
+    """Refuse to run without the checks of a named configuration. An error in the collection says more."""
+    named = session.config.stash.get(_NAMED, None)
+    if named is not None and not session.testsfailed:
+        named.require_found()
