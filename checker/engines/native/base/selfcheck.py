@@ -30,6 +30,7 @@ from ....core.limits import charge_state
 from ....runtime.meter import uncounted
 from ....runtime.shared_store import SharedStore
 from .cancellation import until_cancelled
+from .draw_check import DrawCheck
 from .frontier import WorkItem
 from .linker import Kernel, is_for_walks
 from .memory import Region, RegionAllocator, signed
@@ -108,6 +109,9 @@ class SelfCheck:
         if not self._probes:
             return
         model = self._model
+        if model.system.shape.draws:  # An argument that is wrongly left out fires no probe either.
+            for words in self._reserve:
+                self._checker.draws.check(model.code.decode(words))
         missing = set(model.code.titles).difference(title for title, *_ in self._compared)
         missing -= _exhausted_titles(model.system)
         if not missing:
@@ -179,6 +183,7 @@ class _Comparison:
         self._model = model
         self._code = model.code
         self.work = 0
+        self.draws = DrawCheck(model.system)
         self._state = memory.take(self._code.words, "desks")
         self._scratch = memory.take(self._code.scratch + 1, "desks")
         self._entries = memory.take(self._code.out * self._code.words + 1, "desks")
@@ -202,6 +207,7 @@ class _Comparison:
 
     def compare_steps(self, before: State, words: list[int], title: str | None = None) -> None:
         """Compare the number of steps from a state, and the results of those with this title (by default all)."""
+        self.draws.check(before)
         attempts = self._attempts(before)
         charge_state(self._model.system, len(attempts))
         self.work += len(attempts) * self._code.words
