@@ -4,6 +4,9 @@ This package needs only the standard library. A copy of its folder works in an e
 """
 
 from .node import Node, Refused
+from .serving import isolate_importer as _isolate_importer
 from .serving import serve
 
 __all__ = ["Node", "Refused", "serve"]
+
+_isolate_importer()

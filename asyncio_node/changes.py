@@ -1,7 +1,7 @@
 """The paths that a call is about to change, as its audit event shows them.
 
 `shutil`, `pathlib`, `tempfile` and `logging` all end in a few functions of `os`, so `os.rename("a", "../b")` stands for
-many ways to change `a` and `../b`. The few functions whose event is missing or incomplete are wrapped.
+many ways to change `a` and `../b`.
 
 A harmless call that counts as a change costs an error message. A change that is missed may cost a file.
 """
@@ -11,20 +11,14 @@ from __future__ import annotations
 import fcntl
 import os
 import sys
-from collections.abc import Callable
-from contextlib import suppress
-from importlib import import_module
 from typing import Any, NamedTuple
 from urllib.parse import parse_qsl, unquote, urlsplit
 
-from . import reports
+WRITE = "quorate.write"
+"""The event that `missing_events` adds. Its argument is a path."""
 
-_WRITE = "quorate.write"
-"""The event of the wrappers. Its argument is a path."""
-
-_CHANGING_FLAGS = os.O_WRONLY | os.O_RDWR | os.O_CREAT | os.O_TRUNC
+CHANGING_FLAGS = os.O_WRONLY | os.O_RDWR | os.O_CREAT | os.O_TRUNC
 _SQLITE_SUFFIXES = ("", "-journal", "-wal", "-shm")
-_DBM_SUFFIXES = ("", ".db", ".dir", ".pag")
 
 
 class _Operand(NamedTuple):
@@ -37,7 +31,7 @@ class _Operand(NamedTuple):
 
 
 _OPERANDS = {
-    _WRITE: [_Operand("writes", 0, None, True)],
+    WRITE: [_Operand("writes", 0, None, True)],
     "open": [_Operand("writes", 0, None, True)],
     "os.truncate": [_Operand("truncates", 0, None, True)],
     "os.mkdir": [_Operand("creates", 0, 2, False)],
@@ -76,8 +70,10 @@ class Change(NamedTuple):
 def list_changes(event: str, arguments: tuple[Any, ...]) -> list[Change]:
     """Return the changes that follow an audit event."""
     if event == "sqlite3.connect":
-        return [Change("opens the database", make_absolute(path)) for path in _list_database_files(arguments[0])]
-    if event == "open" and (isinstance(arguments[0], int) or not arguments[2] & _CHANGING_FLAGS):
+        return [Change("opens the database", make_absolute(path)) for path in list_database_files(arguments[0])]
+    if event == "open" and not arguments[2] & CHANGING_FLAGS:
+        return []
+    if event in ("open", "os.truncate") and isinstance(arguments[0], int):  # its opening has been checked
         return []
     changes = []
     for operand in _OPERANDS[event]:
@@ -113,7 +109,8 @@ def _find_path(descriptor: int) -> str:
     return os.readlink(f"/proc/self/fd/{descriptor}")
 
 
-def _list_database_files(database: Any) -> list[str]:
+def list_database_files(database: Any) -> list[str]:
+    """Return the files that SQLite may change for a name or a URI."""
     path = os.fsdecode(database)
     if path.startswith("file:"):
         uri = urlsplit(path)
@@ -123,67 +120,3 @@ def _list_database_files(database: Any) -> list[str]:
     if path in ("", ":memory:"):
         return []
     return [path + suffix for suffix in _SQLITE_SUFFIXES]
-
-
-def add_missing_events() -> None:
-    """Wrap the functions of the standard library that change a file which no audit event names."""
-    for name, wrap in (("open", _wrap_open), ("mkfifo", _wrap_creation), ("mknod", _wrap_creation)):
-        real = getattr(os, name)
-        setattr(os, name, staticmethod(wrap(real)))  # like a built-in function, it must not bind to an instance
-        if real in os.supports_dir_fd:
-            os.supports_dir_fd.add(getattr(os, name))
-    for name in ("_dbm", "_gdbm"):
-        with suppress(ImportError):
-            members = vars(import_module(name))
-            members["open"] = _wrap_dbm(members["open"])
-    with suppress(ImportError):
-        import sqlite3
-
-        sqlite3.connect = sqlite3.dbapi2.connect = _wrap_connect(sqlite3.connect)
-
-
-def _wrap_open(real: Callable[..., int]) -> Callable[..., int]:
-    def open_file(path: Any, flags: int, mode: int = 0o777, *, dir_fd: int | None = None) -> int:
-        if dir_fd is not None and flags & _CHANGING_FLAGS:  # the event leaves out `dir_fd`
-            return real(make_absolute(path, dir_fd), flags, mode)
-        return real(path, flags, mode, dir_fd=dir_fd)
-
-    return open_file
-
-
-def _wrap_creation(real: Callable[..., None]) -> Callable[..., None]:
-    def create(path: Any, *arguments: Any, **options: Any) -> None:
-        sys.audit(_WRITE, make_absolute(path, options.get("dir_fd")))
-        real(path, *arguments, **options)
-
-    return create
-
-
-def _wrap_dbm(real: Callable[..., Any]) -> Callable[..., Any]:
-    def open_database(path: Any, flags: str = "r", *arguments: Any) -> Any:
-        if not flags.startswith("r"):
-            for suffix in _DBM_SUFFIXES:
-                sys.audit(_WRITE, os.fsdecode(path) + suffix)
-        return real(path, flags, *arguments)
-
-    return open_database
-
-
-def _wrap_connect(real: Callable[..., Any]) -> Callable[..., Any]:
-    import sqlite3
-
-    def authorize(action: int, database: str | None, *_: str | None) -> int:
-        if action == sqlite3.SQLITE_ATTACH:  # `VACUUM INTO` attaches its target too
-            if database is None:
-                what = "the program attaches a database whose path cannot be checked"
-                reports.refuse(what, "write the path in the statement, not as a parameter")
-            for path in _list_database_files(database):
-                sys.audit(_WRITE, path)
-        return sqlite3.SQLITE_OK
-
-    def connect(*arguments: Any, **options: Any) -> Any:
-        connection = real(*arguments, **options)
-        connection.set_authorizer(authorize)
-        return connection
-
-    return connect

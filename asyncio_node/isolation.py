@@ -19,9 +19,13 @@ from collections.abc import Callable
 from typing import Any, NoReturn
 
 from . import changes, files, reports
-from .boundary import Boundary
+from .boundary import STREAMS, Boundary
+from .bytecode import divert_bytecode
 from .clocks import Clocks, make_virtual_datetime
+from .diverted_logs import DivertedLogs
+from .landlock import restrict_changes
 from .loop import REPLACE_SUBPROCESS, Loop
+from .missing_events import add_missing_events
 from .remains import Remains
 from .script import Script, is_probing_machine
 from .sockets import USE_ENDPOINTS, Socket
@@ -58,15 +62,13 @@ class Isolation:
         self.directory = ""
         self.files: files.Files | None = None
         self.clocks = Clocks(self.loop, lambda: self._note_effect("reads the time", is_usual=True))
+        self._logs = DivertedLogs(script, boundary)
         self._entropy = random.Random(0)
         self._unseeded: list[random.Random] = [random._inst]  # behind `random.random`
 
     def install(self) -> None:
         """Replace the event loop, the clocks, the sources of randomness and the current directory of this process."""
-        os.chdir(self.boundary.mirror.directory)
-        reports.mirror_root = self.boundary.mirror.root
-        tempfile.tempdir = self.boundary.temporary
-        changes.add_missing_events()
+        self._guard_files()
         asyncio.set_event_loop(self.loop)
         replacements: dict[Any, dict[str, Any]] = {
             asyncio: {"new_event_loop": lambda: self.loop},
@@ -92,6 +94,15 @@ class Isolation:
         self._seed_generators_from_entropy()
         random.seed(0)
         sys.addaudithook(self._audit)
+
+    def _guard_files(self) -> None:
+        os.chdir(self.boundary.mirror.directory)
+        reports.mirror_root = self.boundary.mirror.root
+        tempfile.tempdir = os.environ["TMPDIR"] = self.boundary.temporary  # SQLite reads the variable when it is loaded
+        add_missing_events()
+        divert_bytecode(self.boundary.diverted)
+        self._logs.install()
+        restrict_changes(self.boundary.scratch, STREAMS)
 
     def _note_effect(self, what: str, *, is_usual: bool = False) -> None:
         if self.script.is_first_run:
@@ -149,10 +160,10 @@ class Isolation:
         Socket.draw_port = remains.wire.draw_port
         self.directory = directory
         self.boundary.folders = [directory]
-        if not self.script.outputs:
+        if not (self.script.outputs or self._logs):
             vars(os).update(_SILENT_READERS)
         os.chdir(directory)
-        tempfile.tempdir = directory
+        tempfile.tempdir = os.environ["TMPDIR"] = directory
         os.getpid = lambda: 1000 + 100 * restarts + number
         host = f"node{number}"
         socket.gethostname = lambda: host
@@ -209,6 +220,7 @@ class Isolation:
             self.script.outputs.note_write(path.removeprefix(self.directory + os.sep))
 
     def _note_read(self, path: str) -> None:
+        self._logs.note_read(path)
         if self.script.is_first_run:
             self.script.outputs.note_early_read(path)
         elif self.directory:

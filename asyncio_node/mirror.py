@@ -46,10 +46,14 @@ class Mirror:
             for folder in Path(path).iterdir():
                 if folder.is_dir():
                     self.prepare(str(folder))
+        elif is_within(os.path.normpath(path), self.root):
+            self._link_parents()
 
     def _replace_link(self, place: str, is_changed: bool) -> None:
         original = place.removeprefix(self.root)
         if not os.path.islink(place) or os.readlink(place) != original:
+            return
+        if original == self.root:  # a walk of the tree would never end
             return
         if os.path.isdir(original):
             os.remove(place)

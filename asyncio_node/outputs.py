@@ -44,7 +44,7 @@ class Outputs:
 
     def note_early_read(self, path: str) -> None:
         """Note that the first import looks at a path."""
-        if _is_called_by_program():
+        if is_called_by_program():
             self._read_early.add(os.path.normpath(path).removeprefix(self._folder))
 
     def end_first_run(self) -> bool:
@@ -63,13 +63,13 @@ class Outputs:
 
     def is_log(self, path: str) -> bool:
         """Return whether a file that a node is changing is one of these, or one that `logging` opens or rotates."""
-        return path in self._outputs or not _is_called_by_program()
+        return path in self._outputs or not is_called_by_program()
 
     def note_read(self, path: str) -> None:
         """Note that a node looks at a path, which is relative if it is in the node's directory."""
         path = os.path.normpath(path)
         output = self._find(path)
-        if output is None or not _is_called_by_program():
+        if output is None or not is_called_by_program():
             return
         if path not in self._own:
             problem = "the program reads a file that it opened while it was imported, and that all nodes and runs share"
@@ -90,7 +90,8 @@ def _is_inside(path: str) -> bool:
     return not path.startswith((os.sep, os.pardir + os.sep))
 
 
-def _is_called_by_program() -> bool:
+def is_called_by_program() -> bool:
+    """Return whether the program may learn the result of the running call."""
     for frame, _ in traceback.walk_stack(sys._getframe()):
         if frame.f_globals.get("__name__") in _FILE_KEEPERS:
             return False

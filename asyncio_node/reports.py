@@ -85,14 +85,6 @@ def current_own_line() -> str:
     return ""
 
 
-def find_caller() -> str:
-    """Return the name of the innermost running module outside this package."""
-    for frame, _ in traceback.walk_stack(sys._getframe()):
-        if not frame.f_code.co_filename.startswith(_OWN_FOLDER):
-            return str(frame.f_globals.get("__name__"))
-    return ""
-
-
 def describe_exception(error: BaseException, context: str) -> str:
     """Describe an exception. The first line has no values, so that it stands for all repetitions."""
     places = _list_places(traceback.walk_tb(error.__traceback__))

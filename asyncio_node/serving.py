@@ -45,10 +45,20 @@ def serve(cls: type[Node]) -> None:
     if cls.main is Node.main or not inspect.iscoroutinefunction(cls.main):
         reports.refuse(f"{cls.__name__} has no coroutine main", "add async def main(self), which starts the program")
     if _isolation is None:
-        spec = sys.modules["__main__"].__spec__
-        restart(spec.name if spec else None)
+        _restart_main()
     else:
         _isolation.script.on_serve(cls)
+
+
+def isolate_importer() -> None:
+    """Restart a script that quorate has started through a command such as `sh run.sh`, before it imports any more."""
+    if "QUORATE_SCRATCH" in os.environ and hasattr(sys.modules["__main__"], "__file__"):
+        _restart_main()
+
+
+def _restart_main() -> None:
+    spec = sys.modules["__main__"].__spec__
+    restart(spec.name if spec else None)
 
 
 def _serve_forks(requests: int, scratch: str, cls: type[Node]) -> None:
@@ -76,7 +86,7 @@ def run_isolated(module: str | None) -> None:
     os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
     os.dup2(2, 1)
     sys.stdout = sys.stderr
-    scratch = os.path.realpath(tempfile.mkdtemp(dir=os.environ.get("QUORATE_SCRATCH")))
+    scratch = os.path.realpath(tempfile.mkdtemp(dir=os.environ.pop("QUORATE_SCRATCH", None)))
     # The program's own exit handlers run before this one. `TemporaryDirectory` may change modes through a link.
     atexit.register(shutil.rmtree, scratch, ignore_errors=True)
     boundary = Boundary(scratch)

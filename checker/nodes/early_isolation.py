@@ -1,11 +1,12 @@
 """The command for an asyncio adapter, changed so that none of the program runs before it is isolated.
 
 `python node.py` would import the program, which may delete its data folder, before `serve` can prevent that. So the
-script's own copy of `asyncio_node` is started first. Any command that is not recognised runs as it is.
+script's own copy of `asyncio_node` is started first. Any other command runs as it is, until it imports that package.
 """
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Sequence
 from contextlib import suppress
@@ -31,13 +32,31 @@ restart(module)
 
 def isolate_early(command: Sequence[str], folder: str) -> list[str]:
     """Return what to run for a command in a folder."""
-    position = _find_main(command)
+    words = [*_read_interpreter(command[0], folder), *command]
+    position = _find_main(words)
     if position is not None:
-        for file in _list_main_files(command[position:]):
+        for file in _list_main_files(words[position:]):
             with suppress(OSError):
                 if found := _IMPORT.search(Path(folder, file).read_bytes()):
-                    return [*command[:position], "-c", _START, found[1].decode(), *command[position:]]
+                    return [*words[:position], "-c", _START, found[1].decode(), *words[position:]]
     return list(command)
+
+
+def _read_interpreter(program: str, folder: str) -> list[str]:
+    """Return the words of the `#!` line of a program such as `./node.py`, if they name Python."""
+    path = Path(folder, program)
+    if os.sep not in program or not os.access(path, os.X_OK):
+        return []
+    with suppress(OSError), path.open("rb") as file:
+        line = os.fsdecode(file.readline(256))
+        words = line.removeprefix("#!").split()
+        if line.startswith("#!") and any(map(_is_python, words)):
+            return words
+    return []
+
+
+def _is_python(word: str) -> bool:
+    return bool(_PYTHON.fullmatch(Path(word).name))
 
 
 def _find_main(command: Sequence[str]) -> int | None:
@@ -45,7 +64,7 @@ def _find_main(command: Sequence[str]) -> int | None:
     has_python = False
     for position, word in enumerate(command):
         if not has_python:
-            has_python = bool(_PYTHON.fullmatch(Path(word).name))
+            has_python = _is_python(word)
         elif word == "-c":
             return None
         elif word == "-m" or not (word.startswith("-") or command[position - 1] in ("-W", "-X")):

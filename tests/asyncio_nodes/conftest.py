@@ -7,6 +7,7 @@ import shutil
 import subprocess
 import sys
 import textwrap
+from contextlib import suppress
 from pathlib import Path
 
 import pytest
@@ -43,7 +44,8 @@ class Nodes:
                 break
 
     def _ask(self, number, request):
-        print(json.dumps(request, separators=(",", ":")), file=self._process.stdin, flush=True)
+        with suppress(BrokenPipeError):  # an error of the import comes before any request
+            os.write(self._process.stdin.fileno(), json.dumps(request, separators=(",", ":")).encode() + b"\n")
         reply = self.last[number] = json.loads(self._process.stdout.readline() or '{"error": "exit"}')
         self.flight += [(number, message) for message in reply.get("sent", ())]
         self.warnings += reply.get("warnings", ())
@@ -72,9 +74,10 @@ class Nodes:
 
 
 @pytest.fixture
-def start(tmp_path, monkeypatch):
+def start(tmp_path, tmp_path_factory, monkeypatch):
     """Run a program, whose nodes get a list `seen` and report it."""
     monkeypatch.chdir(tmp_path)
+    environment = {"QUORATE_SCRATCH": str(tmp_path_factory.mktemp("scratch"))}
     processes = []
 
     def run(source):
@@ -82,7 +85,10 @@ def start(tmp_path, monkeypatch):
         text = Path("program.py").read_text().replace("serve(Program)", SEEING + "serve(Program)")
         Path("program.py").write_text(text)
         pipe = subprocess.PIPE
-        processes.append(subprocess.Popen(shlex.split(command), stdin=pipe, stdout=pipe, text=True))
+        process = subprocess.Popen(
+            shlex.split(command), stdin=pipe, stdout=pipe, text=True, env=os.environ | environment
+        )
+        processes.append(process)
         return Nodes(processes[-1])
 
     yield run

@@ -28,6 +28,8 @@ def store(start, tmp_path, monkeypatch):
         (tmp_path / "site-packages/library.py").write_text(library.replace("NAME'", f"{name}'"))
         source = STORES.replace("OPENING", opening).replace("WRITE", write).replace("READ", read)
         nodes = start(source.replace("NAME'", f"{name}'"))
+        if "error" in nodes.last[0]:
+            return nodes
         nodes.give(0, "put", value="one")
         nodes.give(0, "crash")
         nodes.give(1, "crash")
@@ -71,29 +73,48 @@ def test_data_that_logging_writes_is_each_nodes_own(store):
         (f"LOG = open({BESIDE}, 'a')", PRINT, ""),
         (f"LOG = open({BESIDE}, 'a'); STARTED = time.time()", PRINT, ""),
         (REGISTERS + "LOG = open('NAME', 'a')", PRINT, "NAMES = []"),
-        ("LOG = open('NAME', 'a'); os.system('true')", PRINT, ""),
+        (f"LOG = pathlib.Path({BESIDE}).open('w')", PRINT, ""),
+        (f"logging.root.addHandler(logging.FileHandler({BESIDE}, delay=True))", "logging.error(value)", ""),
         ("from library import LOG", PRINT, "LOG = open('NAME', 'a')"),
         ("logging.basicConfig(filename='NAME', format='%(message)s')", "logging.error(value)", ""),
         (
-            f"import logging.handlers as more; logging.root.addHandler(more.RotatingFileHandler({BESIDE}, 'a', 99))",
+            f"import logging.handlers as more; logging.root.addHandler(more.RotatingFileHandler({BESIDE}, 'a', 2, 1))",
             "logging.error(value)",
             "",
         ),
     ],
 )
-def test_diagnostics_reach_the_users_file_without_a_warning(store, tmp_path, name, opening, write, library):
+def test_diagnostics_give_no_warning_and_leave_the_users_file(store, tmp_path, name, opening, write, library):
+    (tmp_path / name).write_text("real\n")
     nodes = store(name, opening, write, library=library)
-    assert (nodes.seen(0), nodes.warnings, (tmp_path / name).read_text()) == ([], [], "one\n")
+    assert (nodes.seen(0), nodes.warnings, (tmp_path / name).read_text()) == ([], [], "real\n")
+    assert (nodes.notes, list(tmp_path.glob(f"{name}.*"))) == ([], [])
+
+
+@thin(sample=2)
+@pytest.mark.parametrize(
+    ("opening", "read", "verb"),
+    [
+        (f"LOG = open({BESIDE}, 'a+')", "''", "writes"),
+        (f"OLD = open({BESIDE}).read(); LOG = open({BESIDE}, 'a')", "OLD", "writes"),
+        (f"LOG = open({BESIDE}, 'a'); OLD = open(LOG.name).read()", "OLD", "writes and reads"),
+        (f"LOG = open({BESIDE}, 'a')", f"open({BESIDE}).read()", "writes and reads"),
+        (f"LOG = open({BESIDE}, 'a')", "str(os.path.getsize(LOG.name))", "writes and reads"),
+        (f"logging.FileHandler({BESIDE}, delay=True)", f"str(os.path.exists({BESIDE}))", "writes and reads"),
+    ],
+)
+def test_data_outside_the_directory_is_an_error(store, tmp_path, opening, read, verb):
+    file = tmp_path / "raft.log"
+    file.write_text("real\n")
+    error = store("raft.log", opening, read=read).last[0]["error"]
+    assert error.endswith(f"the program {verb} a path outside its directory\n{file}")
+    assert file.read_text() == "real\n"
 
 
 @thin(sample=3)
 @pytest.mark.parametrize(
     ("opening", "read", "library", "what"),
     [
-        (f"LOG = open({BESIDE}, 'a+')", "''", "", "writes outside its directory"),
-        (f"LOG = open({BESIDE}, 'a'); OLD = open(LOG.name).read()", "OLD", "", "writes outside its directory"),
-        (f"LOG = open({BESIDE}, 'a')", "open(LOG.name).read()", "", "reads a file that it opened"),
-        (f"LOG = open({BESIDE}, 'a')", "str(os.path.getsize(LOG.name))", "", "reads a file that it opened"),
         ("LOG = open('NAME', 'a'); " + REGISTERS, "open('NAME').read()", "NAMES = []", "reads a file that it opened"),
         ("from library import LOG", "str(os.path.exists('NAME'))", "LOG = open('NAME', 'a')", "reads a file that"),
         ("from library import LOG", "''", "LOG = open('NAME', 'a+')", "a library opens a file for writing"),

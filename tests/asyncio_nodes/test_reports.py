@@ -168,7 +168,7 @@ def test_a_state_that_is_loaded_at_import_is_loaded_again_after_a_crash(start, t
                 open("data/value", "w").close()
     """)
     assert (nodes.seen(0), nodes.give(0, "crash")["fields"]["seen"]) == (["given", False], ["given", True])
-    assert (nodes.warnings, list((tmp_path / "data").iterdir())) == ([], [])
+    assert (nodes.warnings, (tmp_path / "data").exists()) == ([], False)
 
 
 LIBRARY = """
@@ -196,11 +196,6 @@ def test_a_random_value_of_a_dependency_is_only_a_note(start, tmp_path, monkeypa
     monkeypatch.setenv("PYTHONPATH", str(tmp_path / "site-packages"))
     nodes = start("import library\nclass Program(Node):\n    async def main(self): pass")
     assert (nodes.warnings, "dependency.py:1: a library draws" in nodes.notes[0]) == ([], True)
-
-
-def test_a_file_outside_the_directory_is_a_warning(start):
-    nodes = start("class Program(Node):\n    async def main(self): open(__file__ + '.state', 'w').close()")
-    assert nodes.warnings[0].startswith("program.py:4: the program writes outside its directory")
 
 
 def test_each_way_in_which_an_operation_ends_is_reported(start):
