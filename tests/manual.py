@@ -1,6 +1,7 @@
 """Read the pages of the manual, and run their examples as a reader would."""
 
 import doctest
+import inspect
 import re
 import shlex
 import subprocess
@@ -78,7 +79,9 @@ def commands(document):
 
 
 def run(*arguments):
-    result = CliRunner().invoke(main, list(arguments), prog_name="quorate")
+    is_mixed = "mix_stderr" in inspect.signature(CliRunner).parameters  # before click 8.2
+    runner = CliRunner(mix_stderr=False) if is_mixed else CliRunner()
+    result = runner.invoke(main, list(arguments), prog_name="quorate")
     return result.exit_code, result.stdout
 
 
