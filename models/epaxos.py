@@ -318,7 +318,7 @@ class EPaxos(Protocol):
 
     replicas: Cluster[Replica] = cluster(3)
     commands: int = search_bound(2)
-    recoveries: int = 2
+    recoveries: int = search_bound(2)
 
     network: Network = MessageSet()
 

@@ -30,6 +30,7 @@ from .language import (
     present,
     receive,
     require,
+    search_bound,
     vacuous_unless,
     volatile,
 )
@@ -261,10 +262,10 @@ class Kafka(Protocol):
 
     controllers: Cluster[Controller] = cluster(1)
     brokers: Cluster[Broker] = cluster(2)
-    epochs: int = 3
-    records: int = 1
+    epochs: int = search_bound(3)
+    records: int = search_bound(1)
     crashes: int = 1
-    messages: int = 4
+    messages: int = search_bound(4)
 
     network: Network = Bag(copies=1, capacity="messages")
     faults: Faults = (Crash(times="crashes", of=Broker),)

@@ -35,6 +35,7 @@ from .language import (
     receive,
     require,
     restart,
+    search_bound,
     vacuous_unless,
     volatile,
 )
@@ -111,7 +112,7 @@ class LeaseLock(Protocol):
 
     servers: Cluster[Server] = cluster(3)
     clients: Cluster[Client] = cluster(2)
-    attempts: int = 1
+    attempts: int = search_bound(1)
     crashes: int = 1
     ttl: int = 100
     validity: int = 99

@@ -27,6 +27,7 @@ from .language import (
     rank,
     receive,
     require,
+    search_bound,
 )
 
 Number = Annotated[int, Range(1, "proposers")]
@@ -168,8 +169,8 @@ class ToyRaft(Protocol):
 
     nodes: Cluster[ToyNode] = cluster(3)
     network = Bag()
-    entries: int = 1
-    values: int = 2
+    entries: int = search_bound(1)
+    values: int = search_bound(2)
 
     @invariant
     def one_leader(self) -> bool:

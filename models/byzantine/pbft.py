@@ -34,6 +34,7 @@ from ..language import (
     record,
     recovery_goal,
     require,
+    search_bound,
     timer,
     vacuous_unless,
 )
@@ -178,7 +179,7 @@ class PBFT(Protocol):
 
     replicas: Cluster[Replica] = cluster(4)
     f: int = derived("(replicas - 1) // 3")
-    views: int = 2
+    views: int = search_bound(2)
     values: int = 2
 
     network: Network = MessageSet()

@@ -35,6 +35,7 @@ from ..language import (
     receive,
     recovery_goal,
     require,
+    search_bound,
     timer,
     vacuous_unless,
 )
@@ -206,7 +207,7 @@ class Tendermint(Protocol):
 
     validators: Cluster[Validator] = cluster(4)
     f: int = derived("(validators - 1) // 3")
-    rounds: int = 2
+    rounds: int = search_bound(2)
     values: int = 2
 
     network: Network = MessageSet()

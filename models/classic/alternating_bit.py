@@ -17,6 +17,7 @@ from ..language import (
     initial,
     record,
     require,
+    search_bound,
     shared,
     step_invariant,
 )
@@ -41,7 +42,7 @@ class AlternatingBit(Protocol):
     """Module AlternatingBit. `queue` bounds both channels, as in MCAlternatingBit."""
 
     data: int = 2
-    queue: int = 2
+    queue: int = search_bound(2)
 
     packets: Annotated[tuple[Packet, ...], AtMost("queue + 1")] = shared(())
     acks: Annotated[tuple[Bit, ...], AtMost("queue + 1")] = shared(())

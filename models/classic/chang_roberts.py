@@ -9,7 +9,7 @@ from __future__ import annotations
 from enum import Enum
 from typing import Annotated
 
-from ..language import Map, Protocol, Range, action, every, initial, invariant, require, shared
+from ..language import Map, Protocol, Range, action, every, initial, invariant, require, search_bound, shared
 
 Node = Annotated[int, Range(0, "nodes - 1")]
 """A node's ID, which is also its position in the ring."""
@@ -24,7 +24,7 @@ class Standing(Enum):
 class ChangRoberts(Protocol):
     """Module ChangRoberts, with IDs assigned in ring order."""
 
-    nodes: int = 3
+    nodes: int = search_bound(3)
 
     inbox: Map[Node, frozenset[Node]] = shared(every(frozenset()))
     started: Map[Node, bool] = shared(every(False))

@@ -8,7 +8,7 @@ from __future__ import annotations
 from enum import Enum
 from typing import Annotated
 
-from ..language import Map, Protocol, Range, action, every, invariant, require, shared
+from ..language import Map, Protocol, Range, action, every, invariant, require, search_bound, shared
 
 Bit = Annotated[int, Range(0, 1)]
 Number = Annotated[int, Range(0, "processes - 1")]
@@ -23,7 +23,7 @@ class At(Enum):
 class Simple(Protocol):
     """Module Simple."""
 
-    processes: int = 5
+    processes: int = search_bound(5)
 
     x: Map[Number, Bit] = shared(every(0))
     y: Map[Number, Bit] = shared(every(0))

@@ -303,10 +303,10 @@ class MultiPaxos(Protocol):
 
     replicas: Cluster[Replica] = cluster(3)
     leaders: int = 2
-    ballots: int = 2
+    ballots: int = search_bound(2)
     slots: int = search_bound(1)
     values: int = 1
-    messages: int = 4
+    messages: int = search_bound(4)
     crashes: int = 0
     duplicates: int = 0
 

@@ -28,6 +28,7 @@ from ..language import (
     quorum,
     record,
     require,
+    search_bound,
     shared,
 )
 
@@ -84,7 +85,7 @@ class PaxosSets(Protocol):
 
     acceptors: int = 3
     values: int = 2
-    ballots: int = 2
+    ballots: int = search_bound(2)
 
     max_bal: Map[Acceptor, BallotOrNone] = shared(every(-1))
     max_vbal: Map[Acceptor, BallotOrNone] = shared(every(-1))

@@ -33,6 +33,7 @@ from ..language import (
     receive,
     record,
     require,
+    search_bound,
 )
 from ._lemmas import leaders_are_remembered, one_vote_in_a_term, votes_bind
 from ._messages import AppendEntries, Entry, Index, Log, RequestVote, Value
@@ -162,7 +163,7 @@ class ConfiguredRaft(Raft):
     terms: int = 1
     entries: int = 3
     requests: int = 3
-    changes: int = 2
+    changes: int = search_bound(2)
     # A committed entry is on a quorum of the configuration that committed it, but not necessarily of the latest.
     invariants: Invariants = (
         *(invariant for invariant in Raft.invariants if invariant not in (quorum_log, committed_is_durable)),

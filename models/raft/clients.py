@@ -24,6 +24,7 @@ from ..language import (
     ghost,
     history,
     record,
+    search_bound,
 )
 from ._messages import Index, Term
 from .reads import Number, ReadIndexRaft, ReadIndexServer
@@ -58,7 +59,7 @@ class ClientsRaft(ReadIndexRaft):
     """Raft with ReadIndex reads and a history of client operations."""
 
     servers: Cluster[ReadIndexServer] = cluster(2)
-    reads: int = 1
+    reads: int = search_bound(1)
     invariants: Invariants = (linearizable_log,)
     sizes: Sizes = (
         Size("small", {"servers": 3, "messages": 3}, Figures(1_419_883, 5_398_855, 42)),

@@ -34,6 +34,7 @@ from ..language import (
     is_down,
     receive,
     require,
+    search_bound,
     volatile,
 )
 from ._configurations import ConfiguredRaft
@@ -183,7 +184,7 @@ class EtcdRaft(Raft):
 
     servers: Cluster[EtcdServer] = cluster(3)
     messages: int = 3
-    changes: int = 0
+    changes: int = search_bound(0)
     sizes: Sizes = (
         Size(
             "small",

@@ -70,6 +70,7 @@ from ..language import (
     record,
     recovery_goal,
     require,
+    search_bound,
     timer,
     volatile,
 )
@@ -396,12 +397,12 @@ class Raft(Protocol):
     """
 
     servers: Cluster[Server] = cluster(3)
-    terms: int = 2
-    entries: int = 1
-    requests: int = 1
+    terms: int = search_bound(2)
+    entries: int = search_bound(1)
+    requests: int = search_bound(1)
     values: int = 1
-    batch: int = 1
-    messages: int = 2
+    batch: int = 1  # no search_bound, since a recovery must not rely on a larger batch
+    messages: int = search_bound(2)
     crashes: int = 0
     duplicates: int = 0
 

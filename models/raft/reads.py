@@ -33,6 +33,7 @@ from ..language import (
     receive,
     record,
     require,
+    search_bound,
     volatile,
 )
 from ._messages import Index, Term
@@ -151,7 +152,7 @@ class ReadIndexRaft(Raft):
     """Raft with ReadIndex. Clients invoke at most `reads` reads."""
 
     servers: Cluster[ReadIndexServer] = cluster(2)
-    reads: int = 1
+    reads: int = search_bound(1)
     sizes: Sizes = (
         Size(
             "small",

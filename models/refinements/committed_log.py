@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Annotated
 
-from ..language import AtMost, Map, Protocol, Range, Symbol, action, every, invariant, require, shared
+from ..language import AtMost, Map, Protocol, Range, Symbol, action, every, invariant, require, search_bound, shared
 
 
 class Node(Symbol, size="nodes"):
@@ -23,7 +23,7 @@ class CommittedLog(Protocol):
 
     nodes: int = 3
     commands: int = 2
-    entries: int = 2
+    entries: int = search_bound(2)
 
     log: Commands = shared(())
     known: Map[Node, Commands] = shared(every(()))

@@ -18,6 +18,7 @@ from ..language import (
     has_answer,
     history,
     record,
+    search_bound,
 )
 
 Serial = Annotated[int, Range(0, "operations")]
@@ -77,7 +78,7 @@ class Register(Protocol):
     """Base class of register protocols. Clients invoke at most `operations` operations in total."""
 
     clients: Cluster[Client] = cluster(2)
-    operations: int = 2
+    operations: int = search_bound(2)
 
     past: Annotated[tuple[Operation, ...], AtMost("operations")] = ghost(())
 

@@ -38,6 +38,7 @@ from ..language import (
     receive,
     record,
     require,
+    search_bound,
     step_invariant,
 )
 from ._clients import Client, Register, Serial, Value
@@ -208,7 +209,7 @@ class ABD(Register):
     clients: Cluster[User] = cluster(2)
     servers: Cluster[Server] = cluster(3)
     operations: int = 2
-    messages: int = 4
+    messages: int = search_bound(4)
 
     network: Network = Bag(copies=1, capacity="messages")
     invariants: Invariants = (linearizable_register,)

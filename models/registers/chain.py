@@ -42,6 +42,7 @@ from ..language import (
     rank,
     receive,
     require,
+    search_bound,
     vacuous_unless,
 )
 from ._clients import Client, Register, Serial, Value
@@ -355,7 +356,7 @@ class Chain(Register):
     servers: Cluster[Server] = cluster(3)
     masters: Cluster[Master] = cluster(1)
     operations: int = 1
-    failures: int = 1
+    failures: int = search_bound(1)
 
     network: Network = Fifo()
     invariants: Invariants = (linearizable_register,)

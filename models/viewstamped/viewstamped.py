@@ -54,6 +54,7 @@ from ..language import (
     require,
     restart,
     retransmission,
+    search_bound,
     timer,
     volatile,
 )
@@ -379,11 +380,11 @@ class ViewstampedReplication(Protocol):
     """
 
     replicas: Cluster[Replica] = cluster(3)
-    views: int = 1
-    operations: int = 1
+    views: int = search_bound(1)
+    operations: int = search_bound(1)
     values: int = 1
-    messages: int = 4
-    crashes: int = 1
+    messages: int = search_bound(4)
+    crashes: int = search_bound(1)
     duplicates: int = 0
 
     network: Network = Bag(copies=1, duplicates="duplicates", capacity="messages")

@@ -28,6 +28,7 @@ from ..language import (
     ghost,
     history,
     invariant,
+    search_bound,
     shared,
     vacuous_unless,
 )
@@ -44,11 +45,11 @@ class CoarseState(Protocol):
     """The global state of all servers and their connections."""
 
     servers: int = 3
-    epochs: int = 1
-    transactions: int = 1
+    epochs: int = search_bound(1)
+    transactions: int = search_bound(1)
     values: int = 1
-    crashes: int = 0
-    timeouts: int = 0
+    crashes: int = search_bound(0)
+    timeouts: int = search_bound(0)
 
     # Persistent state.
     accepted_epoch: Map[Peer, Epoch] = shared(every(0))

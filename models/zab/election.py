@@ -41,6 +41,7 @@ from ..language import (
     receive,
     record,
     require,
+    search_bound,
     step_invariant,
     vacuous_unless,
     volatile,
@@ -269,9 +270,9 @@ class Election(Protocol):
     """
 
     servers: Cluster[Server] = cluster(2)
-    timeouts: int = 1
-    epochs: int = 1
-    transactions: int = 0
+    timeouts: int = search_bound(1)
+    epochs: int = search_bound(1)
+    transactions: int = search_bound(0)
 
     network: Network = Fifo()
     invariants: Invariants = (single_leader_per_epoch_ever,)

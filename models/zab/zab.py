@@ -56,6 +56,7 @@ from ..language import (
     is_down,
     record,
     recovery_goal,
+    search_bound,
     vacuous_unless,
 )
 from ._complaints import Complaint, acks_in_order, commits_in_order, proposals_in_order
@@ -100,11 +101,11 @@ class Zab(Protocol):
     """
 
     servers: Cluster[Server] = cluster(3)
-    epochs: int = 1
-    transactions: int = 1
+    epochs: int = search_bound(1)
+    transactions: int = search_bound(1)
     values: int = 1
     crashes: int = 0
-    timeouts: int = 0
+    timeouts: int = search_bound(0)
 
     sizes: Sizes = (
         Size(
