@@ -8,11 +8,12 @@ their corrected twins, and on correct models. Changes that are not committed tak
 
 Updates `FILE.json` after each model, skips those that it holds for the same two commits, and writes `FILE.md`. The
 folder `FILE-models` keeps the models. Exits with 1 if a bug is lost or takes twice the CPU time, or if a correct model
-no longer passes, and with 3 if no model could be compared.
+no longer passes or has a warning of a new name, and with 3 if no model could be compared.
 
-A step that raises an error counts as a reported bug. The older commit is stopped after five minutes, and the newer
-after 2.5 times the older one's time and a further minute. The kinds of model take turns, so a short run has some of
-each. To add a bug, save it in `cases/stalls` or `cases/standalone`, with its twin as `NAME_fixed.py`.
+A step that raises an error counts as a reported bug, and so does an inconclusive result with a failing run. The older
+commit is stopped after five minutes, and the newer after 2.5 times the older one's time and a further minute. The kinds
+of model take turns, so a short run has some of each. To add a bug, save it in `cases/limits`, `cases/stalls` or
+`cases/standalone`, with its twin as `NAME_fixed.py`.
 """
 
 from __future__ import annotations

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 import shutil
 import tempfile
@@ -26,7 +27,7 @@ def is_expected(kind: str, verdict: str) -> bool:
     """Return whether a verdict passes a correct model, or reports a bug in another."""
     if kind == Kind.CORRECT:
         return verdict == "holds"
-    return verdict in ("violated", "model error")
+    return verdict in ("violated", "model error", "unconfirmed")
 
 
 def compare(older: Path, newer: Path, model: Model, folder: Path) -> Row:
@@ -45,11 +46,18 @@ def compare(older: Path, newer: Path, model: Model, folder: Path) -> Row:
 
 
 def run_check(tree: Path, arguments: Sequence[str], limit: float) -> Row:
-    """Run `quorate check` without options, in an empty folder and with an empty cache."""
+    """Run `quorate check` with its default search, in an empty folder and with an empty cache."""
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
-        process = run([*QUORATE, "check", *arguments], folder, environment_for(tree, folder / "cache"), limit)
-    return {"seconds": round(process.seconds, 1), "cpu": round(process.cpu, 1)} | read_verdict(process, limit)
+        output = folder / "result.json"
+        command = [*QUORATE, "check", *arguments, "--format", "json", "--output", str(output)]
+        process = run(command, folder, environment_for(tree, folder / "cache"), limit)
+        row = {"seconds": round(process.seconds, 1), "cpu": round(process.cpu, 1)} | read_verdict(process, limit)
+        result = json.loads(output.read_text()) if row["verdict"] in VERDICTS.values() else {}
+    if row["verdict"] == "inconclusive" and result.get("unconfirmed"):  # it holds a failing run, so CI is red
+        row["verdict"] = "unconfirmed"
+    row["warnings"] = sorted({warning["name"] for warning in result.get("diagnostics", ())})
+    return row
 
 
 def read_verdict(process: MeasuredProcess, limit: float) -> Row:

@@ -23,12 +23,14 @@ from ..mutation import describe, shuffled_edits
 from ..without_rules import load_arguments
 
 STALLS = sorted((CASES_FOLDER / "stalls").glob("[a-z]*.py"))
+LIMITS = sorted((CASES_FOLDER / "limits").glob("[a-z]*.py"))
 
 
 class Kind(StrEnum):
     """The category of a model. An edit counts as a bug only if the older build reports one in it."""
 
     STALL = "stall"
+    LIMIT = "limit"
     BUG = "bug"
     EDIT = "edit"
     CORRECT = "correct"
@@ -48,16 +50,17 @@ class Model:
 def list_models(edits: int, seed: int) -> list[Model]:
     """Return the models with the kinds in turn, so that a run of any length is a sample of each kind."""
     stalls = [BoundsCase(file.stem, "stall", [str(file)]) for file in STALLS]
+    limits = [BoundsCase(file.stem, "limit", [str(file)]) for file in LIMITS]
     groups: dict[Kind, list[Model]] = {kind: [] for kind in Kind}
     twins = []
-    for case in (*stalls, *cases(), *held_out_cases()):
+    for case in (*stalls, *limits, *cases(), *held_out_cases()):
         if case.name.endswith("_fixed"):
             kind = Kind.CORRECT
             twins.append(case)
         elif case.kind == "unchanged":
             kind = Kind.CORRECT
-        elif case.kind == "stall":
-            kind = Kind.STALL
+        elif case.kind in (Kind.STALL, Kind.LIMIT):
+            kind = Kind(case.kind)
         elif case.kind in ("candidate", "standalone", "held-out"):
             kind = Kind.BUG
         else:
@@ -72,7 +75,7 @@ def list_models(edits: int, seed: int) -> list[Model]:
             groups[Kind.EDIT].append(Model(name, Kind.EDIT, twin.arguments, position, seed))
     # A pass takes the whole budget of a check, and a bug seconds. So a round has more bugs than correct models.
     bugs, edited = iter(groups[Kind.BUG]), iter(groups[Kind.EDIT])
-    return _in_turn(groups[Kind.STALL], bugs, edited, bugs, edited, groups[Kind.CORRECT])
+    return _in_turn(groups[Kind.STALL], groups[Kind.LIMIT], bugs, edited, groups[Kind.CORRECT], bugs, edited)
 
 
 def _in_turn(*groups: Iterable[Model]) -> list[Model]:

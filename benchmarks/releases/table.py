@@ -19,6 +19,7 @@ class Regression(Enum):
     LOST = "Bugs that only the older build reports"
     SLOWER = "Bugs that take at least twice as long"
     REJECTED = "Correct models that no longer pass"
+    WARNED = "Correct models with a new warning, which fails a strict check"
 
 
 def find_regression(row: Row) -> Regression | None:
@@ -28,12 +29,24 @@ def find_regression(row: Row) -> Regression | None:
         return None
     is_right = is_expected(row["kind"], newer["verdict"])
     if row["kind"] == Kind.CORRECT:
-        return None if is_right else Regression.REJECTED
+        if not is_right:
+            return Regression.REJECTED
+        return Regression.WARNED if _list_own_warnings(newer, older) else None
     if not is_right:
         return Regression.LOST
     if newer["cpu"] >= SLOWER * older["cpu"]:
         return Regression.SLOWER
     return None
+
+
+def _list_own_warnings(result: Row, other: Row) -> list[str]:
+    return sorted(set(result["warnings"]) - set(other["warnings"]))
+
+
+def _has_lost_warning(row: Row) -> bool:
+    if row["kind"] != Kind.CORRECT or row["newer"] is None or row["newer"]["verdict"] != "holds":
+        return False
+    return bool(_list_own_warnings(row["older"], row["newer"]))
 
 
 def markdown(rows: Sequence[Row], models: Sequence[Model]) -> str:
@@ -47,6 +60,7 @@ def markdown(rows: Sequence[Row], models: Sequence[Model]) -> str:
         lines.append(f"| {kind} | {total} | {len(own)} | {compared} | {worse} |")
     for regression in Regression:
         lines += _section(regression.value, [row for row in rows if find_regression(row) is regression])
+    lines += _section("Correct models without an earlier warning", [row for row in rows if _has_lost_warning(row)])
     lines += _section("Not compared, for the result of the older build", [row for row in rows if _is_gap(row)])
     return "\n".join(lines) + "\n"
 
@@ -67,7 +81,7 @@ def _section(heading: str, rows: Sequence[Row]) -> Iterator[str]:
         yield f"- `{row['name']}`: `quorate check {' '.join(row['arguments'])}`"
         if "edit" in row:
             yield f"  - edit: {row['edit']}"
-        for build in ("older", "newer"):
+        for build, other in ("older", "newer"), ("newer", "older"):
             result = row[build]
             if result is None:
                 continue
@@ -75,3 +89,5 @@ def _section(heading: str, rows: Sequence[Row]) -> Iterator[str]:
                 yield f"  - {build}: {result['line']}"
             else:
                 yield f"  - {build}, after {result['cpu']} CPU s: {result['line']}"
+            if row[other] is not None and (own := _list_own_warnings(result, row[other])):
+                yield f"  - only the {build} warns of {', '.join(own)}"

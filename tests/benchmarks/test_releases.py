@@ -13,7 +13,7 @@ from quorate.benchmarks.mutation import describe, shuffled_edits
 from quorate.benchmarks.peers.process import run
 from quorate.benchmarks.releases import __main__ as command
 from quorate.benchmarks.releases import measure
-from quorate.benchmarks.releases.models import STALLS, Kind, copy_files, list_models, make_edit
+from quorate.benchmarks.releases.models import LIMITS, STALLS, Kind, copy_files, list_models, make_edit
 from quorate.benchmarks.releases.table import Regression, find_regression
 from quorate.benchmarks.without_rules import load_arguments
 from quorate.checker import check
@@ -29,9 +29,21 @@ from ..tiers import thin
 
 FILES = {file.stem: str(file) for file in STALLS}
 
-HOLDS = "print('HOLDS  model'); raise SystemExit(0)"
-VIOLATED = "print('VIOLATED  safe'); raise SystemExit(1)"
-CRASHES = "raise RuntimeError('broken build')"
+
+def answer(line, status, **result):
+    """Return the source of a build that writes this result to its last argument."""
+    save = f"import pathlib, sys; pathlib.Path(sys.argv[-1]).write_text({json.dumps(result)!r})"
+    return f"{save}; print({line!r}); raise SystemExit({status})"
+
+
+BUILDS = {
+    "holds": answer("HOLDS  model", 0, diagnostics=[]),
+    "warns": answer("HOLDS  model", 0, diagnostics=[{"name": "undeclared-limit:terms"}]),
+    "violated": answer("VIOLATED  safe", 1),
+    "unconfirmed": answer("INCONCLUSIVE  model", 3, unconfirmed={"steps": []}),
+    "inconclusive": answer("INCONCLUSIVE  model", 3, unconfirmed=None),
+    "crashes": "raise RuntimeError('broken build')",
+}
 
 
 @pytest.fixture
@@ -39,11 +51,12 @@ def compare(tmp_path, monkeypatch):
     """Compare the commits of a repository in which importing quorate gives one fixed answer."""
     (tmp_path / "tests/clone").mkdir(parents=True)
     git(tmp_path, "init")
-    for tag, source in {"holds": HOLDS, "violated": VIOLATED, "crashes": CRASHES}.items():
+    for tag, source in BUILDS.items():
         (tmp_path / "tests/clone/quorate.py").write_text(source)
         git(tmp_path, "add", ".")
         git(tmp_path, "commit", "-m", tag)
         git(tmp_path, "tag", tag)
+    monkeypatch.syspath_prepend(builds.ROOT)  # some cases are named as modules, and the working folder changes
     monkeypatch.setattr(builds, "ROOT", tmp_path)
     monkeypatch.setattr(measure, "LIMIT_MARGIN_SECONDS", AMPLE)
     monkeypatch.chdir(tmp_path)
@@ -58,6 +71,11 @@ def compare(tmp_path, monkeypatch):
         ("violated holds --only leak_with_backlog_fixed-0.0", 1, "  - edit: leak_with_backlog.py:"),
         ("holds violated --only raft", 1, "no longer pass: 1\n\n- `raft`"),
         ("holds holds --only raft", 0, "| correct | 1 | 1 | 1 | 0 |"),
+        ("holds warns --only raft", 1, "only the newer warns of undeclared-limit:terms"),
+        ("warns holds --only raft", 0, "without an earlier warning: 1\n\n- `raft`"),
+        ("warns warns --only raft", 0, "fails a strict check: 0"),
+        ("unconfirmed inconclusive --only restored_replica", 1, "only the older build reports: 1"),
+        ("holds unconfirmed --only raft", 1, "no longer pass: 1"),
         ("crashes holds --only leaked_credit", 3, "older build: 1\n\n- `leaked_credit`"),
         ("holds holds --only raft --minutes 0", 3, "| correct | 1 | 0 | 0 | 0 |"),
     ],
@@ -87,13 +105,18 @@ def test_bad_arguments_are_a_usage_error(compare, words):
         ("bug", "violated", 20.0, Regression.SLOWER),
         ("edit", "model error", 1.0, None),
         ("edit", "inconclusive", 1.0, Regression.LOST),
+        ("limit", "unconfirmed", 1.0, None),
         ("stall", "stopped", 1.0, Regression.LOST),
         ("correct", "holds", 50.0, None),
         ("correct", "inconclusive", 1.0, Regression.REJECTED),
     ],
 )
 def test_a_bug_must_be_reported_in_less_than_twice_the_time(kind, verdict, cpu, expected):
-    row = {"kind": kind, "older": {"cpu": 10.0}, "newer": {"verdict": verdict, "cpu": cpu}}
+    row = {
+        "kind": kind,
+        "older": {"cpu": 10.0, "warnings": []},
+        "newer": {"verdict": verdict, "cpu": cpu, "warnings": []},
+    }
     assert find_regression(row) is expected
 
 
@@ -106,6 +129,12 @@ def test_the_verdict_of_this_build_is_understood(tmp_path, edit, verdict):
     (tmp_path / "model.py").write_text(COUNTER.replace(*edit))
     arguments = [str(tmp_path / "model.py"), "--engine", "reference"]
     assert measure.run_check(builds.ROOT, arguments, AMPLE)["verdict"] == verdict
+
+
+def test_the_warnings_of_this_build_are_understood(tmp_path):
+    (tmp_path / "model.py").write_text(f"{COUNTER}\n    def audit(self) -> None:\n        pass\n")
+    arguments = [str(tmp_path / "model.py"), "--exactly", "--engine", "reference"]
+    assert "unused-definition:Counter.audit" in measure.run_check(builds.ROOT, arguments, AMPLE)["warnings"]
 
 
 def test_an_endless_check_is_stopped(tmp_path):
@@ -127,6 +156,12 @@ def test_each_stall_compiles_and_has_a_goal(name):
     model = load_arguments([FILES[name]])
     assert compile_model(model())
     assert recovery_goals(model)
+
+
+@pytest.mark.parametrize("file", LIMITS, ids=lambda file: file.stem)
+def test_each_bug_at_a_limit_compiles_and_has_a_twin(file):
+    assert compile_model(load_arguments([str(file)])())
+    assert file.with_stem(f"{file.stem.removesuffix('_fixed')}_fixed") in LIMITS
 
 
 COUNTER = """
