@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any, TypeVarTuple
 
+from . import reports
 from .disturbances import LATE_RESULT
 from .endpoints import Endpoints
 
@@ -20,9 +21,10 @@ MANY_WORKERS = 32
 
 @dataclass(eq=False)
 class _Job:
-    """A call, whose `finish` is set once it has run, and will then deliver its result."""
+    """A call, whose `finish` is set once it has run, and will then deliver its result. `line` has submitted it."""
 
     name: str
+    line: str
     call: Callable[[], Any]
     result: asyncio.Future[Any]
     finish: Callable[[], None] | None = None
@@ -72,7 +74,9 @@ class _Executor:
 
     def submit(self, function: Callable[..., Any], arguments: tuple[Any, ...]) -> asyncio.Future[Any]:
         """Add a job, and return its result."""
-        job = _Job(_name_of(function), partial(function, *arguments), self._loop.create_future())
+        job = _Job(
+            _name_of(function), reports.current_line(), partial(function, *arguments), self._loop.create_future()
+        )
         self._jobs.append(job)
         job.result.add_done_callback(lambda _: self._withdraw(job))
         if self._loop.has_started:
@@ -105,12 +109,14 @@ class _Executor:
 
     def _run(self, job: _Job) -> None:
         self._loop.job_seconds = 0.0
+        reports.job_line = job.line
         asyncio._set_running_loop(None)  # a worker thread has none
         try:
             job.finish = partial(job.result.set_result, Context().run(job.call))
         except Exception as error:
             job.finish = partial(job.result.set_exception, error)
         asyncio._set_running_loop(self._loop)
+        reports.job_line = ""
         job.seconds = self._loop.job_seconds
         self._loop.job_seconds = None
 

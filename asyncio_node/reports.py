@@ -29,6 +29,9 @@ remarks: dict[str, list[str]] = {"warnings": [], "notes": [], "suspicions": [], 
 mirror_root = ""
 """The start of the path of a module that the first import has found through the current directory."""
 
+job_line = ""
+"""The line that has submitted the running job. A job such as `to_thread(os.remove, path)` has none of its own."""
+
 is_import_optional = False
 """Whether the program is being imported again, and the node can do without that."""
 
@@ -108,6 +111,8 @@ def refuse(what: str, instead: str, *, detail: str = "") -> NoReturn:
         raise ImportRefused
     # The last line is the adapter's call of `serve`, or its import of the program.
     places = _list_places(traceback.walk_stack(sys._getframe()))
+    if job_line and len(places) == 1:
+        places = [job_line]
     innermost, callers = places[:1], places[1:-1]
     callers = sorted(callers, key=is_installed)[:SHOWN_CALLERS]  # the user's own say most
     if callers:

@@ -121,7 +121,7 @@ def test_a_change_by_a_node_is_refused_even_if_it_catches_errors(start, real, st
 
 
 def test_a_change_by_a_job_is_refused(start, real):
-    nodes = start(program(in_node="await asyncio.to_thread(lambda: os.remove(FILE))"))
+    nodes = start(program(in_node="await asyncio.to_thread(os.remove, FILE)"))
     nodes.give(0, "run")
     nodes.settle()
     assert_refused(nodes.last[0], NODE_LINE, "removes", real / "file")
@@ -158,6 +158,15 @@ def test_a_module_before_the_import_of_the_package_is_guarded_too(simulate, real
     assert done.stderr.startswith("error[node-error]: store.py:2: the program removes a path outside its directory")
     assert str(real / "file") in done.stderr
     assert "Traceback" not in done.stderr
+
+
+def test_a_script_that_extends_the_path_to_find_the_package_is_guarded(simulate):
+    command = write_adapter(program("os.remove(FILE)"))
+    os.renames("asyncio_node", "vendor/asyncio_node")
+    Path("program.py").write_text(f"import sys; sys.path.append('vendor'); {Path('program.py').read_text()}")
+    done = simulate(command)
+    assert done.exit_code == 2
+    assert done.stderr.startswith(f"error[node-error]: program.py:{IMPORT_LINE}: the program removes")
 
 
 def test_a_program_behind_a_shell_script_is_guarded_from_the_import_of_the_package(simulate):
