@@ -9,7 +9,6 @@ from types import FunctionType
 from typing import Any
 
 from .characters import add_invisible
-from .decorators import invariant
 from .errors import ModelError, Place
 from .parsing import MAX_NESTING, nested_too_deeply, parse_python, register_source
 
@@ -36,7 +35,7 @@ class NeverInvariant:
         return f"{NEVER_PREFIX}{self.expression}"
 
     def invariant(self, names: Mapping[str, Any]) -> FunctionType:
-        """Compile the invariant method with `names` as its globals. Raise `ModelError` on a syntax error."""
+        """Compile the method, without a role, with `names` as its globals. Raise `ModelError` on a syntax error."""
         # Each expression in a process needs its own file name.
         file = _FILES.setdefault(self.expression, f"--never-{len(_FILES) + 1}" if _FILES else "--never")
         register_source(file, self.expression)  # a syntax error quotes it
@@ -46,7 +45,7 @@ class NeverInvariant:
         exec(compile(tree, file, "exec", dont_inherit=True), {**names}, made)
         function: FunctionType = made["never"]
         function.__name__ = function.__qualname__ = str(self)
-        return invariant(function)
+        return function
 
 
 def parse_user_expression(text: str, file: str) -> ast.expr:
