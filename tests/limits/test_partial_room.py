@@ -4,7 +4,7 @@ import pytest
 
 from quorate.checker import check, check_for, prove, replay
 
-from ..support.limits import add, names_of
+from ..support.limits import add, names_of, open_names_of
 
 EPOCHS = """
 Epoch = Annotated[int, Range(0, "epochs")]
@@ -122,17 +122,18 @@ def exactly(protocol):
 
 
 @pytest.mark.parametrize("spelling", CORRECT)
-def test_a_model_that_is_correct_at_every_value_gets_a_warning(spelling, build):
+def test_a_model_that_is_correct_at_every_value_is_inconclusive_until_it_declares_its_bound(spelling, build):
     result = exactly(build(EPOCHS, *CORRECT[spelling])())
-    assert (result.verdict, result.exceeded) == ("holds", ())
-    assert "undeclared-limit:epochs" in names_of(result)
+    assert (result.verdict, result.exceeded) == ("inconclusive", ())
+    assert open_names_of(result) == ["undeclared-limit:epochs"]
+    assert exactly(build(EPOCHS, *CORRECT[spelling], ("int = 2", "int = search_bound(2)"))()).verdict == "holds"
 
 
 @pytest.mark.parametrize("run", [check_for, prove])
-def test_the_other_commands_warn_too_and_name_the_line(run, build, given_bounds):
+def test_the_other_commands_leave_the_run_open_too_and_name_the_line(run, build, given_bounds):
     result = run(build(EPOCHS, LOOP)())
     (warning,) = [warning for warning in result.warnings if warning.code == "undeclared-limit"]
-    assert result.violation is None
+    assert (result.violation, open_names_of(result)) == (None, [warning.name])
     assert ".py:25 may rely on epochs" in warning
 
 
@@ -141,7 +142,8 @@ def test_a_fixed_trace_is_not_reproduced_by_the_room_alone(build):
     trace = exactly(build(EPOCHS, LOOP, skips, ("self.is_fresh = True", "pass"))(epochs=3)).violation.trace
     twice = "self.epoch += 1", "self.epoch += 2"
     replayed = replay(trace.export("json"), build(EPOCHS, LOOP, twice, ("self.is_fresh = False", "self.refresh()")))
-    assert (replayed.outcome, names_of(replayed)) == ("fixed", ["undeclared-limit:epochs"])
+    assert (replayed.outcome, names_of(replayed)) == ("inconclusive", ["undeclared-limit:epochs"])
+    assert replayed.accept("undeclared-limit:epochs").outcome == "fixed"
 
 
 GUARDED = "self.epoch += 1\n        self.seen", "require(self.epoch <= self.epochs); self.epoch += 1\n        self.seen"
@@ -294,4 +296,4 @@ class Model(Protocol):
 
 def test_a_restart_within_the_exceeding_step_may_rely_on_the_parameter(build):
     result = exactly(build(JOURNAL)())
-    assert (result.verdict, names_of(result)) == ("holds", ["undeclared-limit:epochs"])
+    assert (result.verdict, names_of(result)) == ("inconclusive", ["undeclared-limit:epochs"])

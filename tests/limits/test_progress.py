@@ -72,9 +72,10 @@ def test_recovery_refills_nothing_that_has_leaked(edits, build):
         ([("goal()", 'goal(headroom=("copies",))')], []),
     ],
 )
-def test_a_budget_is_raised_and_gets_a_warning_unless_it_is_declared(edits, warnings, build):
+def test_a_budget_is_raised_and_leaves_an_open_run_unless_it_is_declared(edits, warnings, build):
     result = recover(build(LIBRARY, *edits))
-    assert (result.verdict, names_of(result)) == ("holds", warnings)
+    assert (result.verdict, names_of(result)) == ("inconclusive" if warnings else "holds", warnings)
+    assert [run.trace.violated for run in result.open_runs] == ["lends"] * len(warnings)
 
 
 def test_a_counter_that_shares_its_range_with_a_limit_causes_no_stall(build):
@@ -139,9 +140,11 @@ LOOPS = {
 
 
 @pytest.mark.parametrize("loop", LOOPS)
-def test_a_loop_that_only_a_bound_ends_gets_a_warning(loop, build):
+def test_a_loop_that_only_a_bound_ends_is_inconclusive(loop, build):
     result = check(build(RETRIES, *LOOPS[loop])(), exactly=True, engine="reference")
-    assert (result.verdict, names_of(result)) == ("holds", ["bounded-loop:finishes/attempts"])
+    assert (result.verdict, names_of(result)) == ("inconclusive", ["bounded-loop:finishes/attempts"])
+    assert result.unconfirmed.violated == "finishes"
+    assert result.accept("bounded-loop:finishes").verdict == "holds"
 
 
 def test_the_warning_outlasts_higher_bounds_that_are_not_followed(build, monkeypatch):
@@ -175,7 +178,7 @@ def fitting(condition):
 @pytest.mark.parametrize(("edits", "warnings"), [([], ["bounded-loop:finishes/attempts"]), ([STRONG], [])])
 def test_a_loop_is_followed_beyond_a_bound_that_is_tied_to_another(tie, edits, warnings, build):
     result = check(build(RETRIES, *NUMBERED, fitting(tie), *edits)(), exactly=True, engine="reference")
-    assert (result.verdict, names_of(result)) == ("holds", warnings)
+    assert (result.verdict, names_of(result)) == ("inconclusive" if warnings else "holds", warnings)
 
 
 @pytest.mark.parametrize("tie", TIES)
@@ -209,9 +212,13 @@ def test_a_bound_that_cannot_rise_gets_a_warning_unless_it_is_a_limit(cap, build
 
 
 @pytest.mark.parametrize(
-    ("highest", "edits", "warnings"),
-    [(2, [], ["untested-loop:finishes/attempts"]), (4, [], ["bounded-loop:finishes/attempts"]), (4, [STRONG], [])],
+    ("highest", "edits", "verdict", "warnings"),
+    [
+        (2, [], "holds", ["untested-loop:finishes/attempts"]),
+        (4, [], "inconclusive", ["bounded-loop:finishes/attempts"]),
+        (4, [STRONG], "holds", []),
+    ],
 )
-def test_a_default_check_tests_a_bound_below_its_highest_value(highest, edits, warnings, build):
+def test_a_default_check_tests_a_bound_below_its_highest_value(highest, edits, verdict, warnings, build):
     result = check_for(build(RETRIES, fitting(f"self.attempts <= {highest}"), *edits)())
-    assert (result.verdict, result.parameters["attempts"], names_of(result)) == ("holds", highest, warnings)
+    assert (result.verdict, result.parameters["attempts"], names_of(result)) == (verdict, highest, warnings)

@@ -101,9 +101,10 @@ def test_a_pass_says_whether_it_took_such_steps(edits, exceeded, build):
 
 
 @pytest.mark.parametrize("run", [exactly, lambda model: prove(model(spaces=2))], ids=["check", "prove"])
-def test_a_parameter_that_only_properties_read_gets_a_warning(run, build):
+def test_a_parameter_that_only_properties_read_leaves_an_open_run(run, build):
     result = run(build(CAR_PARK, UNGUARDED))
-    assert (bool(result), names_of(result)) == (True, ["undeclared-limit:spaces"])
+    assert (bool(result), names_of(result)) == (False, ["undeclared-limit:spaces"])
+    assert [run.trace.violated for run in result.open_runs] == ["is_not_overfull"]
     assert all(part in result.warnings[0] for part in ("design_limit(2)", "search_bound(2)", "(4) show()"))
     assert not run(build(CAR_PARK, UNGUARDED, AS_BOUND)).warnings
 
@@ -119,9 +120,9 @@ def test_a_proof_shows_that_nothing_is_pruned_or_else_warns(build):
     assert names_of(prove(build(CAR_PARK, CORRECT, BACKLOG)(spaces=2))) == ["undeclared-limit:spaces"]
 
 
-def test_an_error_beyond_the_limit_is_a_warning(build):
+def test_an_error_beyond_the_limit_is_an_open_run(build):
     result = exactly(build(CAR_PARK, ("= self.parked\n", "= (0, 1, 2)[self.parked]\n")))
-    assert (result.verdict, names_of(result)) == ("holds", ["undeclared-limit:spaces"])
+    assert (result.verdict, names_of(result)) == ("inconclusive", ["undeclared-limit:spaces"])
     assert "IndexError" in result.warnings[0]
 
 

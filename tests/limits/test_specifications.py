@@ -92,7 +92,7 @@ def test_the_limit_of_a_specification_is_one_of_the_model(build):
 
 def test_higher_bounds_are_skipped_if_only_a_literal_range_forbids_their_step(build, a_few_bounds):
     result = check_for(build(METER, LITERAL)())
-    assert (result.verdict, names_of(result)) == ("holds", ["skipped-bounds:ranges:is_a_meter"])
+    assert (result.verdict, names_of(result)) == ("inconclusive", ["skipped-bounds:ranges:is_a_meter"])
     assert exactly(build(METER, LITERAL)(ticks=3)).verdict == "violated"
     jumps = "self.count += 1", "self.count += 2 if self.count == 2 else 1"
     assert check_for(build(METER, LITERAL, jumps)()).verdict == "violated"

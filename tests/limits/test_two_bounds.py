@@ -30,10 +30,10 @@ def test_an_observed_bound_hides_no_step_beyond_an_enforced_one(build, run, orde
     assert run(build(CAR_PARK, *LOGS, *order, CORRECT)(spaces=2, lines=2)).violation is None
 
 
-def test_a_failure_that_needs_the_room_of_the_observed_bound_stays_a_warning(build):
+def test_a_failure_that_needs_the_room_of_the_observed_bound_is_no_violation(build):
     type_ok = "self.shown <= self.spaces and self.lines >= 0", "self.logged <= self.lines"
     result = exactly(build(CAR_PARK, *LOGS, LOGS_AFTER, type_ok)())
-    assert (result.verdict, result.exceeded) == ("holds", ())
+    assert (result.verdict, result.exceeded) == ("inconclusive", ())
     assert names_of(result) == ["vacuous-property:is_not_overfull", "undeclared-limit:lines"]
 
 

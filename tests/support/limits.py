@@ -120,3 +120,9 @@ def quorate(tmp_path, monkeypatch):
 
 def names_of(result):
     return [warning.name for warning in result.warnings]
+
+
+def open_names_of(result):
+    """Return the names of the warnings whose runs keep a result from passing."""
+    assert not result and result.open_runs
+    return [warning.name for warning in result.unaccepted if warning.run]
