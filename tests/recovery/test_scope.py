@@ -233,8 +233,9 @@ class SourceInGuard(DerivedRange):
 )
 def test_running_out_of_a_bound_is_not_being_stuck(model, named):
     result = recover(model)
-    assert result.verdict == "holds"
-    assert [f"headroom=('{named}',)" in warning for warning in own_warnings(result)] == ([True] if named else [])
+    assert result.verdict == ("inconclusive" if named else "holds")
+    assert [f"`{named}: int = design_limit" in warning for warning in own_warnings(result)] == ([True] if named else [])
+    assert result.accept("recovery-needs-headroom").verdict == "holds"
 
 
 def test_declared_headroom_needs_no_warning():

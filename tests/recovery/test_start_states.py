@@ -112,9 +112,9 @@ def test_a_silent_bound_on_a_sender_is_a_violation_if_headroom_names_it(spelling
 
 
 @pytest.mark.parametrize("spelling", SILENT)
-def test_otherwise_it_may_be_a_limit_of_the_protocol_and_is_a_warning(spelling, tmp_path):
+def test_otherwise_it_may_be_a_limit_of_the_protocol_and_is_an_open_run(spelling, tmp_path):
     result = recover(tmp_path, lease(*SILENT[spelling]))
-    assert result.verdict == "holds"
+    assert (result.verdict, result.unconfirmed.kind) == ("inconclusive", "run")
     assert ["headroom=('renewals',)" in warning for warning in result.warnings if "used up" in warning] == [True]
 
 
@@ -279,7 +279,7 @@ class Model(Protocol):
     ids=["saturates", "last key", "length"],
 )
 def test_the_shortest_run_decides_what_is_left_of_a_bound(level, verdict, tmp_path):
-    assert recover(tmp_path, COUNTER.format(level=level)).verdict == verdict
+    assert recover(tmp_path, COUNTER.format(level=level)).accept("recovery-needs-headroom").verdict == verdict
 
 
 @pytest.fixture

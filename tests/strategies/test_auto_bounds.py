@@ -75,7 +75,7 @@ def test_vacuous_wider_search_keeps_the_earlier_verdict() -> None:
 
 def test_initial_state_violation_counts_only_at_the_given_bounds() -> None:
     result = check_for(Shaky(), AMPLE_SECONDS)
-    assert result.verdict is Verdict.HOLDS
+    assert (result.verdict, result.violations, result.unconfirmed.violated) == (Verdict.INCONCLUSIVE, (), "low")
     assert result.parameters == {"height": 3}
     assert check_for(Shaky(height=4), AMPLE_SECONDS).verdict is Verdict.VIOLATED
 

@@ -100,8 +100,8 @@ def test_an_undecided_experiment_shows_the_trace(tmp_path, monkeypatch):
     monkeypatch.setattr(failures, "STEPS_AT_DECLARED_BOUNDS", 1)
     outcome = judge(tmp_path, PAST_THE_END)
     assert outcome.result is None
-    assert "no run with jurors=3 got there" in outcome.invalid
-    assert outcome.invalid.endswith("(5) close()")
+    assert "IndexError" in outcome.invalid.run.finding
+    assert outcome.invalid.run.trace.moments[5].step.name == "close"
 
 
 def test_an_overflow_counts_if_the_value_would_violate_a_property(tmp_path):
@@ -232,20 +232,20 @@ def check_goal(folder, goal=ANY_LEADS, advance="pass", lead="pass", may_lead="se
 
 @thin(sample=2)
 @pytest.mark.parametrize(
-    ("parts", "shows_trace"),
+    "parts",
     [
-        ({"goal": "left, right = self.peers\nreturn left.leads or right.leads"}, False),
-        ({"goal": "return any(peer.leads and (1, 1)[rank(peer.id)] == 1 for peer in self.peers)"}, False),
-        ({"goal": "left, right = (vars(peer) for peer in self.peers)\nreturn left['leads'] or right['leads']"}, True),
-        ({"lead": "require(only(self.peers) != self.id)"}, False),
+        {"goal": "left, right = self.peers\nreturn left.leads or right.leads"},
+        {"goal": "return any(peer.leads and (1, 1)[rank(peer.id)] == 1 for peer in self.peers)"},
+        {"goal": "left, right = (vars(peer) for peer in self.peers)\nreturn left['leads'] or right['leads']"},
+        {"lead": "require(only(self.peers) != self.id)"},
     ],
     ids=["unpacked", "by rank", "not compiled", "in a step"],
 )
-def test_a_goal_skips_the_sizes_for_which_it_is_not_written(parts, shows_trace, tmp_path):
+def test_a_goal_that_fails_at_another_size_is_an_open_run(parts, tmp_path):
     result = check_goal(tmp_path, **parts)
     (warning,) = [warning for warning in result.warnings if warning.startswith("skipped these bounds")]
-    assert (result.verdict, result.recovery[0].parameters["peers"], "peers=3" in warning) == ("holds", 2, True)
-    assert ("the sizes may not be the cause" in warning) == shows_trace
+    assert (result.verdict, result.recovery[0].parameters["peers"], "peers=3" in warning) == ("inconclusive", 2, True)
+    assert warning.run.trace.system.protocol.parameters["peers"] == 3
 
 
 def test_an_error_in_a_goal_counts_if_it_reads_the_run(tmp_path):
@@ -263,8 +263,8 @@ def test_a_state_is_stuck_if_a_wider_range_does_not_help(tmp_path):
 
 def test_bounds_are_skipped_if_it_does(tmp_path):
     result = check_goal(tmp_path, may_lead="self.term != 2", **COUNTS_TRIES)
-    assert (result.verdict, result.recovery[0].parameters["terms"]) == ("holds", 1)
-    assert any("would exceed a literal range" in warning for warning in result.warnings)
+    assert (result.verdict, result.recovery[0].parameters["terms"]) == ("inconclusive", 1)
+    assert "would exceed a literal range" in result.reason
 
 
 def test_and_with_the_trace_if_that_is_undecided(tmp_path, monkeypatch):
@@ -276,5 +276,5 @@ def test_and_with_the_trace_if_that_is_undecided(tmp_path, monkeypatch):
     can_recover = search.RecoverySearch.can_recover
     monkeypatch.setattr(search.RecoverySearch, "can_recover", give_up)
     result = check_goal(tmp_path, may_lead="self.term < 2", **COUNTS_TRIES)
-    assert (result.verdict, result.recovery[0].parameters["terms"]) == ("holds", 1)
-    assert any(warning.endswith("(1) peers[0] advance() (2) peers[0] advance()") for warning in result.warnings)
+    assert (result.verdict, result.recovery[0].parameters["terms"]) == ("inconclusive", 1)
+    assert [moment.step.name for moment in result.unconfirmed.moments[1:]] == ["advance", "advance"]

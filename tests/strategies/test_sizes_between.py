@@ -92,11 +92,13 @@ def check_five(monkeypatch, model, kind=Search):
 
 @thin("Search")
 @pytest.mark.parametrize("kind", [Search, Walks], ids=lambda kind: kind.__name__)
-def test_a_fork_with_five_is_a_warning_with_its_trace(kind, monkeypatch):
+def test_a_fork_with_five_is_an_open_run(kind, monkeypatch):
     result = check_five(monkeypatch, Jury, kind)
     [warning] = result.warnings
-    assert (result.verdict, warning.code, warning.subject) == ("holds", "skipped-bounds", "jurors:agreement")
-    assert all(part in warning for part in ("jurors=5", "@fits", "decide(is_yes=True)", "decide(is_yes=False)"))
+    assert (result.verdict, warning.code, warning.subject) == ("inconclusive", "skipped-bounds", "jurors:agreement")
+    assert all(part in warning for part in ("jurors=5", "@fits"))
+    steps = [moment.step for moment in result.unconfirmed.moments]
+    assert {step.arguments for step in steps if step.name == "decide"} == {(True,), (False,)}
 
 
 def test_it_is_a_violation_if_the_model_is_meant_for_five(monkeypatch):
