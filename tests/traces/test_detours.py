@@ -118,4 +118,4 @@ def test_an_assertion_is_reached_by_a_detour(tmp_path):
     later = ("self.leads = True", "self.waited = 1"), with_action("audit", "assert self.waited == 0")
     trace = save(model(tmp_path, asserts)())
     assert replay(trace, model(tmp_path, *later)).outcome is Replay.REPRODUCED
-    assert replay(trace, model(tmp_path)).outcome is Replay.FIXED
+    assert str(replay(trace, model(tmp_path))) == "inconclusive: the model has no assertion any more"
