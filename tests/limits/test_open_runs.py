@@ -147,7 +147,7 @@ def test_json_has_the_trace_and_a_saved_one_replays(quorate):
 
 def test_an_acceptance_that_is_no_longer_needed_is_a_note(quorate):
     Path("budget.py").write_text(edit(BUDGET, AS_BOUND))
-    result = quorate(f"check budget.py --exactly --strict --accept {NAME}")
+    result = quorate(f"check budget.py --exactly --strict --accept {NAME} --accept vacuous-property")
     assert result.exit_code == 0
     assert f"note: {NAME} is accepted, but there is no such warning" in result.output
 
