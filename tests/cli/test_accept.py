@@ -144,7 +144,10 @@ def configure(accept):
     Path("quorate.toml").write_text(f"[[check]]\n{settings}")
 
 
-@pytest.mark.parametrize(("accept", "status"), [(ALL, 0), (BOTH, 2), ((), 2), ((*ALL, "symmetry-off"), 2)])
+@pytest.mark.parametrize(
+    ("accept", "status"),
+    [(ALL, 0), (BOTH, 2), ((), 2), ((*ALL, "vacuous-property"), 2), ((*ALL, "symmetry-off"), 0)],
+)
 def test_a_configuration_accepts_warnings(quorate, accept, status):
     configure(accept)
     assert quorate("ci").exit_code == status
@@ -182,7 +185,8 @@ def test_a_name_can_be_pasted_with_its_brackets(text):
 
 
 def test_the_manual_explains_each_code():
-    rows = re.findall(r"^\| `([a-z-]+)` \|(.*)\|$", (ROOT / "docs/warnings.md").read_text(), re.MULTILINE)
+    _, _, tables = (ROOT / "docs/warnings.md").read_text().partition("## The model")
+    rows = re.findall(r"^\| `([a-z-]+)` \|(.*)\|$", tables, re.MULTILINE)
     assert [code for code, _ in rows] == [code for code in Code if code not in INTERNAL_CODES]
     for code, cells in rows:
         example, _, cause, remedy = map(str.strip, cells.split("|"))

@@ -306,7 +306,7 @@ def test_a_proved_change_keeps_its_trace_valid_also_after_the_merge(quorate, fol
     commit()
     expect(quorate("ci", "--only-kept"), 0)
     edit("0 < ticket", "0 < ticket < 2")
-    expect(quorate("ci", "--only-kept"), 2, "has changed since the trace was saved")
+    expect(quorate("ci", "--only-kept"), 3, "has changed since the trace was saved")
 
 
 def test_the_tables_of_two_branches_add_up(quorate, office):

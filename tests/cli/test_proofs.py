@@ -191,6 +191,7 @@ FIELDS: dict[str, Any] = {
     "inferred": {"type": ["string", "null"]},
     "outcome": {"enum": ["proved", "violated", "not proved"]},
     "violation": {"type": ["object", "null"], "required": ["property", "kind", "length", "trace"]},
+    "unconfirmed": {"type": ["object", "null"]},
     "invariants": NAMES,
     "lemmas": NAMES,
     "dropped": NAMES,

@@ -99,7 +99,7 @@ def configure(*lines):
         (("--strict",), 2),
         (("--strict", "--allow-inconclusive"), 2),
         (("--strict", "--accept", WARNING), 0),
-        (("--strict", "--accept", WARNING, "--accept", "bound-kept"), 2),
+        (("--strict", "--accept", WARNING, "--accept", "untaken-step"), 2),
     ],
 )
 def test_the_reports_agree_with_the_exit_status(quorate, options, status):
@@ -107,7 +107,7 @@ def test_the_reports_agree_with_the_exit_status(quorate, options, status):
     assert (result.exit_code, result.stdout[:6]) == (status, "PROVED")
     assert list_green_reports() == ([] if status else list(REPORTS))
     assert ("1 warning: exiting with 2 because of --strict" in result.stderr) == bool(status)
-    assert ("[unused-acceptance:bound-kept]" in result.stdout) == ("bound-kept" in options)
+    assert ("[unused-acceptance:untaken-step]" in result.stdout) == ("untaken-step" in options)
 
 
 @pytest.mark.parametrize("command", [PROVE, ("check", "ledger.py", "--exactly", "--engine", "reference")])
@@ -193,7 +193,8 @@ def test_property_is_another_name_for_invariant(quorate):
         ((), (), 0),
         ((), ("--strict",), 2),
         (("strict = true", f'accept = "{WARNING}"'), (), 0),
-        (("strict = true", f'accept = ["{WARNING}", "bound-kept"]'), (), 2),
+        (("strict = true", f'accept = ["{WARNING}", "untaken-step"]'), (), 2),
+        (("strict = true", f'accept = ["{WARNING}", "bound-kept"]'), (), 0),
     ],
 )
 def test_ci_and_its_next_command_agree_on_a_strict_proof(quorate, keys, options, status):
@@ -234,7 +235,8 @@ def test_python_takes_strict_and_accept(tmp_path):
     assert WARNING in repr(strict)
     assert not strict.named("other")
     assert strict.accept(WARNING)
-    assert not strict.accept(WARNING, "bound-kept")
+    assert not strict.accept(WARNING, "untaken-step")
+    assert strict.accept(WARNING, "bound-kept")
     assert prove(model(), jobs=1, strict=True, accept=WARNING)
     assert not prove(model(), lemmas=(), jobs=1, strict=True, accept=[WARNING])
     assert not Proof.stopped("Ledger", {})

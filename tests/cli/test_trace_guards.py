@@ -69,10 +69,10 @@ def test_a_reproduced_trace_takes_on_a_new_definition(quorate):
 
 @thin(sample=1)
 @pytest.mark.parametrize(("bug", "change"), [(FORGETS, WEAKEN), (ANSWERS_ONCE, ("when=has_work", "when=None"))])
-def test_a_property_that_changes_after_its_fix_gets_a_warning_until_the_trace_is_updated(quorate, bug, change):
+def test_a_property_that_changes_after_its_fix_is_inconclusive_until_the_trace_is_updated(quorate, bug, change):
     save_and_fix(quorate, PRINTER, bug)
     edit(*change)
-    expect(quorate(*REPLAY), 2, "fixed", "has changed since the trace was saved")
+    expect(quorate(*REPLAY), 3, "inconclusive", "has changed since the trace was saved")
     expect(quorate(*UPDATE), 0, "current definition")
     expect(quorate(*REPLAY), 0, "fixed")
 

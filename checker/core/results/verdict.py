@@ -84,10 +84,11 @@ def settle(result: R, expected: str = "") -> R:
     for name, verdict in result.properties.items():
         if verdict is Verdict.HOLDS and (is_general or name in names):
             properties[name] = Verdict.INCONCLUSIVE
+    is_idle = any(doubt.is_vacuity or doubt.lacks_progress for doubt in result.doubts)
     return replace(
         result,
         verdict=Verdict.INCONCLUSIVE,
-        reason=runs[0].finding,
+        reason=result.reason if is_idle else runs[0].finding,  # that reason would outlast a declaration
         properties=properties,
         unconfirmed=result.unconfirmed or next((run.trace for run in runs if run.trace), None),
         standing=Standing(result.verdict, result.reason, result.properties, result.unconfirmed),
