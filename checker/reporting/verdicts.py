@@ -68,6 +68,8 @@ def has_begun(result: Result) -> bool:
 
 def replay_status(replayed: Replayed) -> ExitStatus:
     """Return the exit status of a replay. A plain run that is still possible shows no violation."""
+    if replayed.shows_open_run:
+        return ExitStatus.INCONCLUSIVE
     if replayed.outcome is Replay.REPRODUCED and not replayed.shows_violation:
         return ExitStatus.HOLDS
     return REPLAY_SEVERITIES[replayed.outcome]

@@ -1,10 +1,12 @@
 """Recovery and temporal properties raise a bound of the search, and no limit of the design."""
 
+from pathlib import Path
+
 import pytest
 
 from quorate.checker import check, check_for
 
-from ..support.limits import names_of
+from ..support.limits import edit, names_of
 
 LIBRARY = """
 Count = Annotated[int, Range(0, "copies")]
@@ -145,6 +147,13 @@ def test_a_loop_that_only_a_bound_ends_is_inconclusive(loop, build):
     assert (result.verdict, names_of(result)) == ("inconclusive", ["bounded-loop:finishes/attempts"])
     assert result.unconfirmed.violated == "finishes"
     assert result.accept("bounded-loop:finishes").verdict == "holds"
+
+
+def test_the_saved_steps_into_such_a_loop_do_not_replay_as_a_pass(quorate):
+    Path("retries.py").write_text(edit(RETRIES, *LOOPS["a guard"]))
+    assert quorate("check retries.py --exactly --trace loop.json").exit_code == 3
+    replayed = quorate("replay loop.json --model retries.py")
+    assert (replayed.exit_code, "only a check can judge finishes" in replayed.output) == (3, True)
 
 
 def test_the_warning_outlasts_higher_bounds_that_are_not_followed(build, monkeypatch):

@@ -88,6 +88,8 @@ class Replayed:
 
     def __str__(self) -> str:
         match self.outcome:
+            case Replay.REPRODUCED if self.shows_open_run:
+                return f"reproduced: {_all_possible(self.step)}, and only a check can judge {self.violated} after them"
             case Replay.REPRODUCED if self.kind == "run":
                 return f"reproduced: {_all_possible(self.step)}"
             case Replay.REPRODUCED:
@@ -119,6 +121,11 @@ class Replayed:
     def shows_violation(self) -> bool:
         """Whether a violation, as opposed to a plain run, was reproduced."""
         return self.outcome is Replay.REPRODUCED and self.kind != "run"
+
+    @property
+    def shows_open_run(self) -> bool:
+        """Whether the steps towards a suspected stall or loop were reproduced, which does not refute it."""
+        return self.outcome is Replay.REPRODUCED and self.kind == "run" and self.violated not in ("", "run")
 
     @property
     def possible_steps(self) -> int:
