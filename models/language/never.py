@@ -9,6 +9,7 @@ from types import FunctionType
 from typing import Any
 
 from .characters import add_invisible
+from .decorators import invariant
 from .errors import ModelError, Place
 from .parsing import MAX_NESTING, nested_too_deeply, parse_python, register_source
 
@@ -35,7 +36,11 @@ class NeverInvariant:
         return f"{NEVER_PREFIX}{self.expression}"
 
     def invariant(self, names: Mapping[str, Any]) -> FunctionType:
-        """Compile the method, without a role, with `names` as its globals. Raise `ModelError` on a syntax error."""
+        """Compile the invariant method with `names` as its globals. Raise `ModelError` on a syntax error."""
+        return invariant(self.define(names))
+
+    def define(self, names: Mapping[str, Any]) -> FunctionType:
+        """Compile that method without a role."""
         # Each expression in a process needs its own file name.
         file = _FILES.setdefault(self.expression, f"--never-{len(_FILES) + 1}" if _FILES else "--never")
         register_source(file, self.expression)  # a syntax error quotes it

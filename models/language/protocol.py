@@ -12,7 +12,6 @@ from typing import Any, ClassVar, Generic, Self, TypeVar, cast
 
 from .aliases import adapt_properties
 from .bytecode import reject_stale_modules
-from .decorators import invariant
 from .errors import ModelError, place_of, place_of_attribute, suggest_names
 from .faults import Clocks, Crash, Fault
 from .fields import (
@@ -417,7 +416,7 @@ def _create_subclass(cls: type[Protocol], change: _Change) -> type[Protocol]:
         case Extension():
             return type(cls.__name__, (cls,), {**change.members(cls), **_source_of(cls), "_change": change})
         case NeverInvariant():
-            asked = invariant(change.invariant(model_globals(cls)))
+            asked = change.invariant(model_globals(cls))
             return type(cls.__name__, (cls,), {**_source_of(cls), str(change): asked, "_change": change})
     return type(cls.__name__, (cls,), {**_source_of(cls), "network": change, "_change": change})
 

@@ -30,7 +30,7 @@ class _Confinement(Extension):
     outside: NeverWitnessed
 
     def members(self, cls: type[Protocol]) -> dict[str, object]:
-        function = self.outside.invariant({})
+        function = self.outside.define({})
         function.__name__ = function.__qualname__ = CONSTRAINT
         return {CONSTRAINT: constraint(function)}
 

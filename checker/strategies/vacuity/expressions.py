@@ -23,9 +23,9 @@ class NeverWitnessed(NeverInvariant):
 
     constants: tuple[tuple[str, object], ...] = ()
 
-    def invariant(self, names: Mapping[str, Any]) -> FunctionType:
-        """Compile the invariant method."""
-        return super().invariant({**names, **dict(self.constants)})
+    def define(self, names: Mapping[str, Any]) -> FunctionType:
+        """Compile the method."""
+        return super().define({**names, **dict(self.constants)})
 
 
 def never_any(system: System, witnesses: Iterable[DerivedWitness]) -> NeverWitnessed:
