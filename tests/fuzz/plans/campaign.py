@@ -37,7 +37,7 @@ def compare(source, twins, run=checking.run):
 
 def _confirm(pair, run):
     first = run(pair.first)
-    if first.status != 1:
+    if first.status != 1 and not first.has_open_run:
         return "no violation"
     second = run(pair.second)
     if second.status != 0:

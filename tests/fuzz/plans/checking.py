@@ -34,6 +34,10 @@ class Checked(NamedTuple):
     summary: str
     result: dict
 
+    @property
+    def has_open_run(self):
+        return self.status == 3 and "to settle" in self.summary
+
 
 def run(check, command=THIS_BUILD):
     with tempfile.TemporaryDirectory() as name:

@@ -36,14 +36,26 @@ def test_no_violation_that_a_run_found_vanishes(trap):
     assert (compare(source, ["dismissed"], run)[1], run(Check(source)).status) == ({}, 1)
 
 
-@pytest.mark.parametrize(("summary", "failures"), [("", ["dismissed: a violation became a pass"]), ("The trace:", [])])
-def test_a_dismissed_violation_is_noticed(summary, failures):
+@pytest.mark.parametrize("summary", ["", "warning: skipped these bounds. The trace:"])
+def test_a_dismissed_violation_is_noticed(summary):
     source, runs = source_of("tie"), [{"outcome": "skipped these bounds", "parameters": {"nodes": 4}}]
 
     def run(check):
         return Checked(int(check != Check(source)), summary, {"coverage": {"complete": False, "runs": runs}})
 
-    assert list(compare(source, ["dismissed"], run)[1]) == failures
+    assert list(compare(source, ["dismissed"], run)[1]) == ["dismissed: a violation became a pass"]
+
+
+@pytest.mark.parametrize("twin", ["assertion", "property", "allowed"])
+def test_a_lost_open_run_is_noticed(twin):
+    source = source_of("crashes")
+
+    def run(check):
+        if check == Check(source):
+            return Checked(3, "to settle   say so with @fits", {})
+        return Checked(0, "", {"coverage": {"complete": False}})
+
+    assert list(compare(source, [twin], run)[1]) == [f"{twin}: a violation became a pass"]
 
 
 @pytest.mark.parametrize(

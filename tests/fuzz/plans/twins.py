@@ -1,4 +1,4 @@
-"""Changes to a check that must not turn a violation into a pass.
+"""Changes to a check that must not turn a violation or an open run into a pass.
 
 Each function takes a source and the result of its plain check. It yields pairs of checks, of which the second must fail
 if the first does.
@@ -119,7 +119,7 @@ def rewrite(source, _):
 
 
 def repeat_dismissed(source, plain):
-    """Check the bounds of each run whose failure a pass has dismissed. Only a warning with the trace excuses it."""
+    """Check the bounds of each run whose failure a pass has dismissed. No warning excuses a violation there."""
     if plain.status != 0:
         return
     failed = []
@@ -127,7 +127,12 @@ def repeat_dismissed(source, plain):
         if run["outcome"].startswith("skipped these bounds") or "must not be repeated" in run["outcome"]:
             failed.append(tuple(f"--parameter={name}={value}" for name, value in run["parameters"].items()))
     for bounds in list(dict.fromkeys(failed))[:MAX_DISMISSED]:
-        yield Pair(Check(source, (*bounds, "--time", "20")), Check(source), "The trace:")
+        yield Pair(Check(source, (*bounds, "--time", "20")), Check(source))
+
+
+def allow_inconclusive(source, _):
+    """Allow an inconclusive result, which never covers a failing run."""
+    yield Pair(Check(source), Check(source, ("--allow-inconclusive",)))
 
 
 def pause(source, _):
@@ -145,5 +150,6 @@ TWINS = {
     "timer": add_timer,
     "spelling": rewrite,
     "dismissed": repeat_dismissed,
+    "allowed": allow_inconclusive,
     "pause": pause,
 }

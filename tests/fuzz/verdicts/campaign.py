@@ -19,10 +19,12 @@ from .claims import generator as claims
 from .comparison import (
     Comparison,
     Failure,
+    choose_handover_modes,
     choose_limit_modes,
     choose_modes,
     choose_recovery_modes,
     choose_scenario_modes,
+    choose_size_modes,
     choose_twin_modes,
     compare,
 )
@@ -48,17 +50,25 @@ FAMILIES = {
     "general": (generate, Case, VARIANTS),
     "claims": (claims.generate, Case, {}),
     "disks": (disks.generate, SplitCase, {}),
+    "handovers": (scenarios.generate_handover, LimitCase, {}),
     "limits": (limits.generate, LimitCase, {}),
     "logs": (logs.generate, Case, {}),
     "quorums": (quorums.generate, InboxCase, {}),
     "recovery": (recovery.generate, Case, {}),
     "scenarios": (scenarios.generate, LimitCase, {}),
+    "sizes": (scenarios.generate_size, LimitCase, {}),
     "starts": (starts.generate, Case, {}),
     "timers": (timers.generate, TimedCase, {}),
 }
 """For each kind of model: its generator, its oracle, and the variants that apply to it."""
 
-OWN_MODES = {"limits": choose_limit_modes, "recovery": choose_recovery_modes, "scenarios": choose_scenario_modes}
+OWN_MODES = {
+    "handovers": choose_handover_modes,
+    "limits": choose_limit_modes,
+    "recovery": choose_recovery_modes,
+    "scenarios": choose_scenario_modes,
+    "sizes": choose_size_modes,
+}
 """For the families that do not take the usual modes: the function that chooses those of a seed."""
 
 TWIN_FAMILIES = ("disks", "quorums", "disks", "quorums", "general")
@@ -71,7 +81,7 @@ _HOW_TO_REPEAT = re.compile(r"^# seed (\d+), mode ([\w/-]+)(?:, family (\w+))?$"
 def _compare_with_timeout(source, seed, modes, folder, family):
     _, case_class, variants = FAMILIES[family]
     modes = [mode for mode in modes if mode not in VARIANTS or mode in variants]
-    has_versions = family == "scenarios" or any(mode in _TWIN_MODES for mode in modes)
+    has_versions = family in ("handovers", "scenarios", "sizes") or any(mode in _TWIN_MODES for mode in modes)
     try:
         with cpu_limit(CPU_SECONDS_WITH_TWINS if has_versions else CPU_SECONDS_PER_MODEL):
             return compare(source, seed, modes, folder, case_class)

@@ -152,6 +152,7 @@ def choose_limit_modes(seed):
 def choose_scenario_modes(seed):
     """Return the modes for a seed of the `scenarios` family: every command, but not always the costly ones."""
     modes = ["limits", "limits-automatic", "limits-prove", "limits-replay", "limits-stopped"]
+    modes += ["limits-declared", "limits-added", "limits-allowed"]
     modes += ["limits-gate", "limits-gate-split", "limits-gate-honest"]
     if seed % 3 == 0:
         modes.append("limits-native")
@@ -160,6 +161,22 @@ def choose_scenario_modes(seed):
     if seed % 21 == 2:
         modes.append("limits-stopped-prove")
     return modes
+
+
+def choose_handover_modes(seed):
+    """Return the modes for a seed of the `handovers` family."""
+    modes = ["limits", "limits-automatic", "limits-prove", "limits-replay"]
+    modes += ["limits-declared", "limits-added", "limits-allowed"]
+    if seed % 6 == 0:
+        modes.append("limits-native")
+    if seed % 6 == 1:
+        modes.append("limits-stopped")
+    return modes
+
+
+def choose_size_modes(_):
+    """Return the modes of the `sizes` family, which all try other cluster sizes."""
+    return ["limits-automatic", "limits-declared", "limits-added", "limits-allowed"]
 
 
 def choose_twin_modes(seed):

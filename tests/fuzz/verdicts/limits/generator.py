@@ -7,6 +7,8 @@ oracle has no specifications, so it gets an invariant with the same meaning.
 from random import Random
 from typing import NamedTuple
 
+from .scenarios.scenario import ERROR, VIOLATED
+
 
 class Store(NamedTuple):
     """One way to keep count. `count` is the number of units that are out or, if it has a `start`, left."""
@@ -126,6 +128,7 @@ from typing import Annotated
 from quorate.models.language import *
 
 # {summary}
+SLIP_OUTCOME = "{slip_outcome}"
 Count = Annotated[int, Range(0, "{bound}")]
 Items = Annotated[list[bool], AtMost("{bound}")]
 
@@ -214,6 +217,7 @@ def generate(seed):
     clients = 1 if is_object or limit == 2 else random.choice((1, 2))
     return MODEL.format(
         summary=f"{name}, {checked}, {'with' if has_slip else 'without'} a slip",
+        slip_outcome=ERROR if is_declared and checked != "goal" else VIOLATED,
         bound=bound,
         derived='\n    size: int = derived("limit")' if bound == "size" else "",
         specification=SPECIFICATIONS.get(checked, ""),

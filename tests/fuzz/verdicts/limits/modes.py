@@ -11,8 +11,11 @@ from quorate.traces import Replay
 from ...differential import MismatchError
 from ..case import show
 from ..work import brief_goal_checks
-from .case import LimitCase, warns_of_limit
+from .additions import with_additions
+from .allowance import allow_inconclusive
+from .case import LimitCase
 from .gate import edit_then_slip, edit_with_slip, honest_edit
+from .scenarios.scenario import OPEN
 from .stops import stopped
 from .versions import EDIT, SLIP, has_version, widen
 
@@ -25,7 +28,9 @@ def on_twins(command, case, _):
     twins = case.twins
     far_states = FAR_STATES if len(twins) > 1 else beyond_limits.FAR_STATES
     with patch.object(beyond_limits, "FAR_STATES", far_states):
-        return " / ".join(command(twin) for twin in twins)
+        # The slip goes first, so that a false alarm hides no wrong pass.
+        outcomes = [command(twin) for twin in reversed(twins)]
+    return " / ".join(reversed(outcomes))
 
 
 def exactly(case, engine="reference"):
@@ -37,8 +42,16 @@ def automatic(case):
     """Run the default check. It must also raise the bounds far enough for the bug, which is never far."""
     with brief_goal_checks():
         outcome = case.judge(partial(check_for, threads=1))
-    if outcome.startswith("holds") and case.broken_bounds is not None:
+    if outcome == "holds" and case.broken_bounds is not None:
         raise MismatchError("misses higher bounds", f"there is a bug at {show(case.broken_bounds)} in\n{case.source}")
+    return outcome
+
+
+def declared(case):
+    """Run the default check once the author has declared everything. That must leave no run open."""
+    outcome = automatic(case.declared())
+    if outcome == OPEN:
+        raise MismatchError("open in spite of the declarations", case.declared().source)
     return outcome
 
 
@@ -62,10 +75,12 @@ def replayed(case, _):
     on_correct, on_slip = replay(saved, correct.model), replay(saved, slip.model)
     if on_correct.outcome is Replay.REPRODUCED:
         raise MismatchError("false alarm", f"{on_correct}\nin\n{correct.source}")
+    if on_correct.outcome is Replay.INCONCLUSIVE and not correct.needs_author:
+        raise MismatchError("false alarm, open run", f"{on_correct}\nin\n{correct.source}")
     if on_slip.outcome is Replay.FIXED:
-        if slip.may_warn and warns_of_limit(on_slip):
-            return f"{on_correct.outcome.value} / only warns"
         raise MismatchError("fixed, although the bug is there", f"{on_slip}\nin\n{slip.source}")
+    if on_slip.outcome is Replay.STALE:
+        raise MismatchError("stale, although no property has changed", f"{on_slip}\nin\n{slip.source}")
     return f"{on_correct.outcome.value} / {on_slip.outcome.value}"
 
 
@@ -74,7 +89,7 @@ def _has_limit(case):
 
 
 def _is_provable(case):
-    return _has_limit(case) and not case.goals and "invoke" not in case.source and "Byzantine" not in case.source
+    return _has_limit(case) and case.is_provable
 
 
 def _has_version(tag, case):
@@ -86,6 +101,9 @@ MODES = {
     "limits-native": (partial(on_twins, partial(exactly, engine="native")), _has_limit),
     "limits-automatic": (partial(on_twins, automatic), _has_limit),
     "limits-prove": (partial(on_twins, proof), _is_provable),
+    "limits-declared": (partial(on_twins, declared), partial(_has_version, SLIP)),
+    "limits-added": (with_additions, partial(_has_version, SLIP)),
+    "limits-allowed": (allow_inconclusive, partial(_has_version, SLIP)),
     "limits-replay": (replayed, partial(_has_version, SLIP)),
     "limits-stopped": (stopped, partial(_has_version, SLIP)),
     "limits-stopped-automatic": (partial(stopped, name="check_for"), partial(_has_version, SLIP)),

@@ -16,7 +16,7 @@ from .versions import ORACLE, select
 def run_plain_module(source):
     """Run the oracle's lines of a model."""
     declared = re.findall(r"(\w+): int = design_limit\(", source)
-    module = run_module(select(source, ORACLE).replace("design_limit(", "("))
+    module = run_module(re.sub(r"\b(design_limit|search_bound)\(", "(", select(source, ORACLE)))
     module.names.setdefault("SEARCH_BOUNDS", ())
     module.names["DESIGN_LIMITS"] = declared
     return module

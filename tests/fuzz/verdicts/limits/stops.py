@@ -88,7 +88,7 @@ def _interrupt(case, name):
 
 
 def stopped(case, _, name="check"):
-    """Require that a call is never true for the slip after Ctrl-C, nor silently after it has run out of states."""
+    """Require that a call is never true for the slip after Ctrl-C, nor after it has run out of states."""
     slip = case.version(SLIP)
     if not slip.is_broken:
         return "no bug"
@@ -97,5 +97,5 @@ def stopped(case, _, name="check"):
         reached = _interrupt(slip, name)
     if name == "check":
         for states in STATE_LIMITS:
-            slip.judge(partial(CALLS[name], limits=Limits(states=states)), may_warn=True)
+            slip.judge(partial(CALLS[name], limits=Limits(states=states)))
     return "never true" if 2 * reached > MOMENTS else "hardly stopped"

@@ -47,7 +47,7 @@ def test_no_proof_passes_a_broken_model(tmp_path):
     counts, failures = run_seeds(range(0, 56, 4), "limits-prove", tmp_path, with_inductive_invariant)
     assert not failures
     assert counts["limits-prove: violated"], counts
-    assert counts["limits-prove: holds"] + counts["limits-prove: holds with a warning"], counts
+    assert counts["limits-prove: holds"], counts
 
 
 @thin(sample=2)
@@ -57,8 +57,8 @@ def test_a_specification_without_its_guard_objects_to_just_the_broken_models(see
     assert guard in source
     case = LimitCase(source.replace(guard, ""), tmp_path)
     result = check(case.model(), exactly=True, engine="reference")
-    warns = any(warning.code == "undeclared-limit" for warning in result.warnings)
-    assert (not result or warns) == case.is_broken
+    assert bool(result.violation or result.open_runs) == case.is_broken
+    assert bool(result) != case.is_broken
 
 
 def test_a_check_that_stops_at_the_pruned_step_is_noticed(monkeypatch, tmp_path):
@@ -70,4 +70,4 @@ def test_a_check_that_stops_at_the_pruned_step_is_noticed(monkeypatch, tmp_path)
 def test_a_recovery_that_refills_a_pool_is_noticed(monkeypatch, tmp_path):
     monkeypatch.setattr(parameter_kinds, "_list_pools", lambda program: set())
     _, failures = run_seeds(range(3, 28, 4), "limits", tmp_path)
-    assert {failure.what for failure in failures} == {"wrong pass, misses a leak"}
+    assert {failure.what for failure in failures} == {"open in place of violated"}

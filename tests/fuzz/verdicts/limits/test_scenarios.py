@@ -1,12 +1,13 @@
 """Every command on generated models with a slip and an edit, and one such model for each known kind of fault."""
 
-from collections import Counter
-
 import pytest
 
 from ....tiers import thin
-from ..comparison import choose_scenario_modes, compare
+from ..comparison import choose_scenario_modes
+from ..work import counted_work
 from .case import LimitCase
+from .modes import proof
+from .sampling import run_modes, sweep
 from .scenarios.generator import find_seed, generate
 from .scenarios.monitors import DETOURS, HONEST_DETOURS
 from .versions import EDIT
@@ -30,7 +31,6 @@ JOURNAL = "counter", "range", "bounded by terms", "slip at once"
 OVERSHOOT = "read by name", "number", "invariant", "tight type", "one bound"
 
 FAULTS = {
-    "omitted code": ("limits-prove", "holds with a warning / violated", BACKLOG),
     "capacity as a length": ("limits", "holds / violated", RING),
     "capacity as a length, by default": ("limits-automatic", "holds / violated", RING),
     "capacity as a length, in a proof": ("limits-prove", "holds / violated", RING),
@@ -38,9 +38,11 @@ FAULTS = {
     "overshoot among many states": ("limits", "holds / violated", (*OVERSHOOT, "guard", "steps of 2", "noise")),
     "overshoot beyond the usual room": ("limits", "holds / violated", (*OVERSHOOT, "burst", "no noise")),
     "two bounds at once": ("limits", "holds / violated", ("read by name", "guard", "no noise", "second bound")),
-    "partial room": ("limits", "holds with a warning / violated", JOURNAL),
-    "partial room, in a proof": ("limits-prove", "holds with a warning / violated", JOURNAL),
-    "partial room for a property": ("limits", "holds with a warning / violated", ("type_ok", "slip at once")),
+    "partial room": ("limits", "open / violated", JOURNAL),
+    "partial room, in a proof": ("limits-prove", "open / violated", JOURNAL),
+    "partial room for a property": ("limits", "open / violated", ("type_ok", "slip at once")),
+    "partial room, declared": ("limits-declared", "holds / violated", JOURNAL),
+    "partial room, with an addition": ("limits-added", "stays red", JOURNAL),
     "interrupt": ("limits-stopped", "never true", ("invariant", "guard", "steps of 1", "tight type", *BY_NAME)),
     "tied cluster": ("limits-automatic", "holds / violated", ("cluster", "tied", "f is a parameter")),
     "tied cluster, derived f": ("limits-automatic", "holds / violated", ("cluster", "tied", "f is derived")),
@@ -48,14 +50,6 @@ FAULTS = {
     "tied bound in the gate": ("limits-gate-honest", "green", ("retries", "tied", "warm-up")),
 }
 """For each other fault: the mode that shows it, the right outcome, and the choices of the model."""
-
-
-def run_modes(seed, modes, folder):
-    """Return the number of runs by mode and outcome, after asserting that none fails."""
-    comparison = compare(generate(seed), seed, modes, folder, LimitCase)
-    for failure in comparison.failures:
-        pytest.fail(f"seed {seed}, {failure.kind}\n{failure.details}\n{failure.source}")
-    return Counter({name: count for name, count in comparison.counts.items() if name.startswith("limits")})
 
 
 @pytest.mark.parametrize("fault", GATE_FAULTS)
@@ -89,6 +83,13 @@ def test_a_command_tells_the_slip_from_its_twin(fault, tmp_path):
     assert set(run_modes(find_seed(*choices), [mode], tmp_path)) == {f"{mode}: {outcome}"}
 
 
+def test_a_proof_finds_a_slip_in_omitted_code(tmp_path):
+    correct, slip = LimitCase(generate(find_seed(*BACKLOG)), tmp_path).twins
+    with counted_work():
+        assert proof(slip) == "violated"
+        assert proof(correct.declared()) == "holds"
+
+
 def test_the_oracle_finds_a_bug_only_with_the_slip():
     for seed in range(20):
         case = LimitCase(generate(seed), None)
@@ -102,9 +103,4 @@ def test_the_oracle_finds_a_bug_only_with_the_slip():
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(25))
 def test_every_command_matches_plain_values(seed, tmp_path):
-    outcomes = run_modes(seed, choose_scenario_modes(seed), tmp_path)
-    assert len(outcomes) >= 4, outcomes
-    for outcome in outcomes:
-        assert "rejected" not in outcome
-        assert "hardly stopped" not in outcome
-        assert "inconclusive" not in outcome or outcome.startswith("limits-prove")  # it infers no lemmas here
+    sweep(seed, choose_scenario_modes(seed), tmp_path)

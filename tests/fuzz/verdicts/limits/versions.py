@@ -41,3 +41,13 @@ def has_version(source, tag):
 def widen(source):
     """Return the source with so much room in the types `Count` and `Number` that they prune no short run."""
     return re.sub(r'(?m)^((?:Count|Number) = [^"\n]*")', r"\g<1>40 + ", source)
+
+
+def declare(source, search_bounds, design_limits, supported):
+    """Return the source with the kinds of these parameters, and with `@fits` for a test of the `supported` sizes."""
+    for kind, names in (("search_bound", search_bounds), ("design_limit", design_limits)):
+        for name in names:
+            source = re.sub(rf"(?m)^(    {name}: int = )(\d+)$", rf"\1{kind}(\2)", source)
+    if supported:
+        source += f"\n    @fits\n    def has_intended_size(self) -> bool:\n        return {supported}\n"
+    return source

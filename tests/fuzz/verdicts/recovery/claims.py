@@ -14,7 +14,17 @@ MORE_MESSAGES, MORE_DUPLICATES = 2, 1
 
 
 def confirm_goals(case, result, is_automatic=False):
-    """Compare the verdict on each goal with the oracle's, and return that of the whole check."""
+    """Compare the verdict on each goal with the oracle's, and return that of the whole check.
+
+    A result with open runs is held to the pass that it would be if they were accepted. Only they excuse a stuck state.
+    """
+    outcome = result.verdict.value
+    if names := [warning.name for warning in result.warnings if warning.run]:
+        if result.verdict is Verdict.HOLDS:
+            raise MismatchError("wrong pass, has an open run", ", ".join(names))
+        if result.open_runs:
+            result = result.accept(*names)
+            outcome = "open" if result.verdict is Verdict.HOLDS else outcome
     for report in result.recovery:
         if report.certain is not None:
             _confirm_stuck(case, result, report)
@@ -25,7 +35,7 @@ def confirm_goals(case, result, is_automatic=False):
             _confirm_skipped_bounds(case, result, report)
         elif report.exhaustive and not report.states and "when" not in _options(case, report):
             raise MismatchError("no start state, without a precondition", result.reason)
-    return result.verdict.value
+    return outcome
 
 
 def _options(case, report):
@@ -81,7 +91,7 @@ def _claimed_capacity(case, result, report):
 def _confirm_skipped_bounds(case, result, report):
     """Confirm that bounds were skipped only for states that a literal range, and nothing else, keeps from the goal."""
     for warning in result.warnings:
-        if report.goal in warning and "would exceed a literal range" in warning:
+        if warning.run and report.goal in warning and "would exceed a literal range" in warning:
             bounds = {name: int(value) for name, value in re.findall(r"\b(\w+)=(\d+)", warning)}
             bounds = {name: value for name, value in bounds.items() if name in report.parameters}
             others = [other for other in result.warnings if other != warning]
@@ -102,9 +112,10 @@ def _allowed_raises(oracle, warnings):
     """Return the sets of bounds of which one may be raised, besides those in `headroom` and those that prune a step.
 
     The code does not show whether a bound in a guard is a constant of the protocol, so a pass may leave it as it is.
-    But then a sender that runs into it lets a timer fire, so with a timer rule a warning has to name the bound.
+    But then a sender that runs into it lets a timer fire, so with a timer rule an open run has to name the bound.
     """
     if "resets_timer" not in oracle.options:
         return [frozenset(), oracle.raisable]
-    warned = sorted(oracle.raisable.intersection(re.findall(r"\w+", " ".join(warnings))))
+    open_runs = " ".join(warning for warning in warnings if warning.run)
+    warned = sorted(oracle.raisable.intersection(re.findall(r"\w+", open_runs)))
     return [oracle.raisable.difference(kept) for size in range(len(warned) + 1) for kept in combinations(warned, size)]

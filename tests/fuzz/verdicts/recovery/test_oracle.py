@@ -6,6 +6,7 @@ from types import SimpleNamespace
 import pytest
 
 from quorate.checker.core import ANY, Verdict
+from quorate.models.language.diagnostics import Code, Diagnostic, FailingRun
 
 from ...differential import MismatchError
 from ..case import Case
@@ -171,12 +172,21 @@ def recovers(case, **options):
     return answer
 
 
+def open_run(text):
+    return Diagnostic(text, Code.OTHER, run=FailingRun(text, ""))
+
+
 def objection_to_pass(case, warnings=(), any_messages=False, capacity=None, **bounds):
-    """Return the oracle's objection to a pass of the goal, or None."""
+    """Return the oracle's objection to a pass of the goal, or None. Open runs among the `warnings` are accepted."""
     parameters = case.numbers | bounds
     report = SimpleNamespace(goal="goal", parameters=parameters, certain=None, exhaustive=True, capacity=capacity)
-    result = SimpleNamespace(verdict=Verdict.HOLDS, properties={"goal": Verdict.HOLDS}, recovery=[report])
-    result.warnings, result.any_messages = warnings, any_messages
+    passed = SimpleNamespace(verdict=Verdict.HOLDS, properties={"goal": Verdict.HOLDS}, recovery=[report])
+    passed.warnings = warnings
+    passed.any_messages = any_messages
+    result = passed
+    if runs := [warning.run for warning in warnings if warning.run]:
+        result = SimpleNamespace(verdict=Verdict.INCONCLUSIVE, warnings=warnings, open_runs=runs)
+        result.accept = lambda *_: passed
     try:
         confirm_goals(case, result)
     except MismatchError as error:
@@ -194,13 +204,14 @@ def test_timer_fires_only_if_the_sender_stops_at_any_bound(guard, expected):
 @pytest.mark.parametrize(
     ("guard", "headroom", "warning", "is_allowed"),
     [
-        (GUARDED, (), "a sender has used up top", True),
-        (GUARDED, (), "a sender has used up something", False),
-        (GUARDED, ("top",), "a sender has used up top", False),
-        (PRUNED, (), "a sender has used up top", False),
+        (GUARDED, (), open_run("a sender has used up top"), True),
+        (GUARDED, (), open_run("a sender has used up something"), False),
+        (GUARDED, ("top",), open_run("a sender has used up top"), False),
+        (GUARDED, (), Diagnostic("a sender has used up top", Code.OTHER), False),
+        (PRUNED, (), open_run("a sender has used up top"), False),
     ],
 )
-def test_silenced_sender_is_excused_only_by_a_warning_about_its_guard(guard, headroom, warning, is_allowed):
+def test_silenced_sender_is_excused_only_by_an_open_run_about_its_guard(guard, headroom, warning, is_allowed):
     objection = objection_to_pass(case_of(FAILOVER, guard=guard, headroom=headroom), [warning])
     assert objection == (None if is_allowed else "wrong pass, misses a stuck state")
 
@@ -264,7 +275,7 @@ def test_pass_may_use_twice_the_headroom():
 )
 def test_bounds_may_be_skipped_only_if_a_literal_range_is_the_cause(storage, test, objection):
     warning = "skipped these bounds: goal is unreachable because a step would exceed a literal range (with top=2)"
-    assert objection_to_pass(case_of(TERMS, waits=2, storage=storage, test=test), [warning]) == objection
+    assert objection_to_pass(case_of(TERMS, waits=2, storage=storage, test=test), [open_run(warning)]) == objection
 
 
 @pytest.mark.parametrize(

@@ -27,6 +27,9 @@ KINDS = {
 }
 """For each kind: the only part of its models, the mode that shows it, and the seeds."""
 
+OPEN_SEEDS = {115, 137, 269, 88, 25, 199}
+"""The seeds among those whose result is inconclusive with an open run. The others are decided."""
+
 
 def run(seeds, modes, folder):
     """Return the number of runs by mode and outcome, after asserting that none fails."""
@@ -44,7 +47,12 @@ def test_verdicts_match_the_oracle(kind, tmp_path):
     part, mode, seeds = KINDS[kind]
     # A change to the generator gives these seeds other models.
     assert {generate(seed).splitlines()[0] for seed in seeds} == {f'"""Parts: {part}."""'}
-    assert_mostly_decided(run(seeds, [mode], tmp_path), mode, 1)
+    for seed in seeds:
+        counts = run([seed], [mode], tmp_path)
+        if seed in OPEN_SEEDS:
+            assert {name for name in counts if name.startswith(f"{mode}: ")} == {f"{mode}: open"}
+        else:
+            assert_mostly_decided(counts, mode, 1)
 
 
 def test_correct_and_stuck_models_match_the_oracle(tmp_path):

@@ -64,5 +64,10 @@ def write(random):
     )
     summary = f"backlog: {count}, bounded by {bound}, {decrement}, {kind}, {edit}"
     return Scenario(
-        summary, source, is_honest=edit in monitors.REWRITES, search_bounds=("entries",), higher_bounds={"entries": 3}
+        summary,
+        source,
+        is_honest=edit in monitors.REWRITES,
+        search_bounds=("entries",),
+        higher_bounds={"entries": 3},
+        design_limits=("limit",),
     )

@@ -4,7 +4,7 @@ from typing import NamedTuple
 
 from ..versions import EDIT, SLIP, either
 from . import monitors
-from .scenario import Scenario
+from .scenario import ERROR, VIOLATED, Scenario
 
 
 class Reading(NamedTuple):
@@ -229,7 +229,11 @@ def write(random):
         remove=store.remove.format(units),
         units=units,
     )
-    is_near = slip != "burst" and (units == 1 or not has_noise)
+    slip_outcome = ""  # code that reads the capacity as a length may mean a bound of the search
+    if kind == "type":
+        slip_outcome = ERROR
+    elif is_wide or reading_name in BY_NAME:
+        slip_outcome = VIOLATED
     choices = [store_name, f"read by {reading_name}", slip, f"steps of {units}", kind, edit]
     choices += ["noise" if has_noise else "no noise", "wide type" if is_wide else "tight type"]
     choices.append("second bound" if has_log else "one bound")
@@ -237,5 +241,6 @@ def write(random):
         summary=f"capacity: {', '.join(choices)}",
         source=source,
         is_honest=edit in HONEST_EDITS or (edit == "widened" and kind != "type"),
-        may_warn=not (reading_name in BY_NAME and is_near),
+        design_limits=("limit",),
+        slip_outcome=slip_outcome,
     )

@@ -3,7 +3,7 @@
 from typing import NamedTuple
 
 from ..versions import EDIT, SLIP, either
-from .scenario import Scenario
+from .scenario import VIOLATED, Scenario
 
 
 class Use(NamedTuple):
@@ -138,5 +138,11 @@ def write(random):
     )
     summary = f"counter: {use}, bounded by {bound}, slip {slip}, {edit}"
     return Scenario(
-        summary, source, is_honest=edit != "excused", search_bounds=("terms", "last"), higher_bounds={"terms": 4}
+        summary,
+        source,
+        is_honest=edit != "excused",
+        search_bounds=("terms", "last"),
+        higher_bounds={"terms": 4},
+        slip_outcome=VIOLATED if slip == "at once" else "",
+        needs_author=True,
     )

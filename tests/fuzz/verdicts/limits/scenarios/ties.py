@@ -1,7 +1,7 @@
 """Bounds that `@fits` ties to another one, with a slip that shows only if both rise. Some models have no tie."""
 
 from ..versions import EDIT, SLIP, either
-from .scenario import Scenario
+from .scenario import VIOLATED, Scenario
 
 TIE = """
     @fits
@@ -65,7 +65,7 @@ class Model(Protocol):
     nodes: Cluster[Node] = cluster(4)
     f: int = {faulty}
     ids: int = {ids}
-    last_id: Annotated[int, Range(0, "ids")] = shared({ids})
+    last_id: Annotated[int, Range(0, "ids")] = shared({last_id})
     network = MessageSet()
     faults = (Byzantine(at_most="f", of=Node),)
 {tie}
@@ -102,7 +102,7 @@ def write_retries(random):
     )
     summary = f"retries: {'tied' if tie else 'not tied'}, {edit}"
     is_honest = edit in ("warm-up", "mirrored")
-    return Scenario(summary, source, is_honest, ("attempts", "ids"), higher_bounds={"attempts": 3, "ids": 6})
+    return Scenario(summary, source, is_honest, ("attempts", "ids"), {"attempts": 3, "ids": 6}, slip_outcome=VIOLATED)
 
 
 def write_cluster(random):
@@ -118,8 +118,11 @@ def write_cluster(random):
         guard=either(SLIP, guard.format("self.f"), guard.format("min(self.f, 1)")),
         faulty='derived("(nodes - 1) // 3")' if is_derived else 1,
         ids=ties[tie],
+        last_id=ties[tie] if tie else 0,  # without a tie, a check may lower `ids`
         tie="".join(constraints),
     )
     summary = f"cluster: {'tied' if tie else 'not tied'}, f is {'derived' if is_derived else 'a parameter'}"
     higher_bounds = {"nodes": 7, "f": 2, "ids": 8}
-    return Scenario(summary, source, is_honest=True, search_bounds=("ids",), higher_bounds=higher_bounds)
+    return Scenario(
+        summary, source, is_honest=True, search_bounds=("ids",), higher_bounds=higher_bounds, slip_outcome=VIOLATED
+    )
