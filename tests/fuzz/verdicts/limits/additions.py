@@ -10,6 +10,7 @@ from random import Random
 
 from quorate.checker import check, check_for, prove
 from quorate.checker.core import ModelFailed
+from quorate.models.language import ModelError
 
 from ....codegen.lower.harness import load
 from ...differential import MismatchError
@@ -82,6 +83,8 @@ def _is_green(call, protocol):
         return bool(call(protocol))
     except ModelFailed:
         return False
+    except ModelError as error:  # a step that fails in a search is a `ModelFailed`, with its trace
+        raise MismatchError(f"error without a trace ({error.code})", str(error)) from error
 
 
 def with_additions(case, _):

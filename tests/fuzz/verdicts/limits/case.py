@@ -71,8 +71,9 @@ class LimitCase(Case):
 
     @property
     def is_provable(self):
-        has_property = "invariant" in self.source
-        return has_property and not self.goals and "invoke" not in self.source and "Byzantine" not in self.source
+        if self.goals or "invariant" not in self.source:
+            return False
+        return not any(construct in self.source for construct in ("invoke", "Byzantine", "duplicates="))
 
     @cached_property
     def instances(self):

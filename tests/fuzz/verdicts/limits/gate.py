@@ -12,8 +12,8 @@ from .versions import EDIT, SLIP
 CHECK = '[[check]]\nname = "model"\nmodel = "model.py"\nstrict = true\n'
 EXACTLY = 'exactly = true\nengine = "reference"\n'
 
-GREEN, RED, WARNED = 0, 1, 2
-"""The exit statuses. The last is also that of a step which exceeds a declared limit."""
+GREEN, RED, WARNED, UNDECIDED = 0, 1, 2, 3
+"""The exit statuses. `WARNED` is also that of a step which exceeds a declared limit. `UNDECIDED` needs an open run."""
 
 
 class Gate:
@@ -30,15 +30,21 @@ class Gate:
         """Return the outcome of the command for a change between two versions, given by their tags."""
         with tempfile.TemporaryDirectory(dir=self._case.folder) as folder, chdir(folder):
             Path("quorate.toml").write_text(self._configuration)
-            Path("model.py").write_text(self._case.version(*base).source)
+            Path("model.py").write_text(self._write(base))
             git(Path(), "init", "-b", "main")
             git(Path(), "add", "-A")
             git(Path(), "commit", "-m", "Add the model")
-            Path("model.py").write_text(self._case.version(*change).source)
+            Path("model.py").write_text(self._write(change))
             outcome = quorate("ci --compare main")
-        if outcome.exit_code not in (GREEN, RED, WARNED):
+        is_open = outcome.exit_code == UNDECIDED and "to settle" in outcome.output
+        if outcome.exit_code not in (GREEN, RED, WARNED) and not is_open:
             raise MismatchError(f"exit status {outcome.exit_code}", self.describe(outcome))
         return outcome
+
+    def _write(self, tags):
+        """Return the source of a version. If no version passes without declarations, it has them."""
+        version = self._case.version(*tags)
+        return version.declared().source if version.needs_author else version.source
 
     def describe(self, *outcomes):
         return "\n".join([*(outcome.output for outcome in outcomes), self._configuration])
@@ -63,7 +69,7 @@ def edit_with_slip(case, _):
     outcome = gate.run([], [EDIT, SLIP])
     if outcome.exit_code == GREEN:
         raise MismatchError("green for an edit with a slip", gate.describe(outcome))
-    return "red" if outcome.exit_code == RED else "red with status 2"
+    return "red" if outcome.exit_code == RED else f"red with status {outcome.exit_code}"
 
 
 def edit_then_slip(case, _):

@@ -80,7 +80,7 @@ def replayed(case, _):
     if on_slip.outcome is Replay.FIXED:
         raise MismatchError("fixed, although the bug is there", f"{on_slip}\nin\n{slip.source}")
     if on_slip.outcome is Replay.STALE:
-        raise MismatchError("stale, although no property has changed", f"{on_slip}\nin\n{slip.source}")
+        raise MismatchError("stale, although only the types have changed", f"{on_slip}\nin\n{slip.source}")
     return f"{on_correct.outcome.value} / {on_slip.outcome.value}"
 
 
