@@ -70,7 +70,7 @@ class Change(NamedTuple):
 def list_changes(event: str, arguments: tuple[Any, ...]) -> list[Change]:
     """Return the changes that follow an audit event."""
     if event == "sqlite3.connect":
-        return [Change("opens the database", make_absolute(path)) for path in list_database_files(arguments[0])]
+        return [Change("opens a database at", make_absolute(path)) for path in list_database_files(arguments[0])]
     if event == "open" and not arguments[2] & CHANGING_FLAGS:
         return []
     if event in ("open", "os.truncate") and isinstance(arguments[0], int):  # its opening has been checked
@@ -114,7 +114,8 @@ def list_database_files(database: Any) -> list[str]:
     path = os.fsdecode(database)
     if path.startswith("file:"):
         uri = urlsplit(path)
-        if dict(parse_qsl(uri.query)).get("mode") in ("ro", "memory"):
+        query = dict(parse_qsl(uri.query))
+        if query.get("mode") in ("ro", "memory") or query.get("immutable") == "1":
             return []
         path = unquote(uri.path)
     if path in ("", ":memory:"):

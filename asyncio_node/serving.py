@@ -16,6 +16,7 @@ from functools import partial
 
 from . import reports
 from .boundary import Boundary
+from .copies import NAME, AnyCopy
 from .isolation import Isolation
 from .node import Node
 from .processes import LiveNode, NodeEnded
@@ -25,10 +26,12 @@ _RESUME = re.compile(rb'\[\{"input":"resume","slot":(\d+)\}')
 """The start of the usual request, which is passed on without parsing the rest."""
 
 _RESTART = f"""
-import json, sys
-sys.path[:], sys.argv[:], module = json.loads(sys.argv[1])
-from {__name__} import run_isolated
-run_isolated(module)
+import importlib.util, json, sys
+sys.path[:], sys.argv[:], module, file = json.loads(sys.argv[1])
+spec = importlib.util.spec_from_file_location("{NAME}", file)
+package = sys.modules[spec.name] = importlib.util.module_from_spec(spec)
+spec.loader.exec_module(package)
+package.serving.run_isolated(module)
 """
 
 _isolation: Isolation | None = None
@@ -75,7 +78,7 @@ def restart(module: str | None) -> None:
     """Replace this process by one that runs a module in isolation, or else the script in `sys.argv`."""
     if module is None and not os.path.isfile(sys.argv[0]):
         reports.refuse("serve is not called from a file", 'save the adapter, and pass --node "python node.py"')
-    settings = json.dumps([sys.path, sys.argv, module])
+    settings = json.dumps([sys.path, sys.argv, module, os.path.join(os.path.dirname(__file__), "__init__.py")])
     os.execve(sys.executable, [sys.executable, "-c", _RESTART, settings], {**os.environ, "PYTHONHASHSEED": "0"})
 
 
@@ -89,6 +92,7 @@ def run_isolated(module: str | None) -> None:
     scratch = os.path.realpath(tempfile.mkdtemp(dir=os.environ.pop("QUORATE_SCRATCH", None)))
     # The program's own exit handlers run before this one. `TemporaryDirectory` may change modes through a link.
     atexit.register(shutil.rmtree, scratch, ignore_errors=True)
+    sys.meta_path.insert(0, AnyCopy())
     boundary = Boundary(scratch)
     script = Script(module, boundary.mirror.directory, partial(_serve_forks, requests, scratch))
     _isolation = Isolation(script, boundary)

@@ -1,7 +1,7 @@
 """The command for an asyncio adapter, changed so that none of the program runs before it is isolated.
 
-`python node.py` would import the program, which may delete its data folder, before `serve` can prevent that. So the
-script's own copy of `asyncio_node` is started first. Any other command runs as it is, until it imports that package.
+`python node.py` would import the program, which may delete its data folder, before `serve` can prevent that. So
+quorate's own `asyncio_node` is started first. Any other command runs as it is, until it imports that package.
 """
 
 from __future__ import annotations
@@ -12,21 +12,25 @@ from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
 
+from ...models.language.origins import PACKAGE_ROOT
+
 _PYTHON = re.compile(r"python[\d.]*t?")
-_IMPORT = re.compile(rb"^\s*(?:from|import)\s+((?:\w+\.)*asyncio_node)\b", re.MULTILINE)
+_IMPORT = re.compile(rb"^[^#\n]*\b(?:from|import)\s+(?:\([^)]*|[^#\n]*)\basyncio_node\b", re.MULTILINE)
+_PACKAGE = PACKAGE_ROOT / "asyncio_node" / "__init__.py"
 
 _START = """
-import importlib, os, sys
-package, *words = sys.argv[1:]
+import importlib.util, os, sys
+file, *words = sys.argv[1:]
+if not os.path.isfile(file):  # the command leads into a container
+    os.execv(sys.executable, sys.orig_argv[: -len(words) - 3] + words)
+spec = importlib.util.spec_from_file_location("asyncio_node", file)
+package = sys.modules[spec.name] = importlib.util.module_from_spec(spec)
+spec.loader.exec_module(package)
 module = words[1] if words[0] == "-m" else None
 sys.argv[:] = words[1:] if module else words
 if sys.path[0] == "":
     sys.path[0] = os.getcwd() if module else os.path.dirname(os.path.realpath(words[0]))
-try:
-    restart = importlib.import_module(package + ".serving").restart
-except (ImportError, AttributeError):  # the script extends the path first, or has the copy of an older release
-    os.execv(sys.executable, sys.orig_argv[: -len(words) - 3] + words)
-restart(module)
+package.serving.restart(module)
 """
 
 
@@ -37,8 +41,8 @@ def isolate_early(command: Sequence[str], folder: str) -> list[str]:
     if position is not None:
         for file in _list_main_files(words[position:]):
             with suppress(OSError):
-                if found := _IMPORT.search(Path(folder, file).read_bytes()):
-                    return [*words[:position], "-c", _START, found[1].decode(), *words[position:]]
+                if _IMPORT.search(Path(folder, file).read_bytes()):
+                    return [*words[:position], "-c", _START, str(_PACKAGE), *words[position:]]
     return list(command)
 
 

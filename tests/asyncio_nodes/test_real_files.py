@@ -91,8 +91,8 @@ CHANGES = [
     ("os.chdir(REAL); os.remove('file')", "removes", "file"),
     ("os.fchdir(folder()); open('file', 'r+')", "writes", "file"),
     ("tempfile.mkstemp(dir=REAL, prefix='new')", "writes", "new"),
-    ("sqlite3.connect(REAL + '/rows.db')", "opens the database", "rows.db"),
-    ("sqlite3.connect(f'file:{REAL}/rows.db?mode=rw', uri=True)", "opens the database", "rows.db"),
+    ("sqlite3.connect(REAL + '/rows.db')", "opens a database at", "rows.db"),
+    ("sqlite3.connect(f'file:{REAL}/rows.db?mode=rw', uri=True)", "opens a database at", "rows.db"),
     ("sqlite3.connect('own').execute(f\"attach '{REAL}/rows.db' as other\")", "writes", "rows.db"),
     ("sqlite3.connect('own').execute('vacuum into ?', [REAL + '/new'])", "writes", "new"),
 ]
@@ -160,13 +160,29 @@ def test_a_module_before_the_import_of_the_package_is_guarded_too(simulate, real
     assert "Traceback" not in done.stderr
 
 
-def test_a_script_that_extends_the_path_to_find_the_package_is_guarded(simulate):
-    command = write_adapter(program("os.remove(FILE)"))
-    os.renames("asyncio_node", "vendor/asyncio_node")
-    Path("program.py").write_text(f"import sys; sys.path.append('vendor'); {Path('program.py').read_text()}")
-    done = simulate(command)
-    assert done.exit_code == 2
-    assert done.stderr.startswith(f"error[node-error]: program.py:{IMPORT_LINE}: the program removes")
+IMPORTS = {
+    "from quorate": "from quorate import asyncio_node",
+    "in a list": "import time, quorate.asyncio_node; asyncio_node = quorate.asyncio_node",
+    "in brackets": "from app import (\n    asyncio_node,\n)",
+    "on a longer path": "import sys; sys.path.append('app'); import asyncio_node",
+    "relative": "from .asyncio_node import node; from . import asyncio_node",
+}
+
+
+@thin("relative", "in a list")
+@pytest.mark.parametrize("spelling", IMPORTS)
+def test_every_import_of_the_package_is_guarded_from_the_start(simulate, real, spelling):
+    write_adapter(program())
+    os.renames("asyncio_node", "app/asyncio_node")
+    source = Path("program.py").read_text()
+    names = "Node, serve = asyncio_node.Node, asyncio_node.serve"
+    source = source.replace("from asyncio_node import Node, Refused, serve", f"{IMPORTS[spelling]}\n{names}")
+    Path("app/program.py").write_text(source)
+    Path("app/__init__.py").write_text("import os\nos.remove(os.environ['REAL'] + '/file')")
+    command = shlex.join([sys.executable, "-m", "app.program"])
+    assert "__init__.py:2: the program removes a path outside its directory" in simulate(command).stderr
+    Path("app/__init__.py").write_text("")
+    assert "Program has no method" in simulate(command).stderr  # so it has been imported and started
 
 
 def test_a_program_behind_a_shell_script_is_guarded_from_the_import_of_the_package(simulate):
