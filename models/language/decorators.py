@@ -202,6 +202,8 @@ def vacuous_unless(witness: Callable[[Any], bool], *, required: bool = False) ->
     """
 
     def mark(function: F) -> F:
+        if vars(function).get("__quorate_witness__", witness) is not witness:
+            raise make_conflict_error(function, "@vacuous_unless", "another @vacuous_unless")
         declare_need(function, "@vacuous_unless", Need.PROPERTY)
         vars(function).update(__quorate_witness__=witness, __quorate_required__=required)
         return function

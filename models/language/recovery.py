@@ -77,6 +77,8 @@ def recovery_goal(
     """
 
     def mark(method: F) -> F:
+        if _GOAL in vars(method):
+            raise make_conflict_error(method, "@recovery_goal", "another @recovery_goal")
         declare_need(method, "@recovery_goal", Need.PROTOCOL_METHOD)
         vars(method)[_GOAL] = RecoveryGoal(
             method, when, headroom, probe, resets_timer, down, reliable, "", idle, forwarded

@@ -245,3 +245,23 @@ def test_decorators_that_would_replace_each_other_are_refused(pair, tmp_path):
 def test_a_retransmission_is_a_timer_in_either_order(tmp_path):
     for order in ("timer", "retransmission"), ("retransmission", "timer"):
         assert recovery_roles(build(tmp_path, protocol=method(*order))) == {"marked": RecoveryRole.TIMER}
+
+
+@pytest.mark.parametrize(
+    "pair", [("recovery_goal()", "recovery_goal(probe=True)"), ("vacuous_unless(is_reached)", "vacuous_unless(bool)")]
+)
+def test_a_second_goal_or_witness_on_one_method_is_refused(pair, tmp_path):
+    assert refusal(lambda: build(tmp_path, protocol=method(*pair, code=PREDICATE))).code == "two-roles"
+
+
+@pytest.mark.parametrize(
+    "outside",
+    [
+        "@invariant\ndef is_small(self: Model) -> bool:\n    return False",
+        "@record\nclass Entry:\n    @invariant\n    def is_small(self) -> bool:\n        return False",
+    ],
+    ids=["in the module", "in a record"],
+)
+def test_a_property_outside_its_class_is_refused(outside, tmp_path):
+    error = refusal(lambda: run(build(tmp_path, protocol=f"\n{outside}")))
+    assert (error.code, "is_small belongs to no protocol" in error.what) == ("not-in-the-model", True)

@@ -7,17 +7,19 @@ import difflib
 import sys
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, is_dataclass
 from functools import cached_property, lru_cache
 from types import FunctionType
 
 from ....models.language import ModelError, Process, Protocol
 from ....models.language.arithmetic import names_in
-from ....models.language.decorators import CostRole, find_cost_method
+from ....models.language.decorators import CostRole, find_cost_method, method_role
 from ....models.language.diagnostics import Code, Diagnostic
+from ....models.language.errors import place_of
 from ....models.language.excess import excess_of
 from ....models.language.fields import FieldDeclaration, ParameterDescriptor
 from ....models.language.memo import once_per_check, unchanging_models
+from ....models.language.needs import needs_of
 from ....models.language.origins import Origin, origin_of, origin_of_module
 from ....models.language.proofs import is_saved, source_of_members
 from ....models.language.protocol import cluster_classes, source_class
@@ -50,7 +52,7 @@ def check_unused(program: ir.Program) -> tuple[Diagnostic, ...]:
     """
     require_roles(program.cls)  # its error says more about such a method
     search = _UnusedFinder(program)
-    unused = [*search.classes(), *search.attributes()]
+    unused = [*search.classes(), *search.misplaced(), *search.attributes()]
     errors = [definition.to_error() for definition in unused if definition.is_error]
     if errors:
         raise ModelErrors(errors)
@@ -112,6 +114,24 @@ class _UnusedFinder:
             if issubclass(cls, Process) and cls not in used and not self._sources.cls(cls).decorator_list:
                 yield self._without_cluster(cls)
         yield from (self._without_cluster(imported) for imported in self._imported() if imported not in used)
+
+    def misplaced(self) -> Iterator[_UnusedDefinition]:
+        """Yield the steps and properties of the model's module that stand outside a class, or in a record."""
+        module = self._written.__module__
+        for name, value in vars(sys.modules[module]).items():
+            if getattr(value, "__module__", None) != module:
+                continue
+            if isinstance(value, FunctionType) and not self._is_mentioned(self._written, name):
+                functions = [value]
+            elif isinstance(value, type) and is_dataclass(value):
+                functions = [member for member in vars(value).values() if isinstance(member, FunctionType)]
+            else:
+                continue
+            for function in functions:
+                if (method_role(function) or needs_of(function)) and (place := place_of(function)):
+                    what = f"{function.__qualname__} belongs to no protocol or process"
+                    advice = f"move it into one of those classes {_EXPORT_ADVICE}"
+                    yield _UnusedDefinition(function.__qualname__, place, what, advice, is_error=True)
 
     def _imported(self) -> Iterator[type[Process]]:
         """Yield the non-bundled process classes that the module imports but never refers to."""
