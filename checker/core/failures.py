@@ -7,7 +7,7 @@ from typing import TypeVar
 
 from ...models.language import ModelError, Place, Ref
 from ...models.semantics import OutOfDomainError
-from ...models.semantics.domains import IntDomain
+from ...models.semantics.domains import IntDomain, MapDomain
 from ...models.semantics.locate import locate_assignment, locate_method
 from ...models.semantics.mutable import MISPLACED_NONE
 from ...traces import Trace
@@ -33,7 +33,8 @@ class ModelFailed(ModelError):
             instead=error.instead if error else _instead(cause),
         )
         self.found = trace
-        self.lacks_key = isinstance(cause, KeyError)
+        is_wrong_map = isinstance(cause, OutOfDomainError) and isinstance(cause.domain, MapDomain)
+        self.lacks_key = isinstance(cause, KeyError) or is_wrong_map
         self.is_underflow = _is_below_range(cause)
         self.exceeds_limit = isinstance(cause, OutOfDomainError) and bool(cause.limit)
         is_bug = _is_none(cause) or self.is_underflow or self.exceeds_limit

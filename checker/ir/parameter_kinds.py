@@ -20,8 +20,9 @@ from typing import NamedTuple
 
 from ...models.language.errors import SPECIFICATION_FILE
 from ...models.language.faults import counted_faults
-from ...models.language.limits import declared_bounds, declared_limits
+from ...models.language.limits import bundled_declarations, declared_bounds, declared_limits
 from ...models.language.memo import once_per_check
+from ...models.language.origins import is_bundled_file
 from ...models.language.parameters import Derived, dependent_parameters, source_parameters
 from ...models.language.refinement import refinements_of
 from .budgets import find_budgets, list_assignments
@@ -85,6 +86,8 @@ class ParameterKinds(NamedTuple):
     """The limits of which automatic bounds try no other value, even as another system."""
     run_lengths: frozenset[str]
     """The parameters that only end a run, whether or not a type names them."""
+    search_bounds: frozenset[str]
+    """The parameters that are declared as bounds of the search."""
 
     def named(self, *kinds: ParameterKind) -> frozenset[str]:
         """Return the parameters of these kinds."""
@@ -110,8 +113,8 @@ class ParameterKinds(NamedTuple):
 def find_parameter_kinds(program: Program) -> ParameterKinds:
     """Return the kinds that a model declares, or that follow from its code."""
     model = program.cls
-    limits, bounds = declared_limits(model), declared_bounds(model)
     reads = ParameterReads(program)
+    limits, bounds = declared_limits(model), declared_bounds(model) - _list_repurposed(program, reads)
     steps = list(reachable_functions(program, *program.steps))
     in_steps, pruning = _own_reads(steps), _list_pruning(program)
     undeclared = (in_steps & (pruning | _list_environment(program))) - limits - bounds
@@ -138,7 +141,23 @@ def find_parameter_kinds(program: Program) -> ParameterKinds:
 
     by_name = {name: decide(name) for name in sorted(pruning | limits | bounds)}
     run_lengths = _list_run_lengths(program) - limits if in_steps else set()
-    return ParameterKinds(by_name, frozenset(fixed | limits), frozenset(run_lengths))
+    return ParameterKinds(by_name, frozenset(fixed | limits), frozenset(run_lengths), bounds)
+
+
+def _list_repurposed(program: Program, reads: ParameterReads) -> frozenset[str]:
+    """Return the bounds of a bundled protocol that the user's code reads as a number.
+
+    A subclass may use `entries` as the capacity of its log. The bundled declaration cannot speak for that code.
+    """
+    model = program.cls
+    functions = [function for function in program.functions.values() if not _is_supplied(function.place.file)]
+    read = reads.as_number(own_nodes(functions))
+    read |= source_parameters(model, read)
+    return frozenset(dependent_parameters(model, read & bundled_declarations(model)))
+
+
+def _is_supplied(file: str) -> bool:
+    return is_bundled_file(file) or file.startswith(SPECIFICATION_FILE)
 
 
 def _list_pruning(program: Program) -> set[str]:

@@ -75,6 +75,16 @@ class ParameterReads:
                 types += self._list_key_types(children(node))
         return _list_range_bounds(types) | list_symbol_counts(walk_types(types))
 
+    def as_capacity(self, nodes: Iterable[Node]) -> set[str]:
+        """Return the parameters behind the maps that some nodes ask for their length, or whether they have a key."""
+        maps = []
+        for node in nodes:
+            if isinstance(node, Length):
+                maps.append(node.value)
+            elif isinstance(node, Contains):
+                maps.append(node.collection)
+        return _list_range_bounds(self._list_key_types(maps))
+
     def in_any_way(self, nodes: Iterable[Node]) -> set[str]:
         """Return the parameters that some nodes read as a number or by a listing."""
         nodes = list(nodes)

@@ -20,7 +20,7 @@ from ...models.language import Bag, Fifo, MessageSet, Symbol
 from ...models.language.domains import Bound
 from ...models.language.faults import budget_of, byzantine_parameters, counted_faults
 from ...models.language.fields import StorageClass
-from ...models.language.limits import declared_bounds, declared_limits
+from ...models.language.limits import declared_limits
 from ...models.language.memo import once_per_check
 from ...models.language.parameters import Derived, dependent_parameters, source_parameters
 from .actors import find_actors, size_names
@@ -436,7 +436,8 @@ def symbol_classes(program: Program) -> list[type[Symbol]]:
 def _roles(program: Program) -> dict[str, ParameterRole]:
     types = set(state_types(program))
     symbols = {cls.size for cls in symbol_classes(program)}
-    ranges = names_in_bounds(bound for type_ in types for bound in bounds_of(type_)) | declared_bounds(program.cls)
+    ranges = names_in_bounds(bound for type_ in types for bound in bounds_of(type_))
+    ranges |= find_parameter_kinds(program).search_bounds
     named = {
         ParameterRole.RULE: byzantine_thresholds(program),
         ParameterRole.CLUSTER: {cluster.name for cluster in program.clusters},

@@ -33,7 +33,8 @@ from ..ir.parameter_kinds import find_parameter_kinds
 from ..ir.parameter_uses import ParameterUses
 from ..ir.type_bounds import names_in_bounds
 from ..loading.excess import ROOMS, with_excess
-from ..strategies.bounds.overruns import excuse_overrun, list_missing_keys, rests_on_enforced
+from ..strategies.bounds.missing_keys import list_missing_keys
+from ..strategies.bounds.overruns import excuse_overrun, rests_on_enforced
 from ..strategies.bounds.within_types import within_types
 from .budget import seconds_beyond_limits
 from .phases import CheckLog

@@ -24,8 +24,8 @@ def format_open_runs(found: Result | Proof, render: Callable[[Trace], str] | Non
 
 def format_other_warnings(found: Result | Proof) -> str:
     """Return a line for each warning that `format_open_runs` does not show."""
-    shown = _select_open(found)
-    return format_warnings(warning for warning in found.warnings if warning not in shown)
+    shown = {warning.name for warning in _select_open(found)}
+    return format_warnings(warning for warning in found.warnings if warning.name not in shown)
 
 
 def _select_open(found: Result | Proof) -> list[Diagnostic]:

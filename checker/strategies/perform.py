@@ -120,6 +120,7 @@ def _check_what_is_supported(query: SearchQuery, run: Run, end: float) -> Outcom
         return outcome
     has_checked_rest = False
     unrefuted = Outcome(run)
+    others = list(outcome.others)
     for rest in list_remainders(query, run, outcome):
         other = _check_what_is_supported(rest.query, rest.run, end)
         if other.fallback and isinstance(rest.run, Search):
@@ -128,10 +129,11 @@ def _check_what_is_supported(query: SearchQuery, run: Run, end: float) -> Outcom
             other = _check_what_is_supported(rest.query, bounded, end)
             if suspect.unconfirmed and not other.is_exhaustive:
                 unrefuted = suspect
+        others += [warning for warning in (other.invalid, *other.also_invalid) if isinstance(warning, Diagnostic)]
         if is_violation(other, query.ignored) or other.unfinished or other.is_untraced:
-            return replace(other, run=run)
+            return replace(other, run=run, also_invalid=(outcome.warning, *others))
         has_checked_rest = other.is_exhaustive and rest.query.without == query.without
-    skipped = Outcome(run, invalid=outcome.warning, has_checked_rest=has_checked_rest)
+    skipped = Outcome(run, invalid=outcome.warning, also_invalid=tuple(others), has_checked_rest=has_checked_rest)
     return replace(skipped, unconfirmed=unrefuted.unconfirmed, needs=unrefuted.needs)
 
 

@@ -47,7 +47,10 @@ def run_simulation(query: SearchQuery, engine: Engine, walks: WalkOptions, *, wi
             dismissal: Dismissal | None = judge.dismiss_or_raise(error, run)
         else:
             dismissal = judge.dismiss_all(result.violations, run)
-        yield Outcome(run, invalid=dismissal.warning) if dismissal else Outcome(run, result)
+        if dismissal is None:
+            yield Outcome(run, result)
+        else:
+            yield Outcome(run, invalid=dismissal.warning, also_invalid=dismissal.others)
 
     if not wider:
         return _walk(query, engine, walks, query.problem_at(bounds.declared))

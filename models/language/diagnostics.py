@@ -361,7 +361,7 @@ def distinct_causes(warnings: Iterable[Diagnostic]) -> tuple[Diagnostic, ...]:
     kept: dict[object, Diagnostic] = {}
     for warning in warnings:
         has_cause = warning.code is Code.SKIPPED_BOUNDS and warning.subject
-        key = (warning.code, warning.subject) if has_cause else warning
+        key = (warning.code, warning.subject) if has_cause else (warning, warning.name)
         if key not in kept or (warning.run and not kept[key].run):
             kept[key] = warning
     return tuple(kept.values())

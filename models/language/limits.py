@@ -9,6 +9,7 @@ from typing import Any
 from .arithmetic import names_in
 from .domains import Bound
 from .errors import ModelError, place_of_attribute
+from .origins import is_bundled
 from .parameters import Derived, parameter_type
 
 
@@ -73,6 +74,12 @@ def declared_limits(model: type[Any]) -> frozenset[str]:
 def declared_bounds(model: type[Any]) -> frozenset[str]:
     """Return the declared bounds of the search, and the parameters that are derived from those alone."""
     return _declared(model, is_limit=False)
+
+
+def bundled_declarations(model: type[Any]) -> frozenset[str]:
+    """Return the parameters whose kind only a bundled protocol declares."""
+    own = {name for base in model.__mro__ if not is_bundled(base) for name in vars(base).get("_quorate_is_limit", {})}
+    return frozenset(_declared_kinds(model).keys() - own)
 
 
 def is_limit(bound: Bound, model: type[Any]) -> bool:

@@ -178,12 +178,78 @@ class Model(Protocol):
 """
 
 
-def test_a_key_that_only_the_room_lacks_is_no_failure(build):
-    result = check(build(LEADERS)(), exactly=True)
+LOOKUP = "require(not self.leaders[self.term])"
+
+
+@pytest.mark.parametrize(
+    "edits",
+    [
+        [],
+        [("self.term += 1", "self.term += 1; self.leaders[self.term] = set()")],
+        [(LOOKUP, f"{LOOKUP}; require(all(server not in leaders for leaders in self.leaders.values()))")],
+    ],
+    ids=["a lookup", "a write", "a guard that more keys do not change"],
+)
+def test_a_key_that_only_the_room_lacks_is_no_failure(edits, build):
+    result = check(build(LEADERS, *edits)(), exactly=True)
     assert (result.verdict, names_of(result)) == ("holds", [])
 
 
-def test_a_key_that_a_guard_lets_through_is_one(build):
-    guard = "self.term += 1", "require(self.term <= self.terms); self.term += 1"
-    result = check(build(LEADERS, guard)(), exactly=True)
-    assert (open_names_of(result), "KeyError" in result.reason) == (["undeclared-limit:terms"], True)
+def claim(test):
+    return add("@invariant", "def has_room(self) -> bool:", f"    return self.term > 0 or {test}")
+
+
+CAPACITIES = {
+    "a guard": [("self.term += 1", "require(self.term <= self.terms); self.term += 1")],
+    "a length": [claim("self.term < len(self.leaders)")],
+    "a test for the key": [claim("self.term in self.leaders")],
+    "a search for a free key": [
+        add(
+            "is_due: bool = shared(False)",
+            "@action",
+            "def plan(self) -> None:",
+            "    require(any(term > self.term for term in self.leaders))",
+            "    self.is_due = True",
+        )
+    ],
+}
+
+
+@pytest.mark.parametrize("spelling", CAPACITIES)
+@pytest.mark.parametrize("run", [check, prove], ids=lambda run: run.__name__)
+def test_it_is_one_if_the_model_takes_its_keys_for_a_capacity(spelling, run, build):
+    result = run(build(LEADERS, *CAPACITIES[spelling])())
+    assert open_names_of(result) == ["undeclared-limit:terms"]
+    assert "KeyError" in result.open_runs[0].finding
+
+
+TWO_ASSERTIONS = """
+class Node(Process):
+    phase: Annotated[int, Range(0, 2)] = durable(0)
+
+    @action
+    def greet(self) -> None:
+        assert len(self.members(Node)) <= 2
+
+    @action
+    def advance(self) -> None:
+        require(self.phase < 2)
+        self.phase += 1
+
+    @action
+    def commit(self) -> None:
+        require(self.phase == 2)
+        assert len(self.members(Node)) < 3
+
+class Model(Protocol):
+    nodes: Cluster[Node] = cluster(2)
+    network = MessageSet()
+"""
+
+
+def test_accepting_one_failure_at_other_bounds_hides_no_other(build, stop_after):
+    stop_after(8)
+    result = check_for(build(TWO_ASSERTIONS)())
+    first, second = open_names_of(result)
+    assert open_names_of(result.accept(first)) == [second]
+    assert result.accept(first, second).verdict == "holds"

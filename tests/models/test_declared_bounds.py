@@ -1,10 +1,15 @@
-"""Every bundled protocol declares its bounds, so a subclass that reads one gets no second check and no warning."""
+"""Every bundled protocol declares its bounds, except for a subclass that computes with one."""
+
+from typing import Annotated
 
 import pytest
 
+from quorate.checker import check
 from quorate.checker.ir.parameter_kinds import find_parameter_kinds
 from quorate.checker.loading.bundled import everything
 from quorate.checker.strategies.recovery.bounds import recovery_bounds
+from quorate.models.classic.alternating_bit import AlternatingBit
+from quorate.models.language import Range, action, invariant, require, search_bound, shared
 from quorate.models.language.external import is_external
 from quorate.models.language.limits import declared_bounds, declared_limits
 from quorate.models.raft import Raft
@@ -28,3 +33,25 @@ def test_the_batch_of_raft_is_neither_kind():
     program = compile_once(Raft)
     assert "batch" not in find_parameter_kinds(program).fixed
     assert "batch" not in recovery_bounds(program, Raft()).counters
+
+
+class Windowed(AlternatingBit):
+    in_flight: Annotated[int, Range(0, "queue")] = shared(0)
+
+    @action
+    def take(self) -> None:
+        require(self.in_flight <= self.queue)
+        self.in_flight += 1
+
+    @invariant
+    def is_within_window(self) -> bool:
+        return self.in_flight <= self.queue
+
+
+class Redeclared(Windowed):
+    queue: int = search_bound(2)
+
+
+def test_a_bundled_declaration_does_not_speak_for_a_subclass_that_reads_the_bound():
+    assert check(Windowed(), exactly=True, engine="reference").violation.name == "is_within_window"
+    assert check(Redeclared(), exactly=True, engine="reference").verdict == "holds"

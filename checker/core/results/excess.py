@@ -32,7 +32,8 @@ def warn_of_overrun(protocol: Protocol, names: Collection[str], finding: str, tr
     """Return the warning for a run that exceeds these parameters and fails."""
     if trace is not None:
         used = trace.system.protocol.parameters
-        finding += format_changes({name: used[name] for name in protocol.parameters}, protocol.parameters)
+        if " (with " not in finding:  # an error at raised bounds names them itself
+            finding += format_changes({name: used[name] for name in protocol.parameters}, protocol.parameters)
     name = trace.violated if trace else ""
     run = FailingRun(f"if steps may exceed {_list(names)}, {finding}", advise_on_kind(protocol, names), name, trace)
     warning = warn_beyond(protocol, names, finding).changed(run=run)

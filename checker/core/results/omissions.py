@@ -22,7 +22,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ....models.language.diagnostics import ENGINE_FALLBACKS, Code, Diagnostic, checksum, select_warnings
+from ....models.language.diagnostics import (
+    ENGINE_FALLBACKS,
+    Code,
+    Diagnostic,
+    checksum,
+    distinct_causes,
+    select_warnings,
+)
 from ....traces import Trace
 from ....traces.display.encoded_values import format_encoded_step
 from ....traces.display.model_values import format_bounds, format_changes
@@ -58,8 +65,8 @@ def _is_next_level(earlier: Outcome, later: Outcome) -> bool:
     return is_consuming and later.is_exhaustive and later.run.parameters == earlier.run.parameters
 
 
-def list_gaps(log: Log, scope: Scope) -> Iterator[Diagnostic]:
-    """Yield a warning for each part of the required work that did not run."""
+def _list_skipped(log: Log) -> Iterator[Diagnostic]:
+    """Yield the reasons that the model does not support some bounds."""
     skipped: dict[str, list[Outcome]] = {}
     for outcome in log.outcomes:
         if not outcome.invalid or _is_settled(outcome, log):
@@ -76,6 +83,12 @@ def list_gaps(log: Log, scope: Scope) -> Iterator[Diagnostic]:
             yield invalid
         else:
             yield Diagnostic(invalid, Code.SKIPPED_BOUNDS, detail=checksum(invalid))
+    yield from (warning for outcome in log.outcomes for warning in outcome.also_invalid if warning.run)
+
+
+def list_gaps(log: Log, scope: Scope) -> Iterator[Diagnostic]:
+    """Yield a warning for each part of the required work that did not run."""
+    yield from distinct_causes(_list_skipped(log))
     yield from _list_unrefuted(log, scope)
     if capped := [logged.capped for logged in log.outcomes if logged.capped and not logged.run.is_required]:
         text = f"{capped[0]} in {len(capped)} of the optional searches at higher bounds; they cover nothing"

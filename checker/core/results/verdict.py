@@ -18,7 +18,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import TypeVar
 
-from ....models.language.diagnostics import list_open_runs
+from ....models.language.diagnostics import distinct_causes, list_open_runs
 from ....traces.display.model_values import format_bounds, pluralise
 from ...runtime.stop import COMPLETED, StopReason
 from ..runs import Log, Outcome, Scope, Search
@@ -144,7 +144,7 @@ def _with_log(result: SearchResult, log: Log, scope: Scope, *, has_failed: bool)
         result = replace(result, interrupted=True, stop_reason=StopReason.INTERRUPTED)
     elif log.stop and result.exhaustive and not result.violations and not (coverage.is_final and coverage.minimum_met):
         result = replace(result, stop_reason=log.stop.reason)
-    return replace(result, coverage=coverage, warnings=tuple(dict.fromkeys((*result.warnings, *warnings))))
+    return replace(result, coverage=coverage, warnings=distinct_causes((*result.warnings, *warnings)))
 
 
 def _doubts_about(log: Log, expected: str) -> Iterator[Doubt]:

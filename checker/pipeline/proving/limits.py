@@ -22,7 +22,8 @@ from ...engines.symbolic.prove import Prover
 from ...ir.parameter_kinds import find_parameter_kinds
 from ...ir.type_bounds import bounds_of, names_in_bounds, state_types, walk_types
 from ...loading.excess import with_excess
-from ...strategies.bounds.overruns import excuse_overrun, list_missing_keys, rests_on_enforced
+from ...strategies.bounds.missing_keys import list_missing_keys
+from ...strategies.bounds.overruns import excuse_overrun, rests_on_enforced
 from .goal import ProofModel
 from .search import Evidence, ViolationSearch
 

@@ -76,6 +76,8 @@ class Dismissal(NamedTuple):
     warning: Diagnostic
     traces: tuple[Trace, ...] = ()
     """The runs in which a step or property fails."""
+    others: tuple[Diagnostic, ...] = ()
+    """The warnings of further failures of the same search."""
 
 
 class _Site(NamedTuple):
@@ -153,7 +155,8 @@ class FailureJudge:
         has_assertion = any(trace.kind == "assertion" for dismissal in dismissals for trace in dismissal.traces)
         if not dismissals or (has_counting and has_assertion):
             return None
-        return Dismissal(dismissals[0].warning, tuple(trace for dismissal in dismissals for trace in dismissal.traces))
+        first, *others = (dismissal.warning for dismissal in dismissals)
+        return Dismissal(first, tuple(trace for dismissal in dismissals for trace in dismissal.traces), tuple(others))
 
     def _dismiss_unclaimed_size(self, failure: Failure, parameters: Parameters, changed: str) -> Dismissal | None:
         """Make a warning of a failure with, say, five validators, since only the user knows if that size is meant."""

@@ -22,7 +22,7 @@ from functools import cached_property
 from types import FrameType
 from typing import NamedTuple
 
-from ....models.language import ModelError, Protocol
+from ....models.language import Protocol
 from ....models.language.diagnostics import Diagnostic
 from ....models.language.errors import SPECIFICATION_FILE
 from ....models.language.excess import NETWORK
@@ -32,7 +32,6 @@ from ....models.semantics import Kind, Step, System
 from ....traces import Trace
 from ....traces.display.model_values import format_source_path
 from ... import ir
-from ...core import ModelFailed
 from ...core.results.excess import find_outgrown_specification, warn_of_overrun
 from ...definitions.compiled import source_name
 from ...frontend import compile_model
@@ -70,21 +69,6 @@ def excuse_partial_room(protocol: Protocol, names: Collection[str], trace: Trace
             failure = "a step fails" if trace.kind == "error" else f"{trace.violated} is violated"
             return Excuse(warn_of_overrun(protocol, [name], f"{failure}, but {reason}", trace), run.related)
     return None
-
-
-def list_missing_keys(protocol: Protocol, names: Collection[str], error: ModelError) -> frozenset[str]:
-    """Return the parameters whose room has led to this error by a key that a `Map` lacks.
-
-    That is no fault of the model if nothing in it tries to keep to the parameter. The keys need the same room then.
-    """
-    if not (isinstance(error, ModelFailed) and error.lacks_key and error.found):
-        return frozenset()
-    unguarded = set()
-    for name in set(names) - find_parameter_kinds(compile_model(protocol)).enforced - {NETWORK}:
-        overrun = find_overrun(error.found, name)
-        if overrun is not None and find_stop_at_lower_value(error.found, name, overrun) is None:
-            unguarded.add(name)
-    return frozenset(unguarded)
 
 
 def rests_on_enforced(protocol: Protocol, names: Collection[str], trace: Trace | None) -> bool:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ....models.language import Protocol
-from ....models.language.limits import declared_bounds, declared_limits
+from ....models.language.limits import declared_limits
 from ....models.language.parameters import source_parameters
 from ....models.semantics.recovery import RecoveryBounds
 from ...ir import Broadcast, Program, Send
@@ -23,14 +23,14 @@ def recovery_bounds(program: Program, protocol: Protocol) -> RecoveryBounds:
     limiting = uses.limiting_steps({use.subject for use in uses.all} - set(program.histories)) - clusters
     symbols = frozenset(name for name in bounds.raisable if bounds.roles[name] is ParameterRole.SYMBOLS)
     kinds = find_parameter_kinds(program)
-    limits = source_parameters(program.cls, kinds.limits) - clusters - declared_bounds(program.cls)
+    limits = source_parameters(program.cls, kinds.limits) - clusters - kinds.search_bounds
     raisable = set(bounds.raisable) - set(bounds.clusters) - symbols - limits
     thresholds = byzantine_thresholds(program)
     silent = limiting.intersection(bounds.roles) - set(bounds.followers) - thresholds - time_constants(program)
     silent -= declared_limits(program.cls)
     dependent = (use for use in uses.all if use.counted_as in (*clusters, *bounds.followers, *limits))
     behind = frozenset((use.counted_as, use.parameter) for use in dependent if use.parameter in raisable)
-    counters = silent & raisable & (counter_bounds(program) | declared_bounds(program.cls))
+    counters = silent & raisable & (counter_bounds(program) | kinds.search_bounds)
     stored = find_stored_bounds(program)
     on_senders = silent & (uses.used_as(IN_STEPS, _list_sending_actions(program)) | stored.parameters)
     yielding = (

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable
 from typing import TYPE_CHECKING
 
-from ....models.language.limits import declared_bounds
 from ....models.semantics import PropertyFailed, State
 from ....models.semantics.recovery import RecoveryChecker, Undecided
 from ....models.semantics.recovery.checker import UnknownStart
@@ -50,6 +49,7 @@ class StuckDetector:
         patience: Patience,
         *,
         is_sample: bool = False,
+        search_bounds: frozenset[str] = frozenset(),
         is_repetition: bool = False,
     ) -> None:
         self.checker = checker
@@ -75,7 +75,7 @@ class StuckDetector:
         """The first state that has recovered only with a higher value of an undeclared parameter."""
         self.needs_silence: State | None = None
         """The first that has recovered only because a bound silences a sender."""
-        self._declared = declared_bounds(type(checker.system.protocol))
+        self._search_bounds = search_bounds
         self.failure: PropertyFailed | None = None
         self._reader: StateReader | None = None
         self._checked: set[Hashable] = set()
@@ -194,7 +194,7 @@ class StuckDetector:
         except Undecided as undecided:
             self._note_undecided(state, undecided.down, work_done() - started)
         self.states += checker.applied > applied
-        if self.needs_headroom is None and checker.needed - self._declared:
+        if self.needs_headroom is None and checker.needed - self._search_bounds:
             self.needs_headroom = state
         if self.needs_silence is None and checker.used_up:
             self.needs_silence = state

@@ -10,9 +10,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from ....models.language.diagnostics import Code, Diagnostic, FailingRun
-from ....models.language.limits import declared_bounds
 from ....traces import Trace
 from ...core.results.excess import advise_on_kind
+from ...ir.parameter_kinds import find_parameter_kinds
 from .runs import Checked, GoalRunner, Reliance
 
 
@@ -31,7 +31,7 @@ def warn_of_headroom(runner: GoalRunner, runs: Sequence[Checked]) -> Iterator[Di
         yield _warn(FailingRun(finding, remedy, name, _first_trace(name, silencing)), "timer")
     raising = [run.needed for run in runs]
     raised = {bound for reliance in raising for bound in reliance.names}
-    if needed := sorted(raised - declared_bounds(runner.query.program.cls)):
+    if needed := sorted(raised - find_parameter_kinds(runner.query.program).search_bounds):
         finding = f"some states reached {name} only with a higher {' or '.join(needed)}"
         remedy = advise_on_kind(runner.query.protocol, needed)
         yield _warn(FailingRun(finding, remedy, name, _first_trace(name, raising)), ",".join(needed))

@@ -32,6 +32,7 @@ from ...core.stored_state import StoredState
 from ...engines.native.walks.linking import WALK_KERNELS
 from ...engines.native.walks.simulation import NativeWalker
 from ...engines.reference import Walker
+from ...ir.parameter_kinds import find_parameter_kinds
 from ...runtime.meter import charge, measuring
 from ..bounds.facts import Bounds
 from ..bounds.failures import Dismissal, FailureJudge, replay_on_declared_clusters
@@ -150,13 +151,17 @@ class GoalRunner:
             partial(self._is_spent, run),
             Patience(self._seconds_for_undecided(run)),
             is_sample=isinstance(run, Walks),
+            search_bounds=find_parameter_kinds(self.query.program).search_bounds,
             is_repetition=run.earlier_work > 0,
         )
         outcome = self._find_stuck(run, problem, options, detector)
         if outcome.invalid and outcome.detail.found is not None:  # another state may be stuck for a real reason
             detector.passes_over = partial(_may_be_excused, checker)
             other = self._find_stuck(run, problem, options, detector)
-            outcome = other if is_violation(other) else replace(outcome, detail=outcome.detail._replace(found=None))
+            also_invalid = (other.invalid,) if isinstance(other.invalid, Diagnostic) else ()
+            outcome = replace(outcome, also_invalid=also_invalid, detail=outcome.detail._replace(found=None))
+            if is_violation(other):
+                outcome = other
         return replace(outcome, detail=outcome.detail._replace(obstacle=searches.obstacle))
 
     def _find_stuck(

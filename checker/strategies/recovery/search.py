@@ -181,7 +181,8 @@ class StuckSearch:
         reported = [outcome for outcome in outcomes if not _is_smaller(outcome.run)]
         result = replace(self._summarise(initial, reported), properties={name: Verdict.HOLDS})
         result = replace(result, stop_reason=stop.reason, interrupted=stop.reason is StopReason.INTERRUPTED)
-        dismissed = distinct_causes(filter(None, (_checked(outcome).warning for outcome in outcomes)))
+        doubted = [warning for outcome in outcomes for warning in (_checked(outcome).warning, *outcome.also_invalid)]
+        dismissed = distinct_causes(filter(None, doubted))
         headroom = warn_of_headroom(self._runner, [_checked(outcome) for outcome in outcomes])
         result = replace(result, warnings=(*result.warnings, *dismissed, *headroom))
         (report,) = result.recovery

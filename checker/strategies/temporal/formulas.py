@@ -24,7 +24,6 @@ from enum import Enum, auto
 from functools import cached_property
 from typing import NamedTuple
 
-from ....models.language.limits import declared_bounds
 from ....models.semantics import Step
 from ....models.semantics.temporal import Atom
 from ...core.labelled_graph import PRUNED, LabelledGraph
@@ -120,7 +119,7 @@ class FormulaChecker:
         """Add the bounds that end a loop by disabling a step, if the loop may otherwise violate the formula."""
         kinds = find_parameter_kinds(self._program)
         uses = self._bounds.uses
-        guarding = uses.used_as([Use.GUARD]) & (kinds.enforced | declared_bounds(self._program.cls))
+        guarding = uses.used_as([Use.GUARD]) & (kinds.enforced | kinds.search_bounds)
         bounds = self._bounds_among(self._limiting) | (self._limiting & (guarding | kinds.run_lengths))
         if not (bounds and self._follows):
             return verdict
@@ -145,8 +144,8 @@ class FormulaChecker:
 
         A loop beyond it then joins the steps of two different systems, and is a run of neither.
         """
-        counters = declared_bounds(self._program.cls) | find_parameter_kinds(self._program).run_lengths
-        if name in counters or name not in self._bounds.uses.used_as([Use.MAP_KEY]):
+        kinds = find_parameter_kinds(self._program)
+        if name in kinds.search_bounds | kinds.run_lengths or name not in self._bounds.uses.used_as([Use.MAP_KEY]):
             return False
         beyond = self._view([name])
         edges = ((node, step, target) for node in nodes for step, target in beyond.edges(node))
