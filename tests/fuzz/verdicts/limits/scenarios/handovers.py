@@ -159,7 +159,15 @@ def _write_shape(name, count, most, memo):
     if name == "side door":
         return Shape(SIDE_DOOR, {"ticket": either(SLIP, "require(self.has_ticket)\nself.has_ticket = False", "")})
     guard = f"require(self.placed < {most})"
-    parts = {"guard": guard, "fronts": 1, "network": "Bag()", "faults": "", "quota": "", "served": "", "repeat": ""}
+    parts = {
+        "guard": guard,
+        "fronts": 1,
+        "network": "Bag(copies=1)",
+        "faults": "",
+        "quota": "",
+        "served": "",
+        "repeat": "",
+    }
     if name == "two fronts":
         parts["fronts"] = 2
         parts["guard"] = either(SLIP, f"require(rank(self.id) == 0 and self.placed < {most})", guard)
