@@ -297,3 +297,10 @@ class Model(Protocol):
 def test_a_restart_within_the_exceeding_step_may_rely_on_the_parameter(build):
     result = exactly(build(JOURNAL)())
     assert (result.verdict, names_of(result)) == ("inconclusive", ["undeclared-limit:epochs"])
+
+
+def test_a_step_that_fails_at_a_higher_value_leaves_the_run_open(build):
+    pinned = "assert self.epochs == 2; require(self.epoch < self.epochs)"
+    first = add("@action", "def catch_up(self) -> None:", f"    {pinned}", "    self.epoch += 1")
+    follows = "self.epoch += 1\n        self.seen", "require(self.epoch > 0); self.epoch += 1\n        self.seen"
+    assert open_names_of(exactly(build(EPOCHS, PLAIN, first, follows, TYPE_OK)())) == ["undeclared-limit:epochs"]

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.checker import check, check_for
+from quorate.checker import check, check_for, prove
 from quorate.checker.frontend import compile_model
 from quorate.checker.loading.excess import with_excess
 from quorate.checker.pipeline import beyond_limits, execute
@@ -134,3 +134,7 @@ def test_a_check_that_is_interrupted_in_its_review_is_not_true(edits, build, mon
     result = exactly(build(CAR_PARK, *edits)())
     assert not result
     assert result.verdict == ("holds" if edits else "inconclusive")
+
+
+def test_a_proof_takes_a_long_step_too(build):
+    assert prove(build(CAR_PARK, ("+= 1", "+= 100"))(), jobs=1).violation.name == "is_not_overfull"

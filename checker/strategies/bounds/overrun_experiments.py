@@ -30,7 +30,10 @@ def fails_at_higher_value(trace: Trace, name: str) -> bool:
     higher = try_parameters(roomy, {**_shift_sources(roomy, name, roomy.parameters[excess]), excess: 0})
     if higher is None or trace.kind in NEEDS_EVERY_STEP:
         return False
-    return replay(write(trace), System(higher)).outcome is Replay.REPRODUCED
+    try:
+        return replay(write(trace), System(higher)).outcome is Replay.REPRODUCED
+    except ModelError:  # an earlier step fails there, which says nothing about this run
+        return False
 
 
 def find_stop_at_lower_value(trace: Trace, name: str, overrun: int) -> int | None:

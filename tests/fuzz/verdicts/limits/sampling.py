@@ -9,8 +9,6 @@ from .case import LimitCase
 from .scenarios.generator import generate
 
 UNFIXED = {
-    "limits-added: error without a trace (failed-step)": "",
-    "limits-prove: wrong pass, misses a pruned step": ", burst,",
     "limits-prove: wrong pass, misses a step of omitted code": "decrement, assertion,",
     "limits-prove: a pass warns of undeclared-limit": "",
     "limits-replay: stale, although only the types have changed": "",
