@@ -124,5 +124,6 @@ def names_of(result):
 
 def open_names_of(result):
     """Return the names of the warnings whose runs keep a result from passing."""
-    assert not result and result.open_runs
+    assert not result
+    assert result.open_runs
     return [warning.name for warning in result.unaccepted if warning.run]
