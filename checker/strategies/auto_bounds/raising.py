@@ -39,6 +39,9 @@ TINY_SEARCH = 5_000
 MAX_DOUBLED = 32
 """The highest range. Beyond it, layouts cost uncounted time."""
 
+MAX_NUMBER = 1024
+"""The highest range that only numbers have, which hardly changes a layout."""
+
 PATIENCE_FACTOR = 4
 LEAST_PATIENCE = 0.25
 """A search that has stalled gives up after these nominal seconds. A main one has this multiple of the one below it."""
@@ -72,6 +75,39 @@ def search_by_cost(bounds: Bounds, initial: Outcome, earlier: Sequence[Outcome],
     largest = yield from raise_bounds(bounds, initial, CHEAP_SECONDS, known, members)
     if largest is not initial:
         yield from raise_bounds(bounds, largest, CHEAP_SECONDS, known, others)
+    # These come last, so that a high number takes no work from the other bounds.
+    numbers = [name for name in others if name in bounds.only_numbers]
+    yield from share_budget([Part(1, _double_number(bounds, name, known)) for name in numbers])
+
+
+def _double_number(bounds: Bounds, name: str, known: Sequence[Outcome]) -> Series:
+    """Go on doubling a range that has reached `MAX_DOUBLED`, while the searches stay tiny.
+
+    It starts from the largest such search, which may have a crash, and then from the smallest, which gets furthest.
+    """
+    starts = [outcome for outcome in known if _is_tiny(outcome) and outcome.run.parameters[name] >= MAX_DOUBLED]
+    starts.sort(key=lambda outcome: -outcome.cost.seconds)
+    for start in [*starts[:1], *starts[1:][-1:]]:
+        last = start
+        seconds = CHEAP_SECONDS
+        while _is_tiny(last) and seconds > 0 and last.run.parameters[name] < MAX_NUMBER:
+            assert last.result is not None
+            current = bounds.of_search(last.result)
+            is_flat = name not in last.result.cut  # a guard may wait for a far higher value
+            parameters = adjust.raise_to(bounds, current, {name: MAX_NUMBER if is_flat else 2 * current[name]})
+            if parameters[name] <= current[name]:
+                break
+            limit = int(2 * seconds / SECONDS_PER_STATE)
+            run = Search(parameters, Purpose.HIGHER_BOUNDS, network=SearchNetwork.UNBOUNDED, raises=name)
+            run = replace(run, kind=SearchKind.SIDE, limit=limit, bounded_limit=limit, patience=LEAST_PATIENCE)
+            last = yield from search(on_network_of(last, run), Known([], bounds.only_pruning))
+            seconds -= last.cost.seconds + max(SETUP_SECONDS, SECONDS_PER_NODE * count_nodes(bounds.program))
+        if last.is_exhaustive and last.run.parameters[name] >= MAX_NUMBER:
+            return
+
+
+def _is_tiny(outcome: Outcome) -> bool:
+    return outcome.result is not None and outcome.is_exhaustive and outcome.result.generated_states < TINY_SEARCH
 
 
 def raise_bounds(

@@ -28,6 +28,9 @@ from ..schedules import Schedule, Work, perform_run
 FIRST_ROUND_STATES = 500_000
 """State limit while each bound is raised for the first time. It keeps the default check counted in work."""
 
+FIRST_FAULT_STATES = 5_000_000
+"""The limit of a second try with one fault, at the declared bounds. Few properties are meant only for runs without."""
+
 LATER_STATES = 100_000
 LEAST_CHARGE = 10_000
 """The budget of states for raising bounds further in a default check, and the charge for compiling each search."""
@@ -58,6 +61,7 @@ class TemporalSearch:
         self._state_limit = state_limit
         self._best: SearchResult | None = None
         self._adopted: list[SearchResult] = []
+        self._tried_faults: set[str] = set()
 
     def run(self) -> SearchResult:
         """Return the first violation, or else the result at the highest bounds that decided the properties."""
@@ -67,8 +71,7 @@ class TemporalSearch:
         if best is None:
             stop = log.stop or log.outcomes[0].stop
             raise KeyboardInterrupt if stop.reason is StopReason.INTERRUPTED else LimitExceeded(stop)
-        faults = [name for name in find_frontier(bounds, best).next if bounds.roles[name] is ParameterRole.FAULTS]
-        unchecked = [name for name in faults if best.verdict is Verdict.HOLDS and not best.parameters[name]]
+        unchecked = self._list_untried_faults(best) if best.verdict is Verdict.HOLDS else []
         warnings = (
             Diagnostic(
                 f"temporal properties were checked only with {name}=0; add -p {name}=1", Code.PARTIAL_TEMPORAL, name
@@ -106,6 +109,25 @@ class TemporalSearch:
             for name in self._bounds.computed:
                 if highest.parameters[name] != given[name]:
                     yield from self._raise(first.result, [name])
+            for name in self._list_untried_faults(highest):
+                yield from self._try_fault(name)
+
+    def _list_untried_faults(self, result: SearchResult) -> list[str]:
+        names = find_frontier(self._bounds, result).next
+        faults = [name for name in names if self._bounds.roles[name] is ParameterRole.FAULTS]
+        return [name for name in faults if not result.parameters[name] and name not in self._tried_faults]
+
+    def _try_fault(self, name: str) -> Schedule:
+        """Search the declared bounds with one fault, after that was too much beside other raised bounds."""
+        if not self._open_names:
+            return
+        parameters = adjust.increase(self._bounds, self._bounds.declared, name)
+        run = Search(parameters, Purpose.HIGHER_BOUNDS, limit=FIRST_FAULT_STATES, raises=name)
+        outcome = yield from perform_run(run)
+        if outcome.result is not None:
+            self._consider(outcome.result, may_be_main=False)
+            if outcome.result.exhaustive and outcome.result.verdict is Verdict.HOLDS:
+                self._tried_faults.add(name)
 
     def _raise(self, last: SearchResult, kept: Collection[str]) -> Schedule:
         """Raise each bound in turn except those `kept`, and return the highest exhaustive result."""
