@@ -169,7 +169,7 @@ def _print_details(cases: Sequence[ReportCase], entries: Sequence[ConfiguredChec
 def _print_diagnostics(case: ReportCase) -> None:
     if isinstance(case.found, ModelError):
         report_failure(case.found, show_traceback=False)
-    for warning in case.warnings:
+    for warning in case.other_warnings:
         print_stderr(fit_terminal(f"{warning.label}: {case.name}: {relativise_paths(warning.named)}", stderr=True))
     if isinstance(case.found, ChangeReview) and case.found.is_weakened:
         # Its table is for copying, so no line is wrapped.

@@ -122,6 +122,7 @@ def test_a_configured_check_is_red_in_every_report(kind, quorate):
     failed = [case for case in ElementTree.parse("junit.xml").iter("testcase") if len(case)]
     assert [("is_within_budget" in case.get("name"), case[0].tag != "skipped") for case in failed] == [(True, True)]
     assert all("design_limit(1)" in Path(file).read_text() for file in ("junit.xml", "found.sarif", "summary.md"))
+    assert result.output.count("design_limit(1)") == 1
     configure(kind, f'accept = ["{NAME}"]')
     assert quorate("ci").exit_code == 0
 

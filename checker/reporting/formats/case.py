@@ -121,6 +121,12 @@ class ReportCase:
         """The warnings of a check, proof, replay or comparison."""
         return () if isinstance(self.found, ModelError) else self.found.warnings
 
+    @property
+    def other_warnings(self) -> list[Diagnostic]:
+        """The warnings besides those of open runs, which a report shows as failures."""
+        has_open_runs = isinstance(self.found, Result | Proof) and bool(self.found.open_runs)
+        return [warning for warning in self.warnings if warning.is_accepted or not (has_open_runs and warning.run)]
+
     def accept(self, acceptances: Sequence[Acceptance]) -> ReportCase:
         """Return the case with some warnings accepted. Only a check or proof that holds can have a needless one."""
         found = self.found

@@ -39,7 +39,7 @@ def annotate(cases: Sequence[ReportCase]) -> str:
     warnings = [_command("warning", case, None, _inconclusive(case)) for case in inconclusive]
     notices = []
     for case in cases:
-        for warning in case.warnings:
+        for warning in case.other_warnings:
             if warning.is_accepted:
                 notices.append(
                     _command("notice", case, locate_warning(warning), [f"[{warning.name}] accepted: {warning}"])

@@ -56,7 +56,7 @@ def _case(table: Element, case: ReportCase, entries: Sequence[ReportEntry], trac
         group = [entry for entry in entries if entry.outcome is outcome and len(entries) > 1]
         if group:
             add(cell, "div", f"{group[0].label}: {', '.join(entry.name for entry in group)}")
-    for warning in case.warnings:
+    for warning in case.other_warnings:
         add(cell, "div", f"{warning.label}: {warning.named}")
     if case.outcome is not CaseOutcome.PASSED:
         add(cell, "div", str(case.next_step))

@@ -124,7 +124,7 @@ def _names(entries: Sequence[ReportEntry]) -> str:
 
 def _warnings(cases: Sequence[ReportCase], limit: int) -> list[str]:
     items = []
-    for warning in dict.fromkeys(warning for case in cases for warning in case.warnings):
+    for warning in dict.fromkeys(warning for case in cases for warning in case.other_warnings):
         items.append(f"- {warning.label}: {escape_markdown(f'{truncate(warning, _MAX_LABEL_CHARS)} [{warning.name}]')}")
     lines = elide_middle(items, limit)
     return ["", *lines] if lines else []

@@ -38,7 +38,7 @@ def sarif(cases: Sequence[ReportCase]) -> str:
     results = [(case, decided_entries(case)) for case in cases]
     failures = [(case, entry) for case, entries in results for entry in entries if entry.failed]
     rules = {_rule(entry): _describe_rule(entry) for _, entry in failures}
-    warned = [(case, warning) for case in cases for warning in case.warnings]
+    warned = [(case, warning) for case in cases for warning in case.other_warnings]
     rules |= {f"warning/{warning.code}": _describe_code(warning.code) for _, warning in warned}
     run = {
         "tool": {"driver": {"name": "quorate", "rules": list(rules.values())}},
