@@ -121,7 +121,9 @@ def test_a_configured_check_is_red_in_every_report(kind, quorate):
     assert result.exit_code == 3, result.output
     failed = [case for case in ElementTree.parse("junit.xml").iter("testcase") if len(case)]
     assert [("is_within_budget" in case.get("name"), case[0].tag != "skipped") for case in failed] == [(True, True)]
-    assert all("design_limit(1)" in Path(file).read_text() for file in ("junit.xml", "found.sarif", "summary.md"))
+    for file in "junit.xml", "found.sarif", "summary.md":
+        text = Path(file).read_text().replace("\\", "")
+        assert ("design_limit(1)" in text, "book(" in text) == (True, True), file
     assert result.output.count("design_limit(1)") == 1
     configure(kind, f'accept = ["{NAME}"]')
     assert quorate("ci").exit_code == 0

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
-from types import MappingProxyType
+from types import MappingProxyType, SimpleNamespace
 from typing import Any, ClassVar, cast
 
 from quorate.checker.codegen.interfaces.packed_steps import FIXED_MOVES, ModelCode, PortableCode
@@ -96,6 +96,7 @@ class NetworklessSystem:
     network = None
     listed_steps = MappingProxyType({})
     refs = ()
+    shape = SimpleNamespace(draws=())
 
     @property
     def protocol(self) -> object:

@@ -15,6 +15,7 @@ from quorate.checker.core.results.verdict import as_finished, as_sample, restate
 from quorate.checker.core.run_kinds import SearchKind, SearchNetwork
 from quorate.checker.core.runs import Log, NetworkFallback, Outcome, Search, Walks
 from quorate.checker.strategies.bounds.frontier import build_scope
+from quorate.models.language.diagnostics import Code, Diagnostic
 
 from .models import Climb, Endless
 from .plans import NO_MEMORY, bounds_of
@@ -109,7 +110,8 @@ def test_an_optional_run_may_run_out_of_time_but_not_lose_its_worker():
 
 def test_skipped_and_weakened_runs_are_warnings():
     skipped = Outcome(Search({"height": 3}, "higher"), invalid="skipped")
-    assert decided(skipped, Outcome(Walks({"height": 3}, "walks", shortfall="fewer"))).warnings == ("skipped", "fewer")
+    weakened = Outcome(Walks({"height": 3}, "walks", shortfall=Diagnostic("fewer", Code.UNFINISHED_SEARCH)))
+    assert decided(skipped, weakened).warnings == ("skipped", "fewer")
 
 
 @pytest.mark.parametrize(

@@ -36,6 +36,7 @@ class ReportEntry:
     """The responsible line of user code, relative to the repository root."""
     is_cut_short: bool = False
     """Whether it is inconclusive only because the search stopped at a violation of another property."""
+    is_open_run: bool = False
 
     @property
     def label(self) -> str:
@@ -44,8 +45,8 @@ class ReportEntry:
 
     @property
     def failed(self) -> bool:
-        """Whether this is a violation or an error."""
-        return self.outcome in (CaseOutcome.VIOLATED, CaseOutcome.ERROR)
+        """Whether this is a violation, an error or an open run."""
+        return self.is_open_run or self.outcome in (CaseOutcome.VIOLATED, CaseOutcome.ERROR)
 
     @property
     def explanation(self) -> str:
@@ -154,7 +155,8 @@ def _with_open_runs(entries: Iterable[ReportEntry], warnings: Iterable[Diagnosti
             name = printable(warning.name)
         taken.add(name)
         message = printable(f"{run.finding}; {run.remedy} [{warning.name}]")
-        by_name[name] = ReportEntry(name, CaseOutcome.INCONCLUSIVE, message, run.trace, locate_warning(warning))
+        place = locate_warning(warning)
+        by_name[name] = ReportEntry(name, CaseOutcome.INCONCLUSIVE, message, run.trace, place, is_open_run=True)
     return tuple(by_name.values())
 
 
