@@ -146,7 +146,7 @@ def test_each_pull_request_gets_the_right_exit_status(quorate):
     compare = "compare", "base.py", "contest.py", "--exactly"
     expect(quorate(*compare, "--fail-on-weakening"), 0)
     edit(WEAKEN)
-    expect(quorate("ci", "--only-kept"), 2, "is_exclusive no longer forbids the recorded violation")
+    expect(quorate("ci", "--only-kept"), 3, "is_exclusive no longer forbids the recorded violation")
     expect(quorate(*compare), 0)
     expect(quorate(*compare, "--fail-on-weakening"), 1, "WEAKENED", "changed property is_exclusive")
 

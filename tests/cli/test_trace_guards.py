@@ -98,13 +98,18 @@ def test_renamed_fields_and_helpers_leave_a_trace_fixed(quorate, bug):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "definition", [None, {"scheme": 0, "parts": []}, {"scheme": 2, "parts": [["?", ":", "a:", "b"]]}]
+    ("definition", "status", "outcome"),
+    [
+        (None, 0, "fixed"),
+        ({"scheme": 0, "parts": []}, 0, "fixed"),
+        ({"scheme": 2, "parts": [["?", ":", "a:", "b"]]}, 3, "has changed since the trace was saved"),
+    ],
 )
-def test_a_trace_without_a_usable_definition_still_replays(quorate, definition):
+def test_a_trace_without_a_usable_definition_still_replays(quorate, definition, status, outcome):
     trace = save_and_fix(quorate, PRINTER, FORGETS)
     data = {key: value for key, value in json.loads(trace.read_text()).items() if key != "definition"}
     trace.write_text(json.dumps(data | ({"definition": definition} if definition else {})))
-    expect(quorate("replay", trace, "--model", "model.py"), 0, "fixed")
+    expect(quorate("replay", trace, "--model", "model.py"), status, outcome)
     edit(*FORGETS)
     expect(quorate(*REPLAY), 1, "reproduced")
 

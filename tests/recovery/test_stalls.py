@@ -222,7 +222,8 @@ class Model(Protocol):
 @pytest.mark.parametrize(("stays_down", "warnings"), [(True, 0), (False, 1)], ids=["majority down", "literal range"])
 def test_raised_bounds_give_no_false_alarm(stays_down, warnings, tmp_path):
     result = check_for(load(tmp_path, HEAD + RESTARTS.format(stays_down=stays_down)).Model())
-    assert (result.verdict, sum("literal range" in each for each in result.warnings)) == ("holds", warnings)
+    assert result.verdict == ("inconclusive" if warnings else "holds")
+    assert sum("literal range" in run.finding for run in result.open_runs) == warnings
 
 
 VIEWS = """

@@ -81,9 +81,9 @@ def test_initial_state_violation_counts_only_at_the_given_bounds() -> None:
 
 
 @pytest.mark.slow
-def test_literal_range_overflow_at_wider_bounds_is_a_warning() -> None:
+def test_literal_range_overflow_at_wider_bounds_is_an_open_run() -> None:
     result = check_for(Strict(), AMPLE_SECONDS)
-    assert (result.verdict, result.parameters) == (Verdict.HOLDS, {"height": 2})
+    assert (result.verdict, result.parameters) == (Verdict.INCONCLUSIVE, {"height": 2})
     assert any(re.search(r"shadow\b.*\b3\b.*height=", warning) for warning in result.warnings)
 
 
