@@ -88,15 +88,15 @@ def test_a_stop_within_a_write_needs_the_budget_of_a_crash(run_quorate, monkeypa
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "code", "text"),
-    [("SkipsSync", "unpromised-fault", "fault=power_loss"), ("KeepsMarker", "unrecovered-node", "answer no Write")],
+    [("SkipsSync", "unpromised-fault", "loss of power"), ("KeepsMarker", "unrecovered-node", "answer no Write")],
 )
-def test_without_a_claim_the_failure_is_a_warning_with_its_trace(monkeypatch, name, code, text):
+def test_without_a_claim_the_failure_is_an_open_run(monkeypatch, name, code, text):
     monkeypatch.setattr(check, "BLACK_BOX_STEPS", 8000)
     result = run(store(name, ""))
     (warning,) = result.warnings
     assert (result.violations, warning.code, text in warning) == ((), code, True)
-    assert "The trace: (1) " in warning
-    assert "crashes" in warning
+    assert result.open_runs == [warning.run]
+    assert "crashes" in result.unconfirmed.export("text")
 
 
 @pytest.mark.slow
