@@ -246,8 +246,8 @@ class ProofDriver:
         return _is_within(violation, proof)
 
     def _unproved(self, proof: Proof) -> list[str]:
-        """Return the invariants that only a search examines."""
-        return [name for name in self._goal.unnamed if name not in proof.lemmas]
+        """Return the invariants of a subclass that only a search examines."""
+        return [name for name in self._goal.added if name not in proof.lemmas]
 
     def _describe(self, result: ScopedProof) -> Proof:
         """Complete the proof's description of its scope."""
@@ -269,8 +269,7 @@ class ProofDriver:
                 proof = replace(proof, outcomes=())
         free = dependent_parameters(type(model.protocol), (*result.scope, *proof.any))
         derived = [name for name in proof.parameters if name in free and name not in (*result.scope, *proof.any)]
-        added = [name for name in self._unproved(proof) if name in self._goal.added]
-        if proof.outcome is ProofOutcome.PROVED and (names := ", ".join(added)):
+        if proof.outcome is ProofOutcome.PROVED and (names := ", ".join(self._unproved(proof))):
             text = f"only searched for a violation, because the default proof does not name it: {names}"
             self._warnings.append(Diagnostic(text, Code.UNPROVED_PROPERTY, names.replace(", ", ",")))
         dropped = {**proof.dropped, **dict.fromkeys(self._goal.stale, DOES_NOT_COMPILE)}

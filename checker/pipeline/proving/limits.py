@@ -176,7 +176,7 @@ def _search_with_room(
     except ModelError:  # the caller warns that these steps are not covered
         return None
     free = (*search.free, *(name_excess(variant.program.cls, name) for name in sorted(names)))
-    goal = replace(search.goal, plain=variant, extended=variant, invariants=invariants, unnamed=())
+    goal = replace(search.goal, plain=variant, extended=variant, invariants=invariants, added=())
     beyond = Kept()
     try:
         with keeping(beyond):
