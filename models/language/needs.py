@@ -8,7 +8,7 @@ _NEEDS = "__quorate_needs__"
 
 
 class Need(Enum):
-    """What a decorator applies to, in the words of an error."""
+    """The kind of method that a decorator requires. Error messages print the value."""
 
     ACTION = "an action"
     STEP = "an action or a handler"

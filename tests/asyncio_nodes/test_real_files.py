@@ -228,6 +228,7 @@ def test_the_import_finds_a_module_in_the_parent_directory(start, tmp_path, monk
         ("sorted(os.listdir(shutil.copytree(REAL, 'own')))", ["empty", "file", "rows.db"]),
         ("[os.symlink(REAL, 'own'), open('own/file').read(), os.remove('own')]", [None, "precious", None]),
         ("[os.makedirs('a/b'), os.rename('a/b', 'a/../c'), sorted(os.listdir())]", [None, None, ["a", "c"]]),
+        ("list(sqlite3.connect(f'file:{REAL}/rows.db?immutable=1', uri=True).execute('select * from rows'))", [[7]]),
         ("sqlite3.connect(f'file:{REAL}/rows.db?mode=ro', uri=True).execute('select * from rows').fetchall()", [[7]]),
         ("sqlite3.connect('own').executescript('create table t(a); vacuum').fetchall()", []),
         ("sqlite3.connect('').executescript(SPILL).execute('select count(*) from t').fetchall()", [[1]]),

@@ -31,7 +31,7 @@ _MAX_STEPS = 1_000
 
 
 def sarif(cases: Sequence[ReportCase]) -> str:
-    """Render one result per violation or error, with its trace as a code flow, and one per warning.
+    """Render one result per violation, error or open run, with its trace as a code flow, and one per warning.
 
     An inconclusive case becomes a notification on an unsuccessful invocation.
     """

@@ -40,7 +40,7 @@ MAX_DOUBLED = 32
 """The highest range. Beyond it, layouts cost uncounted time."""
 
 MAX_NUMBER = 1024
-"""The highest range that only numbers have, which hardly changes a layout."""
+"""The highest value of a bound that limits only integer fields. Raising one adds just a few bits to a state."""
 
 PATIENCE_FACTOR = 4
 LEAST_PATIENCE = 0.25

@@ -36,7 +36,7 @@ def expect_only_unfixed(failures):
     """End a test as an expected failure if it has any failures, after asserting that all are `UNFIXED`."""
     for failure in failures:
         assert _is_unfixed(failure), f"{failure.kind}\n{failure.details}\n{failure.source}"
-    if failures:
+    if failures:  # these faults of quorate are open, so the test must not count as passed
         pytest.xfail("; ".join(sorted({failure.kind for failure in failures})))
 
 
