@@ -10,7 +10,7 @@ from quorate.checker.loading.excess import with_excess
 from quorate.checker.pipeline import beyond_limits, execute
 from quorate.checker.strategies.bounds.within_types import within_types
 
-from ..support.limits import BACKLOG, CAR_PARK, CHUNKS, CORRECT, names_of
+from ..support.limits import BACKLOG, CAR_PARK, CHUNKS, CORRECT, add, names_of
 
 WIDE = "Range(0, 200)", "Range(0, 2000)"
 
@@ -138,3 +138,10 @@ def test_a_check_that_is_interrupted_in_its_review_is_not_true(edits, build, mon
 
 def test_a_proof_takes_a_long_step_too(build):
     assert prove(build(CAR_PARK, ("+= 1", "+= 100"))(), jobs=1).violation.name == "is_not_overfull"
+
+
+def test_a_proof_takes_a_long_step_far_from_the_start(build):
+    clock = "    shown:", "    clock: Annotated[int, Range(0, 600)] = shared(0)\n    shown:"
+    tick = add("@action", "def tick(self) -> None:", "    require(self.clock < 600)", "    self.clock += 1")
+    late = "self.parked += 1", "require(self.clock == 600)\n        self.parked += 100"
+    assert prove(build(CAR_PARK, clock, tick, late)(), jobs=1).violation.name == "is_not_overfull"

@@ -148,8 +148,15 @@ def test_automatic_bounds_report_the_highest_complete_graph(monkeypatch):
     assert (result.verdict, result.temporal.parameters, result.coverage.next) == ("holds", {"lamps": 2}, {"lamps": 3})
 
 
+def test_the_first_crash_gets_a_second_try_with_more_states(monkeypatch):
+    monkeypatch.setattr(temporal_bounds, "FIRST_ROUND_STATES", 1)
+    result = check_for(toys.Forgetting())
+    assert (result.violation.name, result.parameters["crashes"]) == ("remembers", 1)
+
+
 def test_automatic_bounds_warn_if_no_fault_was_affordable(monkeypatch):
     monkeypatch.setattr(temporal_bounds, "FIRST_ROUND_STATES", 1)
+    monkeypatch.setattr(temporal_bounds, "FIRST_FAULT_STATES", 1)
     result = check_for(toys.Forgetting())
     assert result.verdict is Verdict.HOLDS
     assert any("-p crashes=1" in warning for warning in result.warnings)

@@ -8,15 +8,11 @@ that, a search takes those steps, and the proof gets a violation, an open run or
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
-from contextlib import suppress
 from dataclasses import dataclass, replace
-from itertools import islice
 
 from ....models.language import ModelError, Protocol
 from ....models.language.excess import excess_of, name_excess
 from ....models.language.protocol import Extension, as_instance_of, with_extension
-from ....models.semantics import Cut, Outcome, State, System
-from ....models.semantics.traversal import BreadthFirst
 from ...core import ModelFailed, Violation
 from ...core.counterexamples.keeping import Kept, keep_violation, keeping
 from ...core.results.excess import describe_excess, warn_beyond, warn_of_overrun
@@ -30,9 +26,6 @@ from ...strategies.bounds.missing_keys import list_missing_keys
 from ...strategies.bounds.overruns import excuse_overrun, rests_on_enforced
 from .goal import ProofModel
 from .search import Evidence, ViolationSearch
-
-SAMPLED_STATES = 500
-"""The states whose steps decide how much room a search gets."""
 
 
 def check_limits(proof: Proof, prover: Prover, search: ViolationSearch) -> Proof:
@@ -134,37 +127,17 @@ def _omits_bounded_write(names: Collection[str], proof: Proof, prover: Prover) -
 
 
 def _search_beyond(names: Collection[str], search: ViolationSearch, invariants: tuple[str, ...]) -> Evidence:
+    """Search with little room first, which reaches furthest, and then with room for long steps."""
     protocol = search.goal.plain.protocol
-    amounts = dict.fromkeys(names, _choose_room(protocol, names))
-    found = _search_with_room(amounts, (), search, invariants)
-    if isinstance(found, ModelFailed) and (keys := list_missing_keys(protocol, names, found)):
-        return _search_with_room(amounts, keys, search, invariants)
-    return found
-
-
-def _choose_room(protocol: Protocol, names: Collection[str]) -> int:
-    """Return the least excess that lets the first states take all their steps. More would slow the search."""
-    if protocol._clusters.keys() >= set(names):  # many proofs have a count of processes, which rises by one
-        return ROOMS[0]
-    system = System(protocol)
-    excesses = {name_excess(type(protocol), name) for name in names}
-    pruning = []
-
-    def expand(state: State | None) -> list[State | None]:
-        results = [tried for _, tried in system.attempts(state)]
-        if any(isinstance(tried, Cut) for tried in results):
-            pruning.append(state)
-        return [tried.state for tried in results if isinstance(tried, Outcome)]
-
-    with suppress(ModelError):  # the search reports that
-        for _ in islice(BreadthFirst[State | None]([None], expand), SAMPLED_STATES):
-            pass
-        for room in ROOMS:
-            roomy = System(with_excess(protocol, dict.fromkeys(names, room)))
-            results = (tried for state in pruning for _, tried in roomy.attempts(state))
-            if not any(isinstance(tried, Cut) and tried.bound in excesses for tried in results):
-                return room
-    return ROOMS[0]
+    rises_by_one = protocol._clusters.keys() >= set(names)  # many proofs have a count of processes
+    for room in ROOMS[:1] if rises_by_one else ROOMS[::2]:
+        amounts = dict.fromkeys(names, room)
+        found = _search_with_room(amounts, (), search, invariants)
+        if isinstance(found, ModelFailed) and (keys := list_missing_keys(protocol, names, found)):
+            found = _search_with_room(amounts, keys, search, invariants)
+        if found:
+            return found
+    return None
 
 
 def _search_with_room(

@@ -36,7 +36,8 @@ class ReportEntry:
     """The responsible line of user code, relative to the repository root."""
     is_cut_short: bool = False
     """Whether it is inconclusive only because the search stopped at a violation of another property."""
-    is_open_run: bool = False
+    remedy: str = ""
+    """How to settle an open run. It ends the message."""
 
     @property
     def label(self) -> str:
@@ -46,7 +47,7 @@ class ReportEntry:
     @property
     def failed(self) -> bool:
         """Whether this is a violation, an error or an open run."""
-        return self.is_open_run or self.outcome in (CaseOutcome.VIOLATED, CaseOutcome.ERROR)
+        return bool(self.remedy) or self.outcome in (CaseOutcome.VIOLATED, CaseOutcome.ERROR)
 
     @property
     def explanation(self) -> str:
@@ -154,9 +155,10 @@ def _with_open_runs(entries: Iterable[ReportEntry], warnings: Iterable[Diagnosti
         if name not in by_name or name in taken:
             name = printable(warning.name)
         taken.add(name)
-        message = printable(f"{run.finding}; {run.remedy} [{warning.name}]")
+        remedy = printable(f"{run.remedy} [{warning.name}]")
+        message = f"{printable(run.finding)}; {remedy}"
         place = locate_warning(warning)
-        by_name[name] = ReportEntry(name, CaseOutcome.INCONCLUSIVE, message, run.trace, place, is_open_run=True)
+        by_name[name] = ReportEntry(name, CaseOutcome.INCONCLUSIVE, message, run.trace, place, remedy=remedy)
     return tuple(by_name.values())
 
 

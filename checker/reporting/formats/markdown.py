@@ -132,10 +132,10 @@ def _warnings(cases: Sequence[ReportCase], limit: int) -> list[str]:
 
 def _section(case: ReportCase, entry: ReportEntry, limit: int) -> str:
     """Render a failure in at most `limit` characters: location, cause, diagram, command and trace."""
-    title, _, remedy = entry.message.partition("; ") if entry.is_open_run else (entry.message, "", "")
+    title = entry.message.removesuffix(f"; {entry.remedy}")
     parts = [f"#### {escape_markdown(truncate(title, _MAX_LABEL_CHARS))}"]
-    if remedy:
-        parts.append(f"To settle it: {escape_markdown(truncate(remedy, MAX_LINE_LENGTH))}")
+    if entry.remedy:
+        parts.append(f"To settle it: {escape_markdown(truncate(entry.remedy, MAX_LINE_LENGTH))}")
     if entry.place:
         parts.append(f"Source: {inline_code(truncate(f'{entry.place.file}:{entry.place.line}', _MAX_LABEL_CHARS))}.")
     why = _explain(case, entry)
