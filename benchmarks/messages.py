@@ -63,7 +63,7 @@ def measure(case: NetworkCase, messages: int | None, seconds: float) -> Row:
         "cached": False,
         "without": case.without,
     }
-    result = check(model, limits=Limits(seconds=seconds), **options)
+    result = check(model, limits=Limits(seconds=seconds), exactly=True, **options)
     usage = resource.getrusage(resource.RUSAGE_SELF)
     return {
         "protocol": case.protocol,

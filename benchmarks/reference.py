@@ -45,7 +45,7 @@ CASES: dict[str, tuple[Callable[[], Protocol], bool]] = {
 def measure(name: str) -> dict[str, Any]:
     """Run one case once."""
     make, symmetry = CASES[name]
-    result = check(make(), symmetry=symmetry, engine="reference")
+    result = check(make(), symmetry=symmetry, engine="reference", exactly=True)
     return {
         "verdict": result.verdict.value,
         "distinct": result.distinct_states,

@@ -50,7 +50,7 @@ class Thin(Protocol):
 
 def measure_run(protocol: Protocol, **options: Any) -> dict[str, float]:
     """Run a check in a subprocess and return its statistics. Byte counts are per state."""
-    [result] = run_forked(lambda: [check(protocol, **options)])
+    [result] = run_forked(lambda: [check(protocol, exactly=True, **options)])
     assert result.exhaustive, result.reason
     states, shards = result.distinct_states, result.usage.shards
     per_state = {name: sum(getattr(shard, name) for shard in shards) / states for name in ("sent", "disk", "spilled")}
@@ -91,7 +91,7 @@ def measure(cluster: str) -> dict[str, Runs]:
 
 
 def _warm(protocol: Protocol, symmetry: bool, scale: Scale | None) -> list[Result]:
-    return [check(protocol, symmetry=symmetry, scale=scale, threads=1, limits=Limits(seconds=10))]
+    return [check(protocol, symmetry=symmetry, scale=scale, threads=1, limits=Limits(seconds=10), exactly=True)]
 
 
 def check_invariance(cluster: str | None) -> None:
@@ -100,7 +100,10 @@ def check_invariance(cluster: str | None) -> None:
         protocol = bundled.model(**bundled.parameters)
         for any_messages in (False, True):
             options: dict[str, Any] = {"symmetry": True, "any_messages": any_messages, "limits": Limits(states=50_000)}
-            summaries = [_summarise(check(protocol, scale=Scale(cluster=cluster, shards=n), **options)) for n in SHARDS]
+            summaries = [
+                _summarise(check(protocol, scale=Scale(cluster=cluster, shards=n), exactly=True, **options))
+                for n in SHARDS
+            ]
             assert summaries == summaries[:1] * len(SHARDS), bundled.name
             print(bundled.name, "any" if any_messages else "bounded", *summaries[0][:4], flush=True)
 

@@ -101,8 +101,8 @@ def compare(name: str, runs: int) -> str:
 
 def compare_monitor(model: type[Protocol]) -> str:
     """Return a row with the states of both methods, for two clients and `operations=4`."""
-    listed = check(model(clients=2, operations=4), properties=["linearizable"], symmetry=True)
-    monitored = check(with_monitor(model)(clients=2, operations=4), properties=[MONITOR], symmetry=True)
+    listed = check(model(clients=2, operations=4), properties=["linearizable"], symmetry=True, exactly=True)
+    monitored = check(with_monitor(model)(clients=2, operations=4), properties=[MONITOR], symmetry=True, exactly=True)
     covered = "up to a counter of the model" if "operations" in monitored.cut else "any number"
     return f"| {model.__name__} | {listed.distinct_states:,} | {monitored.distinct_states:,} | {covered} |"
 

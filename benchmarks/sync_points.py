@@ -27,7 +27,7 @@ SEARCHES: dict[str, tuple[dict[str, int], dict[str, Any]]] = {
 def measure(protocol: Protocol, options: dict[str, Any]) -> tuple[int, float]:
     """Search a model and return its distinct states and the CPU seconds."""
     start = time.process_time()
-    result = check(protocol, threads=1, **options)
+    result = check(protocol, threads=1, exactly=True, **options)
     if result.verdict is not Verdict.HOLDS:
         raise SystemExit(f"{type(protocol).__name__} is {result.verdict.value}")
     return result.distinct_states, time.process_time() - start

@@ -133,9 +133,9 @@ EARLY, NEVER = Bracha.with_process(AmplifiesEarly), Bracha.with_process(NeverAmp
 
 
 def test_it_is_safe_and_total():
-    result = check(Bracha(values=1), recovery=True)
+    result = check(Bracha(values=1), recovery=True, exactly=True)
     assert (result.verdict, [each.goal for each in result.recovery]) == (Verdict.HOLDS, ["totality"])
-    assert check(Bracha()).distinct_states == 2341
+    assert check(Bracha(), exactly=True).distinct_states == 2341
 
 
 @pytest.mark.usefixtures("given_bounds")
@@ -146,5 +146,5 @@ def test_the_default_check_finds_that_one_forged_vote_is_amplified():
 
 
 def test_without_amplification_a_faulty_sender_leaves_a_node_behind():
-    violation = check(NEVER(values=1), recovery=True).violation
+    violation = check(NEVER(values=1), recovery=True, exactly=True).violation
     assert (violation.name, violation.kind, violation.trace.faulty) == ("totality", "stuck", ("nodes[0]",))

@@ -47,7 +47,7 @@ def question(kind: str, name: str) -> tuple[Protocol, list[str] | None]:
 
 def find_steps(kind: str, name: str) -> list[str]:
     protocol, properties = question(kind, name)
-    result = check(protocol, properties=properties, threads=1)
+    result = check(protocol, properties=properties, threads=1, exactly=True)
     assert result.violation, f"{name} has no violation"
     return list(label_trace(result.violation.trace))
 

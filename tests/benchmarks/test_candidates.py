@@ -38,7 +38,7 @@ def test_compiles(candidate: Any) -> None:
 @thin(sample=1)
 @pytest.mark.parametrize("candidate", parameters(*LONG))
 def test_result_matches_the_recorded_violation(candidate: Any) -> None:
-    result = check(load_candidate(candidate), symmetry=True)
+    result = check(load_candidate(candidate), symmetry=True, exactly=True)
     found = result.violation
     assert result.verdict.value == ("violated" if candidate.breaks else "holds")
     assert (found and found.name, found and found.length) == (candidate.breaks, candidate.length)

@@ -85,7 +85,7 @@ def test_each_twin_is_a_control_once():
 def test_a_violation_that_the_twin_shares_does_not_count_for_a_planted_bug():
     bug = BUGS["restated-lone-commit"]
     model, twin = bounds.load_arguments([bug.model]), bounds.load_arguments([bug.twin])
-    outcome = bounds.Outcome(None, check(model(nodes=1), engine="reference"))
+    outcome = bounds.Outcome(None, check(model(nodes=1), engine="reference", exactly=True))
     own = bounds.own_violation(bounds.BoundsCase(bug.name, "planted", [bug.model], original=twin), outcome)
     assert own.name == "commits_survive"
     assert bounds.own_violation(bounds.BoundsCase(bug.name, "planted", [bug.model], original=model), outcome) is None

@@ -46,7 +46,7 @@ def test_measures_a_named_size() -> None:
 
 
 def test_detects_a_count_mismatch() -> None:
-    result = check(Raft(servers=2, terms=1), symmetry=True, engine="reference")
+    result = check(Raft(servers=2, terms=1), symmetry=True, engine="reference", exactly=True)
     assert protocols.differs("size", "raft", "small", True, result)
     assert protocols.differs("mutant", "raft-forgets-vote", "", True, result)
 
@@ -62,7 +62,11 @@ def test_detects_an_original_that_is_violated_or_not_searched_deep_enough():
     mutant = MUTANTS["two-phase-commit-by-majority"]
     (title,) = (title for title, mutants in protocols.originals().items() if mutant in mutants)
     original = mutant.original(**mutant.parameters)
-    results = check(original), check(original, limits=Limits(depth=mutant.length)), check(mutant.instance())
+    results = (
+        check(original, exactly=True),
+        check(original, limits=Limits(depth=mutant.length), exactly=True),
+        check(mutant.instance(), exactly=True),
+    )
     assert [protocols.differs("original", title, "", False, result) for result in results] == [False, True, True]
 
 

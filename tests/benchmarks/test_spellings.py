@@ -32,7 +32,7 @@ def model(folder, source):
 )
 def test_a_deep_bug_is_found_after_a_rewrite(bug, rewrite, needed, tmp_path):
     protocol = model(tmp_path, respell(SOURCES[bug], rewrite))()
-    assert check(protocol, any_messages=True).verdict == "holds"
+    assert check(protocol, any_messages=True, exactly=True).verdict == "holds"
     result = check_for(protocol)
     assert result.verdict == "violated"
     assert needed.items() <= result.parameters.items()

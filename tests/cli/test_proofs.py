@@ -106,7 +106,9 @@ def test_failed_obligation_shows_its_counterexample(quorate, engine, snapshot):
 
 def test_initiation_failure_is_reported_first(quorate: Quorate, engine: StubEngine) -> None:
     def find(protocol: Protocol) -> Proof:
-        early = ObligationResult(INITIATION, Answer.NOT_INDUCTIVE, 0.1, trace=check(protocol).violations[0].trace)
+        early = ObligationResult(
+            INITIATION, Answer.NOT_INDUCTIVE, 0.1, trace=check(protocol, exactly=True).violations[0].trace
+        )
         return proof(*failed(protocol).outcomes, early)
 
     engine("prove", find)
@@ -337,7 +339,7 @@ def test_progress_of_a_search_is_in_steps() -> None:
 
 def bmc_result(protocol: Protocol, depth: int, **more: Any) -> checker.Result:
     """Return a result as `bmc` would: with a depth but no state counts."""
-    found = check(protocol)
+    found = check(protocol, exactly=True)
     none = {"distinct_states": 0, "generated_states": 0, "cut": {}, "warnings": (), "exhaustive": False}
     return replace(found, engine="symbolic", depth=depth, elapsed_seconds=0.5, **{**none, **more})
 

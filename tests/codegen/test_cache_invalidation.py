@@ -162,5 +162,8 @@ def test_different_models_have_different_keys(tmp_path: Path, monkeypatch: pytes
 
 def test_changed_base_class_invalidates_cache(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("QUORATE_CACHE_DIR", str(tmp_path / "cache"))
-    assert check(load(tmp_path, HEAD + CROWD).Drawn()).verdict is Verdict.HOLDS
-    assert check(load(tmp_path, HEAD + CROWD.replace("B(Process)", "B(A)")).Drawn()).verdict is Verdict.VIOLATED
+    assert check(load(tmp_path, HEAD + CROWD).Drawn(), exactly=True).verdict is Verdict.HOLDS
+    assert (
+        check(load(tmp_path, HEAD + CROWD.replace("B(Process)", "B(A)")).Drawn(), exactly=True).verdict
+        is Verdict.VIOLATED
+    )

@@ -116,9 +116,9 @@ def test_optimised_code_is_used_and_cached(folder: Path, monkeypatch: pytest.Mon
 
     monkeypatch.setattr(NativeProgram, "swap_code", swap)
     monkeypatch.setattr("quorate.checker.engines.native.running.BackgroundOptimiser", Finished)
-    first = check(DieHard())
+    first = check(DieHard(), exactly=True)
     assert kinds_in(folder) >= {"full", "quick"}
-    assert statistics_of(check(DieHard())) == statistics_of(first)
+    assert statistics_of(check(DieHard(), exactly=True)) == statistics_of(first)
     assert changed == [True]
 
 
@@ -133,7 +133,7 @@ def test_search_survives_optimiser_failure(folder: Path, monkeypatch: pytest.Mon
             super().__enter__()
             met.wait()
 
-    wanted = statistics_of(check(DieHard(), engine="reference"))
+    wanted = statistics_of(check(DieHard(), engine="reference", exactly=True))
     met, compile_ir = threading.Event(), CompilerProcess.compile_ir
 
     def doomed(compiler: CompilerProcess, module: str, optimise: Optimise) -> bytes:
@@ -144,7 +144,7 @@ def test_search_survives_optimiser_failure(folder: Path, monkeypatch: pytest.Mon
 
     monkeypatch.setattr("quorate.checker.engines.native.running.BackgroundOptimiser", Begun)
     monkeypatch.setattr(CompilerProcess, "compile_ir", doomed)
-    assert statistics_of(check(DieHard())) == wanted
+    assert statistics_of(check(DieHard(), exactly=True)) == wanted
     begun[0].join()
     assert kinds_in(folder) & {"full", "part", "quick"} == {"quick"}
 
@@ -152,7 +152,7 @@ def test_search_survives_optimiser_failure(folder: Path, monkeypatch: pytest.Mon
 def test_optimiser_thread_exits_with_search(monkeypatch: pytest.MonkeyPatch) -> None:
     # Concurrent parsing fails in Python 3.11.
     monkeypatch.setattr(tiering, "DELAY_SECONDS", 0)
-    check(DieHard())
+    check(DieHard(), exactly=True)
     assert [thread for thread in threading.enumerate() if isinstance(thread, BackgroundOptimiser)] == []
 
 

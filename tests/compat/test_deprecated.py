@@ -43,7 +43,7 @@ def load(tmp_path):
 
 
 def reach(model):
-    result = check(model(), properties=["unreached"], engine="reference")
+    result = check(model(), properties=["unreached"], engine="reference", exactly=True)
     return result.violation.length, result.distinct_states
 
 
@@ -198,12 +198,12 @@ class Model(Protocol):
     def answers(self) -> frozenset[tuple[Small, Small]]:
         return frozenset({(1, self.kept)})
 """
-    assert check(load(source).Model(), properties=[name], engine="reference").violation.length == 1
+    assert check(load(source).Model(), properties=[name], engine="reference", exactly=True).violation.length == 1
 
 
 def test_a_users_own_votes_safe_replaces_the_bundled_one(load):
     source = "class Model(Paxos):\n    @invariant\n    def votes_safe(self) -> bool:\n        return False"
-    assert check(load(source).Model(), engine="reference").violation.name == "votes_safe"
+    assert check(load(source).Model(), engine="reference", exactly=True).violation.name == "votes_safe"
 
 
 def test_old_replay_outcomes_mean_fixed():

@@ -16,7 +16,7 @@ def run(search, folder):
     if search == "simulation":
         return simulate(Deep(), walks=200, engine="native")
     scale = Scale(disk=folder) if "sharded" in search else None
-    return check(Deep(), engine="native", any_messages="unbounded" in search, scale=scale)
+    return check(Deep(), engine="native", any_messages="unbounded" in search, scale=scale, exactly=True)
 
 
 @pytest.mark.parametrize(

@@ -74,12 +74,12 @@ def test_one_node_with_a_key_holds_unless_it_forgets_or_has_a_peer():
 
 def test_a_node_without_answers_is_told_only_of_those():
     with pytest.raises(ModelError, match="report answers in"):
-        check(with_node(Register, function(RAFT))(), threads=1)
+        check(with_node(Register, function(RAFT))(), threads=1, exactly=True)
 
 
 def test_an_answer_to_no_operation_is_an_error():
     with pytest.raises(ModelError, match="answers operation 2, but has got only 1"):
-        check(with_node(Register, store(first=2))(nodes=1), threads=1)
+        check(with_node(Register, store(first=2))(nodes=1), threads=1, exactly=True)
 
 
 def is_linearizable(operations):
@@ -156,5 +156,7 @@ def test_an_external_client_that_never_responds_is_an_error():
         return {"sent": [], "fields": {"is_answered": len(history) > 1}, "hidden": 0}
 
     with pytest.raises(ModelError, match="none of its steps calls respond"):
-        check(with_node(Reads, reply)(), threads=1)
-    assert check(with_node(Reads.with_process(Responding), reply)(), threads=1).actions["nodes.finish"] > 0
+        check(with_node(Reads, reply)(), threads=1, exactly=True)
+    assert (
+        check(with_node(Reads.with_process(Responding), reply)(), threads=1, exactly=True).actions["nodes.finish"] > 0
+    )

@@ -48,7 +48,7 @@ def compare(seed):
         expected = search(system) if can_wrap(source, system) else None
         if expected is None or not expected[0]:
             return None
-        result = check(wrap(source, system, names[1]), go_on=True, threads=1)
+        result = check(wrap(source, system, names[1]), go_on=True, threads=1, exactly=True)
     finally:
         for name in names:
             sys.modules.pop(name, None)

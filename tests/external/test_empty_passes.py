@@ -75,7 +75,7 @@ def test_a_node_that_omits_something_is_inconclusive(edits, words):
 @pytest.mark.parametrize("options", [{"without": ["crash"]}, {"properties": ["log_terms"]}])
 @pytest.mark.parametrize("edit", [MUTE, NO_COMMIT])
 def test_a_selection_does_not_excuse_a_lack_of_progress(edit, options):
-    assert check(raft(edit)(nodes=2), threads=1, **options).verdict is Verdict.INCONCLUSIVE
+    assert check(raft(edit)(nodes=2), threads=1, exactly=True, **options).verdict is Verdict.INCONCLUSIVE
 
 
 class Strict(Voter):
@@ -97,11 +97,14 @@ class Demanding(Strict):
 
 def test_an_idle_input_is_a_warning_unless_its_effect_is_required():
     model = Election.with_process(Strict)
-    for result in check_for(election(model=model), threads=1), check(election(model=model, crashes=1), threads=1):
+    for result in (
+        check_for(election(model=model), threads=1),
+        check(election(model=model, crashes=1), threads=1, exactly=True),
+    ):
         assert result.verdict is Verdict.HOLDS
         assert '"crash" never' in result.warnings[0]
     assert "forget something" in check_for(election(model=Election.with_process(Demanding)), threads=1).reason
-    assert check(raft(NO_CRASH)(nodes=2, crashes=1), threads=1).verdict is Verdict.INCONCLUSIVE
+    assert check(raft(NO_CRASH)(nodes=2, crashes=1), threads=1, exactly=True).verdict is Verdict.INCONCLUSIVE
 
 
 class Needed(Unused):
@@ -133,7 +136,9 @@ class Mixed(Protocol):
 @pytest.mark.parametrize(("forgets", "verdict"), [(0, Verdict.INCONCLUSIVE), (1, Verdict.HOLDS)])
 def test_each_class_needs_its_own_effects(forgets, verdict):
     """The crash changes only `hidden`, and a later vote shows it."""
-    result = check(election((CRASH, f"            vote = None if me == {forgets} else vote"), model=Mixed), threads=1)
+    result = check(
+        election((CRASH, f"            vote = None if me == {forgets} else vote"), model=Mixed), threads=1, exactly=True
+    )
     assert result.verdict is verdict
     assert ('"crash" of Demanding never' in result.reason) == (verdict is Verdict.INCONCLUSIVE)
 
@@ -142,7 +147,7 @@ def test_each_class_needs_its_own_effects(forgets, verdict):
 def test_an_effect_counts_only_in_a_step_that_the_search_takes(capacity, is_pruned):
     floods = CRASH, '            sent = [{"to": me, "body": {"type": "Hello"}}] * 3'
     model = Election.with_process(Strict).with_network(Bag(capacity=capacity))
-    warnings = check(election(floods, model=model, crashes=1), threads=1).warnings
+    warnings = check(election(floods, model=model, crashes=1), threads=1, exactly=True).warnings
     assert any("every crash with an effect is pruned" in each for each in warnings) == is_pruned
 
 
@@ -156,16 +161,18 @@ def test_a_request_after_a_crash_has_a_new_value():
         "value})\n        self.heartbeat(); [each.update(unsynced=True) for each in self.outbox]",
     )
     wary = "index <= self.match_index[sender]:", "index <= self.match_index[sender] or index > len(self.log):"
-    result = check(raft(stays_leader, early, wary)(nodes=2, crashes=1), properties=["log_matching"], threads=1)
+    result = check(
+        raft(stays_leader, early, wary)(nodes=2, crashes=1), properties=["log_matching"], threads=1, exactly=True
+    )
     assert result.violation.name == "log_matching"
 
 
 def test_distinct_values_show_a_misplaced_entry_and_equal_ones_give_a_warning():
     newest = "entries=entries", 'entries=[{**each, "value": self.log[-1]["value"]} for each in entries]'
-    found = check(raft(newest)(nodes=2, entries=2), go_on=True, threads=1)
+    found = check(raft(newest)(nodes=2, entries=2), go_on=True, threads=1, exactly=True)
     assert found.properties["log_matching"] is Verdict.VIOLATED
     for edits in (VERSION_1, [('event["value"]', '"x"')]):
-        result = check(raft(newest, *edits)(nodes=2, entries=2), threads=1)
+        result = check(raft(newest, *edits)(nodes=2, entries=2), threads=1, exactly=True)
         assert result.verdict is Verdict.HOLDS
         assert result.warnings[0].startswith('every request has the value "x"')
 
@@ -186,7 +193,7 @@ class Small(Election.with_process(Sized)):
 
 def sized(size, name):
     edit = '{"won"', f'{{"size": {size} * (history[-1]["input"] == "crash"), "won"'
-    return check(election(edit, model=Small, crashes=1), properties=["one_winner", name], threads=1)
+    return check(election(edit, model=Small, crashes=1), properties=["one_winner", name], threads=1, exactly=True)
 
 
 @pytest.mark.parametrize("size", [3, 2**64 - 1])
@@ -221,7 +228,9 @@ def test_a_property_of_the_bound_itself_holds_but_a_wrapped_field_is_inconclusiv
 @pytest.mark.parametrize(("capacity", "verdict"), [("tries", Verdict.VIOLATED), (1, Verdict.INCONCLUSIVE)])
 def test_properties_see_a_step_that_the_network_prunes(capacity, verdict):
     boasts = CRASH, '            won, sent = True, [{"to": me, "body": {"type": "Boast"}}] * 9'
-    result = check(election(boasts, model=Election.with_network(Bag(capacity=capacity)), crashes=1), threads=1)
+    result = check(
+        election(boasts, model=Election.with_network(Bag(capacity=capacity)), crashes=1), threads=1, exactly=True
+    )
     assert result.verdict is verdict
     assert "one_winner" in result.reason
 
@@ -267,7 +276,7 @@ def test_a_property_sees_the_fields_however_it_reads_them(spelling):
             return type(self) is not type(protocol) or sum(map(has_won, self.voters)) <= 1
 
     protocol = election(ALWAYS_YES, model=Reflective)
-    assert check(protocol, threads=1).violation.name == "one_winner"
+    assert check(protocol, threads=1, exactly=True).violation.name == "one_winner"
 
 
 class PlainDefault(Voter):
@@ -276,7 +285,7 @@ class PlainDefault(Voter):
 
 def test_a_plain_value_in_the_class_does_not_hide_a_field():
     protocol = election(ALWAYS_YES, model=Unwitnessed.with_process(PlainDefault))
-    assert check(protocol, threads=1).violation.name == "one_winner"
+    assert check(protocol, threads=1, exactly=True).violation.name == "one_winner"
 
 
 def test_a_property_that_the_memo_misjudges_is_an_error():
@@ -286,7 +295,7 @@ def test_a_property_that_the_memo_misjudges_is_an_error():
             return sum(dict.get(vars(voter), "won", False) for voter in self.voters) <= 1
 
     with pytest.raises(ModelError, match="impure-property"):
-        check(election(ALWAYS_YES, model=Peeking), threads=1)
+        check(election(ALWAYS_YES, model=Peeking), threads=1, exactly=True)
 
 
 def test_a_property_that_raises_only_without_the_memo_is_an_error():
@@ -296,12 +305,14 @@ def test_a_property_that_raises_only_without_the_memo_is_an_error():
             return all(1 // dict.get(vars(voter), "won", True) for voter in self.voters)
 
     with pytest.raises(ModelError, match="impure-property"):
-        check(election(ALWAYS_YES, model=Peeking), threads=1)
+        check(election(ALWAYS_YES, model=Peeking), threads=1, exactly=True)
 
 
 @pytest.fixture(scope="module")
 def lost_entry():
-    return check(raft(ANY_LOG)(terms=2), properties=["leader_completeness"], threads=1).violation.trace.export("json")
+    return check(
+        raft(ANY_LOG)(terms=2), properties=["leader_completeness"], threads=1, exactly=True
+    ).violation.trace.export("json")
 
 
 LATER_SEND = "value})\n        self.heartbeat()", "value})"
@@ -346,7 +357,7 @@ def test_a_trace_outlives_a_change_of_version(lost_entry):
 
 def test_an_ignored_crash_fixes_nothing_even_without_a_key():
     forgets = RAFT_BUGS["forgets-vote"]
-    trace = check(raft(forgets)(crashes=1), threads=1).violation.trace.export("json")
+    trace = check(raft(forgets)(crashes=1), threads=1, exactly=True).violation.trace.export("json")
     assert replay(trace, raft(forgets, NO_CRASH, ('"hidden"', '"other"'))).outcome is Replay.STALE
 
 
@@ -364,7 +375,7 @@ class Unwitnessed(Protocol):
 
 def test_a_field_that_never_changes_is_noticed_without_a_witness():
     never_wins = election(ALWAYS_YES, ('"won": won', '"won": False'), model=Unwitnessed)
-    trace = check(election(ALWAYS_YES, model=Unwitnessed), threads=1).violation.trace.export("json")
+    trace = check(election(ALWAYS_YES, model=Unwitnessed), threads=1, exactly=True).violation.trace.export("json")
     assert "the field won never changes" in replay(trace, type(never_wins)).reason
     assert "the field won never changed" in check_for(never_wins, threads=1).warnings[0]
 
@@ -377,7 +388,7 @@ def test_a_field_that_only_the_bug_sets_is_a_warning():
     model = Election.with_process(Watched)
     reports = '{"won"', '{"cheated": False, "won"'
     cheats = '{"won"', '{"cheated": any(each.get("from", vote) != vote for each in history), "won"'
-    trace = check(election(ALWAYS_YES, cheats, model=model), threads=1).violation.trace.export("json")
+    trace = check(election(ALWAYS_YES, cheats, model=model), threads=1, exactly=True).violation.trace.export("json")
     replayed = replay(trace, type(election(reports, model=model)))
     assert (replayed.outcome, replayed.warnings) == (Replay.FIXED, ("the field cheated never changes",))
 
@@ -388,7 +399,7 @@ def test_nodes_that_start_outside_a_constraint_show_no_fix():
         def has_winner(self) -> bool:
             return any(voter.won for voter in self.voters)
 
-    trace = check(election(ALWAYS_YES), threads=1).violation.trace
+    trace = check(election(ALWAYS_YES), threads=1, exactly=True).violation.trace
     replayed = replay(trace, type(election(model=Decided)))
     assert replayed.outcome is Replay.STALE
     assert "the nodes start in a state" in replayed.reason

@@ -49,7 +49,7 @@ def test_the_fault_breaks_a_guarantee_in_an_ordinary_trace(quorate, model, bug, 
 
 def test_a_leader_may_send_entries_before_it_has_synced_them():
     plain, early = (
-        check(with_node(ExternalRaft, function(RAFT, *edits))(nodes=2, crashes=1), threads=1)
+        check(with_node(ExternalRaft, function(RAFT, *edits))(nodes=2, crashes=1), threads=1, exactly=True)
         for edits in ([], [unsynced("Append")])
     )
     assert (plain.verdict, early.verdict) == (Verdict.HOLDS, Verdict.HOLDS)
@@ -77,9 +77,9 @@ def numbering(accepts, resets):
 
 
 def test_both_ends_learn_of_every_loss_before_they_use_the_new_connection():
-    assert check(numbering(["disconnect"], ["disconnect", "crash"]), threads=1).verdict is Verdict.HOLDS
+    assert check(numbering(["disconnect"], ["disconnect", "crash"]), threads=1, exactly=True).verdict is Verdict.HOLDS
     for node in (numbering([], ["crash"]), numbering(["disconnect"], ["crash"])):
-        assert check(node, without=["crash"], threads=1).violation.kind == "assertion"
+        assert check(node, without=["crash"], threads=1, exactly=True).violation.kind == "assertion"
 
 
 @pytest.mark.slow

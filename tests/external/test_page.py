@@ -37,8 +37,11 @@ def test_the_example_request_gets_such_a_reply():
 def test_the_description_of_an_election_tells_the_nodes_apart(folder):
     Path("election.py").write_text(FILES["real_election.py"])
     model = load("election.py").model
-    assert check(with_node(model, function(RAFT))(), threads=1)
-    assert check(with_node(model, function(RAFT, RAFT_BUGS["votes-twice"]))(), threads=1).verdict is Verdict.VIOLATED
+    assert check(with_node(model, function(RAFT))(), threads=1, exactly=True)
+    assert (
+        check(with_node(model, function(RAFT, RAFT_BUGS["votes-twice"]))(), threads=1, exactly=True).verdict
+        is Verdict.VIOLATED
+    )
 
 
 def test_the_configuration_names_the_command(folder):
@@ -49,6 +52,6 @@ def test_the_configuration_names_the_command(folder):
 def test_the_paxos_example_holds_unless_it_ignores_accepted_values():
     example = Path(__file__).parents[2] / "adapters" / "paxos"
     model, source = load(str(example / "synod.py")).model, (example / "peer.py").read_text()
-    assert check(with_node(model, function(source))(crashes=1), threads=1)
+    assert check(with_node(model, function(source))(crashes=1), threads=1, exactly=True)
     ignoring = function(source, ("latest[1] if latest else ", ""))
-    assert check(with_node(model, ignoring)(), threads=1).violation.name == "agreement"
+    assert check(with_node(model, ignoring)(), threads=1, exactly=True).violation.name == "agreement"

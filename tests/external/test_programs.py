@@ -32,7 +32,7 @@ def on_ask(statement):
 
 def error_of(protocol):
     with pytest.raises(ModelError) as raised:
-        check(protocol, threads=1)
+        check(protocol, threads=1, exactly=True)
     return raised.value
 
 
@@ -136,7 +136,7 @@ def test_full_pipes_block_neither_side(tmp_path):
 @thin(sample=1)
 @pytest.mark.parametrize("ending", ['sys.exit("out of votes")', 'print("out of votes", file=sys.stderr); sys.exit(0)'])
 def test_an_exit_is_a_violation_with_the_standard_error(tmp_path, ending):
-    violation = check(program_of(tmp_path, on_ask(ending)), threads=1).violation
+    violation = check(program_of(tmp_path, on_ask(ending)), threads=1, exactly=True).violation
     assert (violation.kind, violation.length) == ("assertion", 2)
     assert "out of votes" in violation.trace.export("json")
 
@@ -171,7 +171,7 @@ with open({str(pids)!r}, "a") as file:
 @thin(sample=1)
 @pytest.mark.parametrize("threads", [1, 2])
 def test_no_process_outlives_a_check(tmp_path, threads):
-    result = check(program_of(tmp_path, with_child(tmp_path / "pids")), threads=threads)
+    result = check(program_of(tmp_path, with_child(tmp_path / "pids")), threads=threads, exactly=True)
     assert result.verdict is Verdict.HOLDS
     wait_until(lambda: not any(is_running(int(pid)) for pid in (tmp_path / "pids").read_text().split()))
 
@@ -207,7 +207,7 @@ def test_requests_and_replies_match_the_schema(version):
         seen.append((inputs, {**plain(history), "resume": True, "version": version}))
         return seen[-1][1]
 
-    check(with_node(ExternalRaft, node)(), never="any(node.commit for node in self.nodes)", threads=1)
+    check(with_node(ExternalRaft, node)(), never="any(node.commit for node in self.nodes)", threads=1, exactly=True)
     for inputs, answer in {
         (inputs[0]["input"], inputs[-1]["input"]): (inputs, answer) for inputs, answer in seen
     }.values():
@@ -278,14 +278,14 @@ def test_an_unsynced_mark_keeps_the_order_of_a_connection():
 def test_blank_lines_a_byte_order_mark_and_whole_floats_are_accepted(tmp_path):
     odd = 'sys.stdout.buffer.write(b"\\xef\\xbb\\xbf" + json.dumps(reply(json.loads(line))).encode() + b"\\r\\n\\r\\n")'
     floats = ('"to": 1 - me', '"to": 1.0 - me'), ('"hidden"', '"version": 1.0, "hidden"')
-    assert check(program_of(tmp_path, (PRINT, f"{odd}; sys.stdout.flush()"), *floats), threads=1)
+    assert check(program_of(tmp_path, (PRINT, f"{odd}; sys.stdout.flush()"), *floats), threads=1, exactly=True)
 
 
 @thin(sample=1)
 @pytest.mark.parametrize("threads", [1, 2])
 @pytest.mark.parametrize("delay", ["sys.stdin.read()", "while True: print(flush=True)"])
 def test_the_time_limit_holds_while_a_reply_is_awaited(tmp_path, threads, delay):
-    result = check(program_of(tmp_path, on_ask(delay)), limits=Limits(seconds=1), threads=threads)
+    result = check(program_of(tmp_path, on_ask(delay)), limits=Limits(seconds=1), threads=threads, exactly=True)
     assert (result.verdict, result.stop_reason) == (Verdict.INCONCLUSIVE, StopReason.TIME)
 
 
@@ -300,6 +300,8 @@ def test_endless_messages_end_the_search_but_not_the_walks():
 @pytest.mark.parametrize("member", ["TEXT: 1", '"a": {TEXT: 1}', '"a": {"type": "A", "fields": {TEXT: 1}}'])
 def test_the_names_in_a_message_stay_text(member):
     body = '{"type": "Ask", ' + member.replace("TEXT", r'"\x1b[31m\n"') + "}"
-    text = check(election(ALWAYS_YES, ('{"type": "Ask"}', body)), threads=1).violation.trace.export("text")
+    text = check(election(ALWAYS_YES, ('{"type": "Ask"}', body)), threads=1, exactly=True).violation.trace.export(
+        "text"
+    )
     assert r"\x1b[31m\n" in text
     assert "\x1b" not in text

@@ -45,7 +45,7 @@ def sometimes(rare, *edits):
 @pytest.mark.parametrize("first_run", [SEARCH, WALKS, ROUNDS], ids=["search", "walks", "rounds"], indirect=True)
 @pytest.mark.parametrize("numbers", [{0}, {0, 1}, {2}, {5}])
 def test_a_rare_reply_is_shown_and_never_passes_once_it_is_seen(numbers):
-    result = check(sometimes(numbers.__contains__), threads=1)
+    result = check(sometimes(numbers.__contains__), threads=1, exactly=True)
     assert result.verdict is Verdict.INCONCLUSIVE
     assert "did not repeat its reply" in result.reason
     assert all(words in result.warnings[0] for words in ('"yes":true', '"yes":false', "the request was"))
@@ -53,7 +53,7 @@ def test_a_rare_reply_is_shown_and_never_passes_once_it_is_seen(numbers):
 
 def test_frequent_differences_are_an_error():
     with pytest.raises(ModelError, match="nondeterministic-node"):
-        check(sometimes(lambda number: number % 3 == 0), threads=1)
+        check(sometimes(lambda number: number % 3 == 0), threads=1, exactly=True)
 
 
 def test_a_bug_is_still_found_after_a_rare_reply():
@@ -65,7 +65,7 @@ def test_a_bug_is_still_found_after_a_rare_reply():
             answer["sent"] = [{"to": 1 - history[0]["node"], "body": {"type": "Ask", "hurried": True}}]
         return answer
 
-    assert check(with_node(Election, reply)(), threads=1).violation.name == "one_winner"
+    assert check(with_node(Election, reply)(), threads=1, exactly=True).violation.name == "one_winner"
 
 
 def once(marker, statement):
@@ -79,7 +79,9 @@ def once(marker, statement):
 def test_the_log_of_the_node_comes_with_a_rare_reply(tmp_path):
     edits = once(tmp_path / "seen", 'sent[0]["body"]["yes"] = True')
     logs = "    for line in sys.stdin:", '    print("two goroutines", file=sys.stderr)\n    for line in sys.stdin:'
-    result = check(with_node(Election, command(tmp_path / "node.py", ELECTION, *edits, logs))(), threads=1)
+    result = check(
+        with_node(Election, command(tmp_path / "node.py", ELECTION, *edits, logs))(), threads=1, exactly=True
+    )
     assert result.verdict is Verdict.INCONCLUSIVE
     assert "two goroutines" in result.warnings[0]
 
@@ -87,7 +89,7 @@ def test_the_log_of_the_node_comes_with_a_rare_reply(tmp_path):
 def test_a_panic_that_does_not_repeat_is_an_error_with_its_log(tmp_path):
     edits = once(tmp_path / "seen", 'sys.exit("concurrent map writes")')
     with pytest.raises(ModelError, match="concurrent map writes"):
-        check(with_node(Election, command(tmp_path / "node.py", ELECTION, *edits))(), threads=1)
+        check(with_node(Election, command(tmp_path / "node.py", ELECTION, *edits))(), threads=1, exactly=True)
 
 
 def test_slots_that_share_a_node_are_an_error_at_the_first_difference(monkeypatch):

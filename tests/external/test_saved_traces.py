@@ -30,7 +30,7 @@ NEW_ROUND = [
 
 @pytest.fixture(scope="module")
 def saved():
-    return check(election(ALWAYS_YES), threads=1).violation.trace.export("json")
+    return check(election(ALWAYS_YES), threads=1, exactly=True).violation.trace.export("json")
 
 
 def outcome(trace, *edits):
@@ -54,14 +54,14 @@ def test_a_trace_that_renamed_messages_do_not_reproduce_is_stale(saved, edits):
 
 def test_a_panic_is_reproduced_after_a_renaming_and_fixed_without_it():
     panics = ('won = won or each["body"]["yes"]', "1 / 0")
-    trace = check(election(panics), threads=1).violation.trace.export("json")
+    trace = check(election(panics), threads=1, exactly=True).violation.trace.export("json")
     assert [outcome(trace, panics, *RENAMED), outcome(trace)] == [Replay.REPRODUCED, Replay.FIXED]
 
 
 def test_a_trace_with_an_input_that_the_node_now_declines_is_stale():
     panics = ('elif kind == "crash":\n            pass', 'elif kind == "resign":\n            1 / 0')
     opts_in = (RETURN, f'    answer["inputs"] = ["resign"]; answer["fields"]["resigned"] = False\n{RETURN}')
-    trace = check(election(panics, opts_in), threads=1).violation.trace.export("json")
+    trace = check(election(panics, opts_in), threads=1, exactly=True).violation.trace.export("json")
     assert [outcome(trace, panics), outcome(trace, opts_in)] == [Replay.STALE, Replay.FIXED]
 
 
@@ -70,7 +70,7 @@ def test_a_trace_with_an_input_that_the_node_now_declines_is_stale():
 )
 def test_any_body_survives_a_trace_file(body):
     node = [('{"type": "Ask"}', body), ('each["body"]["type"] if', "1 / 0 if")]
-    trace = check(election(*node), threads=1).violation.trace
+    trace = check(election(*node), threads=1, exactly=True).violation.trace
     assert outcome(trace.export("json"), *node) is Replay.REPRODUCED
 
 
@@ -170,8 +170,8 @@ def test_a_node_always_counts_as_changed(folder):
 @pytest.mark.slow
 def test_a_rebuilt_program_runs_again(tmp_path, saved):
     model = with_node(Election, command(tmp_path / "node.py", ELECTION))
-    assert check(model(), threads=1)
+    assert check(model(), threads=1, exactly=True)
     assert replay(saved, model).outcome is Replay.FIXED
     command(tmp_path / "node.py", ELECTION, ALWAYS_YES)
-    assert check(model(), threads=1).violation
+    assert check(model(), threads=1, exactly=True).violation
     assert replay(saved, model).outcome is Replay.REPRODUCED

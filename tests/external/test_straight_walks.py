@@ -201,4 +201,4 @@ def test_nodes_with_clocks_cannot_lose_their_disks():
         faults = (LostDisk(times="crashes"),)
 
     with pytest.raises(ModelError, match="the nodes have clocks"):
-        check(with_node(Losing, lease_node())())
+        check(with_node(Losing, lease_node())(), exactly=True)

@@ -81,9 +81,9 @@ def test_walks_find_a_bug_beyond_the_searches_unless_the_bound_is_given(monkeypa
 
 
 def test_exact_bounds_are_kept_and_the_pass_says_so():
-    result = check(election(FORGETS), threads=1)
+    result = check(election(FORGETS), threads=1, exactly=True)
     assert (result.verdict, result.coverage, len(result.warnings)) == (Verdict.HOLDS, None, 1)
-    assert check(election(FORGETS, crashes=2), threads=1).verdict is Verdict.VIOLATED
+    assert check(election(FORGETS, crashes=2), threads=1, exactly=True).verdict is Verdict.VIOLATED
 
 
 @pytest.mark.parametrize("drop", ["True", "won"])
@@ -122,7 +122,7 @@ def test_a_node_that_makes_no_progress_does_not_pass(edit):
 
 @pytest.mark.parametrize("limits", [Limits(states=2), Limits(depth=2)])
 def test_a_limit_is_inconclusive(limits):
-    assert check(election(), limits=limits, threads=1).verdict is Verdict.INCONCLUSIVE
+    assert check(election(), limits=limits, threads=1, exactly=True).verdict is Verdict.INCONCLUSIVE
 
 
 def test_an_incomplete_key_shows_two_histories_with_different_replies():
@@ -199,7 +199,10 @@ COUNTS_ANSWERS = [
     [(Fifo(loses=True), Verdict.HOLDS), (Bag(), Verdict.HOLDS), (Bag(duplicates=2), Verdict.VIOLATED)],
 )
 def test_only_the_declared_network_repeats_messages(network, verdict):
-    assert check(election(*COUNTS_ANSWERS, model=Election.with_network(network)), threads=1).verdict is verdict
+    assert (
+        check(election(*COUNTS_ANSWERS, model=Election.with_network(network)), threads=1, exactly=True).verdict
+        is verdict
+    )
 
 
 def resuming_election(slots):
@@ -226,9 +229,9 @@ def test_jobs_that_take_turns_at_one_function_do_not_resume_each_others_nodes():
 
 
 def test_resumed_slots_give_the_same_search():
-    result = check(resuming_election({}), threads=2)
+    result = check(resuming_election({}), threads=2, exactly=True)
     assert result
-    assert result.distinct_states == check(election(crashes=1), threads=1).distinct_states
+    assert result.distinct_states == check(election(crashes=1), threads=1, exactly=True).distinct_states
 
 
 class WithImplementation(Voter):
@@ -277,9 +280,9 @@ class StaysDown(Election):
 
 
 def test_a_lost_disk_empties_the_history_and_a_node_can_stay_down():
-    assert check(election(model=LosesDisks, crashes=2), threads=1).violation.name == "one_winner"
-    assert check(election(FORGETS, model=StaysDown, crashes=1), threads=1)
-    result = check(election(FORGETS, model=StaysDown, crashes=2), go_on=True, threads=1)
+    assert check(election(model=LosesDisks, crashes=2), threads=1, exactly=True).violation.name == "one_winner"
+    assert check(election(FORGETS, model=StaysDown, crashes=1), threads=1, exactly=True)
+    result = check(election(FORGETS, model=StaysDown, crashes=2), go_on=True, threads=1, exactly=True)
     assert [each.name for each in result.violations] == ["one_is_up"]
 
 

@@ -173,17 +173,17 @@ def test_set_of_members_is_tried_in_every_order_if_no_other_state_has_it(step, t
     model = disks(tmp_path, step)
     assert compile_model(model).reorderings
     with pytest.raises(ModelFailed, match="IndexError"):
-        check(model(), engine="reference")
+        check(model(), engine="reference", exactly=True)
 
 
 def test_assertion_after_a_guard_is_found_with_symmetry(tmp_path):
-    assert check(disks(tmp_path, GUARD_THEN_ASSERTION)(), engine="reference", symmetry=True).violations
+    assert check(disks(tmp_path, GUARD_THEN_ASSERTION)(), engine="reference", symmetry=True, exactly=True).violations
 
 
 def test_step_that_fails_only_in_an_image_fails_the_self_check(tmp_path, monkeypatch):
     monkeypatch.setattr("quorate.checker.frontend.checks.hidden_failures.find_skips", lambda program, **options: [])
     with pytest.raises(NotSymmetric):
-        check(disks(tmp_path, GUARD_THEN_ASSERTION)(), engine="reference", symmetry=True)
+        check(disks(tmp_path, GUARD_THEN_ASSERTION)(), engine="reference", symmetry=True, exactly=True)
 
 
 GUESTS = """

@@ -168,7 +168,7 @@ def test_a_changed_input_is_translated_again(project, translated, parts):
 @pytest.mark.parametrize("case", ["imported helper", "data file", "alias in a method", "patched method"])
 def test_a_changed_input_changes_the_verdict(project, case):
     models = (project.load(value, **CACHED[case]).Model for value in (2, 2, 3, 2))
-    violated = [check(model(), engine="native").verdict is Verdict.VIOLATED for model in models]
+    violated = [check(model(), engine="native", exactly=True).verdict is Verdict.VIOLATED for model in models]
     assert violated == [False, False, True, False]
 
 
@@ -240,9 +240,9 @@ def test_a_stored_program_refers_to_the_new_classes_and_gives_the_same_facts_and
         "bottom": "    network = Bag()\n    @invariant\n    def few(self) -> bool: return len(self.sent(M)) < 2",
         "limit": "2",
     }
-    first = check(project.load(**parts).Model(), engine="reference", symmetry=True)
+    first = check(project.load(**parts).Model(), engine="reference", symmetry=True, exactly=True)
     model = project.load(**parts).Model
-    second = check(model(), engine="reference", symmetry=True)
+    second = check(model(), engine="reference", symmetry=True, exactly=True)
     assert translated.call_count == 1
     assert (second.verdict, second.distinct_states, second.warnings) == (
         first.verdict,
@@ -255,16 +255,16 @@ def test_a_stored_program_refers_to_the_new_classes_and_gives_the_same_facts_and
 
 
 def test_a_check_without_the_cache_neither_reads_nor_writes_it(project, translated):
-    check(project.load(limit="2").Model(), engine="reference", cached=False)
+    check(project.load(limit="2").Model(), engine="reference", cached=False, exactly=True)
     assert not project.entries
-    check(project.load(limit="2").Model(), engine="reference")
+    check(project.load(limit="2").Model(), engine="reference", exactly=True)
     assert len(project.entries) == 1
-    check(project.load(limit="2").Model(), engine="reference", cached=False)
+    check(project.load(limit="2").Model(), engine="reference", cached=False, exactly=True)
     assert translated.call_count == 3
 
 
 def test_shrinking_without_the_cache_writes_nothing(project):
-    found = check(project.load().Model(), engine="reference", cached=False).violation
+    found = check(project.load().Model(), engine="reference", cached=False, exactly=True).violation
     translations._recent.clear()
     assert shrink(found, cached=False).length == 3
     assert not (project.folder / "cache").exists()

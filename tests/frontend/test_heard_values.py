@@ -69,8 +69,8 @@ def model(folder, body):
 )
 def test_nobody_has_sent_a_message_with_none_in_a_field(guard, can_finish, tmp_path):
     protocol = model(tmp_path, f"require({guard})")()
-    assert bool(check(protocol, engine="reference").violations) == can_finish
-    assert bool(check(protocol, engine="native").violations) == can_finish
+    assert bool(check(protocol, engine="reference", exactly=True).violations) == can_finish
+    assert bool(check(protocol, engine="native", exactly=True).violations) == can_finish
     assert bool(bmc(protocol, depth=1).violations) == can_finish
 
 
@@ -102,7 +102,7 @@ def test_a_guard_that_more_messages_can_break_is_refused(body, code, tmp_path):
 )
 def test_a_pattern_may_narrow_an_optional_union(test, tmp_path):
     body = f"require(heard(self, Offer, where=lambda m: {test} and m.content.bit > 0))"
-    assert check(model(tmp_path, body)(), engine="reference").violations
+    assert check(model(tmp_path, body)(), engine="reference", exactly=True).violations
 
 
 def test_z3_is_inconclusive_about_none_in_a_message_that_was_built_earlier(tmp_path):

@@ -27,14 +27,14 @@ def with_invariant(body):
 
 @pytest.mark.parametrize("engine", ENGINES)
 def test_raised_assertion_error_is_a_violation(engine, tmp_path):
-    result = check(load(tmp_path, source_of(RAISING.format("AssertionError"))).Model(), engine=engine)
+    result = check(load(tmp_path, source_of(RAISING.format("AssertionError"))).Model(), engine=engine, exactly=True)
     assert [(each.kind, each.length) for each in result.violations] == [("assertion", 2)]
 
 
 @pytest.mark.parametrize("engine", ENGINES)
 def test_other_exception_is_a_model_error_at_its_line(engine, tmp_path):
     with pytest.raises(ModelFailed) as raised:
-        check(load(tmp_path, source_of(RAISING.format("ValueError"))).Model(), engine=engine)
+        check(load(tmp_path, source_of(RAISING.format("ValueError"))).Model(), engine=engine, exactly=True)
     assert "raise ValueError" in raised.value.place.source()
     assert "reached 2" in str(raised.value)
     assert raised.value.trace.length == 2
@@ -59,6 +59,6 @@ def test_combinations_keep_symmetry_only_if_the_items_are_treated_alike(body, is
 @pytest.mark.parametrize("engine", ENGINES)
 def test_symmetric_search_finds_a_violation_among_combinations(engine, tmp_path):
     body = "all(a.small + b.small + c.small < 5 for a, b, c in combinations(self.nodes, 3))"
-    result = check(load(tmp_path, with_invariant(body)).Model(nodes=4), engine=engine, symmetry=True)
+    result = check(load(tmp_path, with_invariant(body)).Model(nodes=4), engine=engine, symmetry=True, exactly=True)
     assert result.symmetry == ("nodes",)
     assert [each.length for each in result.violations] == [5]

@@ -49,4 +49,4 @@ def test_the_failure_is_found(decorator, rest, is_in_process, engine, tmp_path):
     method = f"    {decorator}\n    def added{rest}"
     parts = {"process": method, "protocol": ""} if is_in_process else {"process": "", "protocol": method}
     with pytest.raises(ModelFailed, match="IndexError"):
-        check(load(tmp_path, SOURCE.format(**parts)).Model(), engine=engine)
+        check(load(tmp_path, SOURCE.format(**parts)).Model(), engine=engine, exactly=True)

@@ -173,7 +173,7 @@ def test_restart_counts_as_used_but_undecorated_method_does_not() -> None:
 @pytest.mark.parametrize("ended", [KeyboardInterrupt(), LimitExceeded(Stop.at_time(1))])
 def test_run_stopped_before_the_first_state_still_warns(ended: BaseException, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("quorate.checker.strategies.exhaustive.run_natively", Mock(side_effect=ended))
-    result = check(Hosts(), deadlock=True)
+    result = check(Hosts(), deadlock=True, exactly=True)
     assert (result.verdict, result.distinct_states) == (Verdict.INCONCLUSIVE, 0)
     assert any("Rebooted.forgotten " in warning for warning in result.warnings)
 

@@ -89,7 +89,7 @@ def test_a_file_that_is_rewritten_and_restored_keeps_its_verdicts(seeds, tmp_pat
     for seed in (*seeds, *seeds):
         case = Case(generate(seed), tmp_path)
         with suppress(ModelError, ModelFailed):
-            result = check(case.model(), limits=Limits(states=600))
+            result = check(case.model(), limits=Limits(states=600), exactly=True)
             case.confirm(result)
             case.confirm_count(result)
             decided += result.exhaustive or bool(result.violations)

@@ -85,7 +85,9 @@ def test_a_check_finds_a_failure_that_no_state_has_with_all_its_messages(guard, 
     """Both notes are sent in one step, so only a process that has received the second alone gets to the lookup."""
     for each in ("auto", "reference"):
         with pytest.raises(ModelFailed, match="IndexError"):
-            check(load(tmp_path, SOURCE.format(guard=guard)).Model(), engine=each)
-    result = check(load(tmp_path, SOURCE.format(guard=guard).replace("durable(-2)", "durable(-1)")).Model())
+            check(load(tmp_path, SOURCE.format(guard=guard)).Model(), engine=each, exactly=True)
+    result = check(
+        load(tmp_path, SOURCE.format(guard=guard).replace("durable(-2)", "durable(-1)")).Model(), exactly=True
+    )
     assert (result.verdict, result.engine) == ("holds", engine)
     assert any("fewer messages" in each for each in result.warnings) == (engine == "reference")

@@ -62,7 +62,7 @@ BROKEN: list[tuple[str, Protocol, int]] = [
     ("name", "protocol", "steps"), BROKEN, ids=[f"{name}-{type(protocol).__name__}" for name, protocol, _ in BROKEN]
 )
 def test_property_is_violated_at_the_expected_depth(name: str, protocol: Protocol, steps: int) -> None:
-    result = check(protocol, properties=[name], symmetry=True)
+    result = check(protocol, properties=[name], symmetry=True, exactly=True)
     assert result.verdict is Verdict.VIOLATED
     assert result.violation
     assert (result.violation.name, result.violation.length) == (name, steps)
@@ -87,10 +87,10 @@ def test_every_property_has_a_witness_a_summary_and_a_source() -> None:
 
 
 def test_property_is_vacuous_if_nothing_is_decided() -> None:
-    result = check(NoDecision())
+    result = check(NoDecision(), exactly=True)
     inconclusive = dict.fromkeys(["decisions_agree", "decision_stable"], Verdict.INCONCLUSIVE)
     assert (result.verdict, result.properties) == (Verdict.INCONCLUSIVE, inconclusive)
 
 
 def test_a_property_that_fails_is_not_vacuous() -> None:
-    assert not check(UnstableDecision()).warnings
+    assert not check(UnstableDecision(), exactly=True).warnings

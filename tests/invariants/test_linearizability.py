@@ -87,6 +87,6 @@ def test_replicated_register_is_linearizable() -> None:
 @thin("abd-takes-half")
 @pytest.mark.parametrize("name", ["abd-only-reads", "abd-takes-half"])
 def test_stale_read_is_a_violation(name: str) -> None:
-    result = check(MUTANTS[name].instance(), properties=["linearizable_register"], symmetry=True)
+    result = check(MUTANTS[name].instance(), properties=["linearizable_register"], symmetry=True, exactly=True)
     assert result.violation
     assert result.violation.length == MUTANTS[name].length

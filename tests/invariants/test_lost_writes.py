@@ -77,7 +77,9 @@ def test_rule_still_applies_to_an_ordinary_crash():
     class Both(Raft):
         faults: Faults = (Crash(), RestoredDisk())
 
-    result = check(Both.with_process(ForgetsVote)(servers=2), properties=["vote_once"], engine="reference")
+    result = check(
+        Both.with_process(ForgetsVote)(servers=2), properties=["vote_once"], engine="reference", exactly=True
+    )
     assert [moment.step.name for moment in result.violation.trace.moments[1:]] == ["timeout", "crash"]
 
 

@@ -21,6 +21,6 @@ CASES = [
 @thin(sample=1)
 @pytest.mark.parametrize(("mutant", "name", "bindings"), CASES, ids=[name for _, name, _ in CASES])
 def test_violation_names_the_offending_values(mutant: str, name: str, bindings: dict[str, str]) -> None:
-    result = check(MUTANTS[mutant].instance(), properties=[name], symmetry=True)
+    result = check(MUTANTS[mutant].instance(), properties=[name], symmetry=True, exactly=True)
     assert result.violation
     assert bindings.items() <= dict(result.violation.trace.why[0].bindings).items()

@@ -41,7 +41,9 @@ def test_an_abandoned_operation_stays_pending():
 
 def test_machine_code_agrees_with_python_on_every_history():
     model = Anything(operations=2)
-    reference, native = (check(model, engine=name, go_on=True, symmetry=True) for name in ("reference", "native"))
+    reference, native = (
+        check(model, engine=name, go_on=True, symmetry=True, exactly=True) for name in ("reference", "native")
+    )
     assert (native.distinct_states, native.symmetry) == (reference.distinct_states, ("callers",))
     lengths = {violation.name: violation.trace.length for violation in native.violations}
     assert lengths == {violation.name: violation.trace.length for violation in reference.violations}
@@ -49,7 +51,7 @@ def test_machine_code_agrees_with_python_on_every_history():
 
 
 def test_a_violation_can_be_pickled_and_exported():
-    trace = check(Anything(), properties=["read_your_writes"]).violation.trace
+    trace = check(Anything(), properties=["read_your_writes"], exactly=True).violation.trace
     state = trace.moments[-1].state
     assert pickle.loads(pickle.dumps(state.shared)) == state.shared
     events = json.loads(trace.export("history-json"))
@@ -62,7 +64,7 @@ def test_two_invocations_in_one_step_fail_an_assertion():
             self.invoke("write", value, "x")
             self.invoke("write", value, "y")
 
-    result = check(Anything.with_process(Hasty)(callers=1, operations=2), engine="reference", go_on=True)
+    result = check(Anything.with_process(Hasty)(callers=1, operations=2), engine="reference", go_on=True, exactly=True)
     assert "assertion" in {violation.kind for violation in result.violations}
 
 
@@ -83,7 +85,7 @@ class NeverAcknowledged(ClientHistory[Forgetful]):
 
 
 def test_a_history_without_an_acknowledged_write_is_no_pass():
-    assert check(NeverAcknowledged()).verdict == "inconclusive"
+    assert check(NeverAcknowledged(), exactly=True).verdict == "inconclusive"
 
 
 @pytest.mark.parametrize("prop", [linearizable, linearizable_register])

@@ -195,7 +195,7 @@ def test_a_decorated_helper_that_nothing_calls_is_reported(decorator, tmp_path):
 @pytest.mark.parametrize(
     "command",
     [
-        lambda protocol: check(protocol),
+        lambda protocol: check(protocol, exactly=True),
         lambda protocol: check(protocol, exactly=True, engine="native"),
         lambda protocol: simulate(protocol, walks=1),
         lambda protocol: bmc(protocol, depth=1),

@@ -151,7 +151,7 @@ class Looking(Quorums):
 
 
 def test_constraint_that_reads_state_is_rejected() -> None:
-    assert catch_error(lambda: check(Looking())).code == "fits-of-state"
+    assert catch_error(lambda: check(Looking(), exactly=True)).code == "fits-of-state"
 
 
 @pytest.mark.parametrize(

@@ -132,9 +132,9 @@ def test_proof_classes_extend_a_model_without_changing_it(model: type[Protocol])
     assert (proof_ghosts(cls), proof_ghosts(Later), proof_ghosts(model)) == ({"seen"}, {"seen"}, set())
     lemmas = compile_model(cls).lemmas
     assert [(each.name, each.premises) for each in lemmas] == [("recorded", ()), ("anything_seen", ("recorded",))]
-    with_ghosts = check(cls(top=2), properties=["recorded", "anything_seen"], engine="reference")
+    with_ghosts = check(cls(top=2), properties=["recorded", "anything_seen"], engine="reference", exactly=True)
     assert with_ghosts.verdict is Verdict.HOLDS
-    assert check(model(top=2), engine="reference").distinct_states < with_ghosts.distinct_states
+    assert check(model(top=2), engine="reference", exactly=True).distinct_states < with_ghosts.distinct_states
 
 
 def test_a_proof_never_replaces_a_member_of_the_model() -> None:
@@ -185,7 +185,7 @@ def test_generated_lemmas_compile_run_and_pickle() -> None:
     assert cls is type(pickle.loads(pickle.dumps(cls())))
     assert proof_ghosts(cls) == {"moved"}
     assert compile_model(cls).lemmas[0].place.source().strip() == "def nobody_moves(self) -> bool:"
-    assert check(cls(top=2), properties=["nobody_moves"], engine="reference").violation.trace.length == 1
+    assert check(cls(top=2), properties=["nobody_moves"], engine="reference", exactly=True).violation.trace.length == 1
     for invalid in ("def (", "@action\ndef go(self) -> None:\n    pass", "@unknown\ndef go(self): pass"):
         with raises_code("bad-proof"):
             with_lemmas(Counters, invalid, {})

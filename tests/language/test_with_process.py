@@ -63,7 +63,7 @@ def test_result_compiles_like_a_handwritten_subclass() -> None:
 
 
 def test_trace_names_the_substituted_process() -> None:
-    result = check(Raft.with_process(Forgetful)(servers=2, terms=1, crashes=1), properties=["vote_once"])
+    result = check(Raft.with_process(Forgetful)(servers=2, terms=1, crashes=1), properties=["vote_once"], exactly=True)
     assert result.violation is not None
     assert result.violation.trace.name == f"quorate.models.raft.raft:Raft --with {__name__}:Forgetful"
 

@@ -36,9 +36,9 @@ def test_the_kind_follows_from_the_code_unless_it_is_declared(edits, kind, deriv
 
 
 ENGINES = {
-    "reference": lambda protocol: check(protocol, engine="reference"),
-    "native": lambda protocol: check(protocol, engine="native"),
-    "shards": lambda protocol: check(protocol, scale=Scale(shards=2)),
+    "reference": lambda protocol: check(protocol, engine="reference", exactly=True),
+    "native": lambda protocol: check(protocol, engine="native", exactly=True),
+    "shards": lambda protocol: check(protocol, scale=Scale(shards=2), exactly=True),
     "walks": simulate,
     "automatic": check_for,
     "bmc": lambda protocol: bmc(protocol, depth=4),
@@ -58,7 +58,7 @@ def test_a_limit_that_only_raised_bounds_exceed_fails_too(build, a_few_bounds):
     cars = add("cars: int = 2", 'arrived: Annotated[int, Range(0, "cars")] = shared(0)')
     counts = "require(self.parked <= self.spaces)", "require(self.arrived < self.cars); self.arrived += 1"
     model = build(CAR_PARK, AS_LIMIT, UNOBSERVED, cars, counts)
-    assert check(model())
+    assert check(model(), exactly=True)
     with pytest.raises(ModelFailed, match=r"with cars=\d"):
         check_for(model())
 
@@ -80,8 +80,8 @@ def test_a_proof_does_not_drop_a_declared_limit(build):
 def test_a_subclass_keeps_the_kind_unless_it_declares_another(build):
     source = CAR_PARK.replace("class Model", "class Base") + "\n\nclass Model(Base):\n    spaces: int = 3\n"
     with pytest.raises(ModelFailed):
-        check(build(source, AS_LIMIT)(), engine="reference")
-    assert check(build(source, AS_LIMIT, ("int = 3", "int = search_bound(3)"))(), engine="reference")
+        check(build(source, AS_LIMIT)(), engine="reference", exactly=True)
+    assert check(build(source, AS_LIMIT, ("int = 3", "int = search_bound(3)"))(), engine="reference", exactly=True)
 
 
 @pytest.mark.parametrize(
@@ -94,7 +94,7 @@ def test_a_subclass_keeps_the_kind_unless_it_declares_another(build):
 )
 def test_a_misplaced_declaration_is_an_error(change, build):
     with pytest.raises(ModelError) as caught:
-        check(build(CAR_PARK, change)())
+        check(build(CAR_PARK, change)(), exactly=True)
     assert caught.value.code == "parameter-kind"
 
 

@@ -26,8 +26,8 @@ from ..support.limits import (
 )
 
 ENTRY_POINTS = {
-    "reference": lambda protocol: check(protocol, engine="reference"),
-    "native": lambda protocol: check(protocol, engine="native"),
+    "reference": lambda protocol: check(protocol, engine="reference", exactly=True),
+    "native": lambda protocol: check(protocol, engine="native", exactly=True),
     "reference walks": lambda protocol: simulate(protocol, walks=20, engine="reference"),
     "native walks": lambda protocol: simulate(protocol, engine="native"),
     "automatic": check_for,
@@ -81,7 +81,9 @@ SPELLINGS = {
 @pytest.mark.parametrize("engine", ["reference", "native"])
 @pytest.mark.parametrize("spelling", SPELLINGS)
 def test_the_spelling_does_not_hide_the_bug(spelling, engine, build):
-    assert check(build(CAR_PARK, *SPELLINGS[spelling])(), engine=engine).violation.name == "is_not_overfull"
+    assert (
+        check(build(CAR_PARK, *SPELLINGS[spelling])(), engine=engine, exactly=True).violation.name == "is_not_overfull"
+    )
 
 
 def test_a_step_that_only_walks_at_higher_bounds_prune_is_taken(build, given_bounds):

@@ -93,7 +93,7 @@ def stored_trace(name):
 
 def search(bug):
     """Yield the labels of a shortest counterexample."""
-    violation = check(bug.instance(), properties=[bug.breaks], symmetry=True).violation
+    violation = check(bug.instance(), properties=[bug.breaks], symmetry=True, exactly=True).violation
     if violation is None or violation.length != bug.length:
         sys.exit(f"expected a violation of {bug.breaks} in {bug.length} steps, found {violation and violation.length}")
     yield from label_trace(violation.trace)

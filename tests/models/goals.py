@@ -87,7 +87,7 @@ def goal(original: type[P], length: int, /, **parameters: Any) -> Callable[[Call
 
 def steps_to(protocol: Protocol) -> int | None:
     """Return the length of the shortest run to the goal, or None if it is unreachable."""
-    result = check(protocol, symmetry=True)
+    result = check(protocol, symmetry=True, exactly=True)
     return result.violation.length if result.violation else None
 
 

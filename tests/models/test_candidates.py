@@ -81,12 +81,12 @@ class Quiet(Raft):
 @pytest.mark.slow
 @pytest.mark.parametrize("candidate", [Lease, OverTcp, OverMessages, Lossy, PartitionedRaft])
 def test_a_candidate_with_another_field_network_or_fault_holds(candidate: type[Protocol]) -> None:
-    result = check(candidate(servers=2, terms=1, entries=1), symmetry=True)
+    result = check(candidate(servers=2, terms=1, entries=1), symmetry=True, exactly=True)
     assert (result.verdict.value, result.warnings) == ("holds", ())
 
 
 @pytest.mark.parametrize(("candidate", "broken"), [(Forgetful, "vote_once"), (Quiet, "nobody_leads")])
 def test_a_candidate_with_other_durability_or_invariants_is_violated(candidate: type[Protocol], broken: str) -> None:
-    result = check(candidate(), symmetry=True)
+    result = check(candidate(), symmetry=True, exactly=True)
     assert result.violation is not None
     assert result.violation.name == broken

@@ -35,14 +35,14 @@ def test_every_repair_action_is_covered() -> None:
 
 
 def test_without_failures_nothing_is_repaired() -> None:
-    result = check(Chain(failures=0))
+    result = check(Chain(failures=0), exactly=True)
     assert result.verdict is Verdict.HOLDS
     assert not REPAIRS & {name for name, times in result.actions.items() if times}
 
 
 @pytest.mark.slow
 def test_two_servers_need_only_head_and_tail_repairs() -> None:
-    result = check(Chain(servers=2, operations=2))
+    result = check(Chain(servers=2, operations=2), exactly=True)
     assert result.verdict is Verdict.HOLDS
     assert REPAIRS & {name for name, times in result.actions.items() if times} == {
         "servers.on_become_head",
@@ -52,11 +52,11 @@ def test_two_servers_need_only_head_and_tail_repairs() -> None:
 
 @pytest.mark.slow
 def test_two_neighbours_of_four_may_fail() -> None:
-    assert check(Chain(servers=4, failures=2)).verdict is Verdict.HOLDS
+    assert check(Chain(servers=4, failures=2), exactly=True).verdict is Verdict.HOLDS
 
 
 @pytest.mark.slow
 def test_one_server_is_head_and_tail() -> None:
-    result = check(Chain(servers=1, operations=2))
+    result = check(Chain(servers=1, operations=2), exactly=True)
     assert result.verdict is Verdict.HOLDS
     assert not result.actions["servers.on_forward"]

@@ -11,7 +11,7 @@ from quorate.models.paxos.fast_paxos import FastPaxos
 
 @pytest.fixture(scope="module")
 def result() -> Result:
-    return check(FastPaxos(acceptors=3), symmetry=True)
+    return check(FastPaxos(acceptors=3), symmetry=True, exactly=True)
 
 
 def test_holds_and_covers_every_action(result: Result) -> None:
@@ -41,10 +41,10 @@ class UncheckedFastPaxos(FastPaxos):
 
 @pytest.mark.slow
 def test_two_fast_quorums_and_a_classic_quorum_must_intersect() -> None:
-    result = check(UncheckedFastPaxos(acceptors=3, fast_quorum=1))
+    result = check(UncheckedFastPaxos(acceptors=3, fast_quorum=1), exactly=True)
     assert result.violation is not None
     assert (result.violation.name, result.violation.length) == ("quorums_intersect", 0)
-    result = check(UncheckedFastPaxos(acceptors=3, fast_quorum=2))
+    result = check(UncheckedFastPaxos(acceptors=3, fast_quorum=2), exactly=True)
     assert result.violation is not None
     assert (result.violation.name, result.violation.length) == ("fast_quorums_intersect", 0)
     shown = dict(result.violation.trace.why[0].bindings)
@@ -55,20 +55,20 @@ def test_two_fast_quorums_and_a_classic_quorum_must_intersect() -> None:
 
 
 def test_classic_ballots_ignore_direct_client_proposals() -> None:
-    result = check(FastPaxos(fast=0), symmetry=True)
+    result = check(FastPaxos(fast=0), symmetry=True, exactly=True)
     assert result.verdict is Verdict.HOLDS
     assert not result.actions["proposers.let_clients_choose"]
     assert not result.actions["acceptors.on_ask"]
 
 
 def test_holds_when_all_ballots_are_fast() -> None:
-    result = check(FastPaxos(fast=2), symmetry=True)
+    result = check(FastPaxos(fast=2), symmetry=True, exactly=True)
     assert result.verdict is Verdict.HOLDS
     assert result.actions["proposers.let_clients_choose"]
 
 
 def test_holds_with_an_acceptor_crash() -> None:
-    result = check(FastPaxos(acceptor_crashes=1, clients=1), symmetry=True)
+    result = check(FastPaxos(acceptor_crashes=1, clients=1), symmetry=True, exactly=True)
     assert result.verdict is Verdict.HOLDS
     assert result.actions["crash"]
 
@@ -88,7 +88,7 @@ class CollisionRecovery(FastPaxos):
 
 @pytest.mark.slow
 def test_after_a_collision_any_value_may_win() -> None:
-    result = check(CollisionRecovery(acceptors=3, values=3), symmetry=True)
+    result = check(CollisionRecovery(acceptors=3, values=3), symmetry=True, exactly=True)
     assert result.violation is not None
     # 14 steps to two different votes, and 8 to a choice in the second ballot
     assert result.violation.length == 22

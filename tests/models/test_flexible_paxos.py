@@ -39,8 +39,8 @@ def test_invalid_quorum_sizes_are_rejected_with_a_suggestion(acceptors: int, one
 
 @pytest.mark.slow
 def test_majority_quorums_give_the_state_counts_of_paxos() -> None:
-    flexible = check(FlexiblePaxos(acceptors=3, quorum_one=2, quorum_two=2), symmetry=True)
-    paxos = check(Paxos(), symmetry=True)
+    flexible = check(FlexiblePaxos(acceptors=3, quorum_one=2, quorum_two=2), symmetry=True, exactly=True)
+    paxos = check(Paxos(), symmetry=True, exactly=True)
     assert flexible.verdict is Verdict.HOLDS
     assert (flexible.distinct_states, flexible.generated_states) == (paxos.distinct_states, paxos.generated_states)
 
@@ -48,7 +48,10 @@ def test_majority_quorums_give_the_state_counts_of_paxos() -> None:
 @thin(sample=1)
 @pytest.mark.parametrize(("one", "two"), [(3, 1), (3, 2), (1, 3), (2, 3), (3, 3)])
 def test_holds_with_intersecting_quorums(one: int, two: int) -> None:
-    assert check(FlexiblePaxos(acceptors=3, quorum_one=one, quorum_two=two), symmetry=True).verdict is Verdict.HOLDS
+    assert (
+        check(FlexiblePaxos(acceptors=3, quorum_one=one, quorum_two=two), symmetry=True, exactly=True).verdict
+        is Verdict.HOLDS
+    )
 
 
 @thin(sample=2)
@@ -56,7 +59,9 @@ def test_holds_with_intersecting_quorums(one: int, two: int) -> None:
     ("acceptors", "one", "two"), [(2, 1, 1), (3, 1, 2), (3, 2, 1), (4, 2, 2), (5, 4, 1), (6, 3, 3)]
 )
 def test_violation_names_the_disjoint_quorums(acceptors: int, one: int, two: int) -> None:
-    result = check(UncheckedFlexiblePaxos(acceptors=acceptors, quorum_one=one, quorum_two=two), symmetry=True)
+    result = check(
+        UncheckedFlexiblePaxos(acceptors=acceptors, quorum_one=one, quorum_two=two), symmetry=True, exactly=True
+    )
     assert result.violation is not None
     assert (result.violation.name, result.violation.length) == ("quorums_intersect", 0)
     shown = dict(result.violation.trace.why[0].bindings)
@@ -68,6 +73,6 @@ def test_violation_names_the_disjoint_quorums(acceptors: int, one: int, two: int
 @pytest.mark.parametrize(("acceptors", "one", "two", "steps"), [(3, 1, 2, 10), (3, 2, 1, 12), (4, 2, 2, 14)])
 def test_disjoint_quorums_violate_agreement(acceptors: int, one: int, two: int, steps: int) -> None:
     protocol = UncheckedFlexiblePaxos(acceptors=acceptors, quorum_one=one, quorum_two=two)
-    result = check(protocol, properties=["agreement"], symmetry=True)
+    result = check(protocol, properties=["agreement"], symmetry=True, exactly=True)
     assert result.violation is not None
     assert result.violation.length == steps

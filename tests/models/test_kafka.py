@@ -11,7 +11,7 @@ from quorate.models.kafka import Broker, Fetch, Kafka
     "bounds", [{"epochs": 4, "records": 2}, {"brokers": 3, "epochs": 4}], ids=["epochs", "brokers"]
 )
 def test_holds_at_larger_bounds_and_takes_every_step(bounds):
-    result = check(Kafka(**bounds), any_messages=True)
+    result = check(Kafka(**bounds), any_messages=True, exactly=True)
     assert (result.verdict, result.any_messages, result.symmetry) == (Verdict.HOLDS, True, ("brokers",))
     assert all(result.actions.values())
 
@@ -23,10 +23,10 @@ class RejoinsAtWatermark(Broker):
 
 @pytest.mark.slow
 def test_rejoining_at_the_high_watermark_loses_data():
-    result = check(Kafka.with_process(RejoinsAtWatermark)(brokers=3, epochs=4), any_messages=True)
+    result = check(Kafka.with_process(RejoinsAtWatermark)(brokers=3, epochs=4), any_messages=True, exactly=True)
     assert result.violation.name == "no_data_loss"
 
 
 def test_two_controllers_lose_data():
     """The model assumes one controller. Two that know nothing of each other elect different leaders."""
-    assert check(Kafka(controllers=2), symmetry=True).violation.name == "no_data_loss"
+    assert check(Kafka(controllers=2), symmetry=True, exactly=True).violation.name == "no_data_loss"

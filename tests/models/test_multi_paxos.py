@@ -42,7 +42,7 @@ def test_state_counts_match_the_recorded_size(protocol: type[Protocol]) -> None:
 
 @pytest.mark.slow
 def test_large_message_bound_prunes_nothing() -> None:
-    result = check(MultiPaxos(ballots=3, messages=16))
+    result = check(MultiPaxos(ballots=3, messages=16), exactly=True)
     assert result.verdict is Verdict.HOLDS
     assert taken(result) == STEPS
     assert not result.cut
@@ -50,18 +50,18 @@ def test_large_message_bound_prunes_nothing() -> None:
 
 @pytest.mark.slow
 def test_holds_with_a_crash_and_a_duplicate() -> None:
-    result = check(MultiPaxos(crashes=1, duplicates=1, messages=8))
+    result = check(MultiPaxos(crashes=1, duplicates=1, messages=8), exactly=True)
     assert result.verdict is Verdict.HOLDS
     assert result.actions["crash"]
     assert result.actions["replicas.on_accept (duplicate)"]
 
 
 def test_trimming_actions_are_covered() -> None:
-    assert taken(check(MultiPaxosTrimming(messages=8))) == STEPS | TRIMMING
+    assert taken(check(MultiPaxosTrimming(messages=8), exactly=True)) == STEPS | TRIMMING
 
 
 def test_single_replica_decides_immediately() -> None:
-    result = check(MultiPaxos(replicas=1, leaders=1, ballots=1, slots=2))
+    result = check(MultiPaxos(replicas=1, leaders=1, ballots=1, slots=2), exactly=True)
     assert result.verdict is Verdict.HOLDS
     assert taken(result) == {"replicas.prepare", "replicas.propose"}
     assert result.distinct_states == 4
@@ -69,6 +69,6 @@ def test_single_replica_decides_immediately() -> None:
 
 @pytest.mark.slow
 def test_one_leader_owns_every_ballot() -> None:
-    one, two = (check(MultiPaxos(leaders=leaders, messages=8)) for leaders in (1, 2))
+    one, two = (check(MultiPaxos(leaders=leaders, messages=8), exactly=True) for leaders in (1, 2))
     assert one.verdict is two.verdict is Verdict.HOLDS
     assert one.distinct_states < two.distinct_states

@@ -55,8 +55,8 @@ SAME_STATE_COUNT = {
 @thin(sample=1)
 @pytest.mark.parametrize("mutant", parameters(CONTROLS))
 def test_negative_control_holds_and_changes_the_state_space(mutant: Mutant) -> None:
-    unchanged = check(mutant.original(**mutant.parameters), symmetry=True)
-    changed = check(mutant.instance(), symmetry=True)
+    unchanged = check(mutant.original(**mutant.parameters), symmetry=True, exactly=True)
+    changed = check(mutant.instance(), symmetry=True, exactly=True)
     assert changed.verdict is unchanged.verdict is Verdict.HOLDS
     assert (changed.distinct_states == unchanged.distinct_states) == (mutant.name in SAME_STATE_COUNT)
 
@@ -77,13 +77,13 @@ SMALL = [
 @pytest.mark.parametrize("name", SMALL)
 def test_symmetry_changes_neither_verdict_nor_length(name: str) -> None:
     mutant = MUTANTS[name]
-    result = check(mutant.instance(), properties=[mutant.breaks or ""])
+    result = check(mutant.instance(), properties=[mutant.breaks or ""], exactly=True)
     assert result.violation
     assert (result.violation.name, result.violation.length) == (mutant.breaks, mutant.length)
 
 
 def test_a_step_invariant_over_pairs_is_explained_by_a_pair() -> None:
-    result = check(MUTANTS["raft-forgets-vote"].instance(), properties=["vote_once"])
+    result = check(MUTANTS["raft-forgets-vote"].instance(), properties=["vote_once"], exactly=True)
     assert result.violation
     (reason,) = result.violation.trace.why
     assert reason.expression == "new.vote() == old.vote()"

@@ -26,13 +26,13 @@ class Observed(Zab):
 
 @pytest.mark.slow
 def test_two_of_three_voters_make_a_transaction_durable():
-    result = check(Observed(), properties=["committed_is_durable"])
+    result = check(Observed(), properties=["committed_is_durable"], exactly=True)
     assert result.properties == {"committed_is_durable": "holds"}
 
 
 @pytest.mark.parametrize(("servers", "verdict"), [(2, "inconclusive"), (3, "holds")])
 def test_recovery_is_not_required_of_a_single_voter(servers, verdict):
-    result = check(Observed(servers=servers), properties=["delivers_again"], engine="reference")
+    result = check(Observed(servers=servers), properties=["delivers_again"], engine="reference", exactly=True)
     assert result.verdict == verdict
 
 

@@ -45,7 +45,7 @@ def test_every_bound_is_hit(result: Result) -> None:
 
 
 def test_single_server_leads_and_commits_immediately() -> None:
-    result = check(Raft(servers=1, terms=1))
+    result = check(Raft(servers=1, terms=1), exactly=True)
     assert result.verdict is Verdict.HOLDS
     assert result.distinct_states == 3
     unexercised = [warning.split()[0] for warning in result.warnings if warning.split()[0] not in STEPS]
@@ -61,14 +61,14 @@ def test_single_server_leads_and_commits_immediately() -> None:
 
 @pytest.mark.slow
 def test_holds_with_a_crash_and_a_duplicate() -> None:
-    result = check(Raft(servers=2, crashes=1, duplicates=1), symmetry=True)
+    result = check(Raft(servers=2, crashes=1, duplicates=1), symmetry=True, exactly=True)
     assert result.verdict is Verdict.HOLDS
     assert result.actions["crash"]
     assert result.actions["servers.on_append_entries (duplicate)"]
 
 
 def test_holds_with_two_values() -> None:
-    result = check(Raft(servers=2, entries=2, requests=2, values=2), symmetry=True)
+    result = check(Raft(servers=2, entries=2, requests=2, values=2), symmetry=True, exactly=True)
     assert result.verdict is Verdict.HOLDS
 
 
@@ -79,6 +79,6 @@ def test_a_batch_saves_messages() -> None:
 
 
 def test_a_batch_is_an_upper_bound() -> None:
-    one, two = (check(Raft(servers=2, terms=1, entries=2, requests=2, batch=size)) for size in (1, 2))
+    one, two = (check(Raft(servers=2, terms=1, entries=2, requests=2, batch=size), exactly=True) for size in (1, 2))
     assert one.verdict is two.verdict is Verdict.HOLDS
     assert two.actions["servers.replicate"] > one.actions["servers.replicate"]

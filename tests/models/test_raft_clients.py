@@ -18,7 +18,9 @@ def test_every_action_is_covered() -> None:
 
 
 def test_single_server_answers_reads_immediately() -> None:
-    result = check(ClientsRaft(servers=1, reads=2, requests=2, entries=2), properties=["linearizable_log"])
+    result = check(
+        ClientsRaft(servers=1, reads=2, requests=2, entries=2), properties=["linearizable_log"], exactly=True
+    )
     assert result.verdict is Verdict.HOLDS
     assert result.actions["servers.read"]
     assert not [warning for warning in result.warnings if "linearizable" in warning]
@@ -26,7 +28,7 @@ def test_single_server_answers_reads_immediately() -> None:
 
 def test_stale_read_misses_a_completed_append() -> None:
     mutant = MUTANTS["raft-clients-of-an-old-leader"]
-    result = check(mutant.instance(), properties=["linearizable_log"])
+    result = check(mutant.instance(), properties=["linearizable_log"], exactly=True)
     assert result.violation
     state = result.violation.trace.moments[-1].state
     assert state is not None

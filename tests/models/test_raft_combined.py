@@ -43,7 +43,10 @@ def test_extensions_combine_by_inheritance_and_every_step_is_taken(protocol: typ
 def test_lease_kept_during_transfer_allows_a_stale_read() -> None:
     """A leader has to give up its lease before it hands over, and this one does not."""
     result = check_by(
-        LeaseTransferRaft(servers=3, messages=2, entries=2, requests=2), properties=["read_current"], symmetry=True
+        LeaseTransferRaft(servers=3, messages=2, entries=2, requests=2),
+        properties=["read_current"],
+        symmetry=True,
+        exactly=True,
     )
     assert result.violation
     assert result.violation.length == 25
@@ -94,7 +97,10 @@ class SameContextRaft(ReadIndexRaft):
 @pytest.mark.slow
 def test_reused_context_allows_a_stale_read() -> None:
     result = check_by(
-        SameContextRaft(messages=3, entries=2, requests=2, reads=2), properties=["read_current"], symmetry=True
+        SameContextRaft(messages=3, entries=2, requests=2, reads=2),
+        properties=["read_current"],
+        symmetry=True,
+        exactly=True,
     )
     assert result.violation
     assert result.violation.length == 23

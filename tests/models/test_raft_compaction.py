@@ -49,6 +49,6 @@ class ReadsDiscardedRaft(RaftCompaction):
 
 @pytest.mark.slow
 def test_reading_a_discarded_entry_fails_an_assertion() -> None:
-    result = check(ReadsDiscardedRaft(terms=1, crashes=0), symmetry=True)
+    result = check(ReadsDiscardedRaft(terms=1, crashes=0), symmetry=True, exactly=True)
     assert result.violation
     assert (result.violation.name, result.violation.length) == ("assertion", 9)

@@ -16,7 +16,7 @@ def test_holds_and_covers_every_action() -> None:
 
 
 def test_holds_with_three_servers() -> None:
-    assert check(DiskRaft(servers=3), symmetry=True).verdict is Verdict.HOLDS
+    assert check(DiskRaft(servers=3), symmetry=True, exactly=True).verdict is Verdict.HOLDS
 
 
 class KeepsWhatItCommitted(DiskRaft):
@@ -26,11 +26,11 @@ class KeepsWhatItCommitted(DiskRaft):
 
 
 def test_leader_can_lose_an_unflushed_committed_entry() -> None:
-    result = check(KeepsWhatItCommitted(servers=3, terms=1, messages=3), symmetry=True)
+    result = check(KeepsWhatItCommitted(servers=3, terms=1, messages=3), symmetry=True, exactly=True)
     assert result.violation
     assert result.violation.name == "committed_log_append_only"
     assert "crash" in str(result.violation.trace.moments[-1].step)
 
 
 def test_two_servers_commit_only_flushed_entries() -> None:
-    assert check(KeepsWhatItCommitted(servers=2)).verdict is Verdict.HOLDS
+    assert check(KeepsWhatItCommitted(servers=2), exactly=True).verdict is Verdict.HOLDS

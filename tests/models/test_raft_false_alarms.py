@@ -31,5 +31,7 @@ def test_merge_keeps_matching_entries_on_disk(previous, sent, merged, flushed):
 
 
 def test_a_late_acknowledgement_does_not_violate_the_lease():
-    result = check(LeaseRaft(servers=3, requests=0), properties=["lease_excludes_others"], any_messages=True)
+    result = check(
+        LeaseRaft(servers=3, requests=0), properties=["lease_excludes_others"], any_messages=True, exactly=True
+    )
     assert (result.verdict, result.assumptions) == (Verdict.HOLDS, ("leases_end_first",))

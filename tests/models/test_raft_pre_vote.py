@@ -27,6 +27,6 @@ def test_term_does_not_advance_without_room_for_vote_requests() -> None:
 
 
 def test_holds_with_a_crash() -> None:
-    result = check(SteadyRaft(crashes=1))
+    result = check(SteadyRaft(crashes=1), exactly=True)
     assert result.verdict is Verdict.HOLDS
     assert result.actions["crash"]

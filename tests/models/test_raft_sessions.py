@@ -19,6 +19,6 @@ def test_no_request_is_skipped_without_retries() -> None:
 
 
 def test_holds_with_a_crash() -> None:
-    result = check(SessionRaft(crashes=1), symmetry=True)
+    result = check(SessionRaft(crashes=1), symmetry=True, exactly=True)
     assert result.verdict is Verdict.HOLDS
     assert result.actions["crash"]

@@ -19,7 +19,7 @@ BROKEN = [
 
 @pytest.mark.parametrize(("toy", "broken", "steps"), BROKEN, ids=[name for _, name, _ in BROKEN])
 def test_toy_is_violated_at_the_expected_depth(toy: Protocol, broken: str, steps: int) -> None:
-    result = check(toy, properties=[broken])
+    result = check(toy, properties=[broken], exactly=True)
     assert result.verdict is Verdict.VIOLATED
     assert result.violation
     assert (result.violation.name, result.violation.length) == (broken, steps)

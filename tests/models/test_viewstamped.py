@@ -51,32 +51,34 @@ def test_every_action_is_covered() -> None:
 
 @pytest.mark.slow
 def test_large_message_bound_prunes_only_views_and_operations() -> None:
-    result = check(ViewstampedReplication(messages=20))
+    result = check(ViewstampedReplication(messages=20), exactly=True)
     assert result.verdict is Verdict.HOLDS
     assert set(result.cut) == {"views", "operations"}
 
 
 @pytest.mark.slow
 def test_two_crashes_break_the_protocol_of_the_paper() -> None:
-    violation = check(ViewstampedReplication(messages=8, crashes=2), properties=["leader_completeness"]).violation
+    violation = check(
+        ViewstampedReplication(messages=8, crashes=2), properties=["leader_completeness"], exactly=True
+    ).violation
     assert violation
     assert violation.length == 17
 
 
 @pytest.mark.slow
 def test_two_crashes_are_safe_with_the_view_on_disk() -> None:
-    result = check(ViewstampedStableView(messages=8, crashes=2))
+    result = check(ViewstampedStableView(messages=8, crashes=2), exactly=True)
     assert result.verdict is Verdict.HOLDS
     assert not result.warnings
 
 
 def test_holds_with_a_duplicate() -> None:
-    result = check(ViewstampedReplication(messages=6, crashes=0, duplicates=1))
+    result = check(ViewstampedReplication(messages=6, crashes=0, duplicates=1), exactly=True)
     assert result.verdict is Verdict.HOLDS
     assert result.actions["replicas.on_start_view (duplicate)"]
 
 
 def test_single_replica_decides_immediately() -> None:
-    result = check(ViewstampedReplication(replicas=1, crashes=0))
+    result = check(ViewstampedReplication(replicas=1, crashes=0), exactly=True)
     assert result.verdict is Verdict.HOLDS
     assert result.distinct_states == 2

@@ -31,13 +31,13 @@ def test_state_counts_match_with_one_round() -> None:
 
 
 def test_tie_breaking_by_id_disables_symmetry() -> None:
-    result = check(Election(timeouts=0), symmetry=True)
+    result = check(Election(timeouts=0), symmetry=True, exactly=True)
     assert result.symmetry == ()
-    assert result.distinct_states == check(Election(timeouts=0)).distinct_states
+    assert result.distinct_states == check(Election(timeouts=0), exactly=True).distinct_states
 
 
 def test_single_server_needs_no_notifications() -> None:
-    result = check(Election(servers=1))
+    result = check(Election(servers=1), exactly=True)
     assert result.verdict is Verdict.HOLDS
     assert not result.actions["servers.on_notification"]
 

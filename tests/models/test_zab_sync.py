@@ -34,7 +34,7 @@ def test_state_counts_match_under_symmetry() -> None:
 @pytest.mark.slow
 def test_follower_behind_the_cache_never_receives_a_diff() -> None:
     kept = zab_sync_diff(epochs=2, transactions=2, timeouts=1, remembered=1)
-    assert check(kept, symmetry=True).verdict is Verdict.HOLDS
+    assert check(kept, symmetry=True, exactly=True).verdict is Verdict.HOLDS
 
 
 class Run(Script):

@@ -28,7 +28,7 @@ def shown(result: Result) -> str:
 
 
 def test_violation_includes_its_trace() -> None:
-    result = check(DieHard(), engine="reference")
+    result = check(DieHard(), engine="reference", exactly=True)
     page = shown(result)
     assert words(page).startswith(
         "VIOLATED not_solved is violated DieHard 14 distinct states, depth 6 violated not_solved"
@@ -37,7 +37,7 @@ def test_violation_includes_its_trace() -> None:
 
 
 def test_passing_result_shows_its_coverage() -> None:
-    result = check(Peterson(), engine="reference")
+    result = check(Peterson(), engine="reference", exactly=True)
     page = shown(result)
     assert words(page).startswith(f"HOLDS {result.reason}")
     assert result.covered
@@ -46,13 +46,13 @@ def test_passing_result_shows_its_coverage() -> None:
 
 
 def test_incomplete_search_shows_a_progress_plot() -> None:
-    picture = picture_in(shown(check(Peterson(), engine="reference", limits=Limits(depth=5))))
+    picture = picture_in(shown(check(Peterson(), engine="reference", limits=Limits(depth=5), exactly=True)))
     assert "search incomplete" in picture
 
 
 def test_result_text_is_escaped() -> None:
     hostile = "<script>alert(1)</script>"
-    result = check(Peterson(), engine="reference")
+    result = check(Peterson(), engine="reference", exactly=True)
     result = replace(result, model=hostile, reason=hostile, warnings=(hostile,), properties={hostile: result.verdict})
     page = shown(result)
     assert "<script" not in page
@@ -60,5 +60,5 @@ def test_result_text_is_escaped() -> None:
 
 
 def test_state_graph_displays_as_svg() -> None:
-    graph = check(DieHard(), engine="reference").state_graph()
+    graph = check(DieHard(), engine="reference", exactly=True).state_graph()
     assert ElementTree.fromstring(picture_in(graph._repr_html_())).tag.endswith("svg")

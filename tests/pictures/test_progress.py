@@ -18,7 +18,7 @@ SVG = "{http://www.w3.org/2000/svg}"
 
 
 def test_levels_record_frontier_and_new_states() -> None:
-    result = check(DieHard(), properties=["not_solved"], engine="reference", go_on=True)
+    result = check(DieHard(), properties=["not_solved"], engine="reference", go_on=True, exactly=True)
     assert [(level.frontier, level.found) for level in result.levels] == [
         *((1, 2), (2, 3), (3, 2), (2, 2), (2, 2), (2, 2), (2, 2), (2, 0))
     ]
@@ -61,7 +61,7 @@ def test_caption_summarises_the_search(snapshot) -> None:
 
 
 def test_plot_has_a_point_per_level() -> None:
-    result = check(TwoPhaseCommit(), engine="reference")
+    result = check(TwoPhaseCommit(), engine="reference", exactly=True)
     picture = ElementTree.fromstring(result.curves())
     words = [text.text for text in picture.iter(f"{SVG}text")]
     assert words[0] == "TwoPhaseCommit(managers=3)"
@@ -84,5 +84,7 @@ def test_plot_handles_zero_time_and_escapes_its_title() -> None:
 
 def test_depth_limit_keeps_started_levels() -> None:
     for messages in (False, True):
-        result = check(TwoPhaseCommit(), engine="reference", limits=Limits(depth=4), any_messages=messages)
+        result = check(
+            TwoPhaseCommit(), engine="reference", limits=Limits(depth=4), any_messages=messages, exactly=True
+        )
         assert len(result.levels) == result.depth == 4

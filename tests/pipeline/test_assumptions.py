@@ -186,7 +186,7 @@ def test_only_a_forgetful_lease_server_gets_another_field():
 @pytest.mark.parametrize(("server", "verdict"), [(ForgetsLeader, "violated"), (WaitsAfterRestart, "holds")])
 def test_a_vote_after_a_restart_breaks_the_lease(server, verdict):
     protocol = LeaseRaft.with_process(server)(servers=3, crashes=1, messages=2)
-    assert check(protocol, properties=["lease_excludes_others"], symmetry=True).verdict == verdict
+    assert check(protocol, properties=["lease_excludes_others"], symmetry=True, exactly=True).verdict == verdict
 
 
 def test_the_lease_assumption_is_caught_disabling_a_crash():

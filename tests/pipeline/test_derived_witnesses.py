@@ -240,7 +240,7 @@ def test_a_witness_beyond_the_walks_is_found_by_the_search(monkeypatch):
 
 def test_a_witness_in_a_sampled_step_needs_no_search(monkeypatch):
     monkeypatch.setattr(execute, "search_again", lambda *_: pytest.fail("searched again"))
-    result = check(TwoPhaseCommit(managers=8), symmetry=True, engine="native")
+    result = check(TwoPhaseCommit(managers=8), symmetry=True, engine="native", exactly=True)
     assert (result.verdict, result.warnings) == ("holds", ())
 
 

@@ -123,20 +123,24 @@ def test_implied_bounds_keep_their_counts_and_warn(option):
 
 
 def test_python_check_warns_only_without_explicit_bounds():
-    (warning,) = check(Election()).warnings
+    (warning,) = check(Election(), exactly=True).warnings
     assert "check_for" in warning
-    assert check(Election(crashes=0)).warnings == check(Election(), exactly=True).warnings == ()
+    assert check(Election(crashes=0), exactly=True).warnings == check(Election(), exactly=True).warnings == ()
 
 
 def test_fallback_to_a_bounded_network_warns():
-    start = check(Election(), never="any(voter.voted for voter in self.voters)").violation.trace
-    result = check(Election(voters=1), begin=start, any_messages=True)
+    start = check(Election(), never="any(voter.voted for voter in self.voters)", exactly=True).violation.trace
+    result = check(Election(voters=1), begin=start, any_messages=True, exactly=True)
     (warning,) = result.warnings
     assert "at most 2 messages in flight" in warning
 
 
 def test_result_is_true_only_if_it_holds():
-    results = check(Election()), check(Election(), never="self.crashes == 0"), simulate(Election(), walks=1)
+    results = (
+        check(Election(), exactly=True),
+        check(Election(), never="self.crashes == 0", exactly=True),
+        simulate(Election(), walks=1),
+    )
     assert [(bool(result), result.verdict, result.stop_reason) for result in results] == [
         (True, "holds", "completed"),
         (False, "violated", "violation"),
@@ -149,18 +153,18 @@ def test_result_is_true_only_if_it_holds():
     ("limits", "reason"), [(Limits(depth=1), "depth"), (Limits(states=1), "states"), (Limits(seconds=0), "time")]
 )
 def test_each_limit_has_its_stop_reason(engine, limits, reason):
-    assert check(Election(), limits=limits, engine=engine).stop_reason == reason
+    assert check(Election(), limits=limits, engine=engine, exactly=True).stop_reason == reason
 
 
 @pytest.mark.parametrize(("probability", "warnings"), [(9e-4, 0), (2e-3, 1)])
 def test_likely_fingerprint_collision_warns(monkeypatch, probability, warnings):
-    real = check(Election(crashes=0))
+    real = check(Election(crashes=0), exactly=True)
     monkeypatch.setattr(
         safety_check,
         "explore_fixed_bounds",
         lambda *_: replace(real, usage=replace(real.usage, collisions=probability)),
     )
-    assert ["--hash-seed 1" in text for text in check(Election(crashes=0)).warnings] == [True] * warnings
+    assert ["--hash-seed 1" in text for text in check(Election(crashes=0), exactly=True).warnings] == [True] * warnings
 
 
 @pytest.mark.parametrize(

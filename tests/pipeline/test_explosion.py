@@ -25,7 +25,7 @@ from . import large
 
 def diagnose(protocol, states=50, **options):
     options = {"engine": "reference", "symmetry": True, **options}
-    result = check(protocol, limits=Limits(states=states), **options)
+    result = check(protocol, limits=Limits(states=states), exactly=True, **options)
     assert (result.verdict, result.stop_reason) == (Verdict.INCONCLUSIVE, StopReason.STATES)
     return result.diagnosis
 
@@ -52,9 +52,11 @@ def test_fields_and_messages_are_ranked_by_their_distinct_values():
 
 
 def test_sample_is_repeatable_and_no_larger_than_the_search():
-    result = check(large.Sensors(), engine="reference", limits=Limits(states=50))
+    result = check(large.Sensors(), engine="reference", limits=Limits(states=50), exactly=True)
     assert 0 < result.diagnosis.sampled_states <= result.generated_states
-    assert result.diagnosis == check(large.Sensors(), engine="reference", limits=Limits(states=50)).diagnosis
+    assert (
+        result.diagnosis == check(large.Sensors(), engine="reference", limits=Limits(states=50), exactly=True).diagnosis
+    )
 
 
 def test_unbounded_network_is_sampled_without_the_capacity():
@@ -96,8 +98,8 @@ def test_symmetry_that_was_not_requested_is_suggested_only_if_it_would_help():
 
 def test_finished_violated_and_simulated_searches_have_no_diagnosis():
     small = large.Sensors(sensors=1, highest=1)
-    assert check(small, engine="reference").diagnosis is None
-    assert check(small, engine="reference", never="any(s.pinged for s in self.sensors)").diagnosis is None
+    assert check(small, engine="reference", exactly=True).diagnosis is None
+    assert check(small, engine="reference", never="any(s.pinged for s in self.sensors)", exactly=True).diagnosis is None
     assert simulate(small, engine="reference", limits=Limits(states=3)).diagnosis is None
 
 
@@ -107,7 +109,7 @@ def test_interrupted_search_starts_no_sample(monkeypatch):
 
     monkeypatch.setattr(explosion, "ForkedWorker", None)
     monkeypatch.setattr(Limits, "check", interrupt)
-    result = check(large.Sensors(), engine="reference", limits=Limits(states=10))
+    result = check(large.Sensors(), engine="reference", limits=Limits(states=10), exactly=True)
     assert (result.stop_reason, result.diagnosis) == (INTERRUPTED.reason, None)
 
 
@@ -117,7 +119,7 @@ def test_interrupt_or_limit_during_the_sample_keeps_the_result(monkeypatch, caus
         raise cause
 
     monkeypatch.setattr(explosion.ForkedWorker, "receive", receive)
-    result = check(large.Sensors(), engine="reference", limits=Limits(states=10))
+    result = check(large.Sensors(), engine="reference", limits=Limits(states=10), exactly=True)
     assert (result.stop_reason, result.interrupted, result.diagnosis) == (StopReason.STATES, interrupted, None)
 
 
@@ -139,7 +141,7 @@ def test_limit_before_the_first_state_is_diagnosed_under_automatic_bounds(monkey
     monkeypatch.setattr(unbounded_network, "build_reduction", give_up)
     monkeypatch.setattr(explosion, "TRANSITIONS_PER_SECOND", 10**9)
     monkeypatch.setattr(explosion, "MAX_TRANSITIONS", 2_000)
-    for result in check(large.Sensors(), any_messages=True), check_for(large.Sensors(), 1e-6):
+    for result in check(large.Sensors(), any_messages=True, exactly=True), check_for(large.Sensors(), 1e-6):
         assert (result.verdict, result.distinct_states) == (Verdict.INCONCLUSIVE, 0)
         assert result.diagnosis.fields[0].name == "sensors.last"
 
@@ -177,8 +179,8 @@ ENTRY_POINTS = {
     "compare": lambda: quorate("compare large.py:Ranked large.py:Ranked --exactly -p highest=1"),
     "ci": from_ci,
     "pytest": from_pytest,
-    "python": lambda: str(check(large.Ranked(), engine="reference", limits=Limits(states=50))),
-    "notebook": lambda: check(large.Ranked(), engine="reference", limits=Limits(states=50))._repr_html_(),
+    "python": lambda: str(check(large.Ranked(), engine="reference", limits=Limits(states=50), exactly=True)),
+    "notebook": lambda: check(large.Ranked(), engine="reference", limits=Limits(states=50), exactly=True)._repr_html_(),
 }
 
 

@@ -17,9 +17,9 @@ from .ballot import Election
 @pytest.mark.slow
 def test_killed_compiler_is_not_a_model_error(monkeypatch):
     monkeypatch.setattr(CompilerProcess, "_send", lambda self, data: os.kill(self._worker.pid, signal.SIGKILL))
-    assert check(Election(), cached=False).engine == "reference"
+    assert check(Election(), cached=False, exactly=True).engine == "reference"
     with pytest.raises(WorkerLost):
-        check(Election(), cached=False, engine="native")
+        check(Election(), cached=False, engine="native", exactly=True)
 
 
 @pytest.mark.slow

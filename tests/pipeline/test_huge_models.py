@@ -156,7 +156,7 @@ def prompt_watchdog(monkeypatch, no_earlier_stops):
 @pytest.mark.usefixtures("prompt_watchdog")
 def test_a_limit_ends_the_construction_of_the_system(monkeypatch):
     monkeypatch.setattr(safety_check, "compile_problem", hang)
-    result = check(Flags(keys=10**6), limits=Limits(seconds=0.1))
+    result = check(Flags(keys=10**6), limits=Limits(seconds=0.1), exactly=True)
     assert (result.verdict, result.stop_reason) == (Verdict.INCONCLUSIVE, StopReason.TIME)
     assert result.reason.startswith("the time limit of 0.1 s was reached; a state has 1,000,002 values")
 
@@ -196,7 +196,7 @@ def test_a_limit_ends_the_preparation_of_tables(monkeypatch):
         return decode(tables, code)
 
     monkeypatch.setattr(LocalTables, "_envelope", decode_slowly)
-    result = check(Raft(servers=2, terms=1), any_messages=True, limits=Limits(seconds=3600))
+    result = check(Raft(servers=2, terms=1), any_messages=True, limits=Limits(seconds=3600), exactly=True)
     assert (result.verdict, result.stop_reason, len(decoded)) == (Verdict.INCONCLUSIVE, StopReason.TIME, 1)
 
 

@@ -172,7 +172,7 @@ def test_a_waived_rule_whose_witness_stays_undecided_gives_a_warning(model, stat
 
 
 def test_fixed_bounds_only_warn_about_an_added_action():
-    result = check(Clock.with_process(RestsLate)(most=2), engine="reference")
+    result = check(Clock.with_process(RestsLate)(most=2), engine="reference", exactly=True)
     assert (result.verdict, idle_steps(result)) == ("holds", ["tickers.rest"])
 
 
@@ -242,7 +242,7 @@ def test_a_waiver_is_suggested_only_after_the_required_runs(with_long_walks):
 
 
 def test_fixed_bounds_suggest_no_waiver():
-    assert not any("--waive" in each for each in reports(check(Drifts(), engine="reference")))
+    assert not any("--waive" in each for each in reports(check(Drifts(), engine="reference", exactly=True)))
 
 
 @pytest.mark.parametrize(("model", "names"), [(Raises, ["stays_low"]), (RaisesAndHarms, ["is_safe", "stays_low"])])
@@ -255,7 +255,7 @@ def test_an_error_after_a_broken_rule_hides_no_violation(with_long_walks, model,
 
 def test_an_error_names_the_unchecked_rule_that_broke_before_it():
     with pytest.raises(ModelFailed, match=r"IndexError.*stays_low was violated at step 2"):
-        check(Raises(), waive=["stays_low"], engine="reference")
+        check(Raises(), waive=["stays_low"], engine="reference", exactly=True)
 
 
 class FailingRule(Harms):
@@ -288,7 +288,9 @@ def test_a_bug_that_needs_five_servers_is_found_with_every_rule_waived(runs, mon
         perform_only(monkeypatch, lambda run: run.parameters["servers"] == 5 and run.purpose in purposes)
         monkeypatch.setattr("quorate.checker.pipeline.safety_check.shrink_result", lambda result, *_: result)
     protocol = Raft.with_process(KeepsMatchIndex)()
-    result = check_for(protocol, waive=check(protocol, limits=Limits(states=1)).design_rules, recovery=False)
+    result = check_for(
+        protocol, waive=check(protocol, limits=Limits(states=1), exactly=True).design_rules, recovery=False
+    )
     assert (result.verdict, result.parameters["servers"]) == ("violated", 5)
 
 

@@ -310,7 +310,7 @@ class Truncates(Climbs):
 
 
 def test_the_bound_of_a_ghost_field_does_not_hide_a_violation() -> None:
-    assert check(Truncates(leases=3), engine="reference").violation is None
+    assert check(Truncates(leases=3), engine="reference", exactly=True).violation is None
     assert proof(Climbs(leases=3, marks=1)).outcome is ProofOutcome.VIOLATED
 
 

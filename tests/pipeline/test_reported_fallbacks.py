@@ -111,7 +111,7 @@ CAUSES = {
 
 @pytest.mark.parametrize(("model", "name", "source"), CAUSES.values(), ids=CAUSES)
 def test_lost_reduction_is_reported_without_a_warning(model, name, source):
-    result = check(model(greeters=2), any_messages=True, engine="reference")
+    result = check(model(greeters=2), any_messages=True, engine="reference", exactly=True)
     assert (result.verdict, result.warnings, result.bounded) == ("holds", (), "")
     assert_reported(result, name, source)
 
@@ -126,13 +126,13 @@ def test_automatic_bounds_report_a_lost_reduction(model, name, source):
 def test_too_many_local_states_names_the_widest_field(model, monkeypatch):
     monkeypatch.setattr(builder, "MAX_DELIVERIES", 1)
     monkeypatch.setattr("quorate.checker.engines.native.tables.tabulation.tabulate", lambda *_: None)
-    result = check(model(greeters=2), any_messages=True, engine="reference")
+    result = check(model(greeters=2), any_messages=True, engine="reference", exactly=True)
     assert (result.any_messages, bool(result.bounded)) == (False, model is Limited)
     assert_reported(result, "network_reduction", "heard: frozenset")
 
 
 def test_requested_symmetry_is_mentioned_once():
-    result = check(Ranked(), symmetry=True, engine="reference")
+    result = check(Ranked(), symmetry=True, engine="reference", exactly=True)
     assert_reported(result, "symmetry", "rank(each.id)")
     assert brief.report(result, str).replace("[symmetry-off:greeters]", "").count("symmetry") == 1
 
@@ -142,11 +142,11 @@ def test_reference_engine_is_a_fallback_and_a_warning(monkeypatch):
         raise NotNative("too deep", Place(__file__, inspect.getsourcelines(Greeter)[1]))
 
     monkeypatch.setattr(exhaustive, "run_natively", refuse)
-    result = check(Greeting(greeters=2))
+    result = check(Greeting(greeters=2), exactly=True)
     assert len(result.warnings) == 1
     assert_reported(result, "native_engine", "class Greeter")
 
 
 @pytest.mark.parametrize("options", [{}, {"any_messages": True}, {"symmetry": True}])
 def test_nothing_is_reported_if_nothing_is_lost(options):
-    assert check(Greeting(), engine="reference", **options).fallbacks == ()
+    assert check(Greeting(), engine="reference", exactly=True, **options).fallbacks == ()

@@ -60,13 +60,13 @@ class NoRules(Protocol):
 
 
 def test_waived_rule_is_skipped_and_reported():
-    assert check(Counter(), engine="reference").design_rules == ("stays_low",)
-    result = check(Counter(), waive=["stays_low"], engine="reference")
+    assert check(Counter(), engine="reference", exactly=True).design_rules == ("stays_low",)
+    result = check(Counter(), waive=["stays_low"], engine="reference", exactly=True)
     assert (result.verdict, result.waived, list(result.properties)) == ("holds", ("stays_low",), ["is_natural"])
 
 
 def test_waiving_a_rule_hides_no_guarantee():
-    assert check(Overflows(), waive=["stays_low"], engine="reference").violation.name == "is_natural"
+    assert check(Overflows(), waive=["stays_low"], engine="reference", exactly=True).violation.name == "is_natural"
 
 
 @pytest.mark.parametrize(
@@ -81,7 +81,7 @@ def test_waiving_a_rule_hides_no_guarantee():
 )
 def test_only_a_design_rule_can_be_waived(options, code):
     with pytest.raises(ModelError) as raised:
-        check(Counter(), **options)
+        check(Counter(), exactly=True, **options)
     assert raised.value.code == code
 
 
@@ -113,14 +113,14 @@ def test_configuration_waives_a_rule(tmp_path, monkeypatch):
 
 
 def test_waiving_every_rule_equals_naming_them():
-    named = check(TwoRules(), waive=["stays_low", "stays_zero"], engine="reference")
-    every = check(TwoRules(), waive_rules=True, engine="reference")
+    named = check(TwoRules(), waive=["stays_low", "stays_zero"], engine="reference", exactly=True)
+    every = check(TwoRules(), waive_rules=True, engine="reference", exactly=True)
     assert (every.waived, every.properties) == (named.waived, named.properties)
     assert every.violation.name == "is_natural"
 
 
 def test_waiving_every_rule_of_a_model_without_any_changes_nothing():
-    result = check(NoRules(), waive_rules=True, engine="reference")
+    result = check(NoRules(), waive_rules=True, engine="reference", exactly=True)
     assert (result.waived, result.violation.name) == ((), "stays_off")
 
 
@@ -131,7 +131,7 @@ def test_waiver_that_leaves_nothing_to_check_is_an_error():
 
 
 def test_command_to_search_longer_waives_every_rule_with_one_option():
-    result = check(TwoRules(), waive_rules=True, limits=Limits(depth=1), engine="reference")
+    result = check(TwoRules(), waive_rules=True, limits=Limits(depth=1), engine="reference", exactly=True)
     assert [each for each in result.follow_up if "waive" in each] == ["--waive-rules"]
 
 

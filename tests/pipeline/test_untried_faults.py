@@ -124,7 +124,7 @@ def test_a_choice_of_the_user_gets_no_line(quorate, tmp_path, options):  # noqa:
     ],
 )
 def test_every_kind_of_budget_is_named(tmp_path, body, expected):
-    result = check(load(tmp_path, body)(nodes=2), engine="reference")
+    result = check(load(tmp_path, body)(nodes=2), engine="reference", exactly=True)
     assert not result.violations
     assert list(result.untried_faults) == [
         f"{budget} (fixed by this call): no {noun} was tried; give the protocol {values}"
@@ -135,7 +135,7 @@ def test_every_kind_of_budget_is_named(tmp_path, body, expected):
 
 def test_a_budget_that_the_model_keeps_at_zero_gets_no_false_advice(tmp_path):
     model = load(tmp_path, f"{CRASH}; @fits; def is_reliable(self) -> bool: return self.crashes == 0")
-    (line,) = check(model(nodes=2), engine="reference").untried_faults
+    (line,) = check(model(nodes=2), engine="reference", exactly=True).untried_faults
     assert line.endswith("the model accepts no nearby bounds that allow one")
 
 
@@ -151,13 +151,13 @@ def test_a_budget_of_faulty_clocks_is_named(tmp_path):
     @receive"""
     file.write_text(file.read_text().replace("    @receive", timed))
     model = type(ModelSpec(str(file), (), None, {}).protocol())
-    (line,) = check(model(nodes=2), engine="reference").untried_faults
+    (line,) = check(model(nodes=2), engine="reference", exactly=True).untried_faults
     assert line == "k=0 (fixed by this call): no faulty clock was tried; give the protocol k=1"
 
 
 def test_an_unbounded_network_has_tried_duplicates(tmp_path):
     model = load(tmp_path, 'k: int = 0; network = Bag(duplicates="k")')
-    assert check(model(nodes=2), any_messages=True, engine="reference").untried_faults == ()
+    assert check(model(nodes=2), any_messages=True, engine="reference", exactly=True).untried_faults == ()
     assert assert_holds(model(nodes=2)).untried_faults == ()
 
 

@@ -61,12 +61,12 @@ def test_a_stale_python_import_is_rejected_until_the_user_deletes_the_bytecode(s
     with ModuleScope().activate():
         for _ in range(2):
             with pytest.raises(ModelError) as raised:
-                check(importlib.import_module(module_name(stale)).Relay())
+                check(importlib.import_module(module_name(stale)).Relay(), exactly=True)
             assert raised.value.code == "stale-bytecode"
     (cache,) = (each for each in Path.cwd().rglob("*.pyc") if str(each) in raised.value.instead)
     cache.unlink()
     with ModuleScope().activate():
-        assert check(importlib.import_module(module_name(stale)).Relay(), engine="reference").violation
+        assert check(importlib.import_module(module_name(stale)).Relay(), engine="reference", exactly=True).violation
 
 
 @pytest.mark.parametrize("mode", MODES)

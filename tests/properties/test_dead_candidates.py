@@ -71,7 +71,7 @@ class OnlyAborts(TwoPhaseCommit):
 
 
 def verdict(protocol, **options):
-    result = check(protocol, engine="reference", **options)
+    result = check(protocol, engine="reference", exactly=True, **options)
     assert result.exhaustive
     return result.verdict
 

@@ -104,7 +104,9 @@ def test_all_control_states_are_covered(tmp_path, monkeypatch):
 @pytest.mark.parametrize("network", ["MessageSet()", "Bag()"])
 def test_the_path_of_a_listing_is_a_real_trace(network, tmp_path, monkeypatch):
     monkeypatch.setattr(passes, "MAX_SHORTEST_TRACE_STATES", 0)
-    violation = check(gauges(tmp_path, resets=False, network=network), recovery=True, any_messages=True).violation
+    violation = check(
+        gauges(tmp_path, resets=False, network=network), recovery=True, any_messages=True, exactly=True
+    ).violation
     assert (violation.kind, violation.shortest) == ("stuck", False)
     assert [fields[0] for fields in violation.trace.moments[-1].state.processes] == [2, 2, 2]
 

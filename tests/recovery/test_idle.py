@@ -16,7 +16,7 @@ from quorate.models.raft import Raft, Server
 @pytest.mark.parametrize(("goal", "verdict"), [("catches_up_when_idle", "violated"), ("commits_again", "holds")])
 def test_only_the_idle_goal_sees_a_follower_that_waits_for_the_next_request(goal, verdict):
     protocol = STUCK_MUTANTS["raft-sends-entries-once"].instance()
-    assert check(protocol, properties=[goal], symmetry=True, engine="reference").verdict == verdict
+    assert check(protocol, properties=[goal], symmetry=True, engine="reference", exactly=True).verdict == verdict
 
 
 class Exempts(Raft):

@@ -31,7 +31,7 @@ FLOODED = pytest.mark.parametrize("network", [Bag(), Fifo()], ids=["bag", "fifo"
 
 
 def explore(protocol, **options):
-    return check(protocol, **{"exactly": True, "engine": "reference", **options})
+    return check(protocol, exactly=True, **{"exactly": True, "engine": "reference", **options})
 
 
 @pytest.mark.parametrize("process", WRONG, ids=lambda process: process.__name__)
@@ -163,4 +163,4 @@ def test_the_bundled_protocols_hold_with_their_retransmissions():
     for model in resending:
         protocol = with_retransmissions(model(crashes=1))
         assert compile_model(protocol).uncompiled is None
-        assert check(protocol, any_messages=True).verdict is Verdict.HOLDS
+        assert check(protocol, any_messages=True, exactly=True).verdict is Verdict.HOLDS

@@ -53,7 +53,7 @@ def test_recovers(model):
     result = recover(model)
     (report,) = result.recovery
     assert (result.verdict, result.properties["catches_up"], report.exhaustive) == ("holds", "holds", True)
-    assert result.distinct_states == check(model(), engine="reference").distinct_states
+    assert result.distinct_states == check(model(), engine="reference", exactly=True).distinct_states
 
 
 STUCK = {
@@ -124,12 +124,14 @@ def test_explanation_has_the_arguments_that_get_furthest_and_no_guard_without_a_
 
 
 def test_exact_bounds_skip_recovery_and_say_so():
-    result = check(mirror.Lossy(), engine="reference")
+    result = check(mirror.Lossy(), engine="reference", exactly=True)
     assert (result.verdict, result.recovery, result.unchecked_goals) == ("holds", (), ("catches_up",))
 
 
 def test_goal_can_be_selected_alone():
-    assert check(mirror.Lossy(), properties=["catches_up"], engine="reference").properties == {"catches_up": "violated"}
+    assert check(mirror.Lossy(), properties=["catches_up"], engine="reference", exactly=True).properties == {
+        "catches_up": "violated"
+    }
 
 
 def test_precondition_that_never_holds_is_inconclusive():
@@ -137,7 +139,7 @@ def test_precondition_that_never_holds_is_inconclusive():
 
 
 def test_limit_in_the_recovery_search_is_inconclusive():
-    result = check(Mirroring(), properties=["catches_up"], engine="reference", limits=Limits(states=2))
+    result = check(Mirroring(), properties=["catches_up"], engine="reference", limits=Limits(states=2), exactly=True)
     assert (result.verdict, result.stop_reason) == ("inconclusive", "states")
 
 

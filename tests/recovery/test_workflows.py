@@ -68,7 +68,7 @@ def test_configuration_controls_recovery(with_recovery, keys, status):
 
 def test_sampling_finds_a_stuck_state_beyond_the_declared_bounds(with_recovery):
     model = Mirroring.with_process(mirror.PausesAtTwo)
-    assert check(model(), recovery=True)
+    assert check(model(), recovery=True, exactly=True)
     result = check_for(model())
     assert (result.violation.kind, result.violation.length, result.parameters["versions"]) == ("stuck", 3, 2)
 
@@ -96,7 +96,7 @@ def test_conflicting_options_are_rejected(options):
 
 def test_trace_replays_exports_and_is_fixed_by_the_correction():
     model = Mirroring.with_process(mirror.Pausing)
-    trace = check(model(), recovery=True, engine="reference").violation.trace
+    trace = check(model(), recovery=True, engine="reference", exactly=True).violation.trace
     text = trace.export("json")
     assert [replay(text, each).outcome for each in (model, Mirroring.with_process(mirror.Resuming))] == [
         "reproduced",
@@ -109,9 +109,9 @@ def test_trace_replays_exports_and_is_fixed_by_the_correction():
 def test_shrinking_removes_steps_and_lowers_bounds():
     model = Mirroring.with_process(mirror.Pausing)
     prefix = check(
-        model(versions=2), never="any(w.version == 2 for w in self.writers)", engine="reference"
+        model(versions=2), never="any(w.version == 2 for w in self.writers)", engine="reference", exactly=True
     ).violation.trace
-    long = check(model(versions=2), begin=prefix, recovery=True, engine="reference").violation
+    long = check(model(versions=2), begin=prefix, recovery=True, engine="reference", exactly=True).violation
     short = shrink(long.trace)
     assert (long.length, short.length, short.takes) == (3, 1, {})
 

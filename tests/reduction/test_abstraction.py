@@ -136,7 +136,7 @@ def without_bounds(protocol: Protocol) -> Protocol:
 
 def counterexample(protocol: Protocol, name: str) -> Trace:
     """Return the counterexample found on the unbounded network."""
-    result = check(without_bounds(protocol), properties=[name], engine="reference")
+    result = check(without_bounds(protocol), properties=[name], engine="reference", exactly=True)
     assert result.violation is not None
     return result.violation.trace
 
@@ -270,7 +270,7 @@ def test_bounds_are_raised_to_the_minimum_that_the_trace_needs(name: str, bounds
     verify(found)
     for bound, value in bounds.items():
         lower = Table(**{**bounds, bound: value - 1})
-        assert check(lower, properties=[name], engine="reference").violation is None
+        assert check(lower, properties=[name], engine="reference", exactly=True).violation is None
 
 
 def test_given_bounds_are_not_lowered() -> None:

@@ -206,7 +206,7 @@ def test_only_an_error_that_messages_can_hide_prevents_the_reduction(name: str) 
 
 def test_error_before_a_reply_is_reported() -> None:
     with pytest.raises(ModelFailed, match="hides_key raised KeyError"):
-        check(Market(), properties=["hides_key"], any_messages=True)
+        check(Market(), properties=["hides_key"], any_messages=True, exactly=True)
 
 
 class Buyer(Shop):
@@ -229,4 +229,4 @@ class Buyers(Protocol):
 
 def test_step_with_a_lookup_that_needs_messages_fails() -> None:
     with pytest.raises(ModelFailed, match="KeyError"):
-        check(Buyers())
+        check(Buyers(), exactly=True)

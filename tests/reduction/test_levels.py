@@ -140,7 +140,7 @@ def test_the_engines_agree_on_the_second_level(folder, seed, network):
 def test_no_level_loses_or_invents_a_violation(folder, seed, network):
     protocol, limits = generate(folder, seed, network), Limits(states=1500)
     own = check(protocol, go_on=True, exactly=True, engine="reference", limits=limits)
-    result = check(protocol, go_on=True, any_messages=True, engine="reference", limits=limits)
+    result = check(protocol, go_on=True, any_messages=True, engine="reference", limits=limits, exactly=True)
     assume(own.exhaustive and result.exhaustive)
     assert {each.name for each in own.violations} <= {each.name for each in result.violations}
     for violation in result.violations:

@@ -105,7 +105,7 @@ def test_asymmetric_property_fails_the_self_check(
 ) -> None:
     monkeypatch.setattr("quorate.checker.frontend.checks.symmetry.find_dependences", lambda program: ())
     with pytest.raises(SelfCheckFailed, match=r"(?=.*lamps).*second_first"):
-        check_by(model(), engine=engine, symmetry=True)
+        check_by(model(), engine=engine, symmetry=True, exactly=True)
 
 
 def staffed(p: Has[Member]) -> bool:

@@ -56,7 +56,7 @@ def test_step_that_fills_an_unbounded_network_is_reported(model: type[Protocol],
     def note(figures: Statistics) -> None:
         lines.append(format_progress("asking", figures))
 
-    result = check(model(), engine=engine, limits=Limits(depth=6), progress=note)
+    result = check(model(), engine=engine, limits=Limits(depth=6), progress=note, exactly=True)
     assert result.verdict is Verdict.INCONCLUSIVE
     assert result.stop_reason == "depth"
     assert mentions(result.reason, "6", "clients.ask", "Ask", "capacity")
@@ -65,6 +65,6 @@ def test_step_that_fills_an_unbounded_network_is_reported(model: type[Protocol],
 
 @pytest.mark.parametrize("model", [Merged, Patient, Remembered])
 def test_bounded_network_is_not_reported(model: type[Protocol]) -> None:
-    result = check(model(), engine="reference", limits=Limits(depth=2))
+    result = check(model(), engine="reference", limits=Limits(depth=2), exactly=True)
     assert result.stop_reason == "depth"
     assert "clients.ask" not in result.reason

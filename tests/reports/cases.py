@@ -29,7 +29,7 @@ def mutant(name: str) -> Protocol:
 @cache
 def result_of(name: str) -> Result:
     """Check a mutant with the reference engine."""
-    return check(mutant(name), engine="reference")
+    return check(mutant(name), engine="reference", exactly=True)
 
 
 def violated() -> Result:
@@ -44,12 +44,12 @@ def result_with_trace(trace: Trace) -> Result:
 
 @cache
 def holds() -> Result:
-    return check(Peterson(), engine="reference")
+    return check(Peterson(), engine="reference", exactly=True)
 
 
 @cache
 def inconclusive() -> Result:
-    return check(Peterson(), engine="reference", limits=Limits(depth=2))
+    return check(Peterson(), engine="reference", limits=Limits(depth=2), exactly=True)
 
 
 def replayed(candidate: Protocol) -> ReportCase:

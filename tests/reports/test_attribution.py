@@ -95,7 +95,7 @@ class Model(Protocol):
 
 
 def test_a_reply_before_its_sync_is_attributed_to_the_sync(tmp_path: Path) -> None:
-    trace = check(load(tmp_path, EARLY_REPLY).Model(), engine="reference").violations[0].trace
+    trace = check(load(tmp_path, EARLY_REPLY).Model(), engine="reference", exactly=True).violations[0].trace
     place = locate_violation(trace)
     assert trace.moments[-1].step.name == "on_saved"
     assert place

@@ -29,7 +29,7 @@ def passed():
     coverage = replace(coverage, also_explored=others, on_messages=("messages",), walked_beyond=4_800_000)
     coverage = replace(coverage, sparse={"servers": (3, 7)}, left_out=("exhaustive searches at terms=5",))
     goals = tuple(RecoveryResult(name, LOW, 1_393, exhaustive=True) for name in ("elects", "commits"))
-    result = check(Peterson(), engine="reference")
+    result = check(Peterson(), engine="reference", exactly=True)
     return replace(
         result, parameters=SEEN, coverage=coverage, recovery=goals, distinct_states=355_392, any_messages=True
     )

@@ -82,7 +82,7 @@ def test_only_the_faults_that_apply_are_described(system, expected):
 
 
 def test_every_report_of_a_pass_has_the_description():
-    result = check(Votes.with_process(CarefulVoter)(nodes=2), engine="reference")
+    result = check(Votes.with_process(CarefulVoter)(nodes=2), engine="reference", exactly=True)
     (line,) = result_json.as_data(result)["faults"]
     assert result
     assert all(line in each for each in (brief.report(result, str), text.report(result), str(result)))

@@ -271,7 +271,7 @@ def test_replayed_trace_reports_its_outcome() -> None:
 
 
 def test_every_format_shows_the_explanation() -> None:
-    result = check(Seats(), properties=["by_helper"], engine="reference")
+    result = check(Seats(), properties=["by_helper"], engine="reference", exactly=True)
     for name, render in {**REPORTS, "annotations": annotate}.items():
         assert "seat 1 is taken" in render([case(result)]), name
     assert as_data(result)["violation"]["explanation"] == "seat 1 is taken"

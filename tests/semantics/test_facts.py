@@ -336,7 +336,7 @@ def test_an_assignment_to_an_instance_is_refused(name, value):
     setattr(poll, name, value)
     for options in ({"exactly": True}, {}, {"never": "False"}, {"any_messages": True}):
         with pytest.raises(ModelError, match=f"{name} is assigned on an instance of Poll"):
-            check(poll, engine="reference", **options)
+            check(poll, engine="reference", exactly=True, **options)
 
 
 def test_a_number_in_place_of_a_cluster_is_refused(monkeypatch):

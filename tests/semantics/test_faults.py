@@ -141,10 +141,10 @@ class Surviving(Pinging):
 
 
 def test_violation_caused_by_an_unpromised_fault_has_a_warning() -> None:
-    found = check(Pinging())
+    found = check(Pinging(), exactly=True)
     assert found.violation.length == 2
     assert mentions(found.warnings[-1], "disk", "kept", "Pinging")
-    survived = check(Surviving())
+    survived = check(Surviving(), exactly=True)
     assert survived.violation
     assert not any("disk" in warning for warning in survived.warnings)
 
@@ -193,7 +193,7 @@ class Untold(Plain):
 
 @pytest.mark.parametrize("protocol", [Told(), ToldSet()])
 def test_properties_can_read_sent_messages(protocol: Protocol) -> None:
-    result = check(protocol)
+    result = check(protocol, exactly=True)
     assert result.violation is not None
     assert result.violation.length == 1
 
@@ -236,8 +236,8 @@ def test_history_sees_the_states_before_and_after_a_step() -> None:
 
 
 def test_between_crashes_exempts_crash_steps() -> None:
-    assert check(Counting()).verdict is Verdict.HOLDS
-    result = check(Forgetting())
+    assert check(Counting(), exactly=True).verdict is Verdict.HOLDS
+    result = check(Forgetting(), exactly=True)
     assert result.violation is not None
     assert (result.violation.name, result.violation.length) == ("memory_stays_always", 2)
 
@@ -362,7 +362,7 @@ class Stuck(Counting):
 
 
 def test_between_crashes_still_checks_other_steps() -> None:
-    result = check(Stuck())
+    result = check(Stuck(), exactly=True)
     assert result.violation is not None
     assert (result.violation.name, result.violation.length) == ("nobody_learns", 1)
 
@@ -383,4 +383,4 @@ class Mistaken(Plain):
 
 def test_quorum_of_two_clusters_is_a_model_error() -> None:
     with raises_code("foreign-quorum", "askers, nodes"):
-        check(Mistaken(), deadlock=True)
+        check(Mistaken(), deadlock=True, exactly=True)

@@ -116,9 +116,9 @@ class TwoJuries(Trial):
 
 
 SEARCHES = {
-    "reference": lambda protocol, **options: check(protocol, engine="reference", **options),
-    "native": lambda protocol, **options: check(protocol, engine="native", **options),
-    "tables": lambda protocol, **options: check(protocol, engine="native", any_messages=True, **options),
+    "reference": lambda protocol, **options: check(protocol, engine="reference", exactly=True, **options),
+    "native": lambda protocol, **options: check(protocol, engine="native", exactly=True, **options),
+    "tables": lambda protocol, **options: check(protocol, engine="native", any_messages=True, exactly=True, **options),
     "bmc": lambda protocol, **options: bmc(protocol, depth=4, **options),
 }
 

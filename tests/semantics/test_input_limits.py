@@ -69,22 +69,22 @@ class DomainInAction(Toggle):
 @pytest.mark.parametrize("run", [check, simulate])
 @pytest.mark.parametrize("model", [AnyStart, GuardedStart, NestedStart])
 def test_too_many_initial_arguments_are_rejected(model, run):
-    assert check(model(), engine="reference")
+    assert check(model(), engine="reference", exactly=True)
     with raises_code("input-limit", "start"):
         run(model(top=HUGE), engine="reference")
 
 
 def test_native_search_rejects_too_many_initial_arguments():
     with raises_code("input-limit", "start"):
-        check(AnyStart(top=HUGE), engine="native")
+        check(AnyStart(top=HUGE), engine="native", exactly=True)
 
 
 @pytest.mark.parametrize("engine", ["reference", None])
 @pytest.mark.parametrize("model", [DomainInProperty, DomainInAction])
 def test_oversized_domain_is_rejected_with_its_line(model, engine):
-    assert check(model(), engine="reference")
+    assert check(model(), engine="reference", exactly=True)
     with raises_code("input-limit") as caught:
-        check(model(top=HUGE), **({"engine": engine} if engine else {}))
+        check(model(top=HUGE), exactly=True, **({"engine": engine} if engine else {}))
     assert "self.domain(Number)" in caught.value.place.source()
 
 

@@ -153,18 +153,18 @@ class ByWitness(Pinging):
 
 @pytest.mark.parametrize("protocol", [ByHelper, ByHelperOverASet, ByStep, ByProperty, ByClass, ByFactory])
 def test_indirect_call_of_sent_is_detected(protocol: type[Protocol]) -> None:
-    result = check(protocol())
+    result = check(protocol(), exactly=True)
     assert result.violation is not None
     assert result.violation.length == 1
 
 
 def test_call_of_sent_in_a_witness_is_detected() -> None:
     # Each of the two nodes has not sent, has a message in flight, or has had it delivered.
-    assert check(ByWitness()).distinct_states == 9
+    assert check(ByWitness(), exactly=True).distinct_states == 9
 
 
 def test_field_named_sent_does_not_enable_the_history() -> None:
-    result = check(Pinging())
+    result = check(Pinging(), exactly=True)
     assert result.verdict is Verdict.HOLDS
     assert result.distinct_states == 4
 
@@ -187,7 +187,7 @@ class Guarded(Pinging):
 
 
 def test_guard_can_read_sent_messages() -> None:
-    result = check(Guarded())
+    result = check(Guarded(), exactly=True)
     assert result.violation is not None
     assert result.violation.length == 2
 
@@ -223,7 +223,7 @@ class ByConstraint(Pinging):
 @pytest.mark.parametrize("network", [Bag(copies=1), Fifo(capacity=1), MessageSet()], ids=repr)
 @pytest.mark.parametrize("protocol", [ByImportedName, ByStaticMethod])
 def test_every_spelling_of_the_call_sees_the_history(protocol, network):
-    assert check(protocol.with_network(network)(), engine="reference").violation.length == 1
+    assert check(protocol.with_network(network)(), engine="reference", exactly=True).violation.length == 1
 
 
 def _after_one_step(system):
@@ -260,7 +260,7 @@ def test_subclass_with_the_name_of_a_bundled_protocol_is_not_taken_for_it():
 
 
 def test_never_expression_enables_the_history():
-    result = check(Pinging(), never="len(self.sent(Ping)) == 2", engine="reference")
+    result = check(Pinging(), never="len(self.sent(Ping)) == 2", engine="reference", exactly=True)
     assert result.violation.length == 2
     assert System(pickle.loads(pickle.dumps(result.violation.trace.system.protocol))).keeps_sent
 

@@ -45,7 +45,7 @@ class Elsewhere(SideBySide):
 
 def test_indexing_a_cluster_with_a_foreign_identity_fails() -> None:
     with pytest.raises(ModelFailed, match=r"both.*LookupError.*wheels\[0\]"):
-        check(Elsewhere())
+        check(Elsewhere(), exactly=True)
 
 
 @record
@@ -101,7 +101,7 @@ def test_the_order_of_a_set_does_not_decide_which_bound_is_hit(turn: int, monkey
 
     # Fix the iteration order of a set of identities, which otherwise depends on their addresses.
     monkeypatch.setattr(Ref, "__hash__", scattered)
-    assert check(Writers(), deadlock=True).cut == {"high": 7, "low": 1}
+    assert check(Writers(), deadlock=True, exactly=True).cut == {"high": 7, "low": 1}
 
 
 class Colour(Symbol, size="colours"):

@@ -60,14 +60,14 @@ def test_engines_agree_at_depth_limit(depth: int) -> None:
 def test_trace_stays_shortest_when_predecessors_are_truncated(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(shard, "MAX_PREDECESSORS", 1)
     protocol = model("mutant:two-phase-commit-by-majority")
-    one, three = (check(protocol, scale=Scale(shards=shards)) for shards in (1, 3))
+    one, three = (check(protocol, scale=Scale(shards=shards), exactly=True) for shards in (1, 3))
     assert comparable_fields(one) == comparable_fields(three)
-    assert one.violations[0].length == check(protocol).violations[0].length
+    assert one.violations[0].length == check(protocol, exactly=True).violations[0].length
 
 
 def test_reference_engine_rejects_sharding() -> None:
     with pytest.raises(ModelError, match="not-scalable"):
-        check(TwoPhaseCommit(), scale=Scale(), engine="reference")
+        check(TwoPhaseCommit(), scale=Scale(), engine="reference", exactly=True)
 
 
 def summarise_unbounded(protocol: Protocol, **options: Any) -> object:
@@ -122,7 +122,7 @@ def test_result_is_independent_of_shards_threads_and_memory(
     expected = summarise_check(protocol, scale=Scale(), threads=1, **options)
     for shards, threads in ((1, 3), (2, 2), (5, 1)):
         shrink_budget(monkeypatch, threads * 2**12)
-        result = check(protocol, scale=Scale(disk=tmp_path, shards=shards), threads=threads, **options)
+        result = check(protocol, scale=Scale(disk=tmp_path, shards=shards), threads=threads, exactly=True, **options)
         assert comparable_fields(result) == expected
         assert spilled(result)
     assert not list(tmp_path.iterdir())
@@ -130,7 +130,7 @@ def test_result_is_independent_of_shards_threads_and_memory(
 
 def test_memory_limit_stops_search_without_disk(monkeypatch: pytest.MonkeyPatch) -> None:
     shrink_budget(monkeypatch)
-    result = check(TwoPhaseCommit(managers=5), scale=Scale())
+    result = check(TwoPhaseCommit(managers=5), scale=Scale(), exactly=True)
     assert (result.verdict, result.reason) == (Verdict.INCONCLUSIVE, Stop.at_memory(2**20))
 
 

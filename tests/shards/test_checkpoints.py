@@ -33,7 +33,7 @@ WRONG = model("mutant:two-phase-commit-by-majority")
 
 
 def resume(folder: Path, protocol: Protocol = COMMIT, shards: int = 1, **options: Any) -> Result:
-    return check(protocol, scale=Scale(folder, resume=True, shards=shards), **options)
+    return check(protocol, scale=Scale(folder, resume=True, shards=shards), exactly=True, **options)
 
 
 def fail(patch: pytest.MonkeyPatch, owner: object, name: str, calls: Container[int], error: BaseException) -> None:
@@ -56,7 +56,7 @@ def contents(folder: Path) -> dict[str, bytes]:
 @pytest.fixture
 def checkpoint_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     monkeypatch.setattr(checkpoints, "INTERVAL_SECONDS", 0)
-    assert check(COMMIT, scale=Scale(tmp_path), limits=Limits(depth=6)).usage.checkpoint == 6
+    assert check(COMMIT, scale=Scale(tmp_path), limits=Limits(depth=6), exactly=True).usage.checkpoint == 6
     return tmp_path
 
 
@@ -107,7 +107,7 @@ def test_out_of_memory_search_resumes_with_disk(tmp_path: Path, monkeypatch: pyt
     shrink_budget(monkeypatch)
     assert resume(tmp_path).stop_reason is StopReason.MEMORY
     shrink_budget(monkeypatch, 2**12)
-    result = check(COMMIT, scale=Scale(tmp_path, resume=True, disk=tmp_path), threads=2)
+    result = check(COMMIT, scale=Scale(tmp_path, resume=True, disk=tmp_path), threads=2, exactly=True)
     assert result.usage.resumed
     assert spilled(result)
     assert comparable_fields(result) == summarise_check(COMMIT)
@@ -119,7 +119,7 @@ def test_resume_restores_message_slot_count(tmp_path: Path, monkeypatch: pytest.
     result = resume(tmp_path, Asking(), limits=Limits(depth=7))
     assert (result.usage.resumed, result.distinct_states) == (
         6,
-        check(Asking(), limits=Limits(depth=7)).distinct_states,
+        check(Asking(), limits=Limits(depth=7), exactly=True).distinct_states,
     )
 
 
@@ -134,14 +134,16 @@ def test_resume_restores_bounded_fallback(tmp_path: Path) -> None:
 
 
 def test_symmetry_flag_matters_only_with_bounded_messages(tmp_path: Path) -> None:
-    first = check(Asking(), any_messages=True, scale=Scale(tmp_path / "any"))
+    first = check(Asking(), any_messages=True, scale=Scale(tmp_path / "any"), exactly=True)
     again = resume(tmp_path / "any", Asking(), any_messages=True, symmetry=True)
     assert (again.symmetry, again.distinct_states, again.usage.resumed) == (
         ("clients",),
         first.distinct_states,
         first.depth,
     )
-    assert check(Asking(), any_messages=True, deadlock=True, limits=Limits(depth=2), scale=Scale(tmp_path)).bounded
+    assert check(
+        Asking(), any_messages=True, deadlock=True, limits=Limits(depth=2), scale=Scale(tmp_path), exactly=True
+    ).bounded
     with pytest.raises(ModelError, match="other-checkpoint"):
         resume(tmp_path, Asking(), any_messages=True, deadlock=True, symmetry=True)
 
@@ -164,7 +166,7 @@ def test_lost_shard_does_not_change_result(
 ) -> None:
     expected = summarise_check(protocol, scale=Scale())
     fail(monkeypatch, LocalShardGroup, method, calls, ShardLost("it died"))
-    result = check(protocol, scale=Scale(tmp_path if is_kept else None, shards=2))
+    result = check(protocol, scale=Scale(tmp_path if is_kept else None, shards=2), exactly=True)
     assert result.usage.recovered
     assert comparable_fields(result) == expected
 
@@ -198,7 +200,7 @@ def test_changed_options_are_rejected(checkpoint_folder: Path, options: dict[str
 def test_changed_start_state_is_rejected(tmp_path: Path) -> None:
     resume(tmp_path, WRONG)
     with pytest.raises(ModelError, match="initial states"):
-        resume(tmp_path, WRONG, begin=check(WRONG).violations[0].trace)
+        resume(tmp_path, WRONG, begin=check(WRONG, exactly=True).violations[0].trace)
 
 
 DAMAGE: dict[str, Callable[[bytes], bytes]] = {
@@ -239,7 +241,7 @@ def test_existing_files_are_preserved(checkpoint_folder: Path) -> None:
     for file in theirs:
         file.touch()
     with pytest.raises(ModelError, match="checkpoint-exists"):
-        check(COMMIT, scale=Scale(checkpoint_folder))
+        check(COMMIT, scale=Scale(checkpoint_folder), exactly=True)
     assert resume(checkpoint_folder).usage.resumed == 6
     assert all(file.exists() for file in theirs)
 

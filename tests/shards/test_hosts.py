@@ -44,7 +44,7 @@ def test_counts_and_recovery(cluster, folder):
     assert len({shard["host"] for shard in bounded["shards"]}) == len(ADDRESSES)
 
     unbounded = json.loads(cluster.output("head", *CHECK, "raft", "--checkpoint", "unbounded"))
-    expected = check(Raft(), any_messages=True).distinct_states
+    expected = check(Raft(), any_messages=True, exactly=True).distinct_states
     assert (unbounded["verdict"], unbounded["parameters"]["messages"]) == ("holds", "any")
     assert (unbounded["distinct_states"], len(unbounded["shards"])) == (expected, len(ADDRESSES))
 

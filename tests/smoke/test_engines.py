@@ -22,24 +22,24 @@ SEARCHES = {
 
 @pytest.mark.parametrize("options", SEARCHES.values(), ids=SEARCHES)
 def test_search(options):
-    result = check(TwoPhaseCommit(managers=3), **options)
+    result = check(TwoPhaseCommit(managers=3), exactly=True, **options)
     assert (result.verdict, result.distinct_states, result.generated_states) == ("holds", 288, 1146)
-    assert check(BUG.instance(), properties=[BUG.breaks], **options).violation.length == BUG.length
+    assert check(BUG.instance(), properties=[BUG.breaks], exactly=True, **options).violation.length == BUG.length
 
 
 def test_search_on_interned_states():
     with tuned() as searches:
         assert agreement.check(Raft(servers=2, terms=1)).verdict == "holds"
         bug = MUTANTS["raft-forgets-vote"]
-        assert check(bug.instance(), properties=[bug.breaks]).violation.length == bug.length
+        assert check(bug.instance(), properties=[bug.breaks], exactly=True).violation.length == bug.length
     assert set(searches) == {"interned"}
 
 
 def test_search_of_an_unbounded_network():
-    result = check(Paxos(ballots=1), any_messages=True, engine="native")
+    result = check(Paxos(ballots=1), any_messages=True, engine="native", exactly=True)
     assert (result.verdict, result.any_messages) == ("holds", True)
     bug = MUTANTS["paxos-promises-anything"]
-    assert check(bug.instance(), properties=[bug.breaks], any_messages=True).violation.name == bug.breaks
+    assert check(bug.instance(), properties=[bug.breaks], any_messages=True, exactly=True).violation.name == bug.breaks
 
 
 def test_random_walks():
@@ -58,5 +58,5 @@ def test_proof():
 
 
 def test_real_code():
-    assert check(election(), threads=1).verdict == "holds"
-    assert check(election(ALWAYS_YES), threads=1).violation.name == "one_winner"
+    assert check(election(), threads=1, exactly=True).verdict == "holds"
+    assert check(election(ALWAYS_YES), threads=1, exactly=True).violation.name == "one_winner"

@@ -23,7 +23,7 @@ from ..tiers import thin
     [(RefinedTwoPhaseCommit(managers=3), (288, 1_146, 11)), (RefinedVoting(ballots=3), (6_752, 41_017, 16))],
 )
 def test_the_counts_are_those_that_tlc_publishes(model, counts):
-    result = check(model)
+    result = check(model, exactly=True)
     assert (result.verdict, result.warnings) == (Verdict.HOLDS, ())
     assert (result.distinct_states, result.generated_states, result.depth) == counts
 
@@ -35,7 +35,10 @@ def test_the_counts_are_those_that_tlc_publishes(model, counts):
 )
 def test_a_refinement_holds_with_the_states_and_the_symmetry_of_the_original(refined, parameters):
     (original,), (name,) = refined.__bases__, refinements_of(refined)
-    plain, result = check(original(**parameters), symmetry=True), check(refined(**parameters), symmetry=True)
+    plain, result = (
+        check(original(**parameters), symmetry=True, exactly=True),
+        check(refined(**parameters), symmetry=True, exactly=True),
+    )
     assert (result.properties[name], result.warnings) == (Verdict.HOLDS, plain.warnings)
     assert (result.distinct_states, result.symmetry) == (plain.distinct_states, plain.symmetry)
 
@@ -56,5 +59,5 @@ def test_a_refinement_alone_finds_a_known_bug(refined, name, guard):
         model = refined.with_process(*processes)
     else:
         model = type(refined.__name__, (refined, mutant.protocol), {"__module__": refined.__module__})
-    result = check(model(**mutant.parameters), properties=list(refinements_of(refined)), symmetry=True)
+    result = check(model(**mutant.parameters), properties=list(refinements_of(refined)), symmetry=True, exactly=True)
     assert guard in result.violation.trace.why[0].sentence

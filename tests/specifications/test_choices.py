@@ -102,7 +102,7 @@ TWICE = "        self.waiting.remove(job)  # handed out\n", ""
 
 def test_any_choice_is_allowed_in_each_engine_and_with_symmetry(tmp_path):
     model = load(tmp_path, POOL).Pool(operations=3)
-    native, reference = (check(model, engine=engine, symmetry=True) for engine in ("native", "reference"))
+    native, reference = (check(model, engine=engine, symmetry=True, exactly=True) for engine in ("native", "reference"))
     assert native
     assert reference
     assert native.distinct_states == reference.distinct_states
@@ -123,7 +123,7 @@ def test_an_answer_that_no_choice_gives_is_explained_with_those_that_were_possib
 @pytest.mark.parametrize(("edits", "holds"), [((), True), (TWICE, False)])
 def test_the_monitor_follows_the_choices(tmp_path, edits, holds):
     model = with_monitor(load(tmp_path, edited(POOL, *edits) if edits else POOL).Pool)
-    assert bool(check(model(jobs=2), properties=[MONITOR], symmetry=True)) == holds
+    assert bool(check(model(jobs=2), properties=[MONITOR], symmetry=True, exactly=True)) == holds
 
 
 def test_a_choice_needs_a_finite_domain(tmp_path):

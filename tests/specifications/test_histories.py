@@ -110,7 +110,7 @@ TIRES = (
 
 
 def check_store(edits, folder, **options):
-    return check(load(folder, edited(STORE, *edits)).Store(), **options)
+    return check(load(folder, edited(STORE, *edits)).Store(), exactly=True, **options)
 
 
 def write_store(edits, folder):
@@ -245,7 +245,7 @@ def test_an_object_can_keep_its_value_in_collections(edits, server, verdict, tmp
 @pytest.mark.parametrize(("server", "verdict"), [((), Verdict.HOLDS), (REFUSES_LATE, Verdict.VIOLATED)])
 def test_the_monitor_follows_an_object_with_a_mutable_field(edits, server, verdict, tmp_path):
     model = with_monitor(load(tmp_path, edited(STORE, *edits, *server)).Store)
-    result = check(model(), symmetry=True, engine="native")
+    result = check(model(), symmetry=True, engine="native", exactly=True)
     assert result.verdict is verdict
 
 
@@ -279,11 +279,11 @@ def test_the_translation_of_a_history_can_be_cached(kind, tmp_path):
 def test_a_cached_translation_follows_a_constant_of_the_object(tmp_path):
     edits = "class Cell:", "IS_KEPT = True\nclass Cell:", "return Reply(self.value)", READS_CONSTANT
     module = load(tmp_path, edited(STORE, *edits))
-    assert check(module.Store()).verdict is Verdict.HOLDS
+    assert check(module.Store(), exactly=True).verdict is Verdict.HOLDS
     before = fingerprint_of(module.Store).digest
     module.IS_KEPT = False
     assert fingerprint_of(module.Store).digest != before
-    assert check(module.Store()).verdict is Verdict.VIOLATED
+    assert check(module.Store(), exactly=True).verdict is Verdict.VIOLATED
 
 
 def test_operations_survive_pickling(tmp_path):

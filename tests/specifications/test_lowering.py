@@ -55,6 +55,6 @@ def refines_naively(module):
 @pytest.mark.parametrize("seed", range(6))
 def test_machine_code_has_the_verdict_of_a_naive_search(seed, tmp_path):
     module = load_source(write_source(seed), tmp_path / "generated.py")
-    same = check(module.Same(), engine="native")
+    same = check(module.Same(), engine="native", exactly=True)
     assert (same.violations, same.distinct_states) == ((), len(reachable(System(module.Spec()))))
-    assert (not check(module.Other(), engine="native").violations) == refines_naively(module)
+    assert (not check(module.Other(), engine="native", exactly=True).violations) == refines_naively(module)

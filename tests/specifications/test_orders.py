@@ -315,6 +315,6 @@ class LoosePruned(LooseCells):
 @pytest.mark.slow
 @pytest.mark.parametrize("model", [Pruned, LoosePruned])
 def test_machine_code_has_the_same_verdict_in_every_state(model):
-    reference, native = (check(model(), engine=name, symmetry=True) for name in ("reference", "native"))
+    reference, native = (check(model(), engine=name, symmetry=True, exactly=True) for name in ("reference", "native"))
     assert (native.distinct_states, native.cut) == (reference.distinct_states, reference.cut)
     assert native.cut["has_orders"] > 0

@@ -85,7 +85,7 @@ def to_pool(member):
 
 
 def verdict_of(folder, *edits, **options):
-    return check(load(folder, edited(POOL, *edits)).Counter(), **options)
+    return check(load(folder, edited(POOL, *edits)).Counter(), exactly=True, **options)
 
 
 def because(result):
@@ -213,13 +213,13 @@ def test_the_mapping_sees_the_ghosts_that_a_subclass_writes(tmp_path):
         "    @history\n    def see(self, before: Late) -> None:\n        self.seen = 2 * min(1, self.taken)\n\n"
         "    def count(self) -> int:\n        return self.seen\n"
     )
-    assert check(load(tmp_path, source).Late()).violation.name == "is_pool"
+    assert check(load(tmp_path, source).Late(), exactly=True).violation.name == "is_pool"
 
 
 def test_a_mapping_in_a_plain_base_class_is_checked(tmp_path):
     head, _, mapping = edited(POOL, *TAKES_TWO).partition("    @refines")
     source = f"{head}class Mapped:\n    @refines{mapping}\nclass Both(Mapped, Counter):\n    pass\n"
-    assert check(load(tmp_path, source).Both()).violation.name == "is_pool"
+    assert check(load(tmp_path, source).Both(), exactly=True).violation.name == "is_pool"
 
 
 @pytest.mark.slow
@@ -233,9 +233,9 @@ def test_a_specification_with_a_history_and_a_refinement_of_its_own(tmp_path):
         "    @refines(Counter)\n    def is_counter(self, spec: Counter) -> None:\n"
         "        spec.is_ready = self.steps > 0\n        spec.grabs = spec.taken = max(0, self.steps - 1)\n"
     )
-    assert check(load(tmp_path, source).Lowest()).properties == {"is_counter": Verdict.HOLDS}
+    assert check(load(tmp_path, source).Lowest(), exactly=True).properties == {"is_counter": Verdict.HOLDS}
     wrong = edited(source, "spec.grabs = spec.taken", "spec.grabs = 0\n        spec.taken")
-    assert check(load(tmp_path, wrong).Lowest()).violation.name == "is_counter"
+    assert check(load(tmp_path, wrong).Lowest(), exactly=True).violation.name == "is_counter"
 
 
 @pytest.mark.parametrize(

@@ -151,7 +151,7 @@ def test_a_name_that_would_miss_the_change_is_rejected(name, tmp_path):
     in_python, generated = run_both(module)
     assert in_python != generated
     with pytest.raises(ModelError, match="in-place change of a shared") as raised:
-        check(module.Model(), engine="reference")
+        check(module.Model(), engine="reference", exactly=True)
     assert not any(mark in str(raised.value) for mark in ("\N{MIDDLE DOT}", "result."))
 
 
@@ -232,7 +232,7 @@ def test_a_sequential_object_has_the_same_rule(engine, tmp_path):
     stale = "pair = self.new, 0\n        self.keep(m.value)\n        self.old = pair[0].copy()"
     source = edited(STORE, *TWO_LISTS, "pass  # put", stale, "    def get(", helper)
     with pytest.raises(ModelError, match="in-place change of a shared"):
-        check(load(tmp_path, source).Store(), engine=engine)
+        check(load(tmp_path, source).Store(), engine=engine, exactly=True)
 
 
 STATEMENTS = [

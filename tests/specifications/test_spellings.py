@@ -157,5 +157,5 @@ class Model(Protocol):
 def test_a_part_outside_its_type_in_the_specification_is_a_violation(annotation, default, value, tmp_path):
     text = TYPED.format(narrow=annotation, wide=annotation.replace("Small", "Wide"), default=default, value=value)
     model = load(tmp_path, HEAD + text).Model
-    assert check(model(), engine="reference")
-    assert check(model(most=2), engine="reference").violation.name == "is_spec"
+    assert check(model(), engine="reference", exactly=True)
+    assert check(model(most=2), engine="reference", exactly=True).violation.name == "is_spec"

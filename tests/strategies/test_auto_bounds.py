@@ -41,7 +41,7 @@ def required_parameters(result: Result) -> dict[str, object]:
     ids=lambda value: type(value).__name__ if isinstance(value, Protocol) else "",
 )
 def test_finds_a_bug_hidden_by_the_default_bounds(protocol: Protocol, expected: dict[str, int], length: int) -> None:
-    assert check(protocol).verdict is Verdict.HOLDS
+    assert check(protocol, exactly=True).verdict is Verdict.HOLDS
     result = check_for(protocol, AMPLE_SECONDS)
     assert (result.verdict, required_parameters(result)) == (Verdict.VIOLATED, expected)
     assert result.violation is not None
@@ -54,14 +54,14 @@ def test_stops_when_no_bound_can_be_raised() -> None:
     assert result.verdict is Verdict.HOLDS
     assert result.coverage is not None
     assert result.coverage.complete
-    assert result.distinct_states == check(Peterson()).distinct_states
+    assert result.distinct_states == check(Peterson(), exactly=True).distinct_states
 
 
 @pytest.mark.usefixtures("a_few_bounds")
 def test_passing_result_matches_an_exhaustive_check_at_its_parameters() -> None:
     result = check_for(Endless(), 4.0)
     assert (result.verdict, result.coverage and result.coverage.seen) == (Verdict.HOLDS, result.parameters)
-    again = check(Endless(**result.parameters))
+    again = check(Endless(**result.parameters), exactly=True)
     assert (again.verdict, again.distinct_states) == (Verdict.HOLDS, result.distinct_states)
 
 

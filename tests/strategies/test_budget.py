@@ -188,7 +188,7 @@ def test_too_large_names_the_bounds_that_pass_and_the_way_on():
     assert result.reason.endswith("random steps, up to top=62")
     assert (result.passing, result.follow_up) == (("-p", f"top={top}"), ("--time", "900"))
     assert f"quorate check LargeGrid -p top={top}" in brief.report(result, str)
-    assert check(LargeGrid(top=top))
+    assert check(LargeGrid(top=top), exactly=True)
     assert result_json.as_data(result)["coverage"]["passes_with"] == {"top": top}
 
 

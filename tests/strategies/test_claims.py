@@ -214,7 +214,7 @@ class Masked(Office):
 
 def test_a_literal_capacity_is_raised_for_a_counterexample_and_its_replay():
     assert check(Overtaken(), exactly=True, engine="reference").verdict == "holds"
-    result = check(Overtaken(), any_messages=True, engine="reference")
+    result = check(Overtaken(), any_messages=True, engine="reference", exactly=True)
     assert (result.verdict, "--exactly" in result.follow_up) == ("violated", False)
     assert any("capacity" in each for each in result.warnings)
     assert replay(result.violation.trace.export("json"), Overtaken).outcome == "reproduced"
@@ -225,7 +225,7 @@ def test_a_literal_capacity_is_raised_for_a_counterexample_and_its_replay():
 def test_a_spurious_counterexample_is_followed_by_a_search_with_enough_room(model, verdict, monkeypatch):
     keep_only(monkeypatch, lambda run: False)
     assert check_for(model()).verdict == verdict
-    assert check(model(), any_messages=True, engine="reference").verdict == verdict
+    assert check(model(), any_messages=True, engine="reference", exactly=True).verdict == verdict
 
 
 @pytest.mark.usefixtures("no_second_level")
@@ -319,7 +319,7 @@ def test_a_patched_protocol_takes_its_retransmissions(monkeypatch):
 
 
 def test_only_exact_bounds_omit_a_bundled_protocols_retransmissions():
-    results = check(MultiPaxos(ballots=1), exactly=True), check(MultiPaxos(ballots=1), any_messages=True)
+    results = check(MultiPaxos(ballots=1), exactly=True), check(MultiPaxos(ballots=1), any_messages=True, exactly=True)
     assert [("replicas.resend_commit" in each.actions, ANY in each.parameters.values()) for each in results] == [
         (False, False),
         (True, True),

@@ -76,7 +76,7 @@ def test_a_doubtful_size_has_a_hint(declared, found, hints):
 
 
 def test_a_hint_is_about_the_size_after_shrinking(monkeypatch):
-    found = check(Store(clients=4), properties=["linearizable"], engine="reference")
+    found = check(Store(clients=4), properties=["linearizable"], engine="reference", exactly=True)
     monkeypatch.setattr(automatic, "search_with_automatic_bounds", lambda *_, **__: replace(found, warnings=()))
     result = check_for(Store(clients=2), properties=["linearizable"])
     assert (result.parameters["clients"], result.warnings) == (2, ())

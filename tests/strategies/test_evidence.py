@@ -54,14 +54,14 @@ COUNTS_BY_ASSERTION = (
 @pytest.mark.parametrize("changes", [(), COUNTS_BY_ASSERTION], ids=["invariant", "assertion"])
 @pytest.mark.parametrize("go_on", [False, True])
 def test_a_spurious_counterexample_hides_no_real_one(changes, go_on, variant):
-    result = check(variant("overtaking", *changes)(), any_messages=True, go_on=go_on)
+    result = check(variant("overtaking", *changes)(), any_messages=True, go_on=go_on, exactly=True)
     assert [each.name for each in result.violations] == ["nodes_are_sound"]
 
 
 def test_a_spurious_counterexample_hides_no_assertion(variant):
     late = "        self.parts = min(", "        assert self.opener < 7\n        self.parts = min("
     model = variant("overtaking", *COUNTS_BY_ASSERTION, late)
-    result = check(model(), any_messages=True, engine="reference")
+    result = check(model(), any_messages=True, engine="reference", exactly=True)
     assert (result.violation.name, result.violation.trace.violated, result.violation.length) == (
         "assertion",
         "assertion",
@@ -72,7 +72,10 @@ def test_a_spurious_counterexample_hides_no_assertion(variant):
 def test_the_search_for_other_properties_leaves_the_checkpoint_alone(variant, tmp_path):
     for resume in (False, True):
         scale = Scale(checkpoint=tmp_path / "saved", resume=resume)
-        assert check(variant("overtaking")(), any_messages=True, scale=scale).violation.name == "nodes_are_sound"
+        assert (
+            check(variant("overtaking")(), any_messages=True, scale=scale, exactly=True).violation.name
+            == "nodes_are_sound"
+        )
 
 
 SHRUNK = f"""{HEADER}
@@ -225,7 +228,10 @@ class Model(Base):
     [("@invariant", "inconclusive"), ("", "inconclusive"), ("@invariant\n    @vacuous_unless(was_opened)", "holds")],
 )
 def test_an_override_keeps_its_witness_unless_it_has_its_own(decorators, verdict, engine, tmp_path):
-    assert check(load(tmp_path, WITNESSED.replace("DECORATORS", decorators)).Model(), engine=engine).verdict == verdict
+    assert (
+        check(load(tmp_path, WITNESSED.replace("DECORATORS", decorators)).Model(), engine=engine, exactly=True).verdict
+        == verdict
+    )
 
 
 @pytest.mark.slow

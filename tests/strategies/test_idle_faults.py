@@ -176,20 +176,20 @@ CASES = [
 @pytest.mark.parametrize("any_messages", [False, True])
 @pytest.mark.parametrize(("protocol", "expected"), CASES, ids=lambda each: type(each).__name__)
 def test_only_a_fault_that_could_not_occur_is_reported(protocol, expected, any_messages):
-    assert idle(check(protocol, engine="reference", any_messages=any_messages)) == expected
+    assert idle(check(protocol, engine="reference", any_messages=any_messages, exactly=True)) == expected
 
 
 @pytest.mark.parametrize("any_messages", [False, True])
 @pytest.mark.parametrize(("protocol", "expected"), CASES[:3], ids=lambda each: type(each).__name__)
 def test_the_native_engine_agrees(protocol, expected, any_messages):
-    assert idle(check(protocol, engine="native", any_messages=any_messages)) == expected
+    assert idle(check(protocol, engine="native", any_messages=any_messages, exactly=True)) == expected
 
 
 @pytest.mark.parametrize(
     ("without", "expected"), [(["crash", "backup"], {"lost_disk"}), (["restored_disk"], {"crash", "lost_disk"})]
 )
 def test_a_fault_that_is_left_out_is_not_reported(without, expected):
-    result = check(Forbidden(), engine="reference", without=without)
+    result = check(Forbidden(), engine="reference", without=without, exactly=True)
     assert idle(result) == expected
     assert {line.partition(":")[0] for line in result.faults} == expected
 
@@ -203,7 +203,7 @@ class Eventual(Twins):
 
 
 def test_a_temporal_check_alone_reports_them_too():
-    result = check(Eventual(), properties=["is_sent"], engine="reference")
+    result = check(Eventual(), properties=["is_sent"], engine="reference", exactly=True)
     assert idle(result) == {"faults[1] (Crash)", "faults[2] (RestoredDisk)"}
 
 

@@ -132,7 +132,7 @@ def test_published_counts_skip_no_search():
 def test_pass_reports_both_searches_and_what_either_exercised():
     result = check_for(Council())
     assert (result.verdict, result.parameters) == ("holds", {"members": 3, "eras": 2, "pages": 2})
-    assert result.distinct_states == check(Council(**result.parameters), symmetry=True).distinct_states
+    assert result.distinct_states == check(Council(**result.parameters), symmetry=True, exactly=True).distinct_states
     assert [each.changed for each in result.coverage.also_explored] == [Council().parameters]
     assert "members=2 eras=1 pages=3" in list_others(result.coverage)[0]
     assert result.actions["archive"]
@@ -179,4 +179,4 @@ def test_explored_bounds_reach_a_second_leader(bundled):
     # a learner needs a second entry to become a voter; that search is small, so its fallback never runs
     protocol = bundled.model(**(searched[0 if bundled.name == "raft.learners" else -1] if searched else {}))
     two_leaders = "len(frozenset(leader for _, leader in self.leaders_ever())) > 1"
-    assert check(protocol, never=two_leaders, any_messages=True, symmetry=True).verdict == "violated"
+    assert check(protocol, never=two_leaders, any_messages=True, symmetry=True, exactly=True).verdict == "violated"

@@ -57,7 +57,7 @@ class Resetting(Delivery):
 
 
 def unbounded(protocol, engine="reference", **options):
-    return check(protocol, any_messages=True, engine=engine, **options)
+    return check(protocol, any_messages=True, engine=engine, exactly=True, **options)
 
 
 def rows(result):

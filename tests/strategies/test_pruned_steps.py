@@ -31,7 +31,7 @@ class Lift(Protocol):
 
 
 def test_only_the_enabled_step_is_attributed_to_the_bound():
-    pruned, disabled = check(Lift(floors=0), engine="reference").warnings
+    pruned, disabled = check(Lift(floors=0), engine="reference", exactly=True).warnings
     assert pruned.startswith("rise ")
     assert "floors=0" in pruned
     assert disabled == "skip was never taken"

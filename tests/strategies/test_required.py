@@ -107,7 +107,7 @@ def test_single_process_bug_is_found_and_reproduces():
     result = check_for(Alone())
     assert (result.verdict, result.parameters, result.violation.length) == ("violated", {"nodes": 1}, 1)
     assert "nodes=1" in result.follow_up
-    assert check(Alone(**result.parameters), engine="reference").verdict == "violated"
+    assert check(Alone(**result.parameters), engine="reference", exactly=True).verdict == "violated"
 
 
 def walk_with(model, nodes):

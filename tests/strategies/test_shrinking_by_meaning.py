@@ -258,5 +258,5 @@ class Distant(Protocol):
 
 
 def test_a_huge_bound_is_lowered_by_bisection():
-    found = check(Distant(far=2**40), engine="reference").violation
+    found = check(Distant(far=2**40), engine="reference", exactly=True).violation
     assert shrink(found).trace.system.protocol.far == 100_003

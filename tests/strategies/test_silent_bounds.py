@@ -179,7 +179,7 @@ def test_a_required_search_has_the_bug(model):
     declared = check(model(), engine="reference", exactly=True)
     assert declared.verdict == "holds"
     assert Bounds.of(compile_model(model), model()).can_be_raised("floors", declared.cut)
-    assert any(check(model(**each), engine="reference").violations for each in searched_sizes(model()))
+    assert any(check(model(**each), engine="reference", exactly=True).violations for each in searched_sizes(model()))
 
 
 def test_large_model_has_no_further_searches():

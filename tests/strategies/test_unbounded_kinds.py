@@ -89,7 +89,7 @@ class Drowsy(Town):
 @pytest.mark.parametrize("engine", ["reference", "native"])
 @pytest.mark.parametrize(("model", "verdict"), [(Town, Verdict.HOLDS), (Drowsy, Verdict.VIOLATED)])
 def test_step_invariant_beside_a_property_that_calls_sent(model, verdict, engine):
-    result = check(model(), any_messages=True, engine=engine)
+    result = check(model(), any_messages=True, engine=engine, exactly=True)
     assert (result.verdict, result.any_messages) == (verdict, True)
 
 

@@ -18,7 +18,7 @@ from .plans import NO_MEMORY, intercept
 
 
 def check_unbounded(protocol: Listening, *properties: str, go_on: bool = False) -> Result:
-    return check(protocol, properties=properties, go_on=go_on, any_messages=True, engine="reference")
+    return check(protocol, properties=properties, go_on=go_on, any_messages=True, engine="reference", exactly=True)
 
 
 def test_passing_result_has_no_message_bounds() -> None:
@@ -31,7 +31,7 @@ def test_passing_result_has_no_message_bounds() -> None:
 
 
 def test_counterexample_has_the_required_message_bounds_and_replays() -> None:
-    assert check(Listening(), engine="reference").verdict is Verdict.INCONCLUSIVE
+    assert check(Listening(), engine="reference", exactly=True).verdict is Verdict.INCONCLUSIVE
     found = check_unbounded(Listening(), "heard_once").violation
     assert found is not None
     assert (found.takes, found.length, re.findall(r"\d+", needs(found.trace))) == (
@@ -64,7 +64,7 @@ def test_spurious_counterexample_falls_back_to_bounded_messages() -> None:
     ids=["deadlock", "shared bound"],
 )
 def test_fallback_reports_its_reason(protocol: Protocol, deadlock: bool, cause: str) -> None:
-    result = check(protocol, deadlock=deadlock, any_messages=True, engine="reference")
+    result = check(protocol, deadlock=deadlock, any_messages=True, engine="reference", exactly=True)
     assert not result.any_messages
     assert cause in result.bounded
 
@@ -96,5 +96,5 @@ def test_memory_exhaustion_falls_back_to_bounded_messages(monkeypatch: pytest.Mo
 
 
 def test_time_limit_applies_before_the_first_state() -> None:
-    result = check(Listening(), any_messages=True, engine="reference", limits=Limits(seconds=0))
+    result = check(Listening(), any_messages=True, engine="reference", limits=Limits(seconds=0), exactly=True)
     assert (result.verdict, result.stop_reason, result.distinct_states) == ("inconclusive", "time", 0)

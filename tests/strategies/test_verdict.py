@@ -75,7 +75,7 @@ def test_a_search_that_did_not_finish_is_no_pass_even_without_its_doubt():
 
 
 def test_a_violation_in_any_run_prevents_a_pass():
-    found = check(Climb(height=6), engine="reference")
+    found = check(Climb(height=6), engine="reference", exactly=True)
     result = decided(Outcome(Walks(explored(2).parameters, "walks"), found))
     assert (result.verdict, found.violation.name in result.reason) == ("inconclusive", True)
 
@@ -118,7 +118,7 @@ def test_skipped_and_weakened_runs_are_warnings():
     ("capacity", "height", "verdict"), [(5, 3, "holds"), (4, 3, "inconclusive"), (5, 4, "inconclusive")]
 )
 def test_only_a_search_at_its_bounds_with_enough_room_refutes_a_counterexample(capacity, height, verdict):
-    trace = check(Climb(height=6), engine="reference").violation.trace
+    trace = check(Climb(height=6), engine="reference", exactly=True).violation.trace
     spurious = Outcome(
         Search({"height": 3}, "", network=SearchNetwork.UNBOUNDED, kind=SearchKind.INITIAL),
         fallback=NetworkFallback("spurious"),
@@ -130,7 +130,7 @@ def test_only_a_search_at_its_bounds_with_enough_room_refutes_a_counterexample(c
 
 
 def test_at_raised_bounds_such_a_counterexample_is_a_warning_with_its_steps():
-    trace = check(Climb(height=6), engine="reference").violation.trace
+    trace = check(Climb(height=6), engine="reference", exactly=True).violation.trace
     result = decided(
         Outcome(
             Search({"height": 3}, "", network=SearchNetwork.UNBOUNDED),
@@ -155,6 +155,6 @@ def test_a_doubt_withdraws_every_property_and_stays():
 
 
 def test_a_violation_outranks_a_doubt_unless_it_is_expected():
-    found = check(Climb(height=6), engine="reference")
+    found = check(Climb(height=6), engine="reference", exactly=True)
     verdicts = [decide(replace(found), [Doubt("open")], expected=each).verdict for each in ("", found.violation.name)]
     assert verdicts == ["violated", "inconclusive"]

@@ -23,7 +23,7 @@ def test_kind_survives_the_return_from_a_worker():
 
 
 def test_earlier_search_withdraws_only_the_warnings_that_it_refutes():
-    result = check(Counter(most=1), engine="reference")
+    result = check(Counter(most=1), engine="reference", exactly=True)
     properties = {"exercised": Verdict.HOLDS, "vacuous": Verdict.INCONCLUSIVE}
     earlier = replace(result, actions={"taken": 1, "idle": 0}, properties=properties, warnings=("at most 2 copies",))
     kept = ("at most 4 copies", describe_idle("idle", "may never be taken"), describe_vacuous("vacuous"))

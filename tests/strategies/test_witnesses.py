@@ -135,7 +135,7 @@ class Resending(MustVend):
 
 
 def unbounded(protocol, engine="reference", **options):
-    result = check(protocol, any_messages=True, engine=engine, **options)
+    result = check(protocol, any_messages=True, engine=engine, exactly=True, **options)
     assert result.any_messages
     return result
 
@@ -155,7 +155,7 @@ ENGINES = ["reference", "native"]
 @pytest.mark.parametrize("network", [Bag(), Bag(duplicates=1), Bag(copies=1), Bag(capacity=1), MessageSet()], ids=repr)
 def test_claims_equal_those_of_the_exact_search(network, coins):
     protocol = Vending.with_network(network)(coins=coins)
-    assert claims(unbounded(protocol)) == claims(check(protocol, engine="reference"))
+    assert claims(unbounded(protocol)) == claims(check(protocol, engine="reference", exactly=True))
 
 
 @pytest.mark.parametrize("engine", ENGINES)
@@ -201,7 +201,7 @@ def test_witness_is_checked_beside_a_violation():
 
 
 def test_never_expression_is_not_reached_by_a_forbidden_duplicate():
-    result = check(Vending(), never="self.has_vended()", any_messages=True, engine="reference")
+    result = check(Vending(), never="self.has_vended()", any_messages=True, engine="reference", exactly=True)
     assert (result.verdict, result.network_level) == (Verdict.HOLDS, "at-most-once")
 
 
@@ -249,7 +249,7 @@ def test_violation_that_only_a_probe_finds_is_an_internal_error():
 def test_sharded_search_has_the_same_claims(coins, verdict, tmp_path):
     result = unbounded(MustVend(coins=coins), "native", scale=Scale(checkpoint=str(tmp_path / "run"), shards=2))
     assert result.verdict is verdict
-    assert claims(result) == claims(check(MustVend(coins=coins), engine="reference"))
+    assert claims(result) == claims(check(MustVend(coins=coins), engine="reference", exactly=True))
 
 
 class Recovering(Vending):

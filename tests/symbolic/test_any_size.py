@@ -168,6 +168,6 @@ def test_each_process_starts_with_its_own_value(annotation, default, right, wron
     for value in (right, wrong):
         text = STARTED.format(annotation=annotation, default=default, value=value, claim=claim)
         protocol = load(tmp_path, text).Started()
-        assert bool(check(protocol, engine="reference").violations) == (value == wrong)
+        assert bool(check(protocol, engine="reference", exactly=True).violations) == (value == wrong)
         found = prove(protocol, ["claim"], any=["nodes"], infer=False, jobs=1)
         assert (found.answer is Answer.PROVED) == (value == right)

@@ -50,7 +50,7 @@ def violation_length(result: Result) -> int | None:
 
 def reference_length(protocol: Protocol, depth: int, properties: list[str] | None = None) -> int | None:
     """Return the length of the reference engine's violation within `depth` steps, if any."""
-    result = check(protocol, engine="reference", properties=properties, limits=Limits(depth=depth + 1))
+    result = check(protocol, engine="reference", properties=properties, limits=Limits(depth=depth + 1), exactly=True)
     return next((v.length for v in result.violations if v.length <= depth), None)
 
 

@@ -380,7 +380,7 @@ def test_interrupted_proof_is_unknown() -> None:
 def test_proved_lemmas_hold_on_the_state_space(protocol: Protocol) -> None:
     lemmas = proof(protocol, "agreement", lemmas=None).lemmas
     assert lemmas
-    result = check(protocol, properties=[*lemmas, "agreement"], go_on=True)
+    result = check(protocol, properties=[*lemmas, "agreement"], go_on=True, exactly=True)
     assert (result.verdict, result.violations) == (Verdict.HOLDS, ())
 
 

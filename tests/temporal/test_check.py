@@ -54,41 +54,49 @@ def quorate(command):
 
 @pytest.mark.parametrize("model", VERDICTS, ids=name)
 def test_verdict(model):
-    assert check(model(), engine="reference").verdict == VERDICTS[model]
+    assert check(model(), engine="reference", exactly=True).verdict == VERDICTS[model]
 
 
 @pytest.mark.parametrize("model", VERDICTS, ids=name)
 def test_engines_agree(model):
-    native, reference = (check(model(), engine=engine) for engine in ("native", "reference"))
+    native, reference = (check(model(), engine=engine, exactly=True) for engine in ("native", "reference"))
     for field in ("verdict", "properties", "temporal", "generated_states", "cut", "actions", "warnings"):
         assert getattr(native, field) == getattr(reference, field)
     assert [each.trace.moments for each in native.violations] == [each.trace.moments for each in reference.violations]
 
 
 def test_reductions_apply_only_to_the_safety_search():
-    result = check(toys.Blinkers(), symmetry=True, engine="reference")
+    result = check(toys.Blinkers(), symmetry=True, engine="reference", exactly=True)
     assert (result.verdict, result.distinct_states, result.temporal.distinct_states) == (Verdict.HOLDS, 3, 4)
-    result = check(toys.Pinging(), any_messages=True, engine="reference")
+    result = check(toys.Pinging(), any_messages=True, engine="reference", exactly=True)
     assert (result.verdict, result.any_messages) == (Verdict.HOLDS, False)
 
 
 def test_properties_are_selected_by_name():
-    assert check(toys.Dial(), properties=["is_small"], engine="reference").temporal is None
-    assert check(toys.Dial(), properties=["reaches_two"], engine="reference").properties == {"reaches_two": "violated"}
-    assert check(toys.Dial(), engine="reference").properties == {"is_small": "holds", "reaches_two": "violated"}
+    assert check(toys.Dial(), properties=["is_small"], engine="reference", exactly=True).temporal is None
+    assert check(toys.Dial(), properties=["reaches_two"], engine="reference", exactly=True).properties == {
+        "reaches_two": "violated"
+    }
+    assert check(toys.Dial(), engine="reference", exactly=True).properties == {
+        "is_small": "holds",
+        "reaches_two": "violated",
+    }
 
 
 def test_a_safety_violation_comes_first():
     options = {"never": "self.position == 2", "properties": ["reaches_two"], "engine": "reference"}
-    result = check(toys.Dial(), **options)
+    result = check(toys.Dial(), exactly=True, **options)
     assert [each.kind for each in result.violations] == ["invariant"]
     assert result.properties["reaches_two"] == "inconclusive"
-    assert [each.kind for each in check(toys.Dial(), go_on=True, **options).violations] == ["invariant", "temporal"]
+    assert [each.kind for each in check(toys.Dial(), go_on=True, exactly=True, **options).violations] == [
+        "invariant",
+        "temporal",
+    ]
 
 
 def test_bounds_that_cut_off_every_fair_behaviour_are_inconclusive():
     for limit in (2, 5):  # also if the goal is within the bounds
-        result = check(toys.Counter(limit=limit), engine="reference")
+        result = check(toys.Counter(limit=limit), engine="reference", exactly=True)
         assert (result.verdict, result.exhaustive) == (Verdict.INCONCLUSIVE, True)
         assert list(result.temporal.undecided) == ["passes_three"]
 
@@ -97,24 +105,26 @@ def test_bounds_that_cut_off_every_fair_behaviour_are_inconclusive():
     ("limits", "reason"), [(Limits(states=2), StopReason.STATES), (Limits(depth=2), StopReason.DEPTH)]
 )
 def test_a_limit_is_inconclusive(limits, reason):
-    result = check(toys.Pinging(), limits=limits, engine="reference")
+    result = check(toys.Pinging(), limits=limits, engine="reference", exactly=True)
     assert (result.verdict, result.stop_reason, result.exhaustive) == (Verdict.INCONCLUSIVE, reason, False)
     assert (result.properties, result.temporal.finished) == ({"is_heard": "inconclusive"}, False)
 
 
 def test_a_start_state_keeps_the_obligations_of_its_prefix():
     def after(position):
-        return check(toys.Dial(), never=f"self.position == {position}", engine="reference").violation.trace
+        return check(
+            toys.Dial(), never=f"self.position == {position}", engine="reference", exactly=True
+        ).violation.trace
 
-    assert check(toys.Dial(), begin=after(2), engine="reference").verdict is Verdict.HOLDS
-    lasso = check(toys.LoopingDial(), begin=after(1), without=["reset"], engine="reference")
+    assert check(toys.Dial(), begin=after(2), engine="reference", exactly=True).verdict is Verdict.HOLDS
+    lasso = check(toys.LoopingDial(), begin=after(1), without=["reset"], engine="reference", exactly=True)
     assert lasso.verdict is Verdict.HOLDS
-    trace = check(toys.Dial(), begin=after(1), engine="reference").violation.trace
+    trace = check(toys.Dial(), begin=after(1), engine="reference", exactly=True).violation.trace
     assert (trace.length, trace.loop) == (1, 1)
 
 
 def test_disabling_a_fair_step_skips_the_temporal_properties():
-    result = check(toys.LoopingDial(), without=["turn"], engine="reference")
+    result = check(toys.LoopingDial(), without=["turn"], engine="reference", exactly=True)
     assert result.temporal is None
     assert any("reaches_two" in warning for warning in result.warnings)
 
@@ -122,7 +132,7 @@ def test_disabling_a_fair_step_skips_the_temporal_properties():
 @pytest.mark.parametrize(
     "run",
     [
-        lambda: check(toys.LoopingDial(), without=["turn"], properties=["reaches_two"]),
+        lambda: check(toys.LoopingDial(), without=["turn"], properties=["reaches_two"], exactly=True),
         lambda: simulate(toys.Dial(), properties=["reaches_two"]),
         lambda: simulate(toys.Counter()),
         lambda: bmc(toys.Dial(), 2, properties=["reaches_two"]),
@@ -136,7 +146,7 @@ def test_other_searches_refuse_a_temporal_property(run):
 
 
 def test_automatic_bounds_find_a_violation_that_needs_a_crash():
-    assert check(toys.Forgetting(), engine="reference").verdict is Verdict.HOLDS
+    assert check(toys.Forgetting(), engine="reference", exactly=True).verdict is Verdict.HOLDS
     result = check_for(toys.Forgetting())
     assert (result.violation.name, result.parameters["crashes"]) == ("remembers", 1)
     assert result.follow_up == ("-p", "crashes=1", "--property", "remembers")
@@ -167,14 +177,14 @@ def test_a_model_that_cannot_be_compiled_falls_back_to_the_reference_engine(monk
     result = check(toys.Pinging(), exactly=True)
     assert (result.verdict, result.engine, len(result.warnings)) == (Verdict.HOLDS, "reference", 1)
     with pytest.raises(NotNative):
-        check(toys.Pinging(), engine="native")
+        check(toys.Pinging(), engine="native", exactly=True)
 
 
 @pytest.mark.parametrize(("method", "wrong"), [("_evaluate", False), ("edges_of", [])])
 def test_a_mistranslated_step_or_predicate_is_an_internal_error(monkeypatch, method, wrong):
     monkeypatch.setattr(state_graph.NativeGraph, method, lambda *arguments: wrong)
     with pytest.raises(SelfCheckFailed):
-        check(toys.Pinging(), engine="native")
+        check(toys.Pinging(), engine="native", exactly=True)
 
 
 def test_every_entry_point_reports_the_lasso(folder):

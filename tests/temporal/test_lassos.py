@@ -18,12 +18,12 @@ from .toys import Blinkers, Dial, LoopingDial, Resending, StronglyResending
 
 @pytest.fixture(scope="module")
 def loop():
-    return check(LoopingDial(), engine="reference").violation.trace
+    return check(LoopingDial(), engine="reference", exactly=True).violation.trace
 
 
 @pytest.fixture(scope="module")
 def stutter():
-    return check(Dial(), engine="reference").violation.trace
+    return check(Dial(), engine="reference", exactly=True).violation.trace
 
 
 def test_a_lasso_ends_where_its_loop_starts(loop, stutter):
@@ -125,7 +125,7 @@ def test_the_graph_has_a_cycle(loop, stutter):
 
 
 def test_every_format_exports_a_lasso_with_messages(stutter):
-    trace = check(Resending(), engine="reference").violation.trace
+    trace = check(Resending(), engine="reference", exactly=True).violation.trace
     assert replay(trace, StronglyResending).outcome is Replay.FIXED
     for form in (form for form in EXPORTERS if not form.startswith("history")):
         assert trace.export(form)

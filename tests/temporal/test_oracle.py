@@ -230,7 +230,7 @@ def test_the_reference_engine_agrees_with_the_oracle_on_many_models(count, folde
 @given(model=models)
 def test_the_native_engine_agrees_with_the_oracle_and_the_reference_engine(model, folder):
     protocol = load(model, folder)
-    native, reference = (check(protocol, engine=engine, go_on=True) for engine in ("native", "reference"))
+    native, reference = (check(protocol, engine=engine, go_on=True, exactly=True) for engine in ("native", "reference"))
     assert native.properties == model.verdicts()
     for field in ("verdict", "distinct_states", "generated_states", "depth", "cut", "actions", "warnings"):
         assert getattr(native, field) == getattr(reference, field)

@@ -52,7 +52,7 @@ def test_published_successes(model, engine):
     ids=["clock", "log"],
 )
 def test_published_failures(model, verdicts, engine):
-    result = check(model(), engine=engine, go_on=True)
+    result = check(model(), engine=engine, go_on=True, exactly=True)
     assert result.properties == verdicts
     assert result.violation.kind == "temporal"
 
@@ -60,11 +60,13 @@ def test_published_failures(model, verdicts, engine):
 @pytest.mark.parametrize("model", HOLDS, ids=name)
 def test_without_fairness_a_state_stutters(model):
     size = {"nodes": 3, "values": 3} if model is published.TokenRing else {}
-    trace = check(with_fairness(model)(**size), engine="reference").violation.trace
+    trace = check(with_fairness(model)(**size), engine="reference", exactly=True).violation.trace
     assert (trace.kind, trace.loop) == ("temporal", trace.length)
 
 
 def test_the_alternating_bit_protocol_needs_strong_fairness():
     weak = [WeakFairness(*each.steps) for each in published.FairAlternatingBit.fairness]
-    trace = check(with_fairness(published.FairAlternatingBit, *weak)(), engine="reference").violation.trace
+    trace = check(
+        with_fairness(published.FairAlternatingBit, *weak)(), engine="reference", exactly=True
+    ).violation.trace
     assert {"lose_packet", "lose_ack"} & {moment.step.name for moment in trace.moments[trace.loop + 1 :]}

@@ -156,12 +156,12 @@ def test_a_guarded_division_in_a_duration_is_no_error(engine, oven):
         0, "self.bake = Timer(12 // self.trays if self.trays else 12)"
     )
     protocol = oven(process, "trays: int = 0\n" + every_oven("o.stage == 0 or o.bake is not None"))
-    assert check(protocol, engine=engine).violation.length == 2
+    assert check(protocol, engine=engine, exactly=True).violation.length == 2
 
 
 def test_a_stuck_state_names_no_generated_code(oven):
     goal = "@recovery_goal()\ndef is_done(self) -> bool:\n    return all(o.stage == 3 for o in self.ovens)"
-    text = str(check(oven(stage(0, "self.bake = Timer(4)"), goal), recovery=True, engine="reference"))
+    text = str(check(oven(stage(0, "self.bake = Timer(4)"), goal), recovery=True, engine="reference", exactly=True))
     assert ("step0" in text, "<timers" in text, "_timing_" in text) == (True, False, False)
 
 
@@ -171,7 +171,11 @@ def test_every_command_warns_of_downtime_at_a_sync_point(oven):
         stage(0, "sync(self)\n    self.stage = 2") + "@restart\ndef resume(self) -> None:\n    self.bake = Timer(3)"
     )
     protocol = oven(process, every_oven("o.stage < 3"), "Crash(times=1), Clocks(drift=0)")
-    for result in (check(protocol, engine="reference"), bmc(protocol, 1), prove(protocol, infer=False, jobs=1)):
+    for result in (
+        check(protocol, engine="reference", exactly=True),
+        bmc(protocol, 1),
+        prove(protocol, infer=False, jobs=1),
+    ):
         assert sum("downtime is not checked" in each for each in result.warnings) == 1
 
 

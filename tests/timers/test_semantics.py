@@ -136,10 +136,10 @@ def test_class_in_two_clusters(engine, build):
 
 def test_counterexample_without_times_is_no_violation(build, monkeypatch):
     model = two_waits(build, 9, never=OUTLIVES_BOTH)
-    assert [check(model, engine=each).verdict for each in ("auto", "reference")] == ["holds", "holds"]
+    assert [check(model, engine=each, exactly=True).verdict for each in ("auto", "reference")] == ["holds", "holds"]
     with monkeypatch.context() as patch:
         patch.setattr(real_time, "EXACT_STATES", 2)
-        unfinished = check(model, engine="reference")
+        unfinished = check(model, engine="reference", exactly=True)
     assert "with exact time, the limit of 2 states" in unfinished.reason
     for result in (unfinished, bmc(model, 6), simulate(model, walks=200)):
         assert (result.verdict, result.violations, result.properties["avoided"]) == ("inconclusive", (), "inconclusive")
@@ -171,7 +171,7 @@ def test_shrinking_removes_several_detours_without_times(build, monkeypatch):
         monkeypatch.setattr(shrinking._Shrinker, search, lambda self: False)
     restart = "require(self.short is None); self.long = Timer(9)"
     model = build(restart, restart, restart, never="n.stage == 3", process=DETOURS)
-    direct = check(model, engine="reference").violation.trace
+    direct = check(model, engine="reference", exactly=True).violation.trace
     start, first, second, last = (each.step for each in direct.moments)
     detour = [first._replace(name=name) for name in 2 * ("wait", "expire_short")]
     walked = PartialReplayer(direct.system, direct).take(direct, [start, first, *detour, second, *detour, last])
@@ -191,7 +191,7 @@ def test_search_goes_on_to_a_longer_counterexample_with_times(search, build):
 
 
 def test_replay_without_times_is_fixed(build):
-    trace = check(two_waits(build, 11, never=OUTLIVES_BOTH), engine="reference").violation.trace
+    trace = check(two_waits(build, 11, never=OUTLIVES_BOTH), engine="reference", exactly=True).violation.trace
     replayed = replay(trace.export("json"), type(two_waits(build, 9, never=OUTLIVES_BOTH)))
     assert (replayed.outcome, "no real times" in replayed.reason) == ("fixed", True)
 
@@ -229,7 +229,7 @@ def test_recovery_says_that_it_ignores_durations(build):
         def is_idle(self) -> bool:
             return all(n.long is None for n in self.nodes)
     """
-    result = check(build("self.short, self.long = Timer(1), Timer(5)", protocol=protocol), recovery=True)
+    result = check(build("self.short, self.long = Timer(1), Timer(5)", protocol=protocol), recovery=True, exactly=True)
     assert result.verdict == "holds"
     assert any("ignores durations" in each for each in result.warnings)
 
@@ -243,14 +243,16 @@ def test_lemma_about_deadlines_is_inferred(build):
 
 def test_model_keeps_its_own_names(build):
     process = "@action\ndef expire_long(self) -> None:\n    require(self.stage == 1)\n    self.stage = 2"
-    result = check(build("self.long = Timer(5)", never="n.stage == 2 and n.long is None", process=process))
+    result = check(
+        build("self.long = Timer(5)", never="n.stage == 2 and n.long is None", process=process), exactly=True
+    )
     assert [each["action"] for each in result.violation.trace.steps[2:]] == ["expire_long", "expire_long_"]
 
 
 def test_exact_counterexample_may_stop_a_timer(build):
     stops = "self.short, self.long = Timer(1), Timer(9)", "self.short = None", "pass"
     model = two_waits(build, 9, *stops, never=f"({OUTLIVES_BOTH}) or n.stage == 6", faults="Clocks(1)")
-    assert check(model, engine="reference").violation.trace.steps[-1]["action"] == "step5"
+    assert check(model, engine="reference", exactly=True).violation.trace.steps[-1]["action"] == "step5"
 
 
 def test_tables_agree_after_a_crash_without_a_restart(build):
@@ -277,5 +279,7 @@ def test_proof_for_any_size_or_duration_is_rejected_at_its_declaration(scope, bu
 @pytest.mark.parametrize(("body", "warns"), [("self.short = Timer(1)", True), ("self.stage = 0", False)])
 def test_restart_within_a_step_is_reported_if_it_uses_timers(body, warns, build):
     options = {"process": f"@restart\ndef recover(self) -> None:\n    {body}", "faults": "Clocks(0), Crash()"}
-    result = check(build("self.long = Timer(5); sync(self)", never="n.stage > 1", **options), engine="reference")
+    result = check(
+        build("self.long = Timer(5); sync(self)", never="n.stage > 1", **options), engine="reference", exactly=True
+    )
     assert any("downtime" in each for each in result.warnings) == warns

@@ -78,7 +78,7 @@ class Pool(Protocol):
 
 
 def trace_of(name):
-    return check(Pool(), properties=[name], engine="reference").violation.trace
+    return check(Pool(), properties=[name], engine="reference", exactly=True).violation.trace
 
 
 RUNNING = ", ".join(f"workers[{number}] (is_running=True)" for number in range(3))

@@ -65,7 +65,7 @@ def test_a_value_prints_as_its_type(value, hint, text):
 
 
 def test_tests_and_explanations_print_tuples():
-    text = check(Ranking(), engine="reference").violation.trace.export("tests")
+    text = check(Ranking(), engine="reference", exactly=True).violation.trace.export("tests")
     assert "rank = (1, 1), self.best = (0, 0)" in text
     assert "(rank[0], len(self.log)) = (1, 2)" in text
     assert "(1, 1) is the best, after [0, 1]" in text

@@ -13,7 +13,7 @@ from ..support.seats import Seats
 
 
 def counterexample(name):
-    return check(Seats(), properties=[name], engine="reference").violation.trace
+    return check(Seats(), properties=[name], engine="reference", exactly=True).violation.trace
 
 
 @pytest.mark.parametrize(

@@ -17,7 +17,9 @@ from .toys import Ticks, walk
 
 @pytest.fixture(scope="module")
 def inversion() -> Trace:
-    result = check(MUTANTS["abd-only-reads"].instance(), properties=["linearizable_register"], symmetry=True)
+    result = check(
+        MUTANTS["abd-only-reads"].instance(), properties=["linearizable_register"], symmetry=True, exactly=True
+    )
     assert result.violation
     return result.violation.trace
 

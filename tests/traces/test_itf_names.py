@@ -26,7 +26,7 @@ class Panel(Protocol):
 
 
 def test_clashing_names_get_underscores():
-    state = json.loads(EXPORTERS["itf"](check(Panel(), engine="reference").violation.found))["states"][1]
+    state = json.loads(EXPORTERS["itf"](check(Panel(), engine="reference", exactly=True).violation.found))["states"][1]
     picks = {name: pick["value"].get("v") for name, pick in state["mbt::nondetPicks"].items()}
     assert picks == {"process": "switches[0]", "message": None, "process__": True, "process_": False, "message_": True}
     assert (state["down"], state["down_"]) == ({"#set": []}, True)

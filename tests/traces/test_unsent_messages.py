@@ -184,7 +184,7 @@ class Scattering(Protocol):
 
 def test_the_engines_may_send_from_a_set_in_different_orders():
     assert agreement.check(Scattering()).verdict is Verdict.HOLDS
-    assert check(Scattering(), any_messages=True).verdict is Verdict.HOLDS
+    assert check(Scattering(), any_messages=True, exactly=True).verdict is Verdict.HOLDS
 
 
 class Greeter(Process):
@@ -246,6 +246,9 @@ class Flood(Stream):
 
 def test_more_messages_than_machine_code_can_lose_are_left_to_python_with_a_warning():
     options = {"exactly": True, "properties": ["no_gap"]}
-    native, reference = check(Flood(), **options), check(Flood(), engine="reference", **options)
+    native, reference = (
+        check(Flood(), exactly=True, **options),
+        check(Flood(), engine="reference", exactly=True, **options),
+    )
     assert native.violation.trace.moments == reference.violation.trace.moments
     assert any("between two sync points" in each for each in native.warnings)

@@ -42,14 +42,14 @@ def check(protocol: Protocol, *, threads: Sequence[int] = (2,), **options: Any) 
     A model error must be the same in both engines, and is re-raised.
     """
     try:
-        expected = check_by(protocol, engine="reference", **options)
+        expected = check_by(protocol, engine="reference", exactly=True, **options)
     except ModelFailed as failed:
         _assert_same_failure(failed, protocol, threads=threads[0], **options)
         raise
     if "progress" in options:
         return expected  # a callback may interfere, and each engine calls it at different times
     for count in threads:
-        native = check_by(protocol, engine="native", threads=count, **options)
+        native = check_by(protocol, engine="native", threads=count, exactly=True, **options)
         if _is_timed(options.get("limits", Limits())):
             assert (native.verdict, native.reason) == (expected.verdict, expected.reason)
         else:
@@ -64,7 +64,7 @@ def _is_timed(limits: Limits) -> bool:
 
 def _assert_same_failure(failed: ModelFailed, protocol: Protocol, **options: Any) -> None:
     with pytest.raises(ModelFailed) as again:
-        check_by(protocol, engine="native", **options)
+        check_by(protocol, engine="native", exactly=True, **options)
     assert str(again.value) == str(failed)
     assert again.value.trace.moments == failed.trace.moments
 
@@ -72,7 +72,7 @@ def _assert_same_failure(failed: ModelFailed, protocol: Protocol, **options: Any
 def summarise_check(protocol: Protocol, **options: Any) -> dict[str, Any]:
     """Run a check and summarise its result or model error."""
     try:
-        return comparable_fields(check_by(protocol, **options))
+        return comparable_fields(check_by(protocol, exactly=True, **options))
     except ModelFailed as failed:
         return {"model_error": str(failed), "moments": failed.trace.moments, "exhaustive": False}
 

@@ -129,7 +129,9 @@ def check_temporal_graph(base: type[Protocol]) -> None:
 
 def _summarise_graph(protocol, engine, properties):
     try:
-        result = check_by(protocol, engine=engine, properties=properties, go_on=True, deadlock=not properties)
+        result = check_by(
+            protocol, engine=engine, properties=properties, go_on=True, deadlock=not properties, exactly=True
+        )
     except ModelFailed as failed:
         return failed.code, None
     counts = result.distinct_states, result.generated_states, result.depth, result.cut, result.actions

@@ -26,13 +26,13 @@ ENGINES = pytest.mark.parametrize("engine", ["reference", "native"])
 
 @ENGINES
 def test_message_blocked_by_an_assumption_is_not_dead(engine: Engine) -> None:
-    result = check(Shifts(), any_messages=True, go_on=True, engine=engine)
+    result = check(Shifts(), any_messages=True, go_on=True, engine=engine, exactly=True)
     assert result.any_messages
     assert result.properties == {"one_is_awake_at_most": Verdict.HOLDS, "one_is_never_woken": Verdict.VIOLATED}
 
 
 def test_assumption_that_reads_the_network_forces_a_bounded_network() -> None:
-    result = check(Hushed(), any_messages=True, engine="reference")
+    result = check(Hushed(), any_messages=True, engine="reference", exactly=True)
     assert "assumption one_call_at_a_time" in result.bounded
 
 
@@ -43,7 +43,10 @@ def test_simulation_respects_assumptions(engine: Engine) -> None:
 
 
 def test_results_name_their_assumptions() -> None:
-    result, proof = check(Watchful(), engine="reference"), prove(Watchful(), ["one_is_never_woken"], jobs=1)
+    result, proof = (
+        check(Watchful(), engine="reference", exactly=True),
+        prove(Watchful(), ["one_is_never_woken"], jobs=1),
+    )
     for summary in (result.reason, result.covered, proof_text.reason(proof)):
         assert mentions(summary, "in_turn", "stay_awake")
     for report in (
@@ -74,7 +77,7 @@ class Home(Walk):
 
 
 def test_assumption_that_excludes_all_steps_is_inconclusive() -> None:
-    result = check(Home(), engine="reference")
+    result = check(Home(), engine="reference", exactly=True)
     assert result.verdict is Verdict.INCONCLUSIVE
     assert mentions(result.reason, "assumption", "stays")
 
@@ -102,7 +105,7 @@ def test_a_proof_keeps_the_history_that_only_an_assumption_reads() -> None:
 
 
 def test_replay_names_the_violated_assumption() -> None:
-    (violation, *_) = check(Sleepers(), engine="reference").violations
+    (violation, *_) = check(Sleepers(), engine="reference", exactly=True).violations
     replayed = replay(write(violation.trace), System(Shifts()))
     assert (replayed.outcome, replayed.step) == (Replay.FIXED, 4)
     assert mentions(replayed.reason, "assumption", "in_turn")

@@ -104,18 +104,18 @@ class Misinformed(Failover):
 
 @pytest.mark.parametrize("engine", ["reference", "native"])
 def test_each_choice_is_an_initial_state_and_symmetry_merges_them(engine):
-    assert check(Failover(), engine=engine).distinct_states == 3 * 5
-    assert check(Failover(), engine=engine, symmetry=True).distinct_states == 4
+    assert check(Failover(), engine=engine, exactly=True).distinct_states == 3 * 5
+    assert check(Failover(), engine=engine, symmetry=True, exactly=True).distinct_states == 4
 
 
 @pytest.mark.parametrize("engine", ["reference", "native"])
 def test_the_unbounded_network_knows_the_steps_that_only_an_initial_field_enables(engine):
-    result = check(Silent(), engine=engine, any_messages=True)
+    result = check(Silent(), engine=engine, any_messages=True, exactly=True)
     assert (result.any_messages, result.violation.name, result.violation.trace.length) == (True, "nobody_hears", 2)
 
 
 def test_a_trace_shows_the_initial_fields_and_replays():
-    trace = check(Silent()).violation.trace
+    trace = check(Silent(), exactly=True).violation.trace
     assert "nodes[0].backups     {nodes[1], nodes[2]}" in trace.export("text")
     assert replay(write(trace), System(Silent())).outcome is Replay.REPRODUCED
 
@@ -128,7 +128,7 @@ def test_a_crash_resets_a_volatile_field_to_its_default():
         def primary_is_warm(self) -> bool:
             return all(node.is_warm for node in self.nodes if node.is_primary)
 
-    assert check(Crashing()).violation.trace.length == 1
+    assert check(Crashing(), exactly=True).violation.trace.length == 1
 
 
 class ByRank(Failover):

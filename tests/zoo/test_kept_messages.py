@@ -16,7 +16,7 @@ from .networks import InSet, LeftThere, Rereader, Word
 
 
 def test_kept_message_is_redelivered_without_duplicates() -> None:
-    (found,) = check(InSet(), properties=["at_most_twice"], engine="reference").violations
+    (found,) = check(InSet(), properties=["at_most_twice"], engine="reference", exactly=True).violations
     trace = concretise_trace(found.trace, LeftThere.with_network(Bag(copies=1))())
     assert trace is not None
     assert [moment.step.kind for moment in trace.moments[2:]] == [Kind.RECEIVE] * 3

@@ -60,7 +60,9 @@ class Feed(Protocol):
 
 
 def test_tables_are_built_again_when_messages_get_more_room():
-    native, reference = (check(Feed(), engine=engine, any_messages=True) for engine in ("native", "reference"))
+    native, reference = (
+        check(Feed(), engine=engine, any_messages=True, exactly=True) for engine in ("native", "reference")
+    )
     assert (native.verdict, native.engine, native.distinct_states) == ("holds", "native", reference.distinct_states)
 
 
@@ -110,7 +112,7 @@ class Lookups(Protocol):
 def test_a_lookup_that_fails_in_some_order_is_an_error_under_symmetry(process, engine):
     model = Lookups if process is Looker else Lookups.with_process(process)
     with pytest.raises(ModelFailed, match="KeyError"):
-        check(model(), engine=engine, symmetry=True)
+        check(model(), engine=engine, symmetry=True, exactly=True)
 
 
 def test_a_comprehension_over_all_keys_keeps_symmetry():
@@ -147,7 +149,7 @@ class Bank(Protocol):
 
 
 def test_the_fallback_names_the_message_that_must_not_be_repeated():
-    result = check(Bank(), any_messages=True)
+    result = check(Bank(), any_messages=True, exactly=True)
     assert (result.verdict, result.bounded.split(",")[0]) == ("holds", "Deposit must not be repeated")
     assert "let on_deposit ignore a repeat" in result.bounded
     assert result.fallbacks[0].place == place_of(Account.on_deposit)

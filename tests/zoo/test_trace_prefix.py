@@ -134,8 +134,8 @@ def test_prefix_cannot_be_longer_than_the_trace() -> None:
 
 def test_prefix_forces_a_bounded_network(snapshot) -> None:
     options: dict[str, Any] = {"any_messages": True, "engine": "reference", "limits": Limits(states=5)}
-    assert check_once(Raft(terms=1), **options).any_messages
-    result = check_once(Raft(terms=1), begin=random_trace(Raft(terms=1), 1), **options)
+    assert check_once(Raft(terms=1), exactly=True, **options).any_messages
+    result = check_once(Raft(terms=1), begin=random_trace(Raft(terms=1), 1), exactly=True, **options)
     assert not result.any_messages
     assert result.bounded == snapshot
 

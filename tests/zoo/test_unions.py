@@ -67,7 +67,7 @@ def test_a_trace_names_the_class() -> None:
 
 
 def test_explanation_omits_class_names_from_bindings() -> None:
-    (found,) = check(Board(), properties=["first_round"], engine="reference").violations
+    (found,) = check(Board(), properties=["first_round"], engine="reference", exactly=True).violations
     assert [reason.bindings for reason in found.trace.why] == [(("m", "Call(round=2)"),)]
 
 

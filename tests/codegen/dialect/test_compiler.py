@@ -85,11 +85,11 @@ def test_missing_llvm_in_subprocess_is_reported(tmp_path: Path, monkeypatch: pyt
 
 def test_compile_failure_falls_back_to_reference_engine(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("quorate.checker.codegen.dialect.compile.lower", lambda *given: FATAL)
-    found = check(DieHard(), cached=False)
+    found = check(DieHard(), cached=False, exactly=True)
     assert (found.verdict, found.engine) == (Verdict.VIOLATED, "reference")
     assert "LLVM" in found.warnings[0]
     with pytest.raises(ModelError, match="not-compiled"):
-        check(DieHard(), cached=False, engine="native")
+        check(DieHard(), cached=False, engine="native", exactly=True)
 
 
 @pytest.fixture
@@ -114,14 +114,14 @@ def test_progress_is_reported_during_compilation(slow: list[int]) -> None:
             told.append(statistics.distinct)
             os.kill(slow[-1], signal.SIGCONT)
 
-    assert check(DieHard(), cached=False, progress=progress).engine == "native"
+    assert check(DieHard(), cached=False, progress=progress, exactly=True).engine == "native"
     assert set(told) == {0}
 
 
 def test_time_limit_cancels_compilation(slow: list[int], monkeypatch: pytest.MonkeyPatch) -> None:
     # The time runs out at the moment when the compiler has started.
     monkeypatch.setattr(limits, "time", SimpleNamespace(monotonic=lambda: time.monotonic() + AMPLE * len(slow)))
-    found = check(DieHard(), cached=False, limits=Limits(seconds=AMPLE))
+    found = check(DieHard(), cached=False, limits=Limits(seconds=AMPLE), exactly=True)
     assert (found.verdict, found.distinct_states) == (Verdict.INCONCLUSIVE, 0)
     assert found.stop_reason is StopReason.TIME
     assert len(slow) == 1

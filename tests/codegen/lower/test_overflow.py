@@ -72,5 +72,5 @@ class Drawn(Protocol):
 
 
 def test_violation_is_found_when_the_invariant_overflows(tmp_path: Path) -> None:
-    result = check(load(tmp_path, HEAD + SQUARES).Drawn(), cached=False)
+    result = check(load(tmp_path, HEAD + SQUARES).Drawn(), cached=False, exactly=True)
     assert result.violation is not None

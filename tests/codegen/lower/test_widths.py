@@ -130,7 +130,7 @@ def with_properties(claim: str, many: int) -> str:
 
 @pytest.mark.parametrize(("claim", "many"), [(ON_STEP, 33), (INVARIANT, 62)], ids=["step invariants", "invariants"])
 def test_too_many_properties_fall_back_to_reference(claim: str, many: int, tmp_path: Path) -> None:
-    result = check(load(tmp_path, HEAD + with_properties(claim, many)).Drawn())
+    result = check(load(tmp_path, HEAD + with_properties(claim, many)).Drawn(), exactly=True)
     assert result.violation is not None
     assert result.violation.name == f"claim{many - 1}"
     (warning,) = result.warnings

@@ -204,11 +204,11 @@ def interned(case, bounds):
     for is_symmetric in (False, True)[: 1 + _has_groups(case)]:
         options = {"exactly": True, "threads": 2, "limits": limits, "symmetry": is_symmetric}
         with tuned():
-            result = check(case.model(**bounds), engine="native", **options)
+            result = check(case.model(**bounds), engine="native", exactly=True, **options)
         case.confirm(result)
         if not is_symmetric:
             case.confirm_count(result)
-        expected = check(case.model(**bounds), engine="reference", **options)
+        expected = check(case.model(**bounds), engine="reference", exactly=True, **options)
         counts = [(each.distinct_states, each.depth, dict(each.actions), dict(each.cut)) for each in (result, expected)]
         if counts[0] != counts[1]:
             raise MismatchError("other counts on interned states", f"{counts[0]} instead of {counts[1]}")

@@ -15,10 +15,10 @@ def compare_paths(case, bounds):
     limits = Limits() if case.truth(bounds).exhaustive else Limits(states=2 * MAX_STATES)
     for is_symmetric, go_on in product((True, False), repeat=2):
         options = {"exactly": True, "limits": limits, "symmetry": is_symmetric, "go_on": go_on}
-        expected = check(case.model(**bounds), engine="reference", **options)
+        expected = check(case.model(**bounds), engine="reference", exactly=True, **options)
         for keeps_order in (True, False):
             with spread(keeps_order=keeps_order):
-                result = check(case.model(**bounds), engine="native", threads=3, **options)
+                result = check(case.model(**bounds), engine="native", threads=3, exactly=True, **options)
             case.confirm(result)
             if _outline(result) != _outline(expected):
                 raise MismatchError("another path or count", f"{_outline(result)} instead of {_outline(expected)}")

@@ -120,7 +120,9 @@ def test_oracle_counts_states_and_finds_the_bug_above_the_bound(tmp_path):
 @pytest.fixture
 def tamper(monkeypatch):
     """Return a function that overwrites fields of every result of `check`."""
-    return lambda **fields: monkeypatch.setattr(modes, "check", lambda *a, **k: replace(check(*a, **k), **fields))
+    return lambda **fields: monkeypatch.setattr(
+        modes, "check", lambda *a, **k: replace(check(*a, exactly=True, **k), **fields)
+    )
 
 
 @pytest.mark.parametrize(("mode", "kind"), [("exactly", "wrong pass"), ("automatic", "untrue complete")])
@@ -152,7 +154,9 @@ def test_vacuous_pass_is_noticed(tamper, tmp_path):
 )
 def test_untrue_complete_is_noticed(source, kind, monkeypatch, tmp_path):
     coverage = Coverage({"top": 1}, {"top": 1}, (), 0, {"top": 1}, {}, (), ())
-    monkeypatch.setattr(modes, "check_for", lambda model, *_, **__: replace(check(model), coverage=coverage))
+    monkeypatch.setattr(
+        modes, "check_for", lambda model, *_, **__: replace(check(model, exactly=True), coverage=coverage)
+    )
     assert kinds(source, "automatic", tmp_path) == [f"untrue complete, {kind}"]
 
 
@@ -190,7 +194,7 @@ def test_verdict_that_depends_on_a_name_is_noticed(monkeypatch, tmp_path):
 
 def test_campaign_reduces_saves_and_repeats_a_crash(monkeypatch, tmp_path):
     def crash(model, **options):
-        result = check(model, **options)
+        result = check(model, exactly=True, **options)
         assert not result.violations
         return result
 

@@ -223,7 +223,9 @@ def test_a_search_on_several_threads_has_the_same_trace(keeps_order, passes):
 @pytest.mark.parametrize("model", [Deaf, Lonely])
 def test_a_packed_trace_under_symmetry_is_the_same_on_any_threads(model, keeps_order):
     def steps(**options):
-        return [moment.step for moment in check_by(model(), symmetry=True, **options).violation.trace.moments]
+        return [
+            moment.step for moment in check_by(model(), symmetry=True, exactly=True, **options).violation.trace.moments
+        ]
 
     with spread(keeps_order=keeps_order):
         assert steps(threads=1) == steps(threads=3) == steps(engine="reference")

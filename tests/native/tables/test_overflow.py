@@ -68,6 +68,9 @@ class Poll(Protocol):
     ("name", "verdict"), [("waits_for_all", "holds"), ("never_decides", "violated"), ("stays_light", "violated")]
 )
 def test_an_overflow_is_left_to_the_reference_engine(name, verdict):
-    results = [check(Poll(), properties=[name], any_messages=True, engine=engine) for engine in ("auto", "reference")]
+    results = [
+        check(Poll(), properties=[name], any_messages=True, engine=engine, exactly=True)
+        for engine in ("auto", "reference")
+    ]
     assert [result.verdict for result in results] == [verdict, verdict]
     assert len({result.violation and result.violation.length for result in results}) == 1

@@ -146,7 +146,7 @@ def test_a_step_that_other_processes_blocked_is_tried_again(model: type[Protocol
 
 def test_walks_reach_exactly_the_reachable_states() -> None:
     walked = simulate(Constrained(), walks=2 * FAMILY, engine="native")
-    assert walked.distinct_states == check(Constrained(), engine="reference").distinct_states
+    assert walked.distinct_states == check(Constrained(), engine="reference", exactly=True).distinct_states
 
 
 Digit = Annotated[int, Range(0, 7)]

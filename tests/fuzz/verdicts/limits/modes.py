@@ -35,7 +35,7 @@ def on_twins(command, case, _):
 
 def exactly(case, engine="reference"):
     options = {"exactly": True, "engine": engine, "threads": 1, "recovery": bool(case.goals)}
-    return case.judge(lambda protocol: check(protocol, **options))
+    return case.judge(lambda protocol: check(protocol, exactly=True, **options))
 
 
 def automatic(case):

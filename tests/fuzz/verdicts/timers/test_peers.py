@@ -71,7 +71,9 @@ def test_machine_code_and_symmetry_find_the_same_states(seeds, tmp_path):
     for seed in seeds:
         model = load(tmp_path, with_invariant(generate_pair(seed)[0], "hub.stage < 2")).Model()
         for symmetry in (False, True):
-            reference, native = (check(model, engine=name, symmetry=symmetry) for name in ("reference", "native"))
+            reference, native = (
+                check(model, engine=name, symmetry=symmetry, exactly=True) for name in ("reference", "native")
+            )
             assert native.distinct_states == reference.distinct_states, seed
             assert bool(native.symmetry) == symmetry
 
@@ -80,7 +82,7 @@ def test_machine_code_and_symmetry_find_the_same_states(seeds, tmp_path):
 def test_no_broken_model_is_proved(tmp_path):
     for seed in range(6):
         model = load(tmp_path, with_invariant(generate_pair(seed)[0], OUTLASTS)).Model()
-        assert not check(model, engine="reference"), seed
+        assert not check(model, engine="reference", exactly=True), seed
         assert not prove(model, jobs=1, infer=False), seed
 
 
