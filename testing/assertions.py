@@ -28,7 +28,7 @@ from ..models.language.diagnostics import Code, Diagnostic, parse_acceptances
 from ..models.language.external import node_arguments
 from ..models.language.protocol import explicit_parameters
 from .budget import BUDGET
-from .failures import report_failure, report_untried_faults, report_warnings
+from .failures import report_failure, report_warnings
 
 
 def assert_holds(
@@ -49,11 +49,11 @@ def assert_holds(
 ) -> Result:
     """Fail with a counterexample if a protocol violates a property: `assert_holds(Raft())`.
 
-    Without parameters this is the search of plain `quorate check`: increasing bounds plus simulation, for `seconds`
-    or `--quorate-budget`. With parameters and no `seconds`, it explores those bounds and returns their state counts;
-    unless a parameter bounds messages, it also checks the unbounded network, as `-p` does. `exactly` keeps every bound
-    as it is. Recovery goals are checked with increasing bounds, or as `recovery` says. The other arguments are those of
-    `check`. Counterexamples are saved in the folder `keep`, and saved ones are replayed first. With `strict`, a warning
+    This is the check of `quorate check`: increasing bounds plus simulation, and recovery goals unless `recovery` is
+    False. With parameters, it first explores those bounds, returns their state counts, and keeps them pinned; `seconds`
+    raises them too. `exactly` keeps every bound as it is. The other arguments are those of `check`.
+
+    Counterexamples are saved in the folder `keep`, and saved ones are replayed first. With `strict`, a warning
     fails too, unless you `accept` it by `CODE` or `CODE:SUBJECT`. With `allow_inconclusive`, a check passes that ends
     its budget without a failing run.
 
@@ -90,7 +90,6 @@ def assert_holds(
     _require_passed(replace(case, is_strict=strict, allows_inconclusive=allow_inconclusive), folder)
     caller = sys._getframe(1)
     report_warnings(case, caller.f_code.co_filename, caller.f_lineno)
-    report_untried_faults(case)
     return result
 
 

@@ -19,7 +19,7 @@ from ..checker.workflows.ci.regression_traces import orphan_traces
 from ..checker.workflows.ci.scheduler import run_configured_checks
 from ..models.language import ModelError
 from .budget import BUDGET
-from .failures import report_failure, report_untried_faults, report_warnings
+from .failures import report_failure, report_warnings
 
 
 def collect_configuration(file: Path, parent: pytest.Collector) -> ConfigurationFile | None:
@@ -55,7 +55,6 @@ class CheckItem(pytest.Item):
         with closing(run_configured_checks([entry], lambda names: None)) as cases:
             for case in cases:
                 report_warnings(case, str(self.path), entry.places["name"].line)
-                report_untried_faults(case)
                 if case.outcome is not CaseOutcome.PASSED:
                     with entry.imported.activate():  # rendering a trace reads the source of the model
                         raise AssertionError(report_failure(case, entry.traces))

@@ -28,13 +28,6 @@ def report_warnings(case: ReportCase, file: str, line: int) -> None:
             warnings.showwarning(warning, UserWarning, file, line)
 
 
-def report_untried_faults(case: ReportCase) -> None:
-    """Print the faults that fixed bounds left at 0. They are no warnings; the plugin repeats them in its summary."""
-    if isinstance(case.found, Result):
-        for fault in case.found.untried_faults:
-            print(escape_commands(f"quorate: not raised: {case.name}: {fault}"))
-
-
 def report_failure(case: ReportCase, folder: Path | None) -> str:
     """Return the message for a failed case, and save new counterexamples in `folder`."""
     return escape_commands(click.unstyle("\n\n".join(_blocks(case, folder))))

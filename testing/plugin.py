@@ -11,8 +11,6 @@ from .arguments import NamedConfigurations
 from .budget import BUDGET
 
 if TYPE_CHECKING:
-    from _pytest.terminal import TerminalReporter  # public only since pytest 8.4
-
     from .checks import ConfigurationFile
 
 _NAMED = pytest.StashKey[NamedConfigurations]()
@@ -42,14 +40,6 @@ def _seconds(text: str) -> float:
 def pytest_configure(config: pytest.Config) -> None:
     """Make the budget available to `assert_holds`."""
     BUDGET.seconds = config.getoption("quorate_budget")
-
-
-def pytest_terminal_summary(terminalreporter: TerminalReporter) -> None:
-    """Repeat the lines on untried faults, since pytest hides the output of a test that passes."""
-    for report in terminalreporter.getreports("passed"):
-        for line in report.capstdout.splitlines():
-            if line.startswith("quorate: not raised: "):
-                terminalreporter.line(f"{report.nodeid}: {line}")
 
 
 @pytest.hookimpl(tryfirst=True)

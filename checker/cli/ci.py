@@ -14,7 +14,6 @@ from ...models.language.diagnostics import Code, select_warnings
 from ...traces.display.model_values import printable
 from ..core import Result
 from ..core.results.proof import Proof
-from ..core.results.result import NOT_RAISED
 from ..reporting.cases import format_case_table, format_counterexamples, format_replay_details
 from ..reporting.console import print_stderr, print_stdout
 from ..reporting.formats import CaseOutcome, ChangeReview, ReportCase
@@ -174,9 +173,6 @@ def _print_diagnostics(case: ReportCase) -> None:
     if isinstance(case.found, ChangeReview) and case.found.is_weakened:
         # Its table is for copying, so no line is wrapped.
         print_stdout("\n".join([f"{case.name} is {case.found.label}\n", *map(printable, case.found.explain()), ""]))
-    if isinstance(case.found, Result):
-        for line in case.found.untried_faults:
-            print_stdout(fit_terminal(f"{NOT_RAISED}  {case.name}: {line}"))
     if isinstance(case.found, Result) and case.found.diagnosis:
         print_stdout(fit_terminal(f"{case.name}: {case.found.diagnosis}\n"))
 

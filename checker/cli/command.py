@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import shlex
 import sys
-from collections.abc import Collection, Container, Iterator
+from collections.abc import Container, Iterator
 from contextlib import contextmanager
 from itertools import permutations
 from typing import Any
@@ -28,14 +28,10 @@ _SYNONYMS = [("threads", "jobs"), ("all", "keep-going"), ("curves", "plot")]
 
 
 class Subcommand(click.Command):
-    """A subcommand that turns every exception into a message and an exit status. Lost output turns 0 into 2.
+    """A subcommand that turns every exception into a message and an exit status. Lost output turns 0 into 2."""
 
-    `fixing` has the flags that end its automatic bounds, which the help lists together.
-    """
-
-    def __init__(self, *args: Any, fixing: Collection[str] = (), **kwargs: Any) -> None:
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self._fixing = fixing
         self.context_settings["help_option_names"] = ["--help"]
         self._short_help = click.Option(
             ["-h"],
@@ -59,7 +55,7 @@ class Subcommand(click.Command):
 
     def _show_short_help(self, ctx: click.Context, option: click.Parameter, is_given: bool) -> None:
         if is_given and not ctx.resilient_parsing:
-            click.echo(format_short_help(ctx, self._fixing), color=ctx.color)
+            click.echo(format_short_help(ctx), color=ctx.color)
             ctx.exit()
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
@@ -68,7 +64,7 @@ class Subcommand(click.Command):
             return super().parse_args(ctx, args)
 
     def format_options(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
-        write_options(ctx, formatter, self._fixing)
+        write_options(ctx, formatter)
 
     def invoke(self, ctx: click.Context) -> None:
         escape_unencodable()

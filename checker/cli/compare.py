@@ -21,7 +21,7 @@ from ..workflows.compare.version import Version, Versions
 from . import options
 from .command import Subcommand
 from .compare_json import as_json
-from .compare_text import STATUSES, describe_weakenings, list_untried_faults, report, summary
+from .compare_text import STATUSES, describe_weakenings, report, summary
 from .driver import CHECK_RENDERER, OutputOptions, ResultRenderer, command_limits, run_and_report
 from .progress import ProgressMeter
 from .quantities import as_seconds
@@ -31,7 +31,7 @@ GRACE_SECONDS = 20.0
 """Time allowed for reporting after the comparison's budget expires."""
 
 
-@click.command("compare", cls=Subcommand, fixing=options.BOUND_FLAGS)
+@click.command("compare", cls=Subcommand)
 @click.argument("base")
 @click.argument("candidate", required=False)
 @options.candidates
@@ -125,7 +125,6 @@ def _make_renderer(display_paths: Callable[[str], str], *, fails_on_weakening: b
         lambda result: [warning.with_text(display_paths(warning)) for warning in result.warnings],
         _unfinished,
         has_begun=_has_begun,
-        untried_faults=list_untried_faults,
     )
 
 

@@ -175,11 +175,6 @@ def _field_path(change: FieldChange, step: Mapping[str, Any]) -> str:
     return change.path.removeprefix(f"{change.owner}.") if own else change.path
 
 
-def list_untried_faults(comparison: Comparison) -> list[str]:
-    """Return the lines on the faults that the checks of the candidate left at 0, each once."""
-    return list(dict.fromkeys(line for result in comparison.candidate_results for line in result.untried_faults))
-
-
 def _coverage(comparison: Comparison) -> Iterator[tuple[str, str]]:
     """Yield the coverage of the comparison, and a command that reproduces each new violation."""
     runs = f"every run of at most {pluralise(comparison.length, 'step')}" if comparison.ended else "every run"
@@ -197,7 +192,6 @@ def _coverage(comparison: Comparison) -> Iterator[tuple[str, str]]:
             "ignored",
             f"the new default of {', '.join(comparison.ignored_defaults)} (both use the bounds of the base)",
         )
-    yield from (("fixed", line) for line in list_untried_faults(comparison))
     yield from (("excused", sentence) for sentence in comparison.review.excused)
     yield from (("warning", warning.named) for warning in comparison.warnings)
     for name in comparison.newly_violated:

@@ -18,7 +18,6 @@ from ...models.language.diagnostics import Acceptance, Code, Diagnostic, Failing
 from ...traces import Trace
 from ...traces.display.model_values import pluralise
 from ..core import LimitExceeded, Limits, ModelFailed, Result, Stop
-from ..core.results.result import NOT_RAISED
 from ..core.watchdog import enforce_limits
 from ..loading.model import ModelSpec
 from ..reporting import brief, text, trace_files
@@ -97,8 +96,6 @@ class ResultRenderer(Generic[R]):
     """Accept the named warnings, for a command that has `--accept`."""
     open_runs: Callable[[R], Sequence[FailingRun]] = field(default=lambda found: (), kw_only=True)
     """Return the failing runs that have made it inconclusive."""
-    untried_faults: Callable[[R], Sequence[str]] = field(default=lambda found: (), kw_only=True)
-    """Return the lines on faults that stayed at 0. `--quiet` prints them on standard error."""
 
 
 def command_limits(depth: int | None, states: int | None, seconds: float | None, memory: int | None) -> Limits:
@@ -179,8 +176,6 @@ def _print(result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> Non
     if report.is_text and report.quiet:
         for warning in renderer.warnings(result):
             print_stderr(f"{warning.label}: {warning.named}")
-        for line in renderer.untried_faults(result):
-            print_stderr(f"{NOT_RAISED}: {line}")
 
 
 def _save(result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> None:
@@ -246,5 +241,4 @@ CHECK_RENDERER = ResultRenderer(
     accept=lambda result, names: result.accept(*names),
     brief=partial(brief.report, command=reproduction_command),
     open_runs=lambda result: result.open_runs,
-    untried_faults=lambda result: result.untried_faults,
 )

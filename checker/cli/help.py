@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Sequence
 from typing import Any
 
 import click
@@ -40,7 +40,7 @@ class TopicOption(click.Option):
         self.topic = topic
 
 
-def format_short_help(context: click.Context, fixing: Collection[str]) -> str:
+def format_short_help(context: click.Context) -> str:
     """Return the summary of a command and its everyday options. A command with few options gets its whole help."""
     command = context.command
     options = _list_visible(context)
@@ -52,21 +52,21 @@ def format_short_help(context: click.Context, fixing: Collection[str]) -> str:
     command.format_usage(context, formatter)
     click.Command(command.name, help="\n\n".join([summary, *examples])).format_help_text(context, formatter)
     everyday = [option for option in options if _long_flag(option) in _EVERYDAY.split()]
-    _write_section("Everyday options", everyday, context, formatter, fixing)
+    _write_section("Everyday options", everyday, context, formatter)
     formatter.write_paragraph()
     formatter.write_text(f"For all options, run {context.command_path} --help.")
     return formatter.getvalue().rstrip("\n")
 
 
-def write_options(context: click.Context, formatter: click.HelpFormatter, fixing: Collection[str]) -> None:
-    """Write the help of every option, grouped by topic. The flags in `fixing` end the automatic bounds."""
+def write_options(context: click.Context, formatter: click.HelpFormatter) -> None:
+    """Write the help of every option, grouped by topic."""
     options = _list_visible(context)
     if len(options) <= MAX_UNGROUPED:
-        _write_section("Options", options, context, formatter, fixing)
+        _write_section("Options", options, context, formatter)
         return
     for topic in Topic:
-        if section := [option for option in options if _find_topic(option, fixing) is topic]:
-            _write_section(topic.value, section, context, formatter, fixing)
+        if section := [option for option in options if _find_topic(option) is topic]:
+            _write_section(topic.value, section, context, formatter)
 
 
 def _list_visible(context: click.Context) -> list[click.Option]:
@@ -78,28 +78,15 @@ def _long_flag(option: click.Option) -> str:
     return max(option.opts, key=len)
 
 
-def _find_topic(option: click.Option, fixing: Collection[str]) -> Topic:
+def _find_topic(option: click.Option) -> Topic:
     flag = _long_flag(option)
-    if flag in fixing:
-        return Topic.FIXED_BOUNDS
     if isinstance(option, TopicOption):
         return option.topic
     return next((topic for topic, flags in _TOPICS.items() if flag in flags.split()), Topic.OTHER)
 
 
 def _write_section(
-    title: str,
-    options: Sequence[click.Option],
-    context: click.Context,
-    formatter: click.HelpFormatter,
-    fixing: Collection[str],
+    title: str, options: Sequence[click.Option], context: click.Context, formatter: click.HelpFormatter
 ) -> None:
-    rows = []
-    for option in options:
-        usage, text = option.get_help_record(context) or ("", "")
-        if _long_flag(option) in fixing:
-            about = option.help or ""
-            text = f"{about} Fixes the bounds.{text.removeprefix(about)}"  # before the default and the range
-        rows.append((usage, text))
     with formatter.section(title):
-        formatter.write_dl(rows)
+        formatter.write_dl([option.get_help_record(context) or ("", "") for option in options])

@@ -26,7 +26,7 @@ from .quantities import as_seconds
 from .request_options import flags
 
 
-@click.command("mutate", cls=Subcommand, fixing=options.BOUND_FLAGS)
+@click.command("mutate", cls=Subcommand)
 @options.model
 @click.option("--time", "budget", callback=as_seconds, metavar="TIME", help="Stop after this time: 90 (s), 5m, 2h.")
 @flags("properties", "waive", "waive_rules", "recovery", "threads")

@@ -90,10 +90,6 @@ node = click.option(
 )
 
 
-BOUND_FLAGS = ("--parameter", "--size", "--exactly")
-"""The options whose purpose is to fix the bounds, in a command that would raise them."""
-
-
 def model(function: F) -> F:
     """Add MODEL, `--with`, `--size` and `-p`, and pass them as one model specification."""
 

@@ -17,8 +17,8 @@ from ...traces.explanation.branches import Arm
 from ..core import LimitExceeded, Result, Statistics, WalkOptions
 from ..loading.model import ModelSpec, options_for
 from ..pipeline.execute import run_check
-from ..pipeline.plan import choose_bounds, hard_limits
-from ..pipeline.request import BoundsMode, CheckRequest
+from ..pipeline.plan import hard_limits, list_pinned
+from ..pipeline.request import CheckRequest
 from ..reporting.console import keep_verdict, print_stderr, print_stdout
 from ..reporting.output import require_folder
 from ..reporting.trace_files import save_in_folder
@@ -31,7 +31,7 @@ from .progress import ProgressMeter
 from .request_options import collect_request, flag, flags
 
 
-@click.command("simulate", cls=Subcommand, fixing=options.BOUND_FLAGS)
+@click.command("simulate", cls=Subcommand)
 @options.model
 @flags("properties", "never", "without")
 @options.begin
@@ -60,7 +60,7 @@ def command(spec: ModelSpec, request: CheckRequest, count: int, steps: int, trac
     """Check the properties of MODEL along random walks.
 
     Simulation finds bugs quickly but is not exhaustive, so the exit status is 1 or 3. The generated count is the number
-    of steps taken. Three quarters of the walks exceed the default bounds, unless -p, --size or --exactly fix them.
+    of steps taken. Three quarters of the walks exceed the default bounds, except those that -p or --size pin.
     """
     request = replace(request, walks=WalkOptions(count, steps, request.seed))
     output, limits = OutputOptions(**report), hard_limits(request)
@@ -73,7 +73,7 @@ def command(spec: ModelSpec, request: CheckRequest, count: int, steps: int, trac
                 protocol,
                 steps=steps,
                 seed=request.seed,
-                wider=choose_bounds(request) is BoundsMode.AUTOMATIC,
+                wider=not (request.exactly or list_pinned(protocol, request)),
                 properties=request.properties,
                 never=request.never,
                 without=request.without,

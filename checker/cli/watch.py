@@ -41,7 +41,7 @@ from ..runtime.exit_status import ExitStatus
 from ..runtime.supervisor import ForkedWorker, WorkerLost
 from ..strategies.auto_bounds.preparation import load_native_engine
 from ..workflows.saved_traces import ModelResolver
-from .check import FIXING_FLAGS, check_model, check_options
+from .check import check_model, check_options
 from .command import Subcommand, wants_traceback
 from .failures import report_failure
 
@@ -52,7 +52,7 @@ _RESTORE_TERMINAL = "\r\x1b[2K\x1b[?25h"
 """Erases the progress line of a cancelled check, and shows the cursor again."""
 
 
-@click.command("watch", cls=Subcommand, fixing=FIXING_FLAGS)
+@click.command("watch", cls=Subcommand)
 @check_options
 def command(spec: ModelSpec, request: CheckRequest, curves: Path | None, **report: Any) -> None:
     """Check MODEL, and again whenever it or a file that it imports is saved.

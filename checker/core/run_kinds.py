@@ -47,6 +47,8 @@ class SearchKind(Enum):
     """It has the declared bounds on the own network, before an unbounded attempt. Only a violation counts."""
     EXTENDED = auto()
     """It repeats an initial search that ran out of work, with the extended budget."""
+    KNOWN = auto()
+    """It stands for a finished search of the declared bounds that came before this check."""
     AFTER_UNBOUNDED_ATTEMPTS = auto()
     """It has the declared bounds on the protocol's own network, after the unbounded attempts have decided them."""
     NEAREST = auto()

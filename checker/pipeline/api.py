@@ -37,10 +37,11 @@ def check(
     progress: Progress = lambda statistics: None,
     waive_rules: bool = False,
 ) -> Result:
-    """Explore a protocol's state space within its parameters: `check(Raft(servers=3, terms=2))`.
+    """Check a protocol at its parameters, and then at higher bounds: `check(Raft(servers=3))`.
 
-    Default parameters are small and often allow no crash, so the result has a warning if you set none. `check_for` is
-    the full check that `quorate check` runs; `exactly` states that you mean the defaults.
+    The first search explores the given bounds to their end, and the result has its counts. After its pass, the default
+    check of `check_for` follows, with recovery goals. It keeps the parameters that you set. `exactly` leaves it out.
+    `symmetry`, `any_messages`, `engine`, `scale` and the limits on depth and states apply to the first search.
 
     `properties` selects the properties, by default all except lemmas. `never` is an expression over the model, such as
     `"any(s.role is Role.LEADER for s in self.servers)"`; the counterexample is a shortest trace to a state where it is
@@ -64,7 +65,7 @@ def check(
     """
     request = replace(
         _request(protocol, properties, never, without, begin, limits, threads, cached),
-        bounds=BoundsMode.FIXED,
+        bounds=BoundsMode.FIXED if exactly else None,
         network=NetworkMode.UNBOUNDED if any_messages else NetworkMode.BOUNDED,
         exactly=exactly,
         symmetry=symmetry,

@@ -43,7 +43,7 @@ def search_automatically(
     except ModelFailed as error:
         if not walks_far or not (broken_rule := find_earlier_violation(error)):
             raise
-        bounds = Bounds.of(compiled.program, plan.protocol)
+        bounds = Bounds.of(compiled.program, plan.protocol, pinned=query.pinned)
         found = AutomaticCheck(query, bounds, seed, budget, broken_rule=broken_rule).find_despite_errors(scheduler)
         if found is None:
             raise
@@ -54,6 +54,6 @@ def simulate(query: SearchQuery, search: SearchSettings, walks: WalkOptions, see
     """Take random walks. With automatic bounds, they are steered like the long walks of a check."""
     is_automatic = search.bounds is BoundsMode.AUTOMATIC
     if is_automatic:
-        focus = LongWalks(query, Bounds.of(query.program, query.protocol), seed).focus()
+        focus = LongWalks(query, Bounds.of(query.program, query.protocol, pinned=query.pinned), seed).focus()
         query = replace(query, options=replace(query.options, focus=focus))
     return run_simulation(query, search.engine, walks, wider=is_automatic)

@@ -318,10 +318,7 @@ class _Repetition:
             if request.max_states or request.state_limit:
                 return request
             return replace(request, state_limit=max(LEAST_STATES, GROWTH * self._log.result.distinct_states))
-        request = replace(request, since=None, seconds=seconds_beyond_limits(request, self._seconds), time_limit=None)
-        if choose_bounds(request) is BoundsMode.FIXED:  # only the budget had made it raise the user's parameters
-            return replace(request, bounds=BoundsMode.AUTOMATIC)
-        return request
+        return replace(request, since=None, seconds=seconds_beyond_limits(request, self._seconds), time_limit=None)
 
     def _list_pruning(self, result: SearchResult) -> set[str]:
         """Return the doubtful parameters that have pruned a step, and `NETWORK` if a literal capacity has."""

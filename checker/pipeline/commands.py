@@ -130,7 +130,7 @@ def _repeating_arguments(plan: Plan, request: CheckRequest, result: SearchResult
         return None
     parameters = _parameters(plan, replace(result, parameters=plan.protocol.parameters))
     seconds = request.seconds
-    if parameters and seconds is None:  # with -p alone, the bounds would be fixed
+    if parameters.keys() - request.pinned and seconds is None:  # -p alone would pin them
         seconds = LONGER_SECONDS
     same = _same_question(request, request.without)
     same = replace(same, seconds=seconds, keep_going=request.keep_going, cluster=request.cluster)

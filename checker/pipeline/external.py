@@ -13,7 +13,7 @@ from ..strategies.external.jobs import Selection
 from ..strategies.problem import disable_steps, validate_names
 from .commands import LONGER_SECONDS, Commands, to_arguments
 from .phases import Phase, PhaseResult
-from .plan import Plan, exact_options
+from .plan import Plan, has_first_search
 from .request import OPTIONS, BoundsMode, CheckRequest
 from .reviews import Evidence, Occasion, review
 
@@ -30,16 +30,17 @@ def check_external(phase: Phase, plan: Plan, options: Options) -> PhaseResult:
     if search.seconds is None and options.limits.seconds is None:  # the time of a phase counts from its own start
         options = replace(options, limits=replace(options.limits, since=None))
     is_automatic = search.bounds is BoundsMode.AUTOMATIC
-    is_exact = request.exactly or request.preset or request.bounds is BoundsMode.FIXED or bool(exact_options(request))
+    is_first = has_first_search(request)
+    has_budget = is_automatic and not (request.walks or is_first)
     query = ExternalQuery(
         protocol,
         Selection(plan.properties, tuple(dict.fromkeys(request.without))),
         options,
         seed=request.walks.seed if request.walks else request.seed,
-        pinned=request.explicit,
-        is_exact=is_exact,
+        pinned=request.explicit | request.pinned,
         is_automatic=is_automatic,
-        seconds=search.seconds if is_automatic and not request.walks else None,
+        finishes_search=is_first,
+        seconds=search.seconds if has_budget else None,
         walks=request.walks,
         ignored=plan.ignored,
         needs_progress=request.never is None,
@@ -73,5 +74,7 @@ def _follow_up(plan: Plan, result: SearchResult) -> list[str]:
     request = replace(CheckRequest(), **{name: getattr(given, name) for name in kept})
     if not result.violations:
         request = replace(request, exactly=False, seconds=max(5 * LONGER_SECONDS, 4 * (given.seconds or 0)))
-    parameters = {name: value for name, value in plan.protocol.parameters.items() if name in given.explicit}
+    parameters = {
+        name: value for name, value in plan.protocol.parameters.items() if name in given.explicit | given.pinned
+    }
     return list(to_arguments(request, parameters))

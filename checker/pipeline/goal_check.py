@@ -203,6 +203,6 @@ def plan_schedule(plan: Plan, ceiling: Ceiling, request: CheckRequest, share: fl
     if choose_bounds(request) is BoundsMode.FIXED or request.begin:
         return None
     seconds = share_seconds(request, share)
-    bounds = Bounds.of(ceiling.program, plan.protocol)
+    bounds = Bounds.of(ceiling.program, plan.protocol, pinned=request.pinned)
     goals = len(recovery_goals(type(plan.protocol)))  # so that a goal is checked alike with and without the others
     return RecoverySchedule(bounds, ceiling, goals, request.seed, None if seconds is None else Deadline.after(seconds))

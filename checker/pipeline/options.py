@@ -70,7 +70,6 @@ class Topic(Enum):
     MODEL = "Model"
     LOGS = "Logs"
     BOUNDS = "Bounds"
-    FIXED_BOUNDS = "Fixed bounds (each of these turns the automatic bounds off)"
     PROPERTIES = "Properties"
     SEARCH = "Search"
     LIMITS = "Limits (inconclusive when reached)"
@@ -80,11 +79,11 @@ class Topic(Enum):
     OTHER = "Other options"
 
 
-class Fixes(Enum):
-    """The bounds that an option fixes as a side effect, because it applies to a single search."""
+class FirstSearch(Enum):
+    """The network of the search at the given bounds, for an option that applies to that search alone."""
 
-    BOUNDS = auto()
-    BOUNDS_AND_MESSAGES = auto()
+    ANY_NETWORK = auto()
+    OWN_NETWORK = auto()
 
 
 class Stronger(Enum):
@@ -108,7 +107,7 @@ class Option:
     help: str
     _: KW_ONLY
     stronger: Stronger | None = None
-    fixes: Fixes | None = None
+    first_search: FirstSearch | None = None
     plural_key: str = ""
 
     @property

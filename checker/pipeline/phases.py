@@ -11,6 +11,7 @@ import time
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from enum import Enum
+from typing import NamedTuple
 
 from ...models.language import ModelError, Protocol
 from ...models.language.diagnostics import Code, Diagnostic
@@ -47,6 +48,16 @@ class PhaseKind(Enum):
     """All the other phases on a variant of a model with timers, after a counterexample that has no real times."""
 
 
+class FirstSearches(NamedTuple):
+    """The finished searches at the given bounds, from a check that came first."""
+
+    safety: SearchResult | None = None
+    temporal: SearchResult | None = None
+
+
+NO_SEARCHES = FirstSearches()
+
+
 @dataclass(frozen=True)
 class Phase:
     """One part of a check."""
@@ -61,6 +72,7 @@ class Phase:
     goal: RecoveryGoal | None = None
     temporal: tuple[str, ...] = ()
     warnings: tuple[Diagnostic, ...] = ()
+    known: FirstSearches = NO_SEARCHES
 
     @property
     def search(self) -> SearchSettings:

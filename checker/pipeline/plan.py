@@ -1,8 +1,9 @@
 """The choice of bounds, network mode, storage and fallbacks for the searches of a phase. It runs no search.
 
-Plain `quorate check raft` raises the bounds, on the unbounded network. `-p terms=3` fixes the bounds and keeps that
-network. `-p messages=2` bounds the network too. `--deadlock` needs bounded messages, so such a plan has two searches:
-`safety` on the unbounded network, and then `main`.
+Plain `quorate check raft` raises the bounds, on the unbounded network. `--exactly` fixes the bounds and the network.
+`-p terms=3` asks for a search at the given bounds first, which `continuation.py` follows with the default check. Both
+are on the unbounded network, unless `-p messages=2` bounds it. `--deadlock` needs bounded messages, so such a plan has
+two searches: `safety` on the unbounded network, and then `main`.
 """
 
 from __future__ import annotations
@@ -14,6 +15,7 @@ from pathlib import Path
 from ...models.language import ModelError, Place, Protocol
 from ...models.language.external import is_external
 from ...models.language.never import NEVER_PREFIX
+from ...models.language.protocol import explicit_parameters
 from ...models.semantics.properties import declares_invariants
 from ...models.semantics.retransmissions import declared_retransmissions, takes_retransmissions, with_retransmissions
 from ...traces import open_recording
@@ -28,8 +30,8 @@ from ..strategies.exhaustive import Engine
 from ..strategies.problem import add_never_property, has_safety_properties
 from ..strategies.unbounded_network import has_messages
 from .budget import fits_default, share_seconds, watchdog_seconds
-from .options import Fixes
-from .request import OPTIONS, BoundsMode, CheckRequest, NetworkMode
+from .options import FirstSearch
+from .request import OPTIONS, BoundsMode, CheckRequest, NetworkMode, Origin
 from .rules import select_unwaived
 
 OPTIONAL_WORK = 120.0
@@ -147,35 +149,53 @@ def _known_assertion(protocol: Protocol, found: Violation) -> Place | None:
 
 
 def choose_bounds(request: CheckRequest) -> BoundsMode:
-    """Raise bounds automatically unless the user set some, or used an option that applies to a single search."""
+    """Raise bounds automatically unless the user said `exactly`."""
     if request.bounds is not None:
         return request.bounds
-    if request.seconds is not None:
-        return BoundsMode.AUTOMATIC
-    named = request.exactly or request.preset or request.explicit
-    implied = request.walks is None and side_effect_options(request)
-    return BoundsMode.FIXED if named or implied else BoundsMode.AUTOMATIC
+    return BoundsMode.FIXED if request.exactly or request.is_first else BoundsMode.AUTOMATIC
+
+
+def has_first_search(request: CheckRequest) -> bool:
+    """Return whether the user described a search at the given bounds, which has to end before any is raised."""
+    if not _keeps_given_values(request) or request.walks:
+        return False
+    names_network = request.network in (NetworkMode.BOUNDED, NetworkMode.UNBOUNDED)
+    return bool(request.preset or request.explicit or names_network or list_first_search_options(request, *FirstSearch))
+
+
+def list_pinned(protocol: Protocol, request: CheckRequest) -> frozenset[str]:
+    """Return the parameters that automatic bounds must leave at the user's values."""
+    if not _keeps_given_values(request):
+        return request.pinned
+    return explicit_parameters(protocol) if request.preset else request.explicit
+
+
+def _keeps_given_values(request: CheckRequest) -> bool:
+    """Return whether this is a default check. With a time budget, the user's values are only where it starts."""
+    return request.bounds is None and request.seconds is None and not request.exactly
 
 
 def in_memory(request: CheckRequest) -> CheckRequest:
     """Return the same question without checkpoints, disk or a cluster."""
-    bounds = choose_bounds(request)
-    request = replace(request, checkpoint=None, resume=False, disk=None, cluster=None, shards=None)
-    return request if choose_bounds(request) is bounds else replace(request, bounds=bounds)
+    return replace(request, checkpoint=None, resume=False, disk=None, cluster=None, shards=None)
 
 
 def with_budget(request: CheckRequest, seconds: float | None) -> CheckRequest:
-    """Return the request with another time budget, if one is given and the request has automatic bounds."""
-    if seconds and choose_bounds(request) is BoundsMode.AUTOMATIC:
+    """Return the request with another time budget, if one is given and the request leaves all bounds to quorate."""
+    if seconds and _is_all_automatic(request):
         return replace(request, seconds=seconds, time_limit=None)
     return request
 
 
 def with_deadline(request: CheckRequest, seconds: float | None) -> CheckRequest:
     """Return the request limited to `seconds`. Automatic bounds keep their default budget if it fits easily."""
-    if seconds is None or (fits_default(seconds) and choose_bounds(request) is BoundsMode.AUTOMATIC):
+    if seconds is None or (fits_default(seconds) and _is_all_automatic(request)):
         return request
     return replace(request, time_limit=seconds)
+
+
+def _is_all_automatic(request: CheckRequest) -> bool:
+    return choose_bounds(request) is BoundsMode.AUTOMATIC and not has_first_search(request)
 
 
 def is_exact(protocol: Protocol, request: CheckRequest) -> bool:
@@ -190,7 +210,11 @@ def choose_network(protocol: Protocol, request: CheckRequest) -> NetworkMode:
         return NetworkMode.BOUNDED
     if request.network in (NetworkMode.BOUNDED, NetworkMode.UNBOUNDED):
         return request.network
-    if names_message_bounds(protocol, request) or exact_options(request) or request.walks:
+    if (
+        names_message_bounds(protocol, request)
+        or list_first_search_options(request, FirstSearch.OWN_NETWORK)
+        or request.walks
+    ):
         return NetworkMode.BOUNDED
     if request.network is NetworkMode.BOTH and choose_bounds(request) is BoundsMode.FIXED:
         return NetworkMode.BOTH
@@ -207,29 +231,14 @@ def names_message_bounds(protocol: Protocol, request: CheckRequest) -> bool:
     return request.exactly or request.preset or not request.explicit.isdisjoint(message_parameters(protocol))
 
 
-def exact_options(request: CheckRequest) -> list[str]:
-    """Return the options in use that imply `--exactly`. Messages name the engine before the limits."""
-    return _list_used(request, Fixes.BOUNDS_AND_MESSAGES)[::-1]
-
-
-def side_effect_options(request: CheckRequest) -> list[str]:
-    """Return the options in use that fix the bounds, although that is not their purpose."""
-    return exact_options(request) + _list_used(request, Fixes.BOUNDS)
-
-
-def _list_used(request: CheckRequest, fixes: Fixes) -> list[str]:
+def list_first_search_options(request: CheckRequest, *kinds: FirstSearch) -> list[str]:
+    """Return the options of these kinds that are in use."""
     flags = []
     for field, option in OPTIONS.items():
         value = getattr(request, field)
-        if option.fixes is fixes and value and value != getattr(CheckRequest, field):
+        if option.first_search in kinds and value and value != getattr(CheckRequest, field):
             flags.append(option.flag)
     return flags
-
-
-def list_time_conflicts(request: CheckRequest) -> list[str]:
-    """Return the options in use with which `--time` cannot be combined."""
-    used = {"--exactly": request.exactly, "--time-limit": request.time_limit}
-    return [*filter(used.get, used), *side_effect_options(request)]
 
 
 def validate(request: CheckRequest) -> None:
@@ -242,15 +251,16 @@ def validate(request: CheckRequest) -> None:
         raise ModelError(
             "conflicting-options",
             "--state-limit cannot be combined with --max-states",
-            instead="keep --state-limit to limit the usual search, or --max-states to also fix all bounds",
+            instead="keep --state-limit to limit every search, or --max-states to limit the one at the given bounds",
         )
     if request.bounds is not None:
         return
-    if request.shards and not request.cluster:
+    if request.shards and not request.cluster and request.origin is not Origin.PYTHON:
         raise ModelError("conflicting-options", "--shards needs a cluster", instead="add --cluster ADDRESS")
-    conflicts = list_time_conflicts(request)
+    used = {"--exactly": request.exactly, "--time-limit": request.time_limit}
+    conflicts = [*filter(used.get, used), *list_first_search_options(request, *FirstSearch)]
     if request.seconds is not None and conflicts:
-        advice = "use --time-limit in place of --time to limit a check with fixed bounds"
+        advice = "use --time-limit in place of --time to limit the check"
         raise ModelError(
             "conflicting-options",
             f"--time cannot be combined with {conflicts[0]}",
@@ -261,7 +271,7 @@ def validate(request: CheckRequest) -> None:
 
 def hard_limits(request: CheckRequest) -> Limits:
     """Return the limits at which a watchdog should abort the whole check, model loading included."""
-    if request.walks or choose_bounds(request) is BoundsMode.FIXED:
+    if request.walks or choose_bounds(request) is BoundsMode.FIXED or has_first_search(request):
         return _limits(request)
     limits = replace(_limits(request), is_budget=request.time_limit is None)
     return replace(limits, seconds=watchdog_seconds(request), stillness=scheduler.RUN_SECONDS)

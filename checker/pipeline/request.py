@@ -12,7 +12,20 @@ from ...traces import Source
 from ..core import Limits, WalkOptions
 from ..loading.model import ModelSpec
 from ..strategies.exhaustive import Engine
-from .options import Choice, Duration, Fixes, Folder, Integer, Memory, Option, Stronger, Switch, Text, Texts, Topic
+from .options import (
+    Choice,
+    Duration,
+    FirstSearch,
+    Folder,
+    Integer,
+    Memory,
+    Option,
+    Stronger,
+    Switch,
+    Text,
+    Texts,
+    Topic,
+)
 
 
 class BoundsMode(Enum):
@@ -49,7 +62,7 @@ class CheckRequest:
             "--exactly",
             Switch(),
             Topic.BOUNDS,
-            "Use the model's default bounds, also on messages.",
+            "Search only the bounds that you set and the defaults of the others, also on messages.",
             stronger=Stronger.IF_FALSE,
         ),
     ] = False
@@ -72,7 +85,7 @@ class CheckRequest:
             "--recovery",
             Switch(),
             Topic.PROPERTIES,
-            "Check the recovery goals in every state, also with fixed bounds.",
+            "Check the recovery goals, also with --exactly or --property.",
             stronger=Stronger.IF_TRUE,
         ),
     ] = False
@@ -82,7 +95,7 @@ class CheckRequest:
             "--no-recovery",
             Switch(),
             Topic.PROPERTIES,
-            "Skip the recovery check of automatic bounds.",
+            "Skip the recovery goals.",
             stronger=Stronger.IF_FALSE,
         ),
     ] = False
@@ -92,7 +105,7 @@ class CheckRequest:
             "--time",
             Duration(),
             Topic.BOUNDS,
-            "Search for this long, at ever higher bounds: 90 (s), 5m, 2h. It can end in a pass, unlike --time-limit.",
+            "Go on at ever higher bounds until this time is over: 90 (s), 5m, 2h.",
         ),
     ] = None
     properties: Annotated[
@@ -156,9 +169,9 @@ class CheckRequest:
             "--max-depth",
             Integer(1),
             Topic.LIMITS,
-            "Stop at paths of N states, inconclusively if there are longer ones.",
+            "Stop the search at the given bounds at paths of N states, inconclusively if there are longer ones.",
             stronger=Stronger.IF_HIGHER,
-            fixes=Fixes.BOUNDS_AND_MESSAGES,
+            first_search=FirstSearch.OWN_NETWORK,
         ),
     ] = None
     max_states: Annotated[
@@ -167,9 +180,9 @@ class CheckRequest:
             "--max-states",
             Integer(1),
             Topic.LIMITS,
-            "Stop after N distinct states.",
+            "Stop the search at the given bounds after N distinct states.",
             stronger=Stronger.IF_HIGHER,
-            fixes=Fixes.BOUNDS_AND_MESSAGES,
+            first_search=FirstSearch.OWN_NETWORK,
         ),
     ] = None
     state_limit: Annotated[
@@ -178,7 +191,7 @@ class CheckRequest:
             "--state-limit",
             Integer(1),
             Topic.LIMITS,
-            "Stop each search after N distinct states, with the same bounds and network as without it.",
+            "Stop each search after N distinct states.",
             stronger=Stronger.IF_HIGHER,
         ),
     ] = None
@@ -204,8 +217,9 @@ class CheckRequest:
             "--engine",
             Choice(get_args(Engine)),
             Topic.SEARCH,
-            "Choose native, which compiles the model, or reference, which runs it in Python, in place of auto.",
-            fixes=Fixes.BOUNDS_AND_MESSAGES,
+            "Search the given bounds with native, which compiles the model, or reference, which runs it in Python.",
+            stronger=Stronger.ALWAYS,
+            first_search=FirstSearch.OWN_NETWORK,
         ),
     ] = "auto"
     threads: Annotated[
@@ -242,7 +256,7 @@ class CheckRequest:
             Topic.SCALE,
             "Save a checkpoint in FOLDER after each search level.",
             stronger=Stronger.ALWAYS,
-            fixes=Fixes.BOUNDS,
+            first_search=FirstSearch.ANY_NETWORK,
         ),
     ] = None
     resume: Annotated[
@@ -256,7 +270,7 @@ class CheckRequest:
             Topic.SCALE,
             "Spill states to FOLDER when memory or --memory-limit runs out.",
             stronger=Stronger.ALWAYS,
-            fixes=Fixes.BOUNDS,
+            first_search=FirstSearch.ANY_NETWORK,
         ),
     ] = None
     cluster: Annotated[
@@ -276,7 +290,7 @@ class CheckRequest:
             Topic.SCALE,
             "Partition the state space across N cluster processes. Default: one per machine.",
             stronger=Stronger.ALWAYS,
-            fixes=Fixes.BOUNDS,
+            first_search=FirstSearch.ANY_NETWORK,
         ),
     ] = None
 
@@ -287,7 +301,7 @@ class CheckRequest:
     explicit: frozenset[str] = frozenset()
     """The parameters that the user set."""
     preset: bool = False
-    """Whether a named size or a mutant sets all parameters."""
+    """Whether a named size or a mutant sets parameters."""
     walks: WalkOptions | None = None
     """Set to simulate instead of exploring."""
     since: float | None = None
@@ -297,6 +311,10 @@ class CheckRequest:
     # Choices that the signatures of the Python functions make; None leaves them to the planner
     bounds: BoundsMode | None = None
     network: NetworkMode | None = None
+    pinned: frozenset[str] = frozenset()
+    """The parameters that automatic bounds leave as they are."""
+    is_first: bool = False
+    """Whether it is the check at the given bounds, after whose pass the default check goes on."""
     is_brief: bool = False
     """Whether only the verdict matters, so that no trace is shrunk and no search is repeated for a warning."""
     is_auxiliary: bool = False

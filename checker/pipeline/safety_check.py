@@ -43,7 +43,7 @@ def check_safety(
     started = time.monotonic()
     broken = earlier[0].result if phase.kind is PhaseKind.GUARANTEES else None
     try:
-        result = _search(scheduler, plan, search, compiled, progress, broken)
+        result = _search(scheduler, plan, search, compiled, progress, broken, phase.known.safety)
         keep(result)
         result = explain_pruned_steps(_shrink(plan, search, result, progress), compiled)
     except ModelFailed as error:
@@ -77,13 +77,15 @@ def _search(
     search: SearchSettings,
     compiled: CompiledProblem,
     progress: Progress,
-    broken: SearchResult | None,
+    broken: SearchResult | None = None,
+    known: SearchResult | None = None,
 ) -> SearchResult:
-    """Run one search. `broken` is the result with a violated design rule that led to it, if any."""
+    """Run one search. `broken` is the result with a violated design rule that led to it, and `known` a pass."""
     request = plan.request
     begin = TracePrefix.of(plan.request.begin)
     options = search_options(plan, search, progress)
     query = SearchQuery(compiled.program, plan.protocol, plan.properties, request.without, False, options, begin=begin)
+    query = replace(query, pinned=request.pinned)
     if request.walks:
         from .automatic import simulate
 
@@ -92,7 +94,7 @@ def _search(
         from .automatic import search_automatically
 
         query = replace(query, symmetry=True, any_messages=search.unbounded_network, cluster=request.cluster)
-        query = replace(query, ignored=plan.ignored)
+        query = replace(query, ignored=plan.ignored, known=known)
         if request.state_limit:  # `perform` applies it, to the searches alone
             query = replace(query, options=replace(options, limits=replace(options.limits, states=None)))
         broken_rule = None
@@ -104,7 +106,7 @@ def _search(
 
 def search_again(scheduler: Scheduler, progress: Progress, plan: Plan) -> SearchResult:
     """Run the main search of another plan, for a review."""
-    return _search(scheduler, plan, plan.main, compile_plan(plan), progress, None)
+    return _search(scheduler, plan, plan.main, compile_plan(plan), progress)
 
 
 def _shrink(plan: Plan, search: SearchSettings, result: SearchResult, progress: Progress) -> SearchResult:

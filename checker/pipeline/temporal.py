@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 
 from ...models.language import ModelError, Protocol
 from ...models.semantics import System
@@ -11,6 +12,7 @@ from .. import ir
 from ..core import Limits, Options, Parameters, Progress, SearchResult, TracePrefix
 from ..core.watchdog import enforce_time_limit
 from ..frontend import compile_model
+from ..runtime.deadline import NEVER
 from ..strategies.bounds.facts import Bounds
 from ..strategies.problem import build_problem
 from .budget import temporal_budget
@@ -44,8 +46,13 @@ def select_temporal(protocol: Protocol, request: CheckRequest) -> tuple[tuple[st
     return (), obstacle
 
 
-def check_temporal_properties(planned: Plan, names: Sequence[str], share: float, progress: Progress) -> SearchResult:
-    """Check temporal properties in memory, on a bounded network and without symmetry, whatever the plan uses."""
+def check_temporal_properties(
+    planned: Plan, names: Sequence[str], share: float, progress: Progress, known: SearchResult | None = None
+) -> SearchResult:
+    """Check temporal properties in memory, on a bounded network and without symmetry, whatever the plan uses.
+
+    `known` is their result at the given bounds, if there is one already.
+    """
     from ..strategies.temporal.formulas import FOLLOWED_STATES
     from ..strategies.temporal.raising import TemporalSearch
     from ..strategies.temporal.search import check_temporal
@@ -65,6 +72,8 @@ def check_temporal_properties(planned: Plan, names: Sequence[str], share: float,
         return check_temporal(request.engine, compiled, selected, options, follows_up_to)
 
     def check_in_time(parameters: Parameters, selected: Sequence[str], within: Limits) -> SearchResult:
+        if known is not None and parameters == planned.protocol.parameters:
+            return replace(known, elapsed_seconds=0.0)
         # `--time` only buys search, so it must not interrupt the other stages.
         with enforce_time_limit(within if request.seconds is None else Limits()):
             return check(parameters, selected, within)
@@ -74,5 +83,6 @@ def check_temporal_properties(planned: Plan, names: Sequence[str], share: float,
     budget = temporal_budget(request, share)
     hard = Limits(seconds=budget.seconds, since=budget.since) if budget and request.time_limit else Limits()
     with enforce_time_limit(hard):
-        bounds = Bounds.of(program, planned.protocol, grows=begin is None)
-    return TemporalSearch(check_in_time, bounds, names, limits, budget, keep_going, request.state_limit).run()
+        bounds = Bounds.of(program, planned.protocol, grows=begin is None, pinned=request.pinned)
+    search = TemporalSearch(check_in_time, bounds, names, limits, budget, keep_going, request.state_limit)
+    return search.run(overtime=hard.deadline or NEVER)

@@ -47,7 +47,7 @@ def report(result: Result, command: Callable[[Result], str]) -> str:
 
 def format_coverage(result: Result) -> str:
     """Return the rows on what a check has covered, if its bounds alone do not say that, for a report in a file."""
-    if not (coverage_table.tabulate(result) or result.untried_faults):
+    if not coverage_table.tabulate(result):
         return ""
     return _format_rows(list(_coverage_rows(result, coverage_table.MAX_WIDTH)))
 

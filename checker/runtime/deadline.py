@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import time
 from collections.abc import Callable
 from dataclasses import dataclass, replace
@@ -51,3 +52,6 @@ class Deadline:
     def with_at_least(self, seconds: float) -> Deadline:
         """Return this budget, extended if fewer than `seconds` remain."""
         return replace(self, seconds=max(self.seconds, self.elapsed + seconds))
+
+
+NEVER = Deadline(math.inf, 0.0)

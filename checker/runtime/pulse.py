@@ -87,8 +87,13 @@ def current_tracing() -> str | None:
     return _trace_work.news
 
 
+def note_required_work() -> None:
+    """Show that this process is doing work which, like finding a trace, no time budget ends."""
+    _trace_work.ended = time.monotonic()
+
+
 def last_traced() -> float:
-    """Return the latest `time.monotonic` at which this process was finding a trace."""
+    """Return the latest `time.monotonic` at which this process was finding a trace, or doing such work."""
     return _trace_work.ended if _trace_work.news is None else time.monotonic()
 
 

@@ -67,6 +67,8 @@ class Work:
     perform: Perform
     ends: Callable[[Any], bool] = is_violation
     budget: Deadline | None = None
+    overtime: Deadline | None = field(default=None, kw_only=True)
+    """The time until which required runs go on after the `budget`, if the initial search has finished within that."""
     has_children: bool = False
     """Whether its runs start programs, which they have to stop themselves."""
     is_reusable: Callable[[], bool] = lambda: False

@@ -36,7 +36,7 @@ WIDER_BOUNDS_COUNT = 3
 
 def run_simulation(query: SearchQuery, engine: Engine, walks: WalkOptions, *, wider: bool) -> SearchResult:
     """Take random walks within the protocol's bounds and, if `wider`, within higher ones too."""
-    bounds = Bounds.of(query.program, query.protocol, grows=query.begin is None)
+    bounds = Bounds.of(query.program, query.protocol, grows=query.begin is None, pinned=query.pinned)
     judge = FailureJudge(bounds, query.properties, query.ignored)
 
     def perform(run: Run, end: float) -> Iterator[Outcome]:
@@ -63,7 +63,9 @@ def run_simulation(query: SearchQuery, engine: Engine, walks: WalkOptions, *, wi
 
 def _divide_walks(bounds: Bounds, walks: WalkOptions) -> Schedule:
     """Divide the walks equally among the initial bounds and wider ones."""
-    wider = [bounds.declared, *islice(adjust.widenings(bounds, Random(walks.seed)), WIDER_BOUNDS_COUNT)]
+    widenings = islice(adjust.widenings(bounds, Random(walks.seed)), WIDER_BOUNDS_COUNT)
+    # At equal bounds, the same seed would take the same walks.
+    wider = list({tuple(parameters.values()): parameters for parameters in (bounds.declared, *widenings)}.values())
     share = -(-walks.walks // len(wider))
     for number, parameters in enumerate(wider):
         if (count := min(share, walks.walks - number * share)) > 0:

@@ -32,7 +32,7 @@ class Code(StrEnum):
     UNEXERCISED_HISTORY = "unexercised-history"
     NO_BYZANTINE_PROCESS = "no-byzantine-process"
 
-    DEFAULT_BOUNDS = "default-bounds"
+    DEFAULT_BOUNDS = "default-bounds"  # no check gives it, but stored configurations accept it
     BOUNDED_MESSAGES = "bounded-messages"
     BOUNDED_RETRANSMISSIONS = "bounded-retransmissions"
     SKIPPED_BOUNDS = "skipped-bounds"

@@ -95,6 +95,32 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
     )
 
 
+def lead_with(coverage: Coverage, main: SearchResult, first: SearchResult) -> Coverage:
+    """Return the coverage of a check with the search that came `first` in the place of its `main` one."""
+    base = coverage.seen
+    if base is None:
+        return coverage
+
+    def rebase(search: PartialSearch) -> PartialSearch:
+        parameters = {**base, **search.changed}
+        changed = {name: value for name, value in parameters.items() if value != first.parameters[name]}
+        return replace(search, changed=changed)
+
+    explored = PartialSearch({}, main.distinct_states, main.depth, coverage.network_level), *coverage.also_explored
+    others = [
+        search for search in map(rebase, explored) if search.changed or search.network_level != first.network_level
+    ]
+    unlimited = (name for name, value in first.parameters.items() if value is ANY and name not in coverage.on_messages)
+    return replace(
+        coverage,
+        seen=first.parameters,
+        network_level=first.network_level,
+        unlimited=tuple(unlimited),
+        also_explored=tuple(others),
+        begun=tuple(map(rebase, coverage.begun)),
+    )
+
+
 def _find_initial_cost(log: Log) -> SearchCost | None:
     for outcome in log.outcomes:
         is_initial = isinstance(outcome.run, Search) and outcome.run.is_initial

@@ -140,13 +140,6 @@ def _nearest(outcomes: Sequence[Outcome], log: Log) -> Outcome:
     return min(outcomes, key=distance)
 
 
-def list_unfinished(log: Log) -> Iterator[Diagnostic]:
-    """Yield a warning if the user's time budget ended the required work."""
-    if log.is_timed and log.shortfall:
-        text = f"{log.shortfall} before the required searches finished, so this covers less than a default check"
-        yield Diagnostic(text, Code.UNFINISHED_SEARCH, "required")
-
-
 def list_unraised(scope: Scope) -> Iterator[Diagnostic]:
     """Yield a warning for each bound that kept its value because it may be part of the design."""
     for name in scope.possible_durations:

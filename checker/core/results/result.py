@@ -53,8 +53,16 @@ class Result(SearchResult):
     """The parameters that count as limits of the design, declared or not. No run or recovery raises them."""
     exceeded: tuple[str, ...] = field(default=(), compare=False, kw_only=True)
     """The parameters whose pruned steps were checked too. `network` stands for a literal capacity."""
-    untried_faults: tuple[str, ...] = field(default=(), compare=False, kw_only=True)
-    """A line for each budget of faults that fixed bounds left at 0, with the way to raise it."""
+
+    @property
+    def untried_faults(self) -> tuple[str, ...]:
+        """The budgets of faults that automatic bounds had to leave at 0, each with the reason."""
+        if self.coverage is None or self.violations:
+            return ()
+        given = self.coverage.given
+        reasons = self.coverage.reasons
+        names = [name for name in self.coverage.roles["faults"] if name in reasons and not given[name]]
+        return tuple(f"{name}={show(given[name])} ({reasons[name]})" for name in names)
 
     def __str__(self) -> str:
         counted = f"{self.distinct_states:,} distinct states, depth {self.depth}" if self.distinct_states else ""
@@ -112,7 +120,6 @@ class Result(SearchResult):
         if literals:
             reason = "a plain number" if len(literals) == 1 else "plain numbers"
             rows.append((NOT_RAISED, f"{', '.join(literals)} ({reason})"))
-        rows += [(NOT_RAISED, line) for line in self.untried_faults]
         if self.coverage:
             rows += [("left out", omission) for omission in self.coverage.left_out]
             if self.coverage.has_extended_budget:

@@ -24,7 +24,7 @@ from ...runtime.stop import COMPLETED, StopReason
 from ..runs import Log, Outcome, Scope, Search
 from ..statistics import Statistics
 from .claims import build_coverage, merge_usage
-from .omissions import is_unrefuted, list_fallbacks, list_gaps, list_simulated, list_unfinished, list_unraised
+from .omissions import is_unrefuted, list_fallbacks, list_gaps, list_simulated, list_unraised
 from .search_result import Doubt, SearchResult, Standing, Verdict, collect_pruned
 
 R = TypeVar("R", bound=SearchResult)
@@ -135,8 +135,6 @@ def _with_log(result: SearchResult, log: Log, scope: Scope, *, has_failed: bool)
     if not has_failed:
         result = merge_usage(result, log, scope)
         warnings += list_gaps(log, scope)
-        if not result.doubts:
-            warnings += list_unfinished(log)
     if not result.violations:
         warnings += list_simulated(coverage)
         warnings += list_unraised(scope)
@@ -167,7 +165,7 @@ def _doubts_about(log: Log, expected: str) -> Iterator[Doubt]:
         yield Doubt(reason, StopReason.STATES)
     elif log.stop.reason is StopReason.VIOLATION:  # that of another phase, which has yet to confirm it
         yield Doubt(log.stop, log.stop.reason)
-    elif (stop := log.shortfall) and not log.is_timed:
+    elif stop := log.shortfall:
         yield Doubt(f"{stop} before the required searches finished", stop.reason)
     # The caller normally reports such a run itself. If it does not, the violation must still prevent a pass.
     for result in log.results:

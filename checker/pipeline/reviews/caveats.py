@@ -10,9 +10,8 @@ from ...core import SearchResult, Verdict
 from ...frontend.checks.caveats import model_caveats
 from ...ir import Program
 from ...ir.roles import ParameterRole, classify_parameters
-from ...strategies.bounds.facts import Bounds
 from ..commands import exceeds_capacity
-from ..plan import Plan, exact_options, message_parameters, names_message_bounds, side_effect_options
+from ..plan import Plan, message_parameters
 from ..request import BoundsMode
 from .evidence import Evidence
 
@@ -30,7 +29,6 @@ def list_caveats(evidence: Evidence) -> Iterator[Diagnostic]:
         yield Diagnostic(text, Code.UNUSUAL_BOUNDS, "capacity")
     if plan.request.walks or (result.violations and Verdict.HOLDS not in result.properties.values()):
         return
-    yield from _implied_bounds(plan, program, result)
     yield from _network_fallback(plan, program, safety)
     probability = max(result.usage.collisions, safety.usage.collisions)
     if probability > COLLISION_THRESHOLD:
@@ -53,33 +51,6 @@ def list_real_code_caveats(evidence: Evidence) -> Iterator[Diagnostic]:
     """Warn that one panic of a node cannot be told from another."""
     if evidence.plan.request.expected == "assertion" and evidence.result.violations:
         yield Diagnostic("the expected assertion stands for every panic of a node", Code.EXPECTED_PANIC)
-
-
-def _implied_bounds(plan: Plan, program: Program, result: SearchResult) -> Iterator[Diagnostic]:
-    """Warn about default bounds that apply only as a side effect of an option, or of calling `check()`."""
-    request = plan.request
-    if plan.main.bounds is BoundsMode.AUTOMATIC or request.exactly or request.preset:
-        return
-    is_python = request.bounds is not None
-    options = " and ".join(side_effect_options(request))
-    instead = " (--state-limit limits the states and changes nothing else)" if request.max_states else ""
-    if not request.explicit:
-        bounds = Bounds.of(program, plan.protocol, grows=request.begin is None)
-        free = bounds.on_messages if result.any_messages else ()
-        cut = result.cut if result.exhaustive else bounds.raisable
-        if names := [name for name in bounds.raisable if name not in free and bounds.can_be_raised(name, cut)]:
-            fuller = "call check_for(model)" if is_python else f"run quorate check without {options}{instead}"
-            limits = _describe(program, result, names)
-            text = f"only the default bounds were searched ({limits}); for the full check, {fuller}"
-            yield Diagnostic(text, Code.DEFAULT_BOUNDS)
-    elif not is_python and exact_options(request) and not names_message_bounds(plan.protocol, request):
-        names = message_parameters(plan.protocol)
-        if names and not isinstance(program.network, Fifo):
-            text = (
-                f"the default message bounds apply ({_describe(program, result, names)}); for an unbounded network, "
-                f"run quorate check without {' and '.join(exact_options(request))}{instead}"
-            )
-            yield Diagnostic(text, Code.BOUNDED_MESSAGES)
 
 
 def _network_fallback(plan: Plan, program: Program, safety: SearchResult) -> Iterator[Diagnostic]:

@@ -61,8 +61,6 @@ def _suite_properties(case: ReportCase) -> dict[str, object]:
     if isinstance(case.found, Result):
         entry |= {"covered": case.found.covered, "distinct states": case.found.distinct_states}
         entry |= {f"parameter {name}": value for name, value in case.found.parameters.items()}
-        if case.found.untried_faults:
-            entry["not raised"] = "; ".join(case.found.untried_faults)
     if isinstance(case.found, Proof):
         entry |= {"bounds": case.bounds, "unbounded": " ".join((*case.found.unbounded, *case.found.any))}
     return entry

@@ -61,6 +61,8 @@ def is_worth_extending(outcome: Outcome) -> bool:
     It must have run out of work. If its frontier suggests far more states than the extended budget allows, a retry
     only delays the inconclusive result.
     """
+    if not (isinstance(outcome.run, Search) and outcome.run.may_extend):
+        return False
     return outcome.result is not None and outcome.is_out_of_work and not _is_hopeless(outcome.result)
 
 

@@ -20,7 +20,7 @@ from .series import Known, follow, on_network_of
 
 
 def search_higher_bounds(
-    bounds: Bounds, initial: Outcome, required: Required, attempts: Sequence[Outcome] = (), *, is_timed: bool
+    bounds: Bounds, initial: Outcome, required: Required, attempts: Sequence[Outcome] = ()
 ) -> Series:
     """Search on the network of `initial`, perhaps after some unbounded `attempts`. Return all outcomes."""
     assert initial.result is not None
@@ -59,6 +59,6 @@ def search_higher_bounds(
     # 4. Whatever the growth of those searches predicts to be affordable.
     known = Known(tuple(outcomes), bounds.only_pruning, bounds.interchangeable)
     combinations = [part(runs, search_affordable, bounds, known) for runs in required.combinations]
-    by_cost = Part(MAX_SEARCH_SECONDS, search_by_cost(bounds, initial, outcomes, is_timed=is_timed))
+    by_cost = Part(MAX_SEARCH_SECONDS, search_by_cost(bounds, initial, outcomes))
     last = yield from share_budget([*combinations, by_cost])
     return [*outcomes, *last]

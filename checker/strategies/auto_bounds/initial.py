@@ -31,9 +31,21 @@ MAX_TABLE_VALUES = 4_000_000
 
 def search_initial(query: SearchQuery, bounds: Bounds, *, is_timed: bool) -> Series:
     """Search the declared bounds on the first network that can decide them, and return that outcome."""
+    outcome: Outcome = yield from _search_networks(query, bounds, is_timed=is_timed)
+    if query.known is None or not outcome.is_out_of_work:
+        return outcome
+    network = SearchNetwork.UNBOUNDED if _knows_unbounded(query) else SearchNetwork.OWN
+    return (yield from perform_run(Search(bounds.declared, Purpose.INITIAL, kind=SearchKind.KNOWN, network=network)))
+
+
+def _knows_unbounded(query: SearchQuery) -> bool:
+    return query.known is not None and query.known.network_level == "repeating"
+
+
+def _search_networks(query: SearchQuery, bounds: Bounds, *, is_timed: bool) -> Series:
     network = query.program.network
     is_unbounded = query.any_messages and has_messages(query.program)
-    run = Search(bounds.declared, Purpose.INITIAL, kind=SearchKind.INITIAL)
+    run = Search(bounds.declared, Purpose.INITIAL, kind=SearchKind.INITIAL, may_extend=query.known is None)
     if is_unbounded:
         run = replace(run, network=SearchNetwork.UNBOUNDED)
     if not is_timed:
@@ -51,10 +63,13 @@ def search_initial(query: SearchQuery, bounds: Bounds, *, is_timed: bool) -> Ser
     def needs_own_network(outcome: Outcome) -> bool:
         if outcome.capped or outcome.is_exhaustive:
             return False
+        if outcome.is_out_of_work and _knows_unbounded(query):
+            return False
+        if outcome.unfinished and not is_timed:  # a lack of time or memory must not weaken the default check
+            return False
         if outcome.fallback or is_timed:
             return True
-        # A lack of time or memory must not weaken the default check. A `MessageSet` has no bound to fall back on.
-        return not (outcome.unfinished or isinstance(network, MessageSet))
+        return not isinstance(network, MessageSet)  # it has no bound to fall back on
 
     is_unbounded_attempt = is_unbounded and has_queues(query.protocol)
     # With `--all`, a first violation must not end the check. With deadlocks, the attempt gives up at once.
@@ -70,7 +85,7 @@ def search_initial(query: SearchQuery, bounds: Bounds, *, is_timed: bool) -> Ser
         return last
     own: Outcome = yield from search_bounded(replace(first, run=replace(run, parameters=first.run.parameters)))
     assert isinstance(last.run, Search)
-    if is_timed or not own.is_out_of_work:
+    if is_timed or not own.is_out_of_work or query.known is not None:
         return own
     # Neither network has finished, so the unbounded one may be the cheaper after all.
     if last.falls_back_for(FallbackCause.LARGE_TABLES):

@@ -53,7 +53,7 @@ EXTRA_WALKS = 32_768
 """The walks at each of the random bounds that fill the user's time. With fewer, compiling would dominate."""
 
 
-def search_by_cost(bounds: Bounds, initial: Outcome, earlier: Sequence[Outcome], *, is_timed: bool) -> Series:
+def search_by_cost(bounds: Bounds, initial: Outcome, earlier: Sequence[Outcome]) -> Series:
     """Raise all bounds of the highest search so far. Then raise each alone from the declared ones, and then groups.
 
     There are four series: all bounds in turn, from the highest search so far; each bound alone, from the declared ones;
@@ -61,8 +61,7 @@ def search_by_cost(bounds: Bounds, initial: Outcome, earlier: Sequence[Outcome],
     bounds on top of them.
     """
     known = list(earlier)
-    if not is_timed:  # the user's time goes to the same series later
-        known += yield from share_budget([Part(1, raise_bounds(bounds, highest_outcome(known), MAIN_SECONDS, known))])
+    known += yield from share_budget([Part(1, raise_bounds(bounds, highest_outcome(known), MAIN_SECONDS, known))])
     known += yield from share_budget(
         [Part(1, raise_bounds(bounds, initial, CHEAP_SECONDS, known, [name])) for name in bounds.raisable]
     )
@@ -152,7 +151,7 @@ def raise_bounds(
             is_required=not is_timed,
             kind=SearchKind.LEADING if is_main and may_go_on else SearchKind.SIDE,
             network=SearchNetwork.UNBOUNDED,
-            any_crashes=is_main and bool(bounds.program.faults),
+            any_crashes=is_main and bounds.allows_any_crashes,
             raises=name,
             share=TIME_SHARE if is_timed else 1.0,
         )

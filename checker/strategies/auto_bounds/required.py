@@ -212,7 +212,7 @@ def _series(
             purpose,
             kind=SearchKind.LEADING if purpose in (Purpose.LEADER_CHANGE, Purpose.TOGETHER) else SearchKind.SIDE,
             network=network,
-            any_crashes=purpose is Purpose.TOGETHER and bool(query.program.faults),
+            any_crashes=purpose is Purpose.TOGETHER and bounds.allows_any_crashes,
             is_thorough=purpose in (Purpose.LEADER_CHANGE, Purpose.NEXT_SIZES),
             limit=min(limit, COSTLY_LIMIT) if has_costly_steps(query.program) else limit,
             bounded_limit=1000 * row.bounded,

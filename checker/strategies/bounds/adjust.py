@@ -32,7 +32,7 @@ def increase(bounds: Bounds, current: Parameters, name: str) -> Parameters:
 
 
 def _set_one(bounds: Bounds, current: Parameters, name: str, value: int) -> Parameters:
-    if name in bounds.byzantine and value <= current[name]:
+    if name in bounds.pinned or (name in bounds.byzantine and value <= current[name]):
         return current
     if name in bounds.byzantine:
         return _with_room(
@@ -85,8 +85,9 @@ def update(bounds: Bounds, current: Parameters, others: Parameters) -> Parameter
     """Apply `others` and recompute derived parameters. Return `current` if the result is invalid."""
     model = type(bounds.protocol)
     effective = {name: others[name] for name in others if name not in bounds.ignored_by_network}
+    pinned = {name: bounds.declared[name] for name in bounds.pinned}
     try:
-        return model(**{**without_derived(model, current), **effective}).parameters
+        return model(**{**without_derived(model, current), **effective, **pinned}).parameters
     except ModelError:
         return current
 

@@ -85,12 +85,16 @@ class Bounds:
     """The bound on the round number, if it counts as a protocol constant."""
     reasons: Mapping[str, str] = field(default_factory=dict)
     """The reason, printed in the summary, for each cluster size or bound that is treated as a protocol constant."""
+    pinned: frozenset[str] = frozenset()
+    """The parameters that keep the user's values. They keep their roles, so that the others are treated as usual."""
     deadlock: bool = False
     """Whether deadlocks are checked, so that even a guard's limit does more than prune."""
 
     @classmethod
     @once_per_check
-    def of(cls, program: ir.Program, protocol: Protocol, *, grows: bool = True) -> Bounds:
+    def of(
+        cls, program: ir.Program, protocol: Protocol, *, grows: bool = True, pinned: frozenset[str] = frozenset()
+    ) -> Bounds:
         """Return the bounds of a protocol, given its compiled program."""
         uses = ParameterUses(program)
         majorities = voter_groups(program)
@@ -109,6 +113,12 @@ class Bounds:
         own = without_derived(type(protocol), protocol.parameters)
         reasons = explain_fixed(program, indirect)
         reasons |= {name: FIXED_BY_FAULTS for name in found if name not in byzantine}
+        reasons |= dict.fromkeys(pinned, "pinned")
+        # The user has chosen a value such as a quorum for this size of the cluster, and no rule adapts it any more.
+        for name in sorted(name for name in pinned if roles.get(name) is ParameterRole.RULE):
+            tied = source_parameters(type(protocol), [name]) - pinned
+            reasons |= dict.fromkeys(tied, f"{name} is pinned")
+            pinned |= tied
         bounds = cls(
             program,
             protocol,
@@ -128,6 +138,7 @@ class Bounds:
             literals=literal_bounds(program),
             times=time_constants(program),
             reasons=reasons,
+            pinned=pinned,
         )
         return replace(bounds, fixed_rounds=None if rounds else round_bound(program, bounds.fixed))
 
@@ -143,12 +154,13 @@ class Bounds:
 
     @cached_property
     def fixed(self) -> tuple[str, ...]:
-        """The protocol constants, which are never raised because the model's logic reads them."""
+        """The parameters that are never raised, because the model's logic reads them or they are pinned."""
         growing = (resilience for name, resilience in self.byzantine.items() if name in self.raisable)
         raised = source_parameters(
             type(self.protocol), (name for resilience in growing for name in names_in(resilience.at_most))
         )
-        return tuple(name for name in self.names_with_role(ParameterRole.RULE) if name not in raised)
+        constants = (name for name in self.names_with_role(ParameterRole.RULE) if name not in raised)
+        return (*constants, *(name for name in self.roles if name in self.pinned))
 
     @cached_property
     def lone_client(self) -> str | None:
@@ -191,6 +203,11 @@ class Bounds:
             for name, resilience in self.byzantine.items()
             if name in self.raisable and resilience.faulty(self.declared) <= 0
         ]
+
+    @property
+    def allows_any_crashes(self) -> bool:
+        """Whether a search may stop counting crashes."""
+        return bool(self.program.faults) and self.pinned.isdisjoint(self.uses.used_as([Use.FAULTS]))
 
     @property
     def raisable_lengths(self) -> list[str]:
@@ -294,8 +311,8 @@ class Bounds:
         return name not in self.lengths and Use.MAP_KEY in self.uses.of(name)
 
     def names_with_role(self, role: ParameterRole) -> tuple[str, ...]:
-        """Return the parameters with a role, except those that follow another or that the network ignores."""
-        ignored = (*self.ignored_by_network, *self.followers)
+        """Return the parameters with a role, except those that are pinned, follow another or the network ignores."""
+        ignored = (*self.ignored_by_network, *self.followers, *self.pinned)
         return tuple(name for name, actual in self.roles.items() if actual is role and name not in ignored)
 
     def can_be_raised(self, name: str, cut: Collection[str]) -> bool:
@@ -313,6 +330,7 @@ class Bounds:
         """
         in_behaviour = self.uses.used_as(SILENT - {Use.PROPERTY, Use.SIZE}) | self.uses.behind(cut)
         rejected = (name for name in self.raisable if name not in raisable and self.can_be_raised(name, cut))
+        in_behaviour |= {name for name in self.pinned if self.can_be_raised(name, cut)}
         return (*rejected, *(name for name in self.fixed if name in in_behaviour))
 
     def is_size(self, name: str) -> bool:

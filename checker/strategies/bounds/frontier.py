@@ -17,6 +17,7 @@ from functools import partial
 from ....models.language.parameters import without_derived
 from ...core import ANY, SearchResult
 from ...core.runs import Frontier, Scope
+from ...ir.parameter_uses import Use
 from ...ir.roles import (
     ParameterRole,
 )
@@ -73,6 +74,7 @@ def _name_roles(bounds: Bounds) -> dict[str, tuple[str, ...]]:
         "items": tuple(bounds.items),
         "budgets": tuple(bounds.budgets),
         "messages": bounds.capacities,
+        "faults": tuple(sorted(bounds.uses.used_as([Use.FAULTS]))),
         "actors": (*(cluster.name for cluster in bounds.program.clusters), *bounds.members),
     }
 

@@ -92,9 +92,10 @@ _FATAL = (StopReason.WORKER_LOST, StopReason.MEMORY, StopReason.TIME)
 class ExternalQuery:
     """A question about external nodes.
 
-    The `pinned` parameters keep their values, and with `is_exact` all do. `is_automatic` adds searches at higher
-    bounds, and walks until `seconds` have passed. `walks` replaces all this with a simulation. A violation of
-    `ignored` does not end the check. `needs_progress` is false if the question is whether a state can be reached.
+    `is_automatic` raises the parameters that are not `pinned`, and walks until `seconds` have passed. Unless it
+    `finishes_search`, it also limits the search at the given bounds. `walks` replaces all this with a simulation. A
+    violation of `ignored` does not end the check. `needs_progress` is false if the question is whether a state can be
+    reached.
     """
 
     protocol: Protocol
@@ -102,8 +103,8 @@ class ExternalQuery:
     options: Options
     seed: int = 0
     pinned: frozenset[str] = frozenset()
-    is_exact: bool = False
     is_automatic: bool = False
+    finishes_search: bool = False
     seconds: float | None = None
     walks: WalkOptions | None = None
     ignored: str = ""
@@ -131,10 +132,10 @@ class _Check:
     def __init__(self, query: ExternalQuery) -> None:
         self._query = query
         self._limits = limits = query.options.limits.begun()
-        if query.is_automatic and not query.walks:
+        if query.seconds:
             self._limits = replace(limits, seconds=query.seconds)
         self._free: list[str] = []
-        if not query.is_exact:
+        if query.is_automatic:
             self._free = [name for name in bound_names(query.protocol) if name not in query.pinned]
         self._evidence = Evidence(
             query.selection,
@@ -144,7 +145,6 @@ class _Check:
             query.is_automatic,
             query.needs_progress,
             is_timed=bool(query.seconds),
-            is_exact=query.is_exact,
         )
         self._found: dict[str, Counterexample] = {}
         self._unclaimed: dict[str, Counterexample] = {}
@@ -275,7 +275,7 @@ class _Check:
         search = self._evidence.search
         if search is None:
             return False
-        if search.stop and not self._free and not self._query.is_automatic:
+        if search.stop and not self._free and (self._query.finishes_search or not self._query.is_automatic):
             return True
         walks = self._evidence.walks
         is_covered = search.is_done and not self._free and len(walks) == self._evidence.series
@@ -302,17 +302,14 @@ class _Check:
             yield Run(walks.protocol.parameters, "wider bounds"), job
         if not (query.walks or self._evidence.has_clocks):
             unchanged = dict.fromkeys(self._free, 0)
-            larger = {name: raise_bounds(protocol, unchanged | {name: 1}) for name in self._free if query.is_automatic}
+            larger = {name: raise_bounds(protocol, unchanged | {name: 1}) for name in self._free}
             larger = {name: variant for name, variant in larger.items() if variant is not protocol}
             usual = FIRST_STATES * (1 if isinstance(type(protocol).network, MessageSet) else PLAIN_FACTOR)
-            states = self._limits.states or (usual if query.is_automatic and not query.seconds else None)
+            is_limited = query.is_automatic and not (query.seconds or query.finishes_search)
+            states = self._limits.states or (usual if is_limited else None)
             limits = Limits(depth=self._limits.depth, states=states, memory=memory)
             search = Search(protocol, larger, OPTIONAL_STATES, query.selection, limits)
             yield Run(protocol.parameters, "initial bounds"), partial(search.run, 0)
-
-    @property
-    def _raised_by_walks(self) -> list[str]:
-        return self._free if self._query.is_automatic or not self._query.walks else []
 
     def _walk_length(self, usual: int) -> int:
         simulation = self._query.walks
@@ -324,7 +321,7 @@ class _Check:
         has_clocks = self._evidence.has_clocks
         if simulation and not has_clocks:
             return
-        protocol = widen_for_straight_walks(self._evidence.protocol, self._raised_by_walks, has_clocks=has_clocks)
+        protocol = widen_for_straight_walks(self._evidence.protocol, self._free, has_clocks=has_clocks)
         count = CLOCK_SERIES if has_clocks else 1
         if has_clocks and query.seconds:
             count = max(count, query.options.workers)
@@ -344,7 +341,7 @@ class _Check:
     def _steered_series(self) -> Iterator[Walks]:
         query = self._query
         simulation = self._query.walks
-        free = self._raised_by_walks
+        free = self._free
         if self._evidence.has_clocks:
             return
         extra = query.options.workers if query.seconds else 0

@@ -107,7 +107,6 @@ class Evidence:
     is_automatic: bool
     needs_progress: bool
     is_timed: bool = False
-    is_exact: bool = False
     series: int = 0
     used: dict[str, int] = field(default_factory=dict)
     untraced: list[Counterexample] = field(default_factory=list)
@@ -314,7 +313,9 @@ class Evidence:
         # With exact bounds and a description that expects nothing, the user may have meant the nodes to stay silent.
         requires_effects = any(cls.required_effects for cls in descriptions_of(system.shape))
         expects_progress = requires_effects or any(declared.required for declared in properties(system.shape))
-        yield from list_idle_inputs(system, activity, self.free, may_be_mute=self.is_exact and not expects_progress)
+        yield from list_idle_inputs(
+            system, activity, self.free, may_be_mute=not (self.is_automatic or expects_progress)
+        )
         if self.needs_progress:
             bounds = [status.parameters for status in self.statuses.values() if status.is_done]
             yield from list_missed_milestones(system, activity, bounds, self.used)

@@ -63,10 +63,15 @@ class TemporalSearch:
         self._adopted: list[SearchResult] = []
         self._tried_faults: set[str] = set()
 
-    def run(self) -> SearchResult:
-        """Return the first violation, or else the result at the highest bounds that decided the properties."""
+    def run(self, overtime: Deadline) -> SearchResult:
+        """Return the first violation, or else the result at the highest bounds that decided the properties.
+
+        `overtime` is as in `Work`.
+        """
         bounds = self._bounds
-        log = Scheduler(0).finish(Work(self._schedule(), self._perform, lambda _: False, self._budget))
+        log = Scheduler(0).finish(
+            Work(self._schedule(), self._perform, lambda _: False, self._budget, overtime=overtime)
+        )
         best = self._best if self._best is not None else next(iter(log.results), None)
         if best is None:
             stop = log.stop or log.outcomes[0].stop

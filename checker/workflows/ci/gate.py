@@ -37,7 +37,7 @@ from .entry import ConfiguredCheck
 from .lost_traces import describe_deletion, list_lost_traces, list_saved_traces
 from .next_steps import advise_on_deleted, with_next_step
 from .pairing import load_pair
-from .settings import list_weaker_settings
+from .settings import list_set_parameters, list_weaker_settings
 from .stops import FILE_NAME
 
 LOCKSTEP_STATES = 3_000
@@ -149,9 +149,10 @@ def _compare_checks(old: ConfiguredCheck, new: ConfiguredCheck, base: BaseTree) 
             outcome, renamed = _compare_models(old, new, base)
     except ModelError as error:
         outcome = _Outcome([Weakening(f"cannot be compared: {base.show(error.what)}", _digest_version([new]))])
+    now_set = list_set_parameters(new)
     with base.entered():
         old_traces = list_saved_traces(old)
-        weakenings = [*outcome.weakenings, *list_weaker_settings(old, new, renamed)]
+        weakenings = [*outcome.weakenings, *list_weaker_settings(old, new, renamed, now_set)]
     if old.asked.begin and new.asked.begin and old.asked.begin.steps != new.asked.begin.steps:
         weakenings.append(Weakening(f"changed the trace {new.start}, from which it starts", new.asked.begin.steps))
     weakenings += list_lost_traces(old_traces, list_saved_traces(new), renamed)

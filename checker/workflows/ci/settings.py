@@ -14,6 +14,7 @@ from typing import Any
 from ....models.language import ModelError
 from ....models.language.diagnostics import parse_acceptances
 from ....models.language.proofs import declared_proof
+from ....models.language.protocol import explicit_parameters
 from ...pipeline.options import Stronger
 from ...pipeline.request import OPTIONS
 from ..compare.weakening import Weakening
@@ -33,8 +34,21 @@ _STRONGER = {
 }
 
 
-def list_weaker_settings(old: ConfiguredCheck, new: ConfiguredCheck, renamed: Mapping[str, str]) -> Iterator[Weakening]:
-    """Yield the weaker keys. `renamed` has the new names of properties, steps and parameters."""
+def list_set_parameters(entry: ConfiguredCheck) -> frozenset[str]:
+    """Return the parameters that a check sets, by name or through a size."""
+    with suppress(ModelError):  # the comparison of the models reports it
+        if entry.request.preset:
+            return explicit_parameters(entry.protocol())
+    return entry.request.explicit
+
+
+def list_weaker_settings(
+    old: ConfiguredCheck, new: ConfiguredCheck, renamed: Mapping[str, str], now_set: frozenset[str]
+) -> Iterator[Weakening]:
+    """Yield the weaker keys, within the base's tree. `now_set` is `list_set_parameters` of the new check.
+
+    `renamed` has the new names of properties, steps and parameters.
+    """
     found, old_settings, new_settings = False, _with_default_proof(old), _with_default_proof(new)
     for key in KEYS:
         before, now = _rename(old_settings.get(key), renamed), new_settings.get(key)
@@ -54,10 +68,10 @@ def list_weaker_settings(old: ConfiguredCheck, new: ConfiguredCheck, renamed: Ma
             yield Weakening(f"changed the key {key} from {_show(key, before)} to {_show(key, now)}")
     if new.proof or found:
         return
-    fixed = set(new.request.explicit) - {renamed.get(name, name) for name in old.request.explicit}
+    fixed = now_set - {renamed.get(name, name) for name in list_set_parameters(old)}
     if new.is_exact and not old.is_exact:
         yield Weakening("its bounds are now fixed, and no longer raised automatically")
-    elif fixed and not new.is_exact:
+    elif fixed and not (old.is_exact or new.is_exact):
         yield Weakening(f"no longer raises {', '.join(sorted(fixed))}")
 
 
@@ -90,13 +104,11 @@ def _is_as_strong(key: str, before: Any, now: Any) -> bool:
     if key == "accept":
         old, new = parse_acceptances(before or ()), parse_acceptances(now or ())
         return all(any(earlier.covers(acceptance) for earlier in old) for acceptance in new)
-    if key == "engine":
-        return now in (None, "auto")
     if key == "properties" and not now:
         return True
     if key in ("properties", "prove"):
         return isinstance(before, tuple) and isinstance(now, tuple) and set(now) >= set(before)
-    return key == "time" and bool(before and now and now >= before)
+    return key == "time" and bool(now and now >= (before or 0))
 
 
 def _rename(value: Any, renamed: Mapping[str, str]) -> Any:

@@ -13,10 +13,8 @@ from ....models.language.recovery import recovery_goals
 from ...core import ANY, Limits, ModelFailed, Progress, Result, Verdict
 from ...frontend import compile_model
 from ...pipeline.execute import run_check
-from ...pipeline.phases import CheckLog
 from ...pipeline.plan import is_exact, with_deadline
 from ...pipeline.request import BoundsMode, CheckRequest
-from ...pipeline.untried_faults import list_untried_faults
 from ...strategies.problem import has_safety_properties
 from .builder import build_comparison
 from .comparison import Comparison
@@ -46,9 +44,7 @@ def compare(
     after = _check(candidate, exact.with_limits(_share_time(limits, 1 / 2)), progress)
     has_exact_bounds = is_exact(candidate.protocol, request)
     verdicts = None
-    if has_exact_bounds:
-        after = _with_untried_faults(after, candidate, with_deadline(request, limits.seconds))
-    elif _violated(after) <= _violated(before):
+    if not has_exact_bounds and _violated(after) <= _violated(before):
         verdicts = _check_fully(base, candidate, request, before, after, limits, progress)
 
     @cache
@@ -65,12 +61,6 @@ def compare(
         lockstep_limits = _share_time(limits, 1 / 2).begun()
     checks = before, after, lockstep_limits, progress, verdicts
     return build_comparison(base, candidate, *checks, find_bug=find_bug, is_exact=has_exact_bounds, request=gated)
-
-
-def _with_untried_faults(counted: Result, candidate: Version, request: CheckRequest) -> Result:
-    """Add the faults that `request` leaves at 0 to the count of states, which stands for its check."""
-    with candidate.imported.activate():
-        return replace(counted, untried_faults=list_untried_faults(candidate.protocol, request, CheckLog(counted)))
 
 
 def _seek_fixed_bug(base: Version, candidate: Version, request: CheckRequest, limits: Limits) -> str:

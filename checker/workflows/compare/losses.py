@@ -23,8 +23,8 @@ from ....traces.display.model_values import format_bounds, pluralise
 from ....traces.stored.steps import encode_step
 from ...core import LimitExceeded, Limits, ModelFailed, SearchResult
 from ...core.watchdog import enforce_time_limit
-from ...pipeline.plan import choose_bounds, choose_network, is_exact, message_parameters
-from ...pipeline.request import BoundsMode, CheckRequest, NetworkMode
+from ...pipeline.plan import choose_network, list_pinned, message_parameters
+from ...pipeline.request import CheckRequest, NetworkMode
 from ...strategies.vacuity.mappings import NeverTaken, list_unmatched_actions
 from ...strategies.vacuity.search import OtherViolation
 from .lockstep import Lockstep
@@ -175,8 +175,7 @@ class _LossFinder:
         if self._pair.is_exact:
             return None
         request, names = self._method.request, self._pair.candidate.bounds.keys() & result.cut.keys()
-        if choose_bounds(request) is BoundsMode.FIXED and not is_exact(protocol, request):
-            names &= set(message_parameters(protocol))
+        names -= list_pinned(protocol, request)
         higher = {name: protocol.parameters[name] + 1 for name in sorted(names)}
         with self._pair.candidate.version.imported.activate():
             return raise_bounds(protocol, higher) if higher else None
