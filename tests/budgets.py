@@ -95,10 +95,10 @@ def stop_after(until_decided, monkeypatch):
         monkeypatch.setattr(LongWalks, name, lambda *_: ())
 
     def set_limit(searches):
-        def search_by_cost(bounds, initial, earlier, is_timed):
+        def search_by_cost(bounds, initial, earlier):
             series, outcome = raising.raise_bounds(bounds, initial, raising.MAIN_SECONDS), None
             with suppress(StopIteration):
-                for _ in range(0 if is_timed else searches - 1):
+                for _ in range(searches - 1):
                     outcome = yield series.send(outcome)
 
         monkeypatch.setattr(higher_bounds, "search_by_cost", search_by_cost)
