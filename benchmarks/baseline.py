@@ -85,21 +85,22 @@ class Case:
 
 
 SEARCH = ("search s", "warm CPU s", "cold CPU s", "bytes per state")
+ONE_SEARCH = "--exactly --any-messages"
 RAFT = "check raft -p entries=2 -p requests=2 -p crashes=1"
-FOUR_TERMS = f"{RAFT} -p terms=4 --symmetry --threads"
+FOUR_TERMS = f"{RAFT} -p terms=4 {ONE_SEARCH} --symmetry --threads"
 
 CASES = (
-    Case("three-terms", f"{RAFT} -p terms=3 --symmetry --threads 1", SEARCH, warm_runs=4),
-    Case("five-servers", "check raft -p servers=5 --symmetry --threads 1", SEARCH, warm_runs=3),
+    Case("three-terms", f"{RAFT} -p terms=3 {ONE_SEARCH} --symmetry --threads 1", SEARCH, warm_runs=4),
+    Case("five-servers", f"check raft -p servers=5 {ONE_SEARCH} --symmetry --threads 1", SEARCH, warm_runs=3),
     # With an empty cache, a single thread would have an idle core for the optimiser.
     Case("four-terms", f"{FOUR_TERMS} 2", ("search s", "cold wall s", "peak MiB"), 1, against=f"{FOUR_TERMS} 1"),
-    Case("bounded-raft", f"{RAFT} -p messages=2 --threads 1", SEARCH, warm_runs=4),
-    Case("bounded-zab", "check zab --size medium --symmetry --threads 1", SEARCH, warm_runs=3),
+    Case("bounded-raft", f"{RAFT} -p messages=2 --exactly --threads 1", SEARCH, warm_runs=4),
+    Case("bounded-zab", "check zab --size medium --exactly --symmetry --threads 1", SEARCH, warm_runs=3),
     Case("warm", "check raft --exactly", ("warm CPU s", "warm wall s", "cold CPU s"), warm_runs=1, pairs=3),
-    Case("paxos", "check paxos -p ballots=3 --symmetry", ("cold CPU s",)),
-    Case("multi-paxos", "check multi_paxos -p slots=2 -p values=2 --symmetry", ("cold CPU s",)),
-    Case("viewstamped", "check viewstamped -p views=2 --symmetry", ("cold CPU s",)),
-    Case("abd", "check abd -p operations=2 --symmetry", ("cold CPU s",)),
+    Case("paxos", f"check paxos -p ballots=3 {ONE_SEARCH} --symmetry", ("cold CPU s",)),
+    Case("multi-paxos", f"check multi_paxos -p slots=2 -p values=2 {ONE_SEARCH} --symmetry", ("cold CPU s",)),
+    Case("viewstamped", f"check viewstamped -p views=2 {ONE_SEARCH} --symmetry", ("cold CPU s",)),
+    Case("abd", f"check abd -p operations=2 {ONE_SEARCH} --symmetry", ("cold CPU s",)),
     Case("default-raft", "check raft", ("cold CPU s", "cold wall s", "steps")),
     Case("default-zab", "check zab", ("cold CPU s", "cold wall s", "steps")),
 )
@@ -112,14 +113,18 @@ MORE_CASES = (
     ),
     Case(
         "seven-servers",
-        "check raft -p servers=7 -p terms=1 --symmetry --time-limit 120",
+        f"check raft -p servers=7 -p terms=1 {ONE_SEARCH} --symmetry --time-limit 120",
         ("states per CPU s", "cold CPU s"),
     ),
-    Case("membership", "check raft.membership -p servers=3 -p terms=2 --symmetry --time-limit 120", ("cold CPU s",)),
-    Case("reads", "check raft.reads -p servers=4 --symmetry --time-limit 120", ("cold CPU s",)),
+    Case(
+        "membership",
+        f"check raft.membership -p servers=3 -p terms=2 {ONE_SEARCH} --symmetry --time-limit 120",
+        ("cold CPU s",),
+    ),
+    Case("reads", f"check raft.reads -p servers=4 {ONE_SEARCH} --symmetry --time-limit 120", ("cold CPU s",)),
     Case("default-tendermint", "check tendermint", ("cold CPU s", "cold wall s", "steps")),
     Case("default-fast-paxos", "check fast_paxos", ("cold CPU s", "cold wall s", "steps")),
-    Case("cold-small", "check raft -p messages=2"),
+    Case("cold-small", "check raft -p messages=2 --exactly"),
 )
 """The cases that run only on request."""
 
@@ -182,8 +187,14 @@ def run_case(python: Path, case: Case) -> Series:
 def run_pair(case: Case, other: Path) -> tuple[Series, Series]:
     """Run a case in this checkout, and then its baseline."""
     ours = Path(sys.executable)
-    baseline = (ours, replace(case, command=case.against)) if case.against else (other, case)
+    baseline = (ours, replace(case, command=case.against)) if case.against else (other, _for_build(other, case))
     return run_case(ours, case), run_case(*baseline)
+
+
+def _for_build(python: Path, case: Case) -> Case:
+    """Return the same case for another build. Before 0.9.0, `-p` alone asked for one search."""
+    usage = run([str(python), "-P", "-m", "quorate.checker", "check", "--help"], Path.cwd(), os.environ).output
+    return case if "--any-messages" in usage else replace(case, command=case.command.replace(ONE_SEARCH, ""))
 
 
 def describe(runs: Series) -> str:

@@ -19,7 +19,7 @@ from .cases import CASES_FOLDER
 CASES = {
     "by hand": f"{CASES_FOLDER / 'counterparts' / 'encoded_tendermint.py'} --exactly",
     "bundled, every state": "tendermint --exactly",
-    "bundled, unbounded network": "tendermint",
+    "bundled, unbounded network": "tendermint --exactly --any-messages",
 }
 
 

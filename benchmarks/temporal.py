@@ -34,7 +34,15 @@ class Row(NamedTuple):
 
 def run_quorate(clients: int, folder: Path) -> Row:
     """Run the command, including compilation."""
-    options = ["-p", f"clients={clients}", "--engine", "native", "--no-cache", "--format", "json", "--progress", "off"]
+    options = [
+        "-p",
+        f"clients={clients}",
+        "--exactly",
+        "--engine=native",
+        "--no-cache",
+        "--format=json",
+        "--progress=off",
+    ]
     process = run([sys.executable, "-m", "quorate.checker", "check", str(MODEL), *options], folder)
     if not process.output:
         raise SystemExit(f"quorate failed: {last_line(process.errors)}")

@@ -58,6 +58,8 @@ DESIGNS = {
 def measure(arguments: str) -> tuple[str, float]:
     """Run a check, and return its outcome and its wall time."""
     command = [sys.executable, "-m", "quorate.checker", "check", *arguments.split(), "--format", "json"]
+    if "-p" in command:
+        command += ["--exactly", "--any-messages"]
     with tempfile.TemporaryDirectory() as cache:
         start, environment = time.monotonic(), {**os.environ, "QUORATE_CACHE_DIR": cache}
         output = subprocess.run(command, cwd=MODELS, env=environment, capture_output=True, check=False).stdout

@@ -34,8 +34,8 @@ class Quorate:
         parameters = [word for name, value in size.parameters.items() for word in ("-p", f"{name}={value}")]
         native = [] if self.engine == "reference" else ["--threads", str(threads), "--no-cache"]
         symmetry = ["--symmetry"] if case.symmetry else []
-        engine = [] if case.any_messages else ["--engine", self.engine]  # naming one would bound the messages
-        options = [*engine, *native, *symmetry, "--format", "json", "--progress", "off"]
+        search = ["--any-messages"] if case.any_messages else ["--engine", self.engine]
+        options = ["--exactly", *search, *native, *symmetry, "--format", "json", "--progress", "off"]
         return [sys.executable, "-m", "quorate.checker", "check", model_of(case), *parameters, *options]
 
     def read(self, output: str) -> PeerReport:

@@ -210,11 +210,8 @@ def choose_network(protocol: Protocol, request: CheckRequest) -> NetworkMode:
         return NetworkMode.BOUNDED
     if request.network in (NetworkMode.BOUNDED, NetworkMode.UNBOUNDED):
         return request.network
-    if (
-        names_message_bounds(protocol, request)
-        or list_first_search_options(request, FirstSearch.OWN_NETWORK)
-        or request.walks
-    ):
+    asks_own = not request.any_messages and list_first_search_options(request, FirstSearch.OWN_NETWORK)
+    if names_message_bounds(protocol, request) or asks_own or request.walks:
         return NetworkMode.BOUNDED
     if request.network is NetworkMode.BOTH and choose_bounds(request) is BoundsMode.FIXED:
         return NetworkMode.BOTH
@@ -228,6 +225,8 @@ def message_parameters(protocol: Protocol) -> list[str]:
 
 def names_message_bounds(protocol: Protocol, request: CheckRequest) -> bool:
     """Return whether the user chose the message bounds."""
+    if request.any_messages:
+        return False
     return request.exactly or request.preset or not request.explicit.isdisjoint(message_parameters(protocol))
 
 

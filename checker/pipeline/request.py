@@ -66,6 +66,16 @@ class CheckRequest:
             stronger=Stronger.IF_FALSE,
         ),
     ] = False
+    any_messages: Annotated[
+        bool,
+        Option(
+            "--any-messages",
+            Switch(),
+            Topic.BOUNDS,
+            "Use the unbounded network where possible, also with --exactly or --size.",
+            stronger=Stronger.IF_TRUE,
+        ),
+    ] = False
     symmetry: Annotated[
         bool,
         Option(

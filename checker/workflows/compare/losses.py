@@ -176,6 +176,8 @@ class _LossFinder:
             return None
         request, names = self._method.request, self._pair.candidate.bounds.keys() & result.cut.keys()
         names -= list_pinned(protocol, request)
+        if request.exactly:
+            names &= set(message_parameters(protocol))
         higher = {name: protocol.parameters[name] + 1 for name in sorted(names)}
         with self._pair.candidate.version.imported.activate():
             return raise_bounds(protocol, higher) if higher else None
