@@ -18,7 +18,7 @@ from quorate.models.raft import Raft
 from quorate.models.raft.fsync import FsyncRaft
 
 SEARCHES: dict[str, tuple[dict[str, int], dict[str, Any]]] = {
-    "bounded": ({"messages": 3, "crashes": 1}, {"exactly": True, "symmetry": True}),
+    "bounded": ({"messages": 3, "crashes": 1}, {"symmetry": True}),
     "unbounded": ({"terms": 2, "entries": 2, "requests": 2, "crashes": 1}, {"any_messages": True}),
 }
 """The bounds and the options of each search."""

@@ -40,7 +40,7 @@ def test_engines_agree(name, symmetry):
 @thin(sample=1)
 @pytest.mark.parametrize("name", MODELS)
 def test_a_sharded_search_resumes_from_a_checkpoint(name, tmp_path):
-    options = {"symmetry": True, "exactly": True, "go_on": True}
+    options = {"symmetry": True, "go_on": True}
     check_by(MODELS[name], scale=Scale(tmp_path, shards=2), limits=Limits(depth=2), exactly=True, **options)
     resumed = check_by(MODELS[name], scale=Scale(tmp_path, resume=True, shards=3), exactly=True, **options)
     wanted = check_by(MODELS[name], exactly=True, **options)

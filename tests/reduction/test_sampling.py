@@ -36,9 +36,7 @@ Digit = Annotated[int, Range(0, 9)]
 
 
 def search(protocol, **options):
-    return check(
-        protocol, exactly=True, **{"engine": "native", "any_messages": True, "exactly": True, "go_on": True, **options}
-    )
+    return check(protocol, **{"engine": "native", "any_messages": True, "exactly": True, "go_on": True, **options})
 
 
 def summary(result):

@@ -334,7 +334,7 @@ def test_an_assignment_to_a_class_takes_effect_also_in_its_subclasses(monkeypatc
 def test_an_assignment_to_an_instance_is_refused(name, value):
     poll = Poll()
     setattr(poll, name, value)
-    for options in ({"exactly": True}, {}, {"never": "False"}, {"any_messages": True}):
+    for options in ({}, {"never": "False"}, {"any_messages": True}):
         with pytest.raises(ModelError, match=f"{name} is assigned on an instance of Poll"):
             check(poll, engine="reference", exactly=True, **options)
 

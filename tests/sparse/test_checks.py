@@ -17,7 +17,7 @@ STYLES = ["global", "processes"]
 
 
 def natively(protocol, **options):
-    result = check(protocol, exactly=True, **{"exactly": True, "engine": "native", "threads": 1, **options})
+    result = check(protocol, **{"exactly": True, "engine": "native", "threads": 1, **options})
     assert not [warning for warning in result.warnings if warning.code in (Code.ENGINE_FALLBACK, Code.RARE_FALLBACK)]
     return result
 

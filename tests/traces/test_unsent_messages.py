@@ -245,7 +245,7 @@ class Flood(Stream):
 
 
 def test_more_messages_than_machine_code_can_lose_are_left_to_python_with_a_warning():
-    options = {"exactly": True, "properties": ["no_gap"]}
+    options = {"properties": ["no_gap"]}
     native, reference = (
         check(Flood(), exactly=True, **options),
         check(Flood(), engine="reference", exactly=True, **options),

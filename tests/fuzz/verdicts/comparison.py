@@ -128,8 +128,8 @@ def choose_modes(seed):
     native = [mode for mode in MODES if mode.startswith("native")]
     sparse = [mode for mode in MODES if mode.startswith("sparse")]
     costly = "native", "sparse", "command", "starved", "limits", "values", "paths", "recovery-listed", *RECOVERY_MODES
-    cheap = [mode for mode in MODES if not mode.startswith(costly)]
-    return [*cheap, *VARIANTS, *[*native, "starved", *sparse, "values", "paths"][seed % 24 :][:1]]
+    cheap = [mode for mode in MODES if not mode.startswith((*costly, "options"))]
+    return [*cheap, *VARIANTS, *[*native, "starved", *sparse, "values", "paths", "options"][seed % 24 :][:1]]
 
 
 def choose_recovery_modes(seed):
@@ -156,6 +156,8 @@ def choose_scenario_modes(seed):
     modes += ["limits-gate", "limits-gate-split", "limits-gate-honest"]
     if seed % 3 == 0:
         modes.append("limits-native")
+    if seed % 3 == 1:
+        modes.append("limits-options")
     if seed % 21 == 1:
         modes.append("limits-stopped-automatic")
     if seed % 21 == 2:

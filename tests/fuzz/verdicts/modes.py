@@ -47,6 +47,7 @@ from .command import command
 from .limits import modes as limit_modes
 from .oracle.search import MAX_STATES
 from .oracle.system import ERROR, marked
+from .options import with_options
 from .paths import compare_paths
 from .recovery.claims import confirm_goals
 from .shrinking import shrink_automatic
@@ -202,7 +203,7 @@ def interned(case, bounds):
     """Search on interned states, with and without symmetry. Only the first pass of a search uses them with it."""
     limits = Limits() if case.truth(bounds).exhaustive else Limits(states=2 * MAX_STATES)
     for is_symmetric in (False, True)[: 1 + _has_groups(case)]:
-        options = {"exactly": True, "threads": 2, "limits": limits, "symmetry": is_symmetric}
+        options = {"threads": 2, "limits": limits, "symmetry": is_symmetric}
         with tuned():
             result = check(case.model(**bounds), engine="native", exactly=True, **options)
         case.confirm(result)
@@ -469,6 +470,7 @@ MODES = {
     "values": (observed_values, _always),
     "paths": (compare_paths, _always),
     **limit_modes.MODES,
+    "options": (with_options, lambda case: _stays_small(case) and _has_bug(case)),
     "command": (command, _has_violation),
     "command-pass": (command, lambda case: not case.truth({}).findings and _stays_small(case)),
 }
@@ -485,6 +487,7 @@ RAISE_BOUNDS = (
     "prove-inferred",
     "prove-hinted",
     "prove-logs",
+    "options",
     "command",
     "command-pass",
 )

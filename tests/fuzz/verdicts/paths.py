@@ -14,7 +14,7 @@ def compare_paths(case, bounds):
     """Require the reference engine's traces and counts, and for an invariant the oracle's least number of steps."""
     limits = Limits() if case.truth(bounds).exhaustive else Limits(states=2 * MAX_STATES)
     for is_symmetric, go_on in product((True, False), repeat=2):
-        options = {"exactly": True, "limits": limits, "symmetry": is_symmetric, "go_on": go_on}
+        options = {"limits": limits, "symmetry": is_symmetric, "go_on": go_on}
         expected = check(case.model(**bounds), engine="reference", exactly=True, **options)
         for keeps_order in (True, False):
             with spread(keeps_order=keeps_order):

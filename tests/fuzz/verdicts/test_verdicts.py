@@ -2,6 +2,7 @@
 
 from collections import Counter
 from dataclasses import replace
+from itertools import count, islice
 from types import SimpleNamespace
 
 import pytest
@@ -10,6 +11,7 @@ from quorate.checker import check
 from quorate.checker.core import Coverage, Verdict
 from quorate.checker.core.results.proof import Answer, Obligation, ObligationResult, Proof
 from quorate.checker.core.results.recovery import RecoveryResult
+from quorate.checker.pipeline import execute
 from quorate.checker.strategies.traces import shrinking
 from quorate.checker.strategies.traces.local_search import LocalSearch
 from quorate.models.semantics import System
@@ -67,6 +69,22 @@ def test_overtime_and_lower_bounds_match_the_oracle(tmp_path):
     }
 
 
+@thin("3")
+@pytest.mark.parametrize("models", [3, 40])
+def test_no_option_loses_a_bug_of_the_default_check(models, tmp_path):
+    cases = ((seed, Case(generate(seed), tmp_path)) for seed in count())
+    # With a bug at the declared bounds, the first search would decide.
+    above = (seed for seed, case in cases if modes.MODES["options"][1](case) and not case.truth({}).findings)
+    seeds = list(islice(above, models))
+    assert run_seeds(seeds, lambda _: ["options"], tmp_path)["options: violated"] >= models / 2
+
+
+def test_an_option_that_ends_the_automatic_bounds_is_noticed(monkeypatch, tmp_path):
+    monkeypatch.setattr(execute, "continue_check", lambda protocol, request, first, check: first)
+    spare = COUNTER.replace("top: int = 1", "top: int = 1\n    width: int = 1")
+    assert kinds(spare, "options", tmp_path) == ["wrong pass with options"]
+
+
 def test_a_short_turn_on_the_queues_matches_the_oracle(tmp_path):
     counts = run_seeds([1, 12, 45], lambda _: ["short-turn"], tmp_path)
     assert counts["short-turn: holds"] >= 3
@@ -120,9 +138,7 @@ def test_oracle_counts_states_and_finds_the_bug_above_the_bound(tmp_path):
 @pytest.fixture
 def tamper(monkeypatch):
     """Return a function that overwrites fields of every result of `check`."""
-    return lambda **fields: monkeypatch.setattr(
-        modes, "check", lambda *a, **k: replace(check(*a, exactly=True, **k), **fields)
-    )
+    return lambda **fields: monkeypatch.setattr(modes, "check", lambda *a, **k: replace(check(*a, **k), **fields))
 
 
 @pytest.mark.parametrize(("mode", "kind"), [("exactly", "wrong pass"), ("automatic", "untrue complete")])
@@ -194,7 +210,7 @@ def test_verdict_that_depends_on_a_name_is_noticed(monkeypatch, tmp_path):
 
 def test_campaign_reduces_saves_and_repeats_a_crash(monkeypatch, tmp_path):
     def crash(model, **options):
-        result = check(model, exactly=True, **options)
+        result = check(model, **options)
         assert not result.violations
         return result
 

@@ -10,6 +10,7 @@ from quorate.traces import Replay
 
 from ...differential import MismatchError
 from ..case import show
+from ..options import with_options
 from ..work import brief_goal_checks
 from .additions import with_additions
 from .allowance import allow_inconclusive
@@ -35,7 +36,7 @@ def on_twins(command, case, _):
 
 def exactly(case, engine="reference"):
     options = {"exactly": True, "engine": engine, "threads": 1, "recovery": bool(case.goals)}
-    return case.judge(lambda protocol: check(protocol, exactly=True, **options))
+    return case.judge(lambda protocol: check(protocol, **options))
 
 
 def automatic(case):
@@ -104,6 +105,7 @@ MODES = {
     "limits-declared": (partial(on_twins, declared), partial(_has_version, SLIP)),
     "limits-added": (with_additions, partial(_has_version, SLIP)),
     "limits-allowed": (allow_inconclusive, partial(_has_version, SLIP)),
+    "limits-options": (lambda case, _: with_options(case.version(SLIP)), partial(_has_version, SLIP)),
     "limits-replay": (replayed, partial(_has_version, SLIP)),
     "limits-stopped": (stopped, partial(_has_version, SLIP)),
     "limits-stopped-automatic": (partial(stopped, name="check_for"), partial(_has_version, SLIP)),

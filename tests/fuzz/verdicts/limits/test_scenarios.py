@@ -43,6 +43,7 @@ FAULTS = {
     "partial room for a property": ("limits", "open / violated", ("type_ok", "slip at once")),
     "partial room, declared": ("limits-declared", "holds / violated", JOURNAL),
     "partial room, with an addition": ("limits-added", "stays red", JOURNAL),
+    "options": ("limits-options", "violated", ("cluster", "tied", "f is derived")),
     "interrupt": ("limits-stopped", "never true", ("invariant", "guard", "steps of 1", "tight type", *BY_NAME)),
     "tied cluster": ("limits-automatic", "holds / violated", ("cluster", "tied", "f is a parameter")),
     "tied cluster, derived f": ("limits-automatic", "holds / violated", ("cluster", "tied", "f is derived")),
