@@ -59,11 +59,11 @@ def test_a_weaker_configuration_fails(quorate, office, old, new, expected):
     expect(quorate(*QUICK), *((1, "WEAKENED", expected) if expected else (0, "no weakening")))
 
 
-def test_a_parameter_ends_automatic_bounds_even_if_it_is_higher(quorate, office):
+def test_a_pinned_parameter_is_a_weakening_even_if_it_is_higher(quorate, office):
     configure('exactly = true\nengine = "reference"\n', "")
     commit()
     configure(LAST, f"{LAST}parameters = {{ jobs = 3 }}\n")
-    expect(quorate(*QUICK), 1, "no longer raised automatically")
+    expect(quorate(*QUICK), 1, "no longer raises jobs")
 
 
 def test_a_default_proof_must_not_cover_less(quorate, office):

@@ -29,16 +29,10 @@ def test_every_command_has_a_short_help(quorate, command):
     assert short.stdout == whole or short.stdout.endswith("--help.\n")
 
 
-@pytest.mark.parametrize("command", ["check", "watch"])
-def test_the_help_lists_together_the_options_that_fix_the_bounds(quorate, command):
+def test_only_exactly_fixes_the_bounds():
     examples = {Switch: True, Integer: 2, Folder: "folder", Text: "text", Texts: ("text",), Choice: "native"}
-    fixing = {"--parameter", "--size"}
+    fixing = []
     for field, option in OPTIONS.items():
         if choose_bounds(CheckRequest(**{field: examples.get(type(option.value), 5)})) is BoundsMode.FIXED:
-            fixing.add(option.flag)
-    text = quorate(command, "--help").stdout
-    (section,) = [block for block in text.split("\n\n") if block.startswith("Fixed bounds")]
-    assert len(fixing) == 9
-    assert set(list_flags(section)) == fixing - {"--max-states"}
-    assert " ".join(section.split()).count("Fixes the bounds.") == 8
-    assert "--max-states" not in text
+            fixing.append(option.flag)
+    assert fixing == ["--exactly"]

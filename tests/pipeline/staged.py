@@ -112,7 +112,7 @@ class Stage:
         result = self._result("goal" if goal.name == "catches_up" else "second-goal", [goal.name])
         return replace(result, recovery=(RecoveryResult(goal.name, {}),), warnings=result.warnings if result else ())
 
-    def _check_temporal(self, *_):
+    def _check_temporal(self, overtime):
         result = self._result("temporal", ["settles"])
         undecided = {"settles": result.reason} if result.verdict is Verdict.INCONCLUSIVE else {}
         return replace(result, temporal=TemporalCoverage(("settles",), (), {}, 1, undecided, not undecided))

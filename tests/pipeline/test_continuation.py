@@ -181,12 +181,12 @@ def test_a_pass_has_the_counts_of_the_first_search(tmp_path):
 @pytest.mark.usefixtures("a_few_bounds", "no_walks")
 def test_given_bounds_that_exceed_the_budget_of_a_default_check_are_still_raised(tmp_path, monkeypatch):
     monkeypatch.setattr(initial, "INITIAL_SECONDS", 1e-6)
-    monkeypatch.setattr(extended_budget, "EXTENDED_SECONDS", 2e-6)
+    monkeypatch.setattr(extended_budget, "EXTENDED_SECONDS", 2 * extended_budget.INITIAL_SECONDS)
     model = load(tmp_path, COUNTER)
     assert "too large" in check_for(model(top=3, width=5000)).reason
     result = check(model(top=3, width=5000))
     assert (bool(result), result.distinct_states) == (True, 4 * 5001)
-    assert check(model(width=5000)).violation.name == "is_low"
+    assert check(load(tmp_path, COUNTER, ("< 4", "< 3"))(width=5000)).violation.takes == {"top": 3, "width": 5000}
 
 
 def test_a_limit_of_the_first_search_ends_the_check(tmp_path):

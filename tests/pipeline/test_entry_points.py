@@ -110,24 +110,6 @@ def test_expected_violation_hides_no_other_at_higher_bounds(change, status):
     assert quorate("ci").exit_code == status
 
 
-@pytest.mark.parametrize("option", ["--engine reference", "--max-states 999", "--max-depth 99"])
-def test_implied_bounds_keep_their_counts_and_warn(option):
-    implied, exact = (
-        json.loads(quorate(f"check {arguments(*BUGS['crash'])} {o} --format json").stdout)
-        for o in (option, "--exactly")
-    )
-    assert (implied["verdict"], implied["distinct_states"]) == ("holds", exact["distinct_states"])
-    (warning,) = set(implied["warnings"]) - set(exact["warnings"])
-    assert "no crashes" in warning
-    assert option.split()[0] in warning
-
-
-def test_python_check_warns_only_without_explicit_bounds():
-    (warning,) = check(Election(), exactly=True).warnings
-    assert "check_for" in warning
-    assert check(Election(crashes=0), exactly=True).warnings == check(Election(), exactly=True).warnings == ()
-
-
 def test_fallback_to_a_bounded_network_warns():
     start = check(Election(), never="any(voter.voted for voter in self.voters)", exactly=True).violation.trace
     result = check(Election(voters=1), begin=start, any_messages=True, exactly=True)
@@ -189,12 +171,12 @@ def test_expected_assertion_does_not_excuse_an_unfinished_deadlock_search(monkey
     assert quorate("ci").exit_code == 3
 
 
-def test_configured_check_resumes_from_nothing_and_warns_despite_an_expected_violation():
+def test_configured_check_resumes_from_nothing_despite_an_expected_violation():
     keys = 'checkpoint = "run"\nresume = true\nexpect = "violated: counted_once"'
     configure("ballot.py:Election", "bugs.py:BothBugs", {}, keys)
     for _ in range(2):
         outcome = quorate("ci")
-        assert (outcome.exit_code, "--checkpoint" in outcome.stderr) == (0, True), outcome.output
+        assert (outcome.exit_code, outcome.stderr) == (0, ""), outcome.output
 
 
 @pytest.mark.parametrize("command", ["check", "compare"])

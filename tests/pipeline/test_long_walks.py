@@ -131,7 +131,8 @@ def test_a_budget_that_cuts_the_walks_short_does_not_excuse_an_untaken_action(wi
     late = Stop("the time budget ran out", StopReason.TIME)
     intercept(monkeypatch, lambda run, do: do() if getattr(run, "is_initial", False) else Outcome(run, stop=late))
     result = check_for(Clock.with_process(NeverRests)(), 5.0)
-    assert (result.verdict, "tickers.rest" in result.reason) == ("inconclusive", True)
+    assert (result.verdict, "required searches" in result.reason) == ("inconclusive", True)
+    assert any("tickers.rest" in doubt.reason for doubt in result.doubts)
 
 
 class Stalled(Protocol):

@@ -7,7 +7,7 @@ import pytest
 from click.testing import CliRunner
 
 from quorate.checker.cli import check, main
-from quorate.checker.pipeline.plan import plan_searches
+from quorate.checker.pipeline.plan import has_first_search, plan_searches
 from quorate.checker.pipeline.request import CheckRequest
 from quorate.checker.workflows.ci.configuration import load_configuration
 from quorate.checker.workflows.ci.values import KEYS
@@ -42,18 +42,34 @@ def parse(monkeypatch, tmp_path):
         ("--time-limit 5", "AUTOMATIC", True),
         ("--time 5", "AUTOMATIC", True),
         ("--time 5 -p messages=3", "AUTOMATIC", False),
-        ("-p terms=1", "FIXED", True),
-        ("-p terms=1 -p messages=3", "FIXED", False),
+        ("-p terms=1", "AUTOMATIC", True),
+        ("-p terms=1 -p messages=3", "AUTOMATIC", False),
         ("-p terms=1 --exactly", "FIXED", False),
-        ("--size small", "FIXED", False),
-        ("--engine native", "FIXED", False),
-        ("--max-depth 9", "FIXED", False),
-        ("--disk spill", "FIXED", True),
+        ("-p terms=1 --exactly --any-messages", "FIXED", True),
     ],
 )
 def test_options_select_bounds_and_network(parse, options, bounds, unbounded):
     search = plan_searches(*parse(f"quorate check raft {options}")).main
     assert (search.bounds.name, search.unbounded_network) == (bounds, unbounded)
+
+
+@pytest.mark.parametrize(
+    ("options", "unbounded"),
+    [
+        ("-p terms=1", True),
+        ("-p terms=1 -p messages=3", False),
+        ("--size small", False),
+        ("--size small --any-messages", True),
+        ("--engine native", False),
+        ("--max-depth 9", False),
+        ("--disk spill", True),
+    ],
+)
+def test_options_select_a_first_search_and_its_network(parse, options, unbounded):
+    protocol, request = parse(f"quorate check raft {options}")
+    assert has_first_search(request)
+    search = plan_searches(protocol, replace(request, is_first=True)).main
+    assert (search.bounds.name, search.unbounded_network) == ("FIXED", unbounded)
 
 
 @pytest.mark.parametrize("request_", [CheckRequest(), CheckRequest(explicit=frozenset({"servers"}))])

@@ -155,8 +155,8 @@ def test_interrupt_returns_the_result_so_far() -> None:
             raise KeyboardInterrupt
 
     result = check_for(Endless(), AMPLE_SECONDS, progress=interrupt)
-    assert (result.verdict, result.interrupted) == (Verdict.HOLDS, True)
-    assert result.parameters["height"] >= 2
+    assert (result.verdict, result.interrupted) == (Verdict.INCONCLUSIVE, True)
+    assert result.coverage.seen["height"] >= 2
 
 
 def test_zero_budget_is_inconclusive() -> None:
@@ -202,5 +202,5 @@ def test_only_other_cluster_sizes_are_searched_if_no_bound_can_add_a_state(monke
     monkeypatch.setattr(higher_bounds, "find_frontier", lambda *_: Frontier({}, ()))
     monkeypatch.setattr(higher_bounds, "search_by_cost", nothing)
     required = Required((), (), [[higher], [resized]])
-    series = higher_bounds.search_higher_bounds(bounds_of(protocol), ended(initial), required, is_timed=False)
+    series = higher_bounds.search_higher_bounds(bounds_of(protocol), ended(initial), required)
     assert [run.purpose for run in runs_of(series, ended)] == ["resized"]

@@ -60,5 +60,5 @@ def test_the_list_of_runs_begins_with_the_roles():
     roles = format_runs(build_coverage(log, build_scope(bounds_of(WalKeepers())))).splitlines()[0]
     assert roles == (
         "roles   voters: keepers; rounds: terms; items: terms, entries; budgets: none; messages: none; "
-        "actors: keepers, writers"
+        "faults: none; actors: keepers, writers"
     )

@@ -1,14 +1,20 @@
 """A default check passes only after a fixed amount of work, which includes other cluster sizes."""
 
 import math
+import mmap
+import time
 from dataclasses import replace
+from functools import partial
+from types import SimpleNamespace
 from typing import Annotated
 
 import pytest
 
 from quorate.checker import check, check_for
-from quorate.checker.core.runs import TOO_MANY_STATES, Outcome, Walks
+from quorate.checker.core.runs import TOO_MANY_STATES, Outcome, Search, Walks
 from quorate.checker.engines.native.walks import search
+from quorate.checker.pipeline import automatic
+from quorate.checker.runtime.deadline import Deadline
 from quorate.checker.strategies.auto_bounds import extended_budget
 from quorate.checker.strategies.perform import perform
 from quorate.models.language import Cluster, Process, Protocol, Range, action, cluster, durable, fits, invariant
@@ -149,11 +155,31 @@ def test_interrupt_before_the_required_runs_finish_is_inconclusive(monkeypatch):
     assert set(result.properties.values()) == {"inconclusive"}
 
 
-def test_unfinished_required_run_is_a_warning_with_an_explicit_budget(monkeypatch):
+def test_unfinished_required_run_is_no_pass_with_an_explicit_budget(monkeypatch):
     intercept(monkeypatch, lambda run, do: Outcome(run, stop=NO_MEMORY) if isinstance(run, Walks) else do())
     result = check_for(Alone(), 600.0)
-    assert (result.verdict, result.coverage.minimum_met) == ("holds", False)
-    assert any("required searches" in warning for warning in result.warnings)
+    assert (result.verdict, result.coverage.minimum_met) == ("inconclusive", False)
+    assert "required searches" in result.reason
+
+
+def test_a_budget_that_ends_after_the_initial_search_leaves_out_no_required_run(monkeypatch):
+    whole = check_for(NeverAlone())
+    has_searched = mmap.mmap(-1, 1)
+
+    def note_initial_search(run, do):
+        outcome = do()
+        if isinstance(run, Search) and run.is_initial:
+            has_searched[0] = 1
+        return outcome
+
+    def clock():
+        return time.monotonic() + 1000 * has_searched[0]
+
+    intercept(monkeypatch, note_initial_search)
+    monkeypatch.setattr(automatic, "Deadline", SimpleNamespace(after=partial(Deadline.after, clock=clock)))
+    timed = check_for(NeverAlone(), 100.0)
+    assert (timed.verdict, timed.warnings) == ("holds", whole.warnings)
+    assert [run for run in timed.coverage.runs if run.required] == [run for run in whole.coverage.runs if run.required]
 
 
 @pytest.mark.usefixtures("given_bounds")

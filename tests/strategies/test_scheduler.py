@@ -12,7 +12,7 @@ from quorate.checker.core import Limits, Stop, StopReason
 from quorate.checker.core.run_kinds import SearchKind
 from quorate.checker.core.runs import Outcome, Run, Search, Walks
 from quorate.checker.runtime import pulse
-from quorate.checker.runtime.deadline import Deadline
+from quorate.checker.runtime.deadline import NEVER, Deadline
 from quorate.checker.strategies import scheduler
 from quorate.checker.strategies.scheduler import Scheduler
 from quorate.checker.strategies.schedules import Work, perform_run
@@ -95,7 +95,32 @@ def test_a_lost_run_is_repeated_once(tmp_path, deaths, reason):
 
 def test_required_runs_that_the_budget_leaves_out_are_logged():
     log = finish(named("first", "second"), Outcome, budget=Deadline.after(-1.0))
-    assert (purposes(log), log.shortfall.reason, log.is_timed) == (["first"], "time", True)
+    assert (purposes(log), log.shortfall.reason) == (["first"], "time")
+
+
+@pytest.mark.parametrize("workers", [0, 2])
+def test_only_required_runs_go_on_in_overtime(workers):
+    def optional():
+        yield Run({}, "optional", is_required=False)
+
+    def schedule():
+        yield [optional(), named("first", "second")]
+
+    log = finish(schedule(), Outcome, workers, budget=Deadline.after(-1.0), overtime=NEVER)
+    assert (purposes(log), log.shortfall) == (["first", "second"], "")
+    log = finish(schedule(), Outcome, workers, budget=Deadline.after(-2.0), overtime=Deadline.after(-1.0))
+    assert (purposes(log), log.shortfall.reason) == (["first"], "time")
+
+
+def test_there_is_no_overtime_without_the_initial_search():
+    def initial():
+        yield Search({}, "initial", kind=SearchKind.INITIAL)
+
+    def schedule():
+        yield [initial(), named("first", "second")]
+
+    log = finish(schedule(), Outcome, budget=Deadline.after(-1.0), overtime=NEVER)
+    assert [(each.run.purpose, each.stop.reason) for each in log.outcomes] == [("initial", "time"), ("first", "time")]
 
 
 def test_a_run_that_ignores_its_end_is_stopped(monkeypatch):

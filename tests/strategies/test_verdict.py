@@ -85,9 +85,9 @@ def explored(height):
     return check(Endless(height=height), engine="reference", exactly=True)
 
 
-def decided(*others, is_timed=False):
+def decided(*others):
     first = Outcome(Search({"height": 2}, "initial", kind=SearchKind.INITIAL), explored(2))
-    return decide(explored(2), (), Log([first, *others], is_timed=is_timed), build_scope(bounds_of(Endless())))
+    return decide(explored(2), (), Log([first, *others]), build_scope(bounds_of(Endless())))
 
 
 def test_coverage_comes_from_the_result_and_not_from_the_request():
@@ -95,17 +95,16 @@ def test_coverage_comes_from_the_result_and_not_from_the_request():
     assert result.coverage.seen == {"height": 3, "width": 1}
 
 
-@pytest.mark.parametrize(("is_timed", "verdict"), [(False, "inconclusive"), (True, "holds")])
-def test_a_required_run_that_did_not_finish_is_reported(is_timed, verdict):
-    result = decided(Outcome(Walks({"height": 3}, "walks"), stop=NO_MEMORY), is_timed=is_timed)
-    assert (result.verdict, result.coverage.minimum_met) == (verdict, False)
-    assert "memory ran out" in (result.warnings[0] if is_timed else result.reason)
+def test_a_required_run_that_did_not_finish_is_no_pass():
+    result = decided(Outcome(Walks({"height": 3}, "walks"), stop=NO_MEMORY))
+    assert (result.verdict, result.coverage.minimum_met) == ("inconclusive", False)
+    assert "memory ran out" in result.reason
 
 
 def test_an_optional_run_may_run_out_of_time_but_not_lose_its_worker():
     run = Walks({"height": 3}, "walks", is_required=False)
     stops = Stop("late", StopReason.TIME), Stop("lost", StopReason.WORKER_LOST)
-    assert [decided(Outcome(run, stop=each), is_timed=True).verdict for each in stops] == ["holds", "inconclusive"]
+    assert [decided(Outcome(run, stop=each)).verdict for each in stops] == ["holds", "inconclusive"]
 
 
 def test_skipped_and_weakened_runs_are_warnings():

@@ -45,9 +45,9 @@ from ..differential import MismatchError
 from .claims import modes as claims
 from .command import command
 from .limits import modes as limit_modes
+from .options import with_options
 from .oracle.search import MAX_STATES
 from .oracle.system import ERROR, marked
-from .options import with_options
 from .paths import compare_paths
 from .recovery.claims import confirm_goals
 from .shrinking import shrink_automatic
