@@ -75,9 +75,9 @@ def main() -> None:
     \b
     Exit status:
       0    every property holds in the bounded state space, or is proved
-      1    a property is violated, or a proof is not inductive
+      1    a property is violated
       2    usage or model error, or a warning with --strict
-      3    inconclusive: limit reached, vacuous check, or solver gave up
+      3    inconclusive: limit reached, vacuous check, not proved, or solver gave up
       4    internal error
       130  interrupted
     """

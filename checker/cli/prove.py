@@ -86,9 +86,9 @@ def command(
     """Prove invariants of MODEL by induction.
 
     Bounds that you set stay in force; the proof lifts others and lists those that remain. Proved (exit status 0): the
-    invariants hold at any depth, and no step fails. Violated (1): shows a trace from an initial state. Not proved (3,
-    or 1 with --invariant): shows a counterexample to induction, whose first state may be unreachable. Unknown (3): the
-    solver gave up. With --strict, a proof that has a warning exits with 2.
+    invariants hold at any depth, and no step fails. Violated (1): shows a trace from an initial state. Not proved (3):
+    shows a counterexample to induction, whose first state may be unreachable. Unknown (3): the solver gave up. With
+    --strict, a proof that has a warning exits with 2.
     """
     if no_lemmas and lemmas:
         raise click.UsageError("--no-lemmas cannot be combined with --lemma")
@@ -129,7 +129,7 @@ def command(
             stage=show_stage,
             news=None if progress.is_silent else show_news,
         )
-        return _make_proof_report(proof, protocol, is_default=not invariants)
+        return _make_proof_report(proof, protocol)
 
     def search_or_report_stop(protocol: Protocol, progress: ProgressMeter) -> ProofReport:
         try:
@@ -163,7 +163,7 @@ def make_proof_progress(spec: ModelSpec, progress: ProgressMeter) -> Callable[[i
     return show_line
 
 
-def _make_proof_report(proof: Proof, protocol: Protocol, is_default: bool) -> ProofReport:
+def _make_proof_report(proof: Proof, protocol: Protocol) -> ProofReport:
     """Attach the summary of each property to a proof."""
     from ..pipeline.proving.goal import RECORDER_SUMMARIES  # it imports z3
 
@@ -172,16 +172,13 @@ def _make_proof_report(proof: Proof, protocol: Protocol, is_default: bool) -> Pr
     with suppress(ModelError):  # an inferred lemma may have the name of one in a proof class that does not fit
         named = property_summaries(System(as_instance_of(with_proofs_defining(type(protocol), names), protocol)))
     named |= RECORDER_SUMMARIES
-    return ProofReport(proof, {name: named.get(name, "") for name in names}, is_default)
+    return ProofReport(proof, {name: named.get(name, "") for name in names})
 
 
 def _status(account: ProofReport) -> ExitStatus:
-    """Return the exit status. A failure takes precedence over a later interrupt.
-
-    A counterexample to induction is a failure if the user named the invariants, and inconclusive otherwise.
-    """
+    """Return the exit status. A violation takes precedence over a later interrupt."""
     proof = account.proof
-    if proof.violation or (proof.failures and not account.is_default):
+    if proof.violation:
         return ExitStatus.VIOLATED
     if proof.interrupted:
         return ExitStatus.INTERRUPTED

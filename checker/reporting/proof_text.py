@@ -44,8 +44,6 @@ class ProofReport:
 
     proof: Proof
     meanings: Mapping[str, str] = field(default_factory=dict)
-    is_default: bool = False
-    """Whether the user left the choice of invariants to the model."""
 
 
 def report(proof_report: ProofReport) -> str:
@@ -96,6 +94,8 @@ def reason(proof: Proof) -> str:
         return proof.open_runs[0].finding
     if proof.interrupted:
         return f"interrupted after {pluralise(len(proof.outcomes) - len(undecided), 'obligation')}"
+    if proof.unfinished_search:
+        return proof.unfinished_search
     if undecided:
         return _with_others(f"whether {_describe_outcome(undecided[0])}", undecided)
     proved = f"every obligation is proved{describe_assumptions(proof.assumptions)}"

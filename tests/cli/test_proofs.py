@@ -98,7 +98,7 @@ def test_proof_report_shows_its_scope(quorate, folder, engine, snapshot):
 def test_failed_obligation_shows_its_counterexample(quorate, engine, snapshot):
     engine("prove", failed)
     result = quorate(*PROVE, "-v")
-    assert (result.exit_code, result.stderr) == (1, "")
+    assert (result.exit_code, result.stderr) == (3, "")
     assert result.stdout == snapshot
     assert mentions(result.stdout, "NOT PROVED", "count  5 -> 6\n", "small")
     assert result.stdout.endswith("quorate replay FILE.json --model counter.py\n")
@@ -125,7 +125,7 @@ def test_failure_without_a_trace_is_explained(quorate: Quorate, engine: StubEngi
     engine("prove", lambda protocol: proof(ObligationResult(BROKEN, Answer.NOT_INDUCTIVE, 0.5)))
     assert mentions(quorate(*PROVE).stdout, "next", "solver", "cluster")
     result = quorate(*PROVE, "-v")
-    assert result.exit_code == 1
+    assert result.exit_code == 3
     assert mentions(result.stdout, "counterexample: go_up", "solver", "cluster")
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from quorate.checker import check_for
+from quorate.checker import check_for, prove
 from quorate.checker.strategies.temporal import raising
 
 from ..support.limits import names_of
@@ -68,3 +68,39 @@ def test_the_first_crash_gets_more_states_than_other_bounds(storage, verdict, bu
     monkeypatch.setattr(raising, "FIRST_ROUND_STATES", 10)
     result = check_for(build(JOBS, ("volatile", storage))())
     assert (result.verdict, names_of(result)) == (verdict, [])
+
+
+FENCING = """
+Token = Annotated[int, Range(0, "leases")]
+
+@default_proof("writers_had_a_lease", unbounded=["leases"])
+class Model(Protocol):
+    leases: int = search_bound(2)
+    granted: Token = shared(0)
+    written: Token = shared(0)
+
+    @action
+    def grant(self) -> None:
+        self.granted += 1
+
+    @action
+    def write(self, token: Token) -> None:
+        require(0 < token <= self.granted)
+        self.written = token
+
+    @invariant
+    def writers_had_a_lease(self) -> bool:
+        return self.written <= self.granted
+
+    @step_invariant
+    def no_stale_write(self, after: Model) -> bool:
+        return self.written <= after.written
+"""
+
+
+def test_a_default_proof_searches_the_invariants_that_it_does_not_name(build):
+    assert prove(build(FENCING)(), jobs=1).violation.name == "no_stale_write"
+    assert prove(build(FENCING)(), invariants=["writers_had_a_lease"], jobs=1)
+    fenced = prove(build(FENCING, ("0 < token", "self.written < token"))(), jobs=1)
+    assert (bool(fenced), names_of(fenced)) == (True, [])
+    assert [(left.name, left.searched) for left in fenced.left_out] == [("no_stale_write", True)]

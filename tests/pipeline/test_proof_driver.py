@@ -250,6 +250,12 @@ class OnlyNatural(Fencing):
     pass
 
 
+class OnlyFails(OnlyNatural):
+    @invariant
+    def had_a_lease(self) -> bool:
+        return all(s.written <= self.leases for s in self.stores)
+
+
 class Checked(Store):
     broken: bool = durable(False)
 
@@ -276,8 +282,9 @@ def test_open_execution_obligations_narrow_the_scope_unless_a_failure_is_real() 
     assert mentions(*found.warnings, "crashes", "audit")
     assert proof(Fencing.with_process(Asserting)(), ("natural",)).violation.kind == "assertion"
     assert proof(Fencing.with_process(Raising)(), ("natural",)).outcome is ProofOutcome.NOT_PROVED
+    assert proof(OnlyNatural.with_process(Raising)(leases=1)).violation.name == "had_a_lease"  # it fails first
     with pytest.raises(ModelFailed):
-        proof(OnlyNatural.with_process(Raising)(leases=1))
+        proof(OnlyFails.with_process(Raising)(leases=1))
 
 
 class Climbs(Protocol):

@@ -211,6 +211,8 @@ class Proof:
     """The checks outside the given parameters, if the proof lifts a bound and its obligations were proved."""
     left_out: tuple[LeftOut, ...] = ()
     """The properties of the model that the proof says nothing about."""
+    unfinished_search: str = field(default="", kw_only=True)
+    """The reason that the search for a violation of the `left_out` invariants ended early, which prevents a proof."""
     established: tuple[str, ...] = ()
     """The lemmas in `inferred`, if they are inductive although the invariants are not proved."""
     proved: tuple[str, ...] = ()
@@ -283,11 +285,11 @@ class Proof:
 
     @property
     def answer(self) -> Answer:
-        """The overall status. A proof that is interrupted, has an open run or has no obligations is never proved."""
+        """The overall status. A proof that is unfinished, has an open run or has no obligations is never proved."""
         answers = {outcome.answer for outcome in self.outcomes}
         if Answer.NOT_INDUCTIVE in answers or self.violation:
             return Answer.NOT_INDUCTIVE
-        if self.interrupted or self.open_runs:
+        if self.interrupted or self.open_runs or self.unfinished_search:
             return Answer.UNKNOWN
         return Answer.PROVED if answers == {Answer.PROVED} else Answer.UNKNOWN
 

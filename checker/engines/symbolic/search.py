@@ -34,12 +34,16 @@ class BmcSearch:
     statistics: Statistics = field(default_factory=Statistics)
     findings: list[Finding] = field(default_factory=list)
 
-    def run(self, depth: int, seconds: float | None, progress: Progress) -> Stop:
-        """Search for a violation within `depth` steps, and return the reason for stopping."""
+    def run(self, depth: int, seconds: float | None, progress: Progress, spent: float = 0.0) -> Stop:
+        """Search for a violation within `depth` steps, and return the reason for stopping.
+
+        Earlier searches have `spent` some of the `seconds`.
+        """
+        left = None if seconds is None else max(0.0, seconds - spent)
         names = frozenset(p.name for p in self.evaluator.properties)
         unrolled = Unroller(self.protocol, self.program, names, self.seed)
         try:
-            for shown in run_forked(lambda: unrolled.search(depth), lambda: progress(self.statistics), seconds):
+            for shown in run_forked(lambda: unrolled.search(depth), lambda: progress(self.statistics), left):
                 if shown is not None:
                     self._record(shown)
                     return COMPLETED

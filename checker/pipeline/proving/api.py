@@ -8,13 +8,8 @@ from dataclasses import replace
 from ....models.language import Protocol
 from ....models.language.diagnostics import parse_acceptances
 from ....models.language.memo import unchanging_models
-from ...core import FinishedRun, Progress, Result
+from ...core import Progress, Result
 from ...core.results.proof import Obligation, Proof, ProofNews
-from ...strategies.problem import compile_problem
-from ..building import build_result
-from ..literals import list_literals
-from ..phases import CheckLog
-from ..real_time import without_impossible
 from .request import ProofRequest
 
 
@@ -93,13 +88,11 @@ def bmc(
     `properties` defaults to all except lemmas. A violation has a shortest counterexample. Otherwise the result is
     *inconclusive*, since a longer one may exist. `time_limit` is in seconds.
 
+    If the runs within the types have no violation, it takes the steps that exceed a possible limit, as `check` does.
+
     Raises: as `prove`.
     """
-    from ...engines.symbolic.search import BmcSearch
+    from .bounded import BoundedCheck
 
-    program, problem, warnings = compile_problem(protocol, properties)
-    search = BmcSearch(protocol, program, problem.evaluator, seed)
-    ended = search.run(depth, time_limit, progress)
-    run = FinishedRun("symbolic", problem, search.statistics, search.findings, ended, warnings=warnings)
-    result = without_impossible(run.result())
-    return build_result(type(protocol), CheckLog(result, literals=list_literals(program, result)))
+    with unchanging_models():
+        return BoundedCheck(protocol, depth, time_limit, seed, progress).run(properties)

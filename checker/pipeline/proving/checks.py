@@ -51,7 +51,7 @@ def check_above_bounds(
     evidence, surveys, covered = search.above((*proof.unbounded, *proof.any), sizes, budget, given[1].exhaustive)
     if evidence:
         # An invariant that is only searched has not been tried at the given parameters yet.
-        return _refuted(proof, (search.goal.added and search.quick) or evidence)
+        return _refuted(proof, (search.goal.unnamed and search.quick) or evidence)
     optional = _affordable(proof, given[0])
     reached = _reached(surveys or [given], type(prover.protocol), optional)
     try:

@@ -246,8 +246,23 @@ class ProofDriver:
         return _is_within(violation, proof)
 
     def _unproved(self, proof: Proof) -> list[str]:
-        """Return the invariants of a subclass that only a search examines."""
-        return [name for name in self._goal.added if name not in proof.lemmas]
+        """Return the invariants that only a search examines."""
+        return [name for name in self._goal.unnamed if name not in proof.lemmas]
+
+    def _with_unfinished_search(self, proof: Proof) -> Proof:
+        """Return a complete proof, with the reason that its other invariants were searched only in part, if any.
+
+        A model may be too large for any search, which is why it has a proof. But a lack of time must not make a pass.
+        """
+        names = ", ".join(self._unproved(proof))
+        if not names or not self._search.stops:
+            return proof
+        stop = self._search.stops[0]
+        text = f"the search for a violation of {names} did not finish: {stop}"
+        if stop.reason is not StopReason.STATES:
+            return replace(proof, unfinished_search=text)
+        self._warnings.append(Diagnostic(text, Code.UNFINISHED_SEARCH, "invariants"))
+        return proof
 
     def _describe(self, result: ScopedProof) -> Proof:
         """Complete the proof's description of its scope."""
@@ -269,9 +284,12 @@ class ProofDriver:
                 proof = replace(proof, outcomes=())
         free = dependent_parameters(type(model.protocol), (*result.scope, *proof.any))
         derived = [name for name in proof.parameters if name in free and name not in (*result.scope, *proof.any)]
-        if proof.outcome is ProofOutcome.PROVED and (names := ", ".join(self._unproved(proof))):
+        added = [name for name in self._unproved(proof) if name in self._goal.added]
+        if proof.outcome is ProofOutcome.PROVED and (names := ", ".join(added)):
             text = f"only searched for a violation, because the default proof does not name it: {names}"
             self._warnings.append(Diagnostic(text, Code.UNPROVED_PROPERTY, names.replace(", ", ",")))
+        if proof.outcome is ProofOutcome.PROVED:
+            proof = self._with_unfinished_search(proof)
         dropped = {**proof.dropped, **dict.fromkeys(self._goal.stale, DOES_NOT_COMPILE)}
         self._warnings += _describe_stale({name: why for name, why in dropped.items() if name in self._goal.saved})
         return replace(

@@ -84,13 +84,15 @@ class ProofGoal:
     extended: ProofModel
     """The same model with the proof classes of the invariants."""
     notes: tuple[Diagnostic, ...]
+    unnamed: tuple[str, ...] = ()
+    """The invariants that the default proof does not name. They are only searched for a violation."""
     added: tuple[str, ...] = ()
-    """The invariants that a subclass adds or overrides, and that its inherited default proof does not name."""
+    """Those of them that a subclass adds or overrides, so that its author may expect their proof."""
 
     @property
     def searched(self) -> tuple[str, ...]:
         """The invariants whose violation refutes the model."""
-        return (*self.invariants, *self.added)
+        return (*self.invariants, *self.unnamed)
 
     @cached_property
     def saved(self) -> tuple[str, ...]:
@@ -121,8 +123,10 @@ def choose_goal(protocol: Protocol, request: ProofRequest) -> ProofGoal:
         invariants = request.invariants
         notes = ()
     extended, skipped = add_proof_classes(plain, invariants if request.lemmas is None else ())
-    added = tuple(name for name in _own_invariants(plain) if request.invariants is None and name not in invariants)
-    return ProofGoal(tuple(dict.fromkeys(invariants)), plain, extended, (*notes, *skipped), added)
+    declared = [invariant.name for invariant in (*plain.program.invariants, *plain.program.step_invariants)]
+    unnamed = tuple(name for name in declared if request.invariants is None and name not in invariants)
+    added = tuple(name for name in _own_invariants(plain) if name in unnamed)
+    return ProofGoal(tuple(dict.fromkeys(invariants)), plain, extended, (*notes, *skipped), unnamed, added)
 
 
 def _own_invariants(model: ProofModel) -> Iterator[str]:
@@ -148,7 +152,7 @@ def left_out(goal: ProofGoal, proved: Collection[str]) -> Iterator[LeftOut]:
     for invariant in (*program.invariants, *program.step_invariants):
         if invariant.name not in proved:
             on_step = invariant in program.step_invariants
-            yield LeftOut(invariant.name, "step invariant" if on_step else "invariant", invariant.name in goal.added)
+            yield LeftOut(invariant.name, "step invariant" if on_step else "invariant", invariant.name in goal.unnamed)
     yield from (LeftOut(recovery.name, "recovery goal") for recovery in recovery_goals(cls))
     yield from (LeftOut(name, "temporal property") for name in temporal_declarations(cls))
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import NamedTuple
 
@@ -20,6 +20,7 @@ from ...core import (
     Parameters,
     Problem,
     SearchResult,
+    Stop,
     StopReason,
     Violation,
     reconstruct_trace,
@@ -91,6 +92,8 @@ class ViolationSearch:
     seed: int
     threads: int | None
     heartbeat: Callable[[], None]
+    stops: list[Stop] = field(default_factory=list, init=False)
+    """The reasons that the second stage has done less than it should."""
 
     @property
     def quick(self) -> Evidence:
@@ -108,9 +111,13 @@ class ViolationSearch:
             evidence = self.above(tuple(self.free), sizes, SEARCH_TRANSITIONS, is_small).found
             if _is_overflow(evidence):  # it shows only that the model does not support those bounds
                 evidence = None
-        if evidence or is_small:
+        if evidence:
             return evidence
-        return self._shrink(self._explore(walks_far=False))
+        if not is_small:
+            return self._shrink(self._explore(walks_far=False))
+        if self.goal.unnamed and self._bounds.raisable:  # no induction covers them beyond the bounds of the surveys
+            return self._shrink(self._explore(walks_far=True))
+        return None
 
     def _in_smaller_clusters(self) -> Violation | None:
         """Survey each cluster of any size at the sizes below the declared one, which the proof covers too."""
@@ -149,7 +156,8 @@ class ViolationSearch:
             result = self._explore_automatically(walks_far) if self._bounds.raisable else self._explore_once()
         except ModelFailed as failed:
             return failed
-        except ModelError:  # the explicit engines cannot enumerate everything that the solver can encode
+        except ModelError as error:  # the explicit engines cannot enumerate everything that the solver can encode
+            self.stops.append(Stop(error.what, StopReason.STATES))
             return None
         if result is not None and result.interrupted and not result.violations:
             raise KeyboardInterrupt
@@ -310,7 +318,10 @@ class ViolationSearch:
     def _explore_once(self) -> SearchResult:
         limits = Limits(states=MAX_STATES, seconds=self.seconds).begun()
         query = self._query
-        return explore("auto", query.problem_at(self._bounds.declared), replace(query.options, limits=limits))
+        result = explore("auto", query.problem_at(self._bounds.declared), replace(query.options, limits=limits))
+        if not result.exhaustive:
+            self.stops.append(Stop(result.reason, result.stop_reason))
+        return result
 
     def _explore_automatically(self, walks_far: bool) -> SearchResult | None:
         """Do the required runs of a check with automatic bounds, within the time limit."""
@@ -325,6 +336,8 @@ class ViolationSearch:
                 log = check.run(scheduler, check.schedule(), budget)
             if log.stop.reason is StopReason.INTERRUPTED:
                 raise KeyboardInterrupt
+            if log.shortfall:
+                self.stops.append(log.shortfall)
             return find_violated(log, query.ignored)
 
         try:
