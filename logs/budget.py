@@ -1,21 +1,35 @@
-"""A deterministic limit on the work that properties and history variables may cause on a long log."""
+"""A deterministic limit on the work that properties and history variables may cause on a long log.
+
+An invariant that loops over every identifier so far gets slower with each line of the log. It may work for some
+seconds. After that it is evaluated only now and then, and the log can no longer be accepted.
+
+The unit of work is an executed line of Python, so the result does not depend on the machine. Charging too little only
+costs time, and charging too much costs a verdict.
+"""
 
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Callable
+from types import FrameType
 from typing import Any
 
 from ..models.language import Map
+from ..models.language.tracing import TraceFunction, Tracing
 from ..models.semantics.domains import SparseMap
-
-FREE_STATES = 1000
-"""Number of states at the start of a log in which everything is evaluated."""
 
 FREE_SIZE = 64
 """Size of the largest collection that costs nothing."""
 
-INITIAL_CREDIT = 20_000
-CREDIT_PER_STATE = 1
+INITIAL_CREDIT = 100_000_000
+CREDIT_PER_STATE = 2_000
+"""The lines that each account may run: some seconds, and for each state about the time that following it takes."""
+
+ITEMS_PER_LINE = 2
+"""The items that Python copies or compares in the time of a line, as in a union of sets."""
+
+COUNTING_INTERVAL = 32
+"""The number of evaluations of which one has its lines counted, since that makes it several times slower."""
 
 _COLLECTIONS = (tuple, frozenset, list, set)
 
@@ -35,16 +49,44 @@ class Budget:
         self.suspended = False
         self.states = 0
         self._spent: Counter[object] = Counter()
+        self._uses: Counter[object] = Counter()
+        self._lines: Counter[object] = Counter()
+        """The latest count of the lines of one evaluation."""
+        self._due: set[object] = set()
+        """The accounts whose next evaluation is counted."""
 
     def allows(self, account: object) -> bool:
         """Return whether an account may use large collections."""
         credit = INITIAL_CREDIT + CREDIT_PER_STATE * self.states
-        return self._spent[account] <= credit or self.states <= FREE_STATES or self.unlimited or self.suspended
+        return self._spent[account] <= credit or self.unlimited or self.suspended
+
+    def run(self, account: object, function: Callable[[], Any]) -> Any:
+        """Return the result of an account's function. Count its lines if that is due."""
+        if account not in self._due or not self.allows(account):
+            return function()
+        self._due.remove(account)
+        lines = 0
+
+        def count(_frame: FrameType, event: str, _argument: object) -> TraceFunction:
+            nonlocal lines
+            if event == "line":
+                lines += 1
+            return count
+
+        try:
+            with Tracing(count):
+                return function()
+        finally:
+            self._lines[account] = lines
 
     def charge(self, account: object, size: int) -> None:
-        """Charge for one use of a collection. The quadratic term covers nested loops and slices."""
-        if size > FREE_SIZE:
-            self._spent[account] += size + size * size // 256
+        """Charge for one evaluation or update, whose largest collection has this size."""
+        if size <= FREE_SIZE or self.unlimited:
+            return
+        self._spent[account] += size // ITEMS_PER_LINE + self._lines[account]
+        if self._uses[account] % COUNTING_INTERVAL == 0:
+            self._due.add(account)
+        self._uses[account] += 1
 
 
 def size_of(value: Any) -> int:

@@ -56,6 +56,7 @@ class PropertyMonitor:
         self._remaining = RemainingCode(type(shape.protocol), (field.name for field in shape.fields))
         self.partial_history = bool(shape.actions or shape.initials)
         self.saw_part_of_network: set[str] = set()
+        self._cut_short: set[str] = set()
         self._shape = shape
         self._before = before = TrackingView(shape, network, messages)
         self._after = after = TrackingView(shape, network, messages, before.end_bit)
@@ -105,6 +106,10 @@ class PropertyMonitor:
         """Return the number of states in which each property was skipped, if there are any."""
         return {check.name: check.skipped for check in self._checks if check.skipped}
 
+    def unchecked(self) -> list[str]:
+        """Return the properties that missed a state or a part of one, and the history methods that may have."""
+        return sorted({*self.skipped(), *self._cut_short, *self.saw_part_of_network})
+
     def abandoned(self) -> tuple[str, ...]:
         """Return the properties whose latest evaluation needed a dropped history variable."""
         return tuple(check.name for check in self._checks if check.result is _UNAVAILABLE)
@@ -137,15 +142,15 @@ class PropertyMonitor:
     def _evaluate(self, computation: _Computation) -> Any:
         """Return the result of a computation in the current states, or the exception that it raises."""
         budget, before, after = self.budget, self._before, self._after
-        if not computation.is_stale and not (computation.result is _SKIPPED and budget.allows(computation)):
+        if not computation.is_stale and not (computation.result is _SKIPPED and budget.allows(computation.name)):
             for get, value, _ in computation.queries:
                 if (current := get()) is not value and current != value:
                     break
             else:
                 return computation.result
-        before.allows_large = after.allows_large = computation.kind == "history" or budget.allows(computation)
+        before.allows_large = after.allows_large = computation.kind == "history" or budget.allows(computation.name)
         try:
-            computation.result = computation.function()
+            computation.result = budget.run(computation.name, computation.function)
         except OverBudget:
             computation.result = _UNAVAILABLE if after.allows_large else _SKIPPED
         except SearchLimitError:
@@ -153,7 +158,7 @@ class PropertyMonitor:
         except Exception as error:
             computation.result = error
         if before.largest or after.largest:
-            budget.charge(computation, max(before.largest, after.largest))
+            budget.charge(computation.name, max(before.largest, after.largest))
         if before.saw_part_of_network or after.saw_part_of_network:
             self.saw_part_of_network.add(computation.name)
             self.partial_history |= computation.kind == "history"
@@ -179,19 +184,20 @@ class PropertyMonitor:
         except Disabled:
             pass
         except OverBudget as error:
+            self._cut_short.add(name)
             names = self._remaining.names(error.__traceback__ and error.__traceback__.tb_next)
             dropped = {i: DROPPED for i, f in enumerate(fields) if f.name in names}
         finally:
             new = self._after.take_shared()
-        return {i: self._update(i, value) for i, value in new.items() if i not in dropped} | dropped
+        return {i: self._update(name, i, value) for i, value in new.items() if i not in dropped} | dropped
 
-    def _update(self, index: int, value: Any) -> Any:
-        """Return the checked new value of a history variable, or `DROPPED` if it exceeds its budget."""
+    def _update(self, history: str, index: int, value: Any) -> Any:
+        """Return the checked new value of a history variable, or `DROPPED` if it or its method is over budget."""
         old, value = self._after.state.shared[index], self._freeze[index](value)
         if old is DROPPED or value == old:
             return old
         size = size_of(value)
-        if size > FREE_SIZE and not self.budget.allows(index):
+        if size > FREE_SIZE and not (self.budget.allows(index) and self.budget.allows(history)):
             return DROPPED
         self.budget.charge(index, size)
         return self._field_checks[index](old, value)

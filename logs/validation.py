@@ -91,8 +91,8 @@ def follow(
     `ends` are exceptions that stop validation; the result is inconclusive if lines may be left unchecked. With `grows`,
     it waits for more lines until a signal handler raises one of them, then validates the backlog.
 
-    `properties` evaluates invariants, step invariants and assumptions. Expensive ones are skipped in parts of a long
-    log, with a warning, unless you pass `every_state`.
+    `properties` evaluates invariants, step invariants and assumptions. One that has worked for some seconds is skipped
+    in parts of a long log, which makes the result inconclusive, unless you pass `every_state`.
 
     `faulty` has the Byzantine processes. Their own events are ignored, and any well-typed message may come from them.
 
@@ -146,7 +146,13 @@ class _Validation:
             return self.result(
                 Verdict.INCONCLUSIVE, "the log has no events", "check that the reader recognises its lines"
             )
-        return self.result(Verdict.ACCEPTED) if self._validator.finish() else self._reject(())
+        if not self._validator.finish():
+            return self._reject(())
+        monitor = self._validator.monitor
+        if monitor is not None and (names := ", ".join(monitor.unchecked())):
+            reason = f"the model explains every line, but these were not evaluated in full: {names}"
+            return self.result(Verdict.INCONCLUSIVE, reason, "use --every-state, or --no-properties to do without them")
+        return self.result(Verdict.ACCEPTED)
 
     def stop_waiting(self) -> None:
         """End live logs after the data written so far."""

@@ -6,7 +6,7 @@ from typing import Annotated
 
 import pytest
 
-from quorate.logs import Looks, Takes, budget
+from quorate.logs import Looks, Takes, Verdict, budget
 from quorate.models.language import (
     Cluster,
     Process,
@@ -76,43 +76,76 @@ ADD, FLIP = Takes(STORE, "add"), Takes(STORE, "flip")
 GROW = [ADD] * 100
 
 
-@pytest.fixture(autouse=True)
+@pytest.fixture
 def small_budget(monkeypatch):
-    monkeypatch.setattr(budget, "FREE_STATES", 70)
-    monkeypatch.setattr(budget, "INITIAL_CREDIT", 0)
+    monkeypatch.setattr(budget, "INITIAL_CREDIT", 300)
     monkeypatch.setattr(budget, "CREDIT_PER_STATE", 2)
 
 
-def test_short_log_is_checked_in_full():
+def test_short_log_is_checked_in_full(small_budget):
     assert outcome(Expensive(), [*GROW[:68], FLIP, FLIP]) == ("property", 69)
 
 
-def test_skipped_states_are_reported_and_can_be_forced():
+def test_skipped_states_are_reported_and_can_be_forced(small_budget):
     log = [*GROW, FLIP, FLIP, Looks(STORE, {"broken": False})]
     result = validate(Expensive(), log)
-    assert result.coverage.skipped == {"costly": 33}
+    assert result.coverage.skipped == {"costly": 30}
+    assert result.verdict is Verdict.INCONCLUSIVE
     assert ["costly" in warning for warning in result.warnings] == [True]
     assert outcome(Expensive(), log, every_state=True) == ("property", 101)
 
 
-def test_final_state_is_checked():
+def test_final_state_is_checked(small_budget):
     assert outcome(Expensive(), [*GROW, FLIP, ADD, Looks(STORE, {"broken": True})]) == ("property", 102)
 
 
-def test_lasting_violation_is_found_before_the_end():
+def test_lasting_violation_is_found_before_the_end(small_budget):
     code, line = outcome(Expensive(), [*GROW, FLIP, *GROW * 2])
     assert code == "property"
     assert 101 < line < 301
 
 
-def test_cheap_property_and_its_history_are_always_checked():
+def test_cheap_property_and_its_history_are_always_checked(small_budget):
     refusal = validate(Recorded(), [*GROW, FLIP, FLIP]).refusal
     assert (refusal.violated, refusal.line) == ("cheap", 101)
 
 
-def test_stale_history_is_reported_instead_of_evaluated():
+def test_stale_history_is_reported_instead_of_evaluated(small_budget):
     result = validate(Recorded(), GROW)
-    assert result
+    assert result.verdict is Verdict.INCONCLUSIVE
     assert result.coverage.abandoned == ("counted",)
     assert any("counted" in warning for warning in result.warnings)
     assert validate(Recorded(), GROW, every_state=True).coverage.skipped == {}
+
+
+def test_brief_violation_late_in_a_long_log_is_found():
+    assert outcome(Expensive(), [*GROW * 15, FLIP, FLIP]) == ("property", 1501)
+    assert validate(Recorded(), GROW * 15).verdict is Verdict.ACCEPTED
+
+
+class Nested(Expensive):
+    @invariant
+    def pairs(self) -> bool:
+        return all(one + other >= 0 for s in self.stores for one in s.items for other in s.items)
+
+
+def test_budget_counts_the_lines_that_a_property_runs(monkeypatch):
+    monkeypatch.setattr(budget, "INITIAL_CREDIT", 20_000)
+    monkeypatch.setattr(budget, "CREDIT_PER_STATE", 0)
+    assert list(validate(Nested(), GROW).coverage.skipped) == ["pairs"]
+
+
+class Asserts(Protocol):
+    stores: Cluster[Store] = cluster(1)
+    most: int = 1
+    seen: frozenset[Count] = ghost(frozenset())
+
+    @history
+    def record(self, before: Asserts) -> None:
+        self.seen |= frozenset(item for s in self.stores for item in s.items)
+        assert not any(s.broken for s in self.stores)
+
+
+def test_assertion_of_a_dropped_history_method_prevents_acceptance(small_budget):
+    result = validate(Asserts(), [*GROW, FLIP, FLIP])
+    assert (result.verdict, "record" in result.reason) == (Verdict.INCONCLUSIVE, True)
