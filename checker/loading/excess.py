@@ -6,8 +6,11 @@ from collections.abc import Collection, Iterator, Mapping
 
 from ...models.language import Protocol
 from ...models.language.excess import NETWORK, Excess, excess_of, name_excess
+from ...models.language.external import is_external
 from ...models.language.faults import forging_faults
 from ...models.language.protocol import explicit_parameters, with_explicit, with_extension
+from ...models.semantics.domains import RecordDomain
+from ...models.semantics.shape import Shape
 from .. import ir
 from ..frontend import compile_model
 from ..ir.features import heard_classes
@@ -39,12 +42,27 @@ def _make_variant(model: type[Protocol], names: Collection[str], keys: Collectio
     if earlier.keys() >= set(names):
         return model
     parameters = tuple((name, name_excess(model, name)) for name in sorted({*earlier, *names}))
+    if is_external(model):
+        return with_extension(model, Excess(parameters, _list_records_of_inputs(model), keys=tuple(sorted(keys))))
     program = compile_model(model)
     nodes = list(ir.walk(*program.functions.values(), *program.processes, *program.shared))
     full_keys = ParameterReads(program).full_keys
     enumerated = walk_types([*_list_enumerated_types(program, nodes), *full_keys])
     records = sorted({type_.cls.__name__ for type_ in enumerated if isinstance(type_, ir.RecordT)})
     return with_extension(model, Excess(parameters, tuple(records), bool(full_keys), tuple(sorted(keys))))
+
+
+def _list_records_of_inputs(model: type[Protocol]) -> tuple[str, ...]:
+    """Return the records in the arguments of the actions of external nodes, which have no IR."""
+    actions = [action for process in Shape(model()).shapes.values() for action in process.actions]
+    pending = [argument.domain for action in actions for argument in action.parameters]
+    records = set[str]()
+    while pending:
+        domain = pending.pop()
+        pending += domain.parts
+        if isinstance(domain, RecordDomain):
+            records.add(domain.cls.__name__)
+    return tuple(sorted(records))
 
 
 def _list_enumerated_types(program: ir.Program, nodes: Collection[ir.Node]) -> Iterator[ir.Type]:

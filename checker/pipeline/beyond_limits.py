@@ -16,6 +16,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import replace
+from functools import cached_property
 from typing import NamedTuple
 
 from ...models.language import ModelError, Protocol
@@ -23,13 +24,15 @@ from ...models.language.arithmetic import names_in
 from ...models.language.diagnostics import Code, Diagnostic
 from ...models.language.excess import NETWORK, excess_of, name_excess
 from ...models.language.external import is_external
+from ...models.semantics.shape import Shape
 from ...traces import Trace
 from ..core import INTERRUPTED, Doubt, ModelFailed, SearchResult, StopReason, Violation
 from ..core.results.excess import describe_excess, warn_beyond, warn_of_overrun
 from ..core.results.verdict import restate
 from ..core.stages import stage
+from ..ir import Program
 from ..ir.parameter_flow import ParameterFlow
-from ..ir.parameter_kinds import find_parameter_kinds
+from ..ir.parameter_kinds import ParameterKind, ParameterKinds, find_parameter_kinds
 from ..ir.parameter_uses import ParameterUses
 from ..ir.type_bounds import names_in_bounds
 from ..loading.excess import ROOMS, with_excess
@@ -66,7 +69,11 @@ Check = Callable[[Protocol, CheckRequest], CheckLog]
 
 def check_beyond_limits(protocol: Protocol, request: CheckRequest, log: CheckLog, check: Check) -> CheckLog:
     """Return the log of a check, with the outcome of the steps that its types have pruned."""
-    if request.is_auxiliary or is_external(protocol) or not log.result.pruned:
+    if request.is_auxiliary:
+        return log
+    if is_external(protocol):
+        return _NodeRepetition(protocol, request, log, check).run()
+    if not log.result.pruned:
         return log
     return _Repetition(protocol, request, log, check).run()
 
@@ -87,18 +94,24 @@ class _Repetition:
         self._request = request
         self._log = log
         self._check = check
-        self._program = log.find_program(type(protocol))
-        self._kinds = find_parameter_kinds(self._program)
         self._is_automatic = choose_bounds(request) is BoundsMode.AUTOMATIC
         self._seconds = log.result.elapsed_seconds
         self._is_interrupted = log.result.interrupted
-        self._capacities = {NETWORK, *names_in_bounds([getattr(self._program.network, "capacity", None)])}
+        self._capacities = {NETWORK, *names_in_bounds([getattr(type(protocol).network, "capacity", None)])}
         """The bounds on the messages in flight, which no constraint can count."""
         self._blamed = set[str]()
         self._keys = frozenset[str]()
         """The parameters beyond which the keys of maps have room too."""
         self._pruning_beyond = set[str]()
         """The parameters that have pruned a step although others had room."""
+
+    @cached_property
+    def _program(self) -> Program:
+        return self._log.find_program(type(self._protocol))
+
+    @cached_property
+    def _kinds(self) -> ParameterKinds:
+        return find_parameter_kinds(self._program)
 
     def run(self) -> CheckLog:
         first = self._log.result
@@ -367,6 +380,30 @@ class _Repetition:
     def _warn(self, warning: Diagnostic) -> None:
         result = self._log.result
         self._log = replace(self._log, result=replace(result, warnings=(*result.warnings, warning)))
+
+
+class _NodeRepetition(_Repetition):
+    """The repetition of a check of real code. Nothing shows that nodes enforce a bound, so each failure is open."""
+
+    @cached_property
+    def _kinds(self) -> ParameterKinds:
+        from ..strategies.external.limits import list_read_parameters  # other checks start sooner without it
+
+        observed = dict.fromkeys(list_read_parameters(type(self._protocol)), ParameterKind.OBSERVED)
+        return ParameterKinds(observed, fixed=frozenset(), run_lengths=frozenset(), search_bounds=frozenset())
+
+    def _list_pruning(self, result: SearchResult) -> set[str]:
+        from ..strategies.external.bounds import list_field_bounds
+
+        model = type(self._protocol)
+        pruning = set(result.pruned)
+        if result.coverage is not None:  # walks raise all bounds together, so that they may never reach this one
+            raised = list_field_bounds(Shape(self._protocol)) - model._clusters.keys()
+            pruning |= {name for name in raised if name_excess(model, name) not in result.parameters}
+        return (pruning & self._kinds.doubtful) - dict(excess_of(model).parameters).keys()
+
+    def _take_every_step(self, names: Collection[str], tight: frozenset[str], near: CheckLog) -> _Search:
+        return _Search(near)  # its properties have seen every step that it has pruned
 
 
 def _may_lack_room(result: SearchResult) -> bool:

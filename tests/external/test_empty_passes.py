@@ -21,6 +21,7 @@ from quorate.models.language import (
     fits,
     invariant,
     require,
+    search_bound,
 )
 from quorate.models.raft.external import ExternalRaft
 from quorate.traces import Replay
@@ -191,9 +192,13 @@ class Small(Election.with_process(Sized)):
         return all(voter.size <= self.tries for voter in self.voters)
 
 
-def sized(size, name):
+class SmallForTheSearch(Small):
+    tries: int = search_bound(1)
+
+
+def sized(size, name, model=Small):
     edit = '{"won"', f'{{"size": {size} * (history[-1]["input"] == "crash"), "won"'
-    return check(election(edit, model=Small, crashes=1), properties=["one_winner", name], threads=1, exactly=True)
+    return check(election(edit, model=model, crashes=1), properties=["one_winner", name], threads=1, exactly=True)
 
 
 @pytest.mark.parametrize("size", [3, 2**64 - 1])
@@ -218,8 +223,9 @@ def test_a_tied_bound_rises_too_for_the_trace_of_a_pruned_step():
     assert result.violation.trace.system.protocol.room >= 3
 
 
-def test_a_property_of_the_bound_itself_holds_but_a_wrapped_field_is_inconclusive():
-    assert sized(3, "bounded").verdict is Verdict.HOLDS
+def test_a_property_of_a_search_bound_holds_but_a_wrapped_field_is_inconclusive():
+    assert sized(3, "bounded", SmallForTheSearch).verdict is Verdict.HOLDS
+    assert [run.name for run in sized(3, "bounded").open_runs] == ["bounded"]
     result = sized(2**32 - 1, "bounded")
     assert result.verdict is Verdict.INCONCLUSIVE
     assert "the field size to 4294967295" in result.reason

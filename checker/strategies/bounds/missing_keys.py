@@ -13,6 +13,7 @@ from collections.abc import Collection
 
 from ....models.language import ModelError, Protocol
 from ....models.language.excess import NETWORK, excess_of
+from ....models.language.external import is_external
 from ....models.language.parameters import source_parameters
 from ....models.semantics import Outcome, State, System
 from ....traces import Trace
@@ -27,7 +28,7 @@ from .overrun_experiments import find_overrun, find_stop_at_lower_value
 
 def list_missing_keys(protocol: Protocol, names: Collection[str], error: ModelError) -> frozenset[str]:
     """Return the parameters whose room alone has caused this error. The keys need the same room then."""
-    if not (isinstance(error, ModelFailed) and error.lacks_key and error.found):
+    if is_external(protocol) or not (isinstance(error, ModelFailed) and error.lacks_key and error.found):
         return frozenset()
     trace, program = error.found, compile_model(protocol)
     measured = ParameterReads(program).as_capacity(own_nodes(program.functions.values()))

@@ -26,6 +26,7 @@ from ....models.language import Protocol
 from ....models.language.diagnostics import Diagnostic
 from ....models.language.errors import SPECIFICATION_FILE
 from ....models.language.excess import NETWORK
+from ....models.language.external import is_external
 from ....models.language.refinement import refinements_of
 from ....models.language.tracing import TraceFunction, Tracing
 from ....models.semantics import Kind, Step, System
@@ -76,6 +77,8 @@ def rests_on_enforced(protocol: Protocol, names: Collection[str], trace: Trace |
 
     One step may exceed two parameters. The room beyond one that is only observed must then be no cause of the failure.
     """
+    if is_external(protocol):  # only the nodes' code could tell
+        return False
     enforced = {*find_parameter_kinds(compile_model(protocol)).enforced, NETWORK}
     if enforced.issuperset(names) or trace is None:
         return enforced.issuperset(names)

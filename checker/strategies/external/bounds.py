@@ -29,10 +29,15 @@ def bound_names(protocol: Protocol) -> list[str]:
     """Return the parameters that limit a field, an argument, a fault or the network, in order of declaration."""
     model = type(protocol)
     shape = Shape(protocol)
-    named = [*shape.fields, *(field for process in shape.shapes.values() for field in process.fields)]
-    limits = {*_limits_of_steps(shape), *(name for field in named for name in _limits(field.domain))}
+    limits = {*_limits_of_steps(shape), *list_field_bounds(shape)}
     free = without_derived(model, protocol.parameters)
     return [name for name in model._defaults if name in limits and type(free.get(name)) is int]
+
+
+def list_field_bounds(shape: Shape) -> set[str]:
+    """Return the parameters that limit a field."""
+    fields = [*shape.fields, *(field for process in shape.shapes.values() for field in process.fields)]
+    return {name for field in fields for name in _limits(field.domain)}
 
 
 def _limits_of_steps(shape: Shape) -> Iterator[str]:
