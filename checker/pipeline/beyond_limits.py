@@ -222,10 +222,12 @@ class _Repetition:
         reason = search.reason or "the network fills up again, so some steps may stay unchecked"
         return search._replace(unfinished=search.unfinished | capacities, reason=reason)
 
-    def _search_far(self, names: Collection[str], tight: Collection[str], near: SearchResult) -> CheckLog:
+    def _search_far(
+        self, names: Collection[str], tight: Collection[str], near: SearchResult, room: int = FAR_EXCESS
+    ) -> CheckLog:
         """Return the log of a short search with much room. It can find a violation that needs several such steps."""
         values = self._protocol.parameters
-        amounts = dict.fromkeys(names, 1) | {name: max(FAR_EXCESS, values[name]) for name in tight}
+        amounts = dict.fromkeys(names, 1) | {name: max(room, values[name]) for name in tight}
         request = replace(self._plan_request(), bounds=BoundsMode.FIXED, seconds=None, recovery=bool(near.recovery))
         if not request.walks:
             states = 0 if self._is_automatic else FAR_GROWTH * near.distinct_states
@@ -403,7 +405,12 @@ class _NodeRepetition(_Repetition):
         return (pruning & self._kinds.doubtful) - dict(excess_of(model).parameters).keys()
 
     def _take_every_step(self, names: Collection[str], tight: frozenset[str], near: CheckLog) -> _Search:
-        return _Search(near)  # its properties have seen every step that it has pruned
+        """Search briefly with the most room. The properties have seen each pruned step, but not what follows it."""
+        far = self._search_far(names, tight, near.result, ROOMS[-1])
+        if self._list_news(far.result) or far.result.interrupted:
+            return _Search(far)
+        reason = f"a run exceeds it by more than {ROOMS[-1]}, and stays unchecked after that"
+        return _Search(near, self._list_tight(tight, far.result), reason)
 
 
 def _may_lack_room(result: SearchResult) -> bool:

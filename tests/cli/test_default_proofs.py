@@ -43,12 +43,10 @@ def test_a_violation_is_saved_before_the_counterexamples_to_induction(quorate: Q
     assert (exported.exit_code, exported.stderr, "highest" in exported.stdout) == (0, "", True)
 
 
-@pytest.mark.parametrize(("named", "status"), [((), 3), (("--invariant", "had_a_lease"), 1)])
-def test_a_counterexample_to_induction_never_exits_with_0(
-    quorate: Quorate, named: tuple[str, ...], status: int
-) -> None:
+@pytest.mark.parametrize("named", [(), ("--invariant", "had_a_lease")])
+def test_a_counterexample_to_induction_exits_with_3(quorate: Quorate, named: tuple[str, ...]) -> None:
     result = quorate("prove", "fencing.py:Fencing", *named, *FAST, "--allow-inconclusive")
-    assert (result.exit_code, result.stdout[:10]) == (status, "NOT PROVED")
+    assert (result.exit_code, result.stdout[:10]) == (3, "NOT PROVED")
 
 
 @pytest.mark.parametrize("quiet", [(), ("--quiet",)])

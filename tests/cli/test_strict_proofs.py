@@ -156,7 +156,7 @@ def test_a_bad_option_is_rejected_before_the_proof(quorate, options, advice):
     ("edit", "options", "status", "outcome"),
     [
         (UNCHANGED, ("--no-lemmas",), 3, "inconclusive"),
-        (UNCHANGED, ("--no-lemmas", "--property", "is_safe"), 1, "inconclusive"),
+        (UNCHANGED, ("--no-lemmas", "--property", "is_safe"), 3, "inconclusive"),
         (("self.written <= self.taken", "self.written < 2"), (), 1, "violated"),
         (("self.taken += 1", "self.taken +="), (), 2, "mistake"),
         (UNCHANGED, ("--property", "is_save"), 2, "mistake"),

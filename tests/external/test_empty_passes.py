@@ -125,7 +125,7 @@ class Mixed(Protocol):
 
     voters: Cluster[Voter] = cluster(1)
     others: Cluster[Demanding] = cluster(1)
-    tries: int = 1
+    tries: int = search_bound(1)
     network = MessageSet()
     faults = (Crash(times=1),)
 

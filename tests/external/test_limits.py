@@ -132,8 +132,17 @@ def test_a_permit_too_many_is_an_open_run(model):
     assert check(gates(model, 2), exactly=True, threads=1).verdict is Verdict.HOLDS
 
 
-def test_a_long_step_is_taken_too():
-    assert open_names_of(check(gates(AtOnce, 3, last=50), exactly=True, threads=1)) == ["undeclared-limit:permits"]
+@pytest.mark.parametrize(("model", "last"), [(AtOnce, 50), (Later, 50)])
+def test_a_long_step_is_taken_too(model, last):
+    assert open_names_of(check(gates(model, 3, last), exactly=True, threads=1)) == ["undeclared-limit:permits"]
+
+
+def test_a_step_that_no_room_admits_is_named():
+    class Large(Later):
+        permits: int = 5
+        tries: int = 7
+
+    assert "undeclared-limit:permits" in names_of(check(gates(Large, 6, last=300), exactly=True, threads=1))
 
 
 def test_walks_keep_the_limit_while_they_raise_the_other_bounds():

@@ -11,9 +11,23 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from quorate.logs import Begins, Crashes, Looks, Receives, Saves, Takes, follow, messages, network, validator, witness
+from quorate.logs import (
+    Begins,
+    Crashes,
+    Looks,
+    Receives,
+    Saves,
+    Takes,
+    follow,
+    messages,
+    network,
+    validation,
+    validator,
+    witness,
+)
 from quorate.logs.messages import Packet
 from quorate.logs.steps import LogStep
+from quorate.logs.stream import EventStream
 from quorate.logs.validator import LogValidator
 from quorate.models.language import Bag, Fifo, MessageSet, invariant
 from quorate.models.raft.etcd import EtcdRaft
@@ -173,6 +187,16 @@ def test_a_dropped_message_causes_doubt_and_no_refusal(monkeypatch):
     assert (is_accepted, bool(run.mismatch.doubt)) == (False, True)
     run, is_accepted = run_live(Talk(), [*[TELL] * 5, deliver(6)])
     assert (is_accepted, run.mismatch) == (False, None)
+
+
+def test_a_property_that_misses_dropped_messages_prevents_acceptance(monkeypatch):
+    monkeypatch.setattr(network, "LIVE_PENDING", 3)
+    monkeypatch.setattr(
+        validation, "EventStream", lambda name, reader, check, _: EventStream(name, reader, check, False)
+    )
+    model = with_invariant(REPEATING, lambda p: len(p.under_way(Tell)) < 5)
+    assert outcome(model(), [TELL] * 5, grows=True) == "inconclusive"
+    assert outcome(model(), [TELL] * 5, grows=True, every_state=True) == ("property", 5)
 
 
 def test_a_property_that_misses_dropped_messages_is_named(monkeypatch):
