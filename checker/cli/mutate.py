@@ -29,7 +29,7 @@ from .request_options import flags
 @click.command("mutate", cls=Subcommand)
 @options.model
 @click.option("--time", "budget", callback=as_seconds, metavar="TIME", help="Stop after this time: 90 (s), 5m, 2h.")
-@flags("properties", "waive", "waive_rules", "recovery", "threads")
+@flags("exactly", "properties", "waive", "waive_rules", "recovery", "threads")
 @options.text_or_json
 @options.result_file
 @options.progress
@@ -38,6 +38,7 @@ from .request_options import flags
 def command(
     spec: ModelSpec,
     budget: float | None,
+    exactly: bool,
     properties: tuple[str, ...],
     waive: tuple[str, ...],
     waive_rules: bool,
@@ -58,6 +59,7 @@ def command(
     MODEL must hold. The exit status is then 0, unless you give --fail-on-survivor.
     """
     request = CheckRequest(
+        exactly=exactly,
         properties=properties or None,
         waive=waive,
         waive_rules=waive_rules,

@@ -123,7 +123,8 @@ def _join(first: CheckLog, rest: CheckLog, expected: str) -> CheckLog:
     result = replace(_join_passes(first.result, rest.result, expected), warnings=warnings)
     commands = first.commands if result.violations else rest.commands
     ran = *first.ran, *rest.ran
-    return replace(first, result=result, ran=ran, commands=commands, literals=rest.literals, exceeded=rest.exceeded)
+    literals = tuple(dict.fromkeys((*first.literals, *rest.literals)))
+    return replace(first, result=result, ran=ran, commands=commands, literals=literals, exceeded=rest.exceeded)
 
 
 def _has_lasting_doubt(first: CheckLog) -> bool:

@@ -34,7 +34,7 @@ TRACES = {
     "timed": "check mutant:lease-lock-restarts-at-once --exactly",
 }
 OUTPUTS = {
-    "result-holds": "check lock.py --engine reference --format json",
+    "result-holds": "check lock.py -p crashes=0 --engine reference --accept untaken-step --format json",
     "result-violated": "check lock.py -p crashes=1 --engine reference --format json",
     "proof": "prove lock.py --invariant exclusive --jobs 1 --format json",
     "replay": "replay trace-lock.json --model lock.py --format json",
@@ -46,18 +46,18 @@ OUTPUTS = {
     "list": "list peterson --format json",
     "follow-accepted": "follow lock.jsonl --model lock.py --format json",
     "follow-rejected": "follow rejected.jsonl --model lock.py --format json",
-    "comparison": "compare lock.py lock.py -p clients=1 --format json",
-    "mutation": "mutate lock.py -p clients=2 --format json",
+    "comparison": "compare lock.py lock.py -p clients=1 --exactly --format json",
+    "mutation": "mutate lock.py -p clients=2 --exactly --format json",
     "cost": "cost raft -p servers=2 --format json",
     "case": "ci --report jsonl=report.jsonl",
 }
 CHECKPOINTS = {
     "lock": "check lock.py --exactly",
     "two-phase": "check two-phase-commit -p managers=3 --exactly --symmetry",
-    "raft-any": "check raft -p servers=2 -p terms=1",
+    "raft-any": "check raft -p servers=2 -p terms=1 --exactly --any-messages",
     "candidate": "check raft --with patient.py -p servers=2 -p terms=1 --exactly",
     "paxos": "check paxos -p ballots=1 --exactly --symmetry",
-    "lease": "check raft.lease -p terms=1",
+    "lease": "check raft.lease -p terms=1 --exactly --any-messages",
     "timed": "check lease_lock --exactly",
     "parcels": "check parcels.py --exactly",
 }

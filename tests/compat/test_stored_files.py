@@ -133,7 +133,9 @@ def test_json_output_keeps_its_keys_and_types(file, work, outputs):
     if command not in outputs:
         outputs[command] = output_of(command, run(command))
     current = documents(outputs[command])
-    assert set(typed_paths(documents(file.read_text()))) - set(typed_paths(current)) == set()
+    lost = set(typed_paths(documents(file.read_text()))) - set(typed_paths(current))
+    # The key stays, but a comparison now tries those faults, so its list has no items.
+    assert lost <= {"[].candidate.untried_faults[]", "[].candidate.untried_faults[]: str"}
 
 
 def test_a_stored_configuration_and_log_are_accepted(work):

@@ -14,10 +14,12 @@ from ...core import Limits, Options, Result, StopReason, Verdict
 from ...core.runs import Outcome, Run
 from ...frontend import compile_model
 from ...pipeline.execute import run_check
-from ...pipeline.plan import choose_bounds
+from ...pipeline.plan import list_pinned
 from ...pipeline.request import BoundsMode, CheckRequest
 from ...runtime.deadline import Deadline
 from ...runtime.resources import divide_memory
+from ...strategies.bounds import adjust
+from ...strategies.bounds.facts import Bounds
 from ...strategies.scheduler import Scheduler
 from ...strategies.schedules import Schedule, Work, in_parallel, perform_run
 from .behaviour import BehaviourSample
@@ -58,10 +60,11 @@ def mutate(
     waive_rules: bool = False,
     recovery: bool = False,
     threads: int | None = None,
+    exactly: bool = False,
 ) -> Mutation:
     """Break one line of a protocol at a time, and return which edits its check catches: `mutate(Election())`.
 
-    The check is that of `check_for` or, if you set a parameter, the search within those bounds. If the protocol is a
+    Each edit gets the check of `quorate check`, which keeps the parameters that you set. If the protocol is a
     candidate change, only its own lines are edited. Edits are made in worker processes, and never in files. After
     `seconds`, the remaining edits are left unchecked. The other arguments are those of `check`.
 
@@ -69,6 +72,7 @@ def mutate(
     """
     request = CheckRequest(
         explicit=explicit_parameters(protocol),
+        exactly=exactly,
         properties=None if properties is None else tuple(properties),
         waive=tuple(waive),
         waive_rules=waive_rules,
@@ -84,8 +88,9 @@ class Analysis:
     def __init__(self, protocol: Protocol, request: CheckRequest) -> None:
         self._started = request.since or time.monotonic()
         self._protocol, self._program = protocol, compile_model(protocol)
-        self._raises_bounds = choose_bounds(request) is BoundsMode.AUTOMATIC
-        self._edits = list_edits(self._program, None if self._raises_bounds else protocol.parameters)
+        pinned = frozenset(protocol.parameters) if request.exactly else list_pinned(protocol, request)
+        self._wider = adjust.widen(Bounds.of(self._program, protocol, pinned=pinned))
+        self._edits = list_edits(self._program, self._wider if pinned else None)
         if not self._edits:
             what = f"{self._program.name} has no condition, assignment or durable field to edit"
             raise ModelError("no-edits", what, instead="name a model or a candidate change whose steps have some")
@@ -128,7 +133,7 @@ class Analysis:
         if self._first is not None:
             yield from in_parallel([perform_run(_Check({}, _Stage.SHORT, number=number)) for number in self._open()])
         if numbers := self._open():
-            self._sample = BehaviourSample(self._program, self._protocol, raises_bounds=self._raises_bounds)
+            self._sample = BehaviourSample(self._protocol, self._wider)
         # If the time runs out, the edits that are likeliest to matter have been checked.
         numbers.sort(key=lambda number: list(EditKind).index(self._edits[number].kind))
         yield from in_parallel([perform_run(self._plan_full_check(number)) for number in numbers])

@@ -19,9 +19,7 @@ from ....models.semantics.traversal import BreadthFirst
 from ....traces.display.encoded_values import format_whole_step
 from ....traces.display.model_values import show
 from ....traces.stored.steps import encode_step
-from ...ir import Program
-from ...strategies.bounds import adjust
-from ...strategies.bounds.facts import Bounds
+from ...core import Parameters
 from ...strategies.vacuity.walks import list_initial_moments, take_walk
 
 NEAREST_STATES = 300
@@ -46,16 +44,13 @@ class Difference(NamedTuple):
 
 
 class BehaviourSample:
-    """States of the original each with its successors. They include wider bounds if the check `raises_bounds`."""
+    """States of the original each with its successors. They include those at some `wider` bounds of the check."""
 
-    def __init__(self, program: Program, protocol: Protocol, *, raises_bounds: bool = True) -> None:
+    def __init__(self, protocol: Protocol, wider: Parameters) -> None:
         self._graphs = [_Graph(protocol)]
-        if not raises_bounds:
-            return
-        with suppress(ModelError, PropertyFailed):  # the model need not support wider bounds
-            wider = type(protocol)(**adjust.widen(Bounds.of(program, protocol)))
-            if wider.parameters != protocol.parameters:
-                self._graphs.append(_Graph(wider))
+        if wider != protocol.parameters:
+            with suppress(ModelError, PropertyFailed):  # the model need not support wider bounds
+                self._graphs.append(_Graph(type(protocol)(**wider)))
 
     def compare(self) -> Difference:
         """Return how the model differs now that it has been edited."""

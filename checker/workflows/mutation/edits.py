@@ -52,7 +52,7 @@ class Edit:
 def list_edits(program: ir.Program, bounds: Parameters | None = None) -> list[Edit]:
     """Return the edits of a candidate change or, if there is none, of the whole model, in source order.
 
-    `bounds` are those of the check, unless it raises them.
+    `bounds` have the budgets of faults that the check reaches, unless it is free to raise them all.
     """
     model = program.cls
     everything = _classes_of(model)
