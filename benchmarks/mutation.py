@@ -24,6 +24,8 @@ from quorate.checker.frontend import compile_model
 from quorate.checker.pipeline.execute import run_check
 from quorate.checker.pipeline.request import CheckRequest
 from quorate.checker.runtime.pool import run_forked
+from quorate.checker.strategies.bounds import adjust
+from quorate.checker.strategies.bounds.facts import Bounds
 from quorate.checker.workflows.mutation.behaviour import BehaviourSample
 from quorate.checker.workflows.mutation.edits import Edit, list_edits
 from quorate.checker.workflows.mutation.result import Fate
@@ -68,7 +70,8 @@ def check_original(name: str) -> tuple[Trial, BehaviourSample]:
     result = run_check(protocol, REQUEST)
     if not result:
         raise SystemExit(f"{name} does not hold: {result.reason}")
-    return Trial.of(result), BehaviourSample(compile_model(protocol), protocol)
+    wider = adjust.widen(Bounds.of(compile_model(protocol), protocol))
+    return Trial.of(result), BehaviourSample(protocol, wider)
 
 
 def measure(name: str, edit: Edit, original: Trial, sample: BehaviourSample) -> Iterator[Row]:

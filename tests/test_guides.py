@@ -94,7 +94,8 @@ def test_documented_fix_for_late_rejections_holds():
     (fix,) = re.findall(r"With `(max\(.+?)` it holds", read("docs/change.md"))
     Path("hint.py").write_text(FILES["hint.py"].replace("m.last_index + 1", fix))
     assert fix in Path("hint.py").read_text()
-    assert run("check", "raft", "--with", "hint.py", "-p", "servers=2", "-p", "terms=3", "--quiet")[0] == 0
+    bounds = "-p", "servers=2", "-p", "terms=3", "--exactly", "--any-messages"
+    assert run("check", "raft", "--with", "hint.py", *bounds)[0] == 0
 
 
 def test_documented_fix_for_the_hung_leader_holds():

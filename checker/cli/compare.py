@@ -38,6 +38,7 @@ GRACE_SECONDS = 20.0
 @options.size
 @options.parameter
 @flag("exactly")
+@flag("any_messages")
 @click.option(
     "--time",
     "seconds",
@@ -60,6 +61,7 @@ def command(
     size: str | None,
     parameters: dict[str, str],
     exactly: bool,
+    any_messages: bool,
     seconds: float,
     fail_on_weakening: bool,
     **report_options: Any,
@@ -84,7 +86,8 @@ def command(
             parameters,
             Path(folder).resolve(),
         )
-        request = CheckRequest(exactly=exactly).for_model(ModelSpec(spec.candidate, candidates, size, parameters))
+        request = CheckRequest(exactly=exactly, any_messages=any_messages)
+        request = request.for_model(ModelSpec(spec.candidate, candidates, size, parameters))
 
         def run(versions: tuple[Version, Version], progress: ProgressMeter) -> Comparison:
             return compare(*versions, request, replace(limits, seconds=seconds), progress, seeks_bug=fail_on_weakening)

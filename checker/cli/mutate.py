@@ -29,7 +29,7 @@ from .request_options import flags
 @click.command("mutate", cls=Subcommand)
 @options.model
 @click.option("--time", "budget", callback=as_seconds, metavar="TIME", help="Stop after this time: 90 (s), 5m, 2h.")
-@flags("exactly", "properties", "waive", "waive_rules", "recovery", "threads")
+@flags("exactly", "any_messages", "properties", "waive", "waive_rules", "recovery", "threads")
 @options.text_or_json
 @options.result_file
 @options.progress
@@ -39,6 +39,7 @@ def command(
     spec: ModelSpec,
     budget: float | None,
     exactly: bool,
+    any_messages: bool,
     properties: tuple[str, ...],
     waive: tuple[str, ...],
     waive_rules: bool,
@@ -60,6 +61,7 @@ def command(
     """
     request = CheckRequest(
         exactly=exactly,
+        any_messages=any_messages,
         properties=properties or None,
         waive=waive,
         waive_rules=waive_rules,

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
@@ -60,14 +61,17 @@ def _select(main: Searched, others: Sequence[Searched], names: Sequence[str]) ->
     largest = max([main, *others], key=lambda search: search.states)
     selected = [main, *(search for search in others if search.only_for or search is largest)]
     for name in names:
-        numbered = [search for search in others if type(search.parameters[name]) is int]
-        if not numbered or type(main.parameters[name]) is not int:
+        if type(main.parameters[name]) is not int:
             continue
-        best = max(numbered, key=lambda search: (search.parameters[name], search.states))
-        reached = (search.parameters[name] for search in selected if not search.only_for)
-        if all(value is not ANY and value < best.parameters[name] for value in reached):
+        best = max(others, key=lambda search: (_height(search, name), search.states))
+        if all(_height(search, name) < _height(best, name) for search in selected if not search.only_for):
             selected.append(best)
     return sorted(selected, key=lambda search: bool(search.only_for))
+
+
+def _height(search: Searched, name: str) -> float:
+    value = search.parameters[name]
+    return math.inf if value is ANY else float(value)
 
 
 def _format_cells(parameters: Parameters) -> dict[str, str]:

@@ -155,7 +155,7 @@ def exercised(option=""):
 
 def analyse(source, folder):
     (folder / "vote.py").write_text(source)
-    return Analysis(load(str(folder / "vote.py")).model(), CheckRequest(engine="reference")).run(None)
+    return Analysis(load(str(folder / "vote.py")).model(), CheckRequest(engine="reference", exactly=True)).run(None)
 
 
 def test_each_edit_gets_its_fate(tmp_path):
@@ -373,7 +373,9 @@ def test_an_interrupt_keeps_what_is_known(tmp_path):
         if not line().startswith("0 caught"):
             raise KeyboardInterrupt
 
-    result = Analysis(load(str(tmp_path / "vote.py")).model(), CheckRequest(engine="reference")).run(None, interrupt)
+    result = Analysis(load(str(tmp_path / "vote.py")).model(), CheckRequest(engine="reference", exactly=True)).run(
+        None, interrupt
+    )
     assert result.interrupted
     assert result.with_fate(Fate.CAUGHT)
     assert result.with_fate(Fate.UNCHECKED)

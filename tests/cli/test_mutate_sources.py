@@ -103,7 +103,7 @@ def edits(*candidates):
 
 
 def fates(quorate, *options):
-    result = quorate("mutate", "office.py", "-p", "top=2", "--threads", 1, "--format", "json", *options)
+    result = quorate("mutate", "office.py", "-p", "top=2", "--exactly", "--threads", 1, "--format", "json", *options)
     assert result.exit_code == 0, result.output
     return {edit["edit"]: (edit["fate"], edit["reason"]) for edit in json.loads(result.stdout)["edits"]}
 

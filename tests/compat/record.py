@@ -47,7 +47,7 @@ OUTPUTS = {
     "follow-accepted": "follow lock.jsonl --model lock.py --format json",
     "follow-rejected": "follow rejected.jsonl --model lock.py --format json",
     "comparison": "compare lock.py lock.py -p clients=1 --exactly --format json",
-    "mutation": "mutate lock.py -p clients=2 --exactly --format json",
+    "mutation": "mutate lock.py -p clients=2 --exactly --any-messages --format json",
     "cost": "cost raft -p servers=2 --format json",
     "case": "ci --report jsonl=report.jsonl",
 }

@@ -196,7 +196,7 @@ def test_a_waiver_in_the_model_counts_like_an_accepted_warning(tmp_path):
     ]
 
 
-REQUEST = CheckRequest(engine="reference")
+REQUEST = CheckRequest(engine="reference", exactly=True)
 
 
 @thin(sample=3)

@@ -14,7 +14,7 @@ from ...core import Limits, Options, Result, StopReason, Verdict
 from ...core.runs import Outcome, Run
 from ...frontend import compile_model
 from ...pipeline.execute import run_check
-from ...pipeline.plan import list_pinned
+from ...pipeline.plan import choose_bounds, list_pinned
 from ...pipeline.request import BoundsMode, CheckRequest
 from ...runtime.deadline import Deadline
 from ...runtime.resources import divide_memory
@@ -88,7 +88,8 @@ class Analysis:
     def __init__(self, protocol: Protocol, request: CheckRequest) -> None:
         self._started = request.since or time.monotonic()
         self._protocol, self._program = protocol, compile_model(protocol)
-        pinned = frozenset(protocol.parameters) if request.exactly else list_pinned(protocol, request)
+        is_exact = choose_bounds(request) is BoundsMode.FIXED
+        pinned = frozenset(protocol.parameters) if is_exact else list_pinned(protocol, request)
         self._wider = adjust.widen(Bounds.of(self._program, protocol, pinned=pinned))
         self._edits = list_edits(self._program, self._wider if pinned else None)
         if not self._edits:
