@@ -7,7 +7,7 @@ from pathlib import Path
 from random import Random
 
 from quorate.checker import Limits, Scale, check
-from quorate.checker.core import ModelFailed
+from quorate.checker.codegen.lower.errors import NotNative
 from quorate.testing import assert_holds
 
 from ...support.commands import quorate
@@ -82,7 +82,8 @@ def _run_configuration(case, pins, options):
 
 
 def _confirm_status(case, command, outcome, statuses):
-    if outcome.exit_code not in statuses:
+    is_refused = outcome.exit_code == 2 and "not-native" in outcome.output  # some options need machine code
+    if outcome.exit_code not in statuses and not is_refused:
         what = "wrong pass" if outcome.exit_code == 0 else f"exit status {outcome.exit_code}"
         raise MismatchError(f"{what} with options", f"quorate {command}\n{outcome.output}\n{case.source}")
 
@@ -90,8 +91,9 @@ def _confirm_status(case, command, outcome, statuses):
 def _call_check(case, pins, arguments):
     try:
         result = check(case.model(**pins), **arguments)
-    except ModelFailed as error:
-        raise MismatchError("error with arguments", f"{error.what} with {pins} {arguments}\n{case.source}") from error
+    except NotNative:
+        assert "scale" in arguments
+        return
     if not result.violation:
         raise MismatchError(f"{result.verdict.value} with arguments", f"{pins} {arguments}\n{result}\n{case.source}")
     used = result.violation.trace.system.protocol.parameters
