@@ -152,7 +152,7 @@ def test_a_verdict_is_in_the_words_of_the_object(model, options, status, text):
     ids=["answers", "refuses", "refuses after writing", "gives up", "writes after a time-out"],
 )
 def test_each_ending_of_an_operation_has_its_meaning(kind, edits, verdict, tmp_path):
-    result = check_store((*kind, *edits), tmp_path, symmetry=True, exactly=True)
+    result = check_store((*kind, *edits), tmp_path, symmetry=True)
     assert (result.verdict, result.warnings) == (verdict, ())
 
 

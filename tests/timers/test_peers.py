@@ -47,7 +47,7 @@ def test_a_counterexample_has_times_and_replays():
 @pytest.mark.parametrize("engine", ["reference", pytest.param("native", marks=pytest.mark.slow)])
 def test_each_spelling_of_a_start_has_the_same_verdicts(start, engine):
     source = edited(SESSIONS, START, start)
-    assert [check(source, "-p", f"grace={grace}", "--engine", engine)[0] for grace in (3, 4)] == [0, 1]
+    assert [check(source, "-p", f"grace={grace}", "--exactly", "--engine", engine)[0] for grace in (3, 4)] == [0, 1]
 
 
 @pytest.mark.parametrize(
