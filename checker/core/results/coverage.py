@@ -143,6 +143,8 @@ class Coverage:
     """Internal: whether the search at the declared bounds went on beyond the usual budget."""
     initial_cost: SearchCost | None = field(default=None, compare=False, repr=False, kw_only=True)
     """Internal: that of the search at the declared bounds, if it has finished on a network that repeats messages."""
+    spent_seconds: float = field(default=0.0, compare=False, repr=False, kw_only=True)
+    """Internal: the nominal seconds of the budget that the required runs have used."""
 
     def format_widest(self, names: Iterable[str] | None = None) -> str:
         """Format the highest bounds of the walks, to follow "up to". With a gap below it, a bound lists its values."""
