@@ -71,6 +71,8 @@ class Plan:
     """A violation at which automatic bounds do not stop."""
     known_assertion: Place | None = None
     """The line of the expected assertion, if the model has others."""
+    needs_no_property: bool = False
+    """Whether its searches only review the steps, since another phase has the properties."""
 
 
 def plan_searches(protocol: Protocol, request: CheckRequest, share: float = 1.0) -> Plan:

@@ -68,6 +68,7 @@ def compile_plan(plan: Plan) -> CompiledProblem:
         symmetry=plan.request.symmetry and plan.main.bounds is BoundsMode.FIXED,
         without=plan.request.without,
         begin=TracePrefix.of(plan.request.begin),
+        needs_no_property=plan.needs_no_property,
     )
 
 
@@ -85,7 +86,7 @@ def _search(
     begin = TracePrefix.of(plan.request.begin)
     options = search_options(plan, search, progress)
     query = SearchQuery(compiled.program, plan.protocol, plan.properties, request.without, False, options, begin=begin)
-    query = replace(query, pinned=request.pinned)
+    query = replace(query, pinned=request.pinned, needs_no_property=plan.needs_no_property)
     if request.walks:
         from .automatic import simulate
 

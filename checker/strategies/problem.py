@@ -38,6 +38,7 @@ def compile_problem(
     symmetry: bool = False,
     without: Iterable[str] = (),
     begin: TracePrefix | None = None,
+    needs_no_property: bool = False,
 ) -> CompiledProblem:
     """Compile a protocol for checking the named properties, by default all except lemmas.
 
@@ -45,7 +46,14 @@ def compile_problem(
     """
     program = compile_model(protocol)
     compiled = build_problem(
-        program, protocol, names, deadlock=deadlock, symmetry=symmetry, without=without, begin=begin
+        program,
+        protocol,
+        names,
+        deadlock=deadlock,
+        symmetry=symmetry,
+        without=without,
+        begin=begin,
+        temporal=needs_no_property,
     )
     if not symmetry:
         return compiled
