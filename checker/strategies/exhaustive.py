@@ -10,7 +10,19 @@ from typing import Literal
 from ...models.language import ModelError
 from ...models.language.diagnostics import Code, Diagnostic
 from ...models.semantics import PropertyEvaluator
-from ..core import INTERRUPTED, FinishedRun, LimitExceeded, Options, Problem, Runner, SearchResult, Statistics, Stop
+from ..codegen.dialect.errors import is_out_of_memory
+from ..core import (
+    INTERRUPTED,
+    FinishedRun,
+    LimitExceeded,
+    Options,
+    Problem,
+    Runner,
+    SearchResult,
+    Statistics,
+    Stop,
+    StopReason,
+)
 from ..core.reduction.dead_messages import Mispredicted
 from ..engines.native.base.linker import SearchKernels
 from ..engines.native.base.model import NativeModel
@@ -106,6 +118,8 @@ def _run_with_fallback(
                 raise error.__cause__ from None
             if engine == "native" or error.code not in FALLBACK_CODES:
                 raise
+            if options.limits.work is not None and is_out_of_memory(error):  # the same work would cover far less
+                raise LimitExceeded(Stop(f"memory ran out ({error.what})", StopReason.MEMORY)) from error
             compiled = CompiledProblem(program, problem.fresh_copy(), (describe_engine_fallback(error), *warnings))
     runner = reference(compiled.problem, options)
     return _collect_run("reference", compiled, options, runner, runner.run())

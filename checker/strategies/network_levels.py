@@ -176,12 +176,15 @@ class _Descent:
         return result
 
     def _has_given_up(self, result: SearchResult) -> bool:
-        """Return whether an unbounded attempt ended at a limit that the protocol's own network may stay within."""
+        """Return whether an unbounded attempt ended at a limit that the protocol's own network may stay within.
+
+        A lack of memory does not count, since a pass must cover the same on every machine.
+        """
         if self._options.sharded:  # the user's own limits leave a checkpoint to resume
             return result.stop_reason is StopReason.STATES and result.generated_states > SHARDED_ATTEMPT_STATES
         if result.violations and not self._options.go_on:
             return False
-        return not result.exhaustive and result.stop_reason in (StopReason.STATES, StopReason.MEMORY)
+        return not result.exhaustive and result.stop_reason is StopReason.STATES
 
     def search_own(self, generated: int | None) -> SearchResult:
         """Search the protocol's own network, and give up after so many states."""

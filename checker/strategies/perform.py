@@ -81,6 +81,8 @@ def _fall_back_at_limit(query: SearchQuery, attempt: Outcome) -> Outcome:
     result = attempt.result
     if result is None or result.violations or result.stop_reason not in (StopReason.STATES, StopReason.MEMORY):
         return attempt
+    if result.stop_reason is StopReason.MEMORY and math.isfinite(run.allowance):  # another machine would cover more
+        return attempt
     if attempt.is_untraced and not (isinstance(run, Search) and run.is_initial):
         what = f"a property fails on the unbounded network{query.describe_changes(run.parameters)}"
         text = f"{what}, but its trace is too deep to try on the protocol's own network"

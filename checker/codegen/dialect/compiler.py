@@ -85,7 +85,8 @@ class CompilerProcess:
             return RuntimeError(answer.decode())
         why = f"LLVM ended with {describe_exit(status)}"
         error = self._failed(why)
-        error.__cause__ = WorkerLost(why) if -status in (signal.SIGKILL, signal.SIGTERM) else None
+        # LLVM aborts when an allocation fails, and that looks like any other crash.
+        error.__cause__ = WorkerLost(why) if -status in (signal.SIGKILL, signal.SIGTERM) else MemoryError(why)
         return error
 
     def _receive(self, size: int) -> bytes:

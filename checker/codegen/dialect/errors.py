@@ -19,6 +19,17 @@ class IllegalKernel(Exception):
         self.function = function
 
 
+def is_out_of_memory(error: ModelError) -> bool:
+    """Return whether LLVM has failed for lack of memory, so that another machine would have compiled the code."""
+    cause = error.__cause__
+    while cause is not None:
+        # The dynamic loader gives no error number, and llvmlite wraps its message.
+        if isinstance(cause, MemoryError) or (isinstance(cause, OSError) and "failed to map segment" in str(cause)):
+            return True
+        cause = cause.__cause__ or cause.__context__
+    return False
+
+
 def missing_llvm_error(why: object) -> ModelError:
     """Build the error for a missing LLVM."""
     return ModelError(

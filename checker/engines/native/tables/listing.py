@@ -57,7 +57,8 @@ class Listing(TableSearch):
         except StopSearch:  # The breadth-first search reports the failure, or a target before it.
             raise Unlisted from None
         except LimitExceeded as limit:
-            if self._is_listed or limit.stop.reason is not StopReason.MEMORY:
+            # With a limit on its work, the breadth-first search would test fewer states than another machine does.
+            if self._is_listed or limit.stop.reason is not StopReason.MEMORY or self._options.limits.work is not None:
                 raise
             raise Unlisted from None
         return self._found
