@@ -14,7 +14,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 
-from ...models.language.diagnostics import distinct_causes
+from ...models.language.diagnostics import Code, Diagnostic, distinct_causes
 from ..core import INTERRUPTED, Doubt, SearchResult, Stop, StopReason, Verdict, Violation
 from ..core.results.search_result import collect_pruned
 from ..core.results.verdict import restate
@@ -81,7 +81,7 @@ class Ranking:
 
     @cached_property
     def _contenders(self) -> list[PhaseResult]:
-        later = self.of_kind(PhaseKind.RECOVERY, PhaseKind.TEMPORAL)
+        later = self.of_kind(PhaseKind.RECOVERY, PhaseKind.REVIEW, PhaseKind.TEMPORAL)
         return [self.main, *(finished for finished in later if finished is not self.main)]
 
     @cached_property
@@ -129,6 +129,9 @@ def combine(ranking: Ranking) -> CheckLog:
     warnings = [text for finished in ranking.reported for text in finished.result.warnings]
     if guarantees is not None:
         warnings += guarantees.result.warnings
+    if any(map(_is_too_large_to_review, ran)):
+        text = "the declared bounds have too many states to tell which steps are never taken; declare lower ones"
+        warnings.append(Diagnostic(text, Code.UNFINISHED_SEARCH, "review"))
     if not ranking.has_failed(deciding):
         warnings += [warning for finished in ran for warning in finished.result.warnings if warning.run]
     result = replace(
@@ -211,6 +214,8 @@ def _is_decided(finished: PhaseResult) -> bool:
         return has_verdict and phase.goal.name in result.properties
     if phase.searches is None:
         return has_verdict and not (result.temporal and result.temporal.reason)
+    if _is_too_large_to_review(finished):
+        return True
     is_remainder = bool(phase.searches.ignored)
     # A search that covers only part of the check cannot tell whether the whole is vacuous.
     is_part = is_remainder or phase.search is not phase.searches.main
@@ -219,7 +224,16 @@ def _is_decided(finished: PhaseResult) -> bool:
     if is_remainder:
         return has_verdict and result.exhaustive
     has_failure = any(doubt.has_failure for doubt in result.doubts)
-    return has_verdict or (phase.search.optional and not (result.interrupted or result.unconfirmed or has_failure))
+    is_cut_short = result.interrupted or result.stop_reason is StopReason.MEMORY
+    return has_verdict or (phase.search.optional and not (is_cut_short or result.unconfirmed or has_failure))
+
+
+def _is_too_large_to_review(finished: PhaseResult) -> bool:
+    """Return whether a review has run out of work. Its goals, which may pass on a sample, then keep their verdict."""
+    result = finished.result
+    if finished.phase.kind is not PhaseKind.REVIEW or finished.phase.request.state_limit or result.coverage is None:
+        return False
+    return result.stop_reason is StopReason.STATES and result.coverage.seen is None and not result.unconfirmed
 
 
 def _was_aborted(result: SearchResult) -> bool:

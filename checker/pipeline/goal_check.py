@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import math
 import time
 from collections.abc import Callable, Sequence
 from dataclasses import replace
@@ -13,11 +12,11 @@ from ...models.language.recovery import RecoveryGoal, recovery_goals
 from ...models.semantics.recovery import RecoveryScope
 from ..core import Ceiling, Options, Progress, SearchResult, Statistics, Stop, StopReason, TracePrefix
 from ..core.counterexamples.keeping import keep
-from ..core.results.coverage import SearchCost
+from ..core.results.coverage import Coverage
 from ..core.runs import Log, Outcome, Run
 from ..core.stages import EXPLAINING, SHRINKING, stage
 from ..frontend import compile_model
-from ..runtime.deadline import Deadline
+from ..runtime.deadline import NEVER, Deadline
 from ..runtime.resources import memory_used
 from ..strategies.bounds.facts import Bounds
 from ..strategies.problem import CompiledProblem, build_problem
@@ -25,13 +24,13 @@ from ..strategies.query import SearchQuery
 from ..strategies.recovery.bounds import recovery_bounds
 from ..strategies.recovery.runs import GoalRunner
 from ..strategies.recovery.schedule import RecoverySchedule
-from ..strategies.recovery.search import StuckSearch, describe_stuck, is_answer, with_completion
+from ..strategies.recovery.search import StuckSearch, describe_stuck, is_answer, with_stage
 from ..strategies.recovery.undecided import is_undecided
 from ..strategies.scheduler import Scheduler
 from ..strategies.schedules import Schedule, Work, is_violation
 from ..strategies.traces.shrinking import shrink_result
 from ..strategies.vacuity.confirmation import confirm_precondition
-from .budget import explicit_seconds, share_seconds
+from .budget import explicit_seconds, given_time, share_seconds
 from .commands import Commands, follow_up_arguments
 from .literals import list_literals
 from .phases import Phase, PhaseResult
@@ -85,10 +84,19 @@ class GoalCheck:
         self._is_sampled = choose_bounds(request) is BoundsMode.AUTOMATIC and not request.begin
         self._scheduler = scheduler if self._is_sampled else Scheduler(0)
         self._statistics = Statistics(within="recovery")
-        self.work = Work(self._schedule(), lambda run, end: self._search.perform(run, end), self._note)
-        self.work.is_reusable = lambda: memory_used() < REUSABLE_BYTES
-        if not self._is_sampled or explicit_seconds(request) is not None:
-            self.work.budget = Deadline.after(math.inf)
+        self.work = self._plan_work(self._schedule())
+
+    def _plan_work(self, schedule: Schedule) -> Work:
+        """Return the work of a stage. Its runs end by themselves, so only a time limit cuts it short."""
+        request = self._phase.request
+        work = Work(schedule, lambda run, end: self._search.perform(run, end), self._note)
+        work.is_reusable = lambda: memory_used() < REUSABLE_BYTES
+        if not self._is_sampled:
+            work.budget = NEVER
+        elif explicit_seconds(request) is not None:
+            work.budget = NEVER if request.time_limit is None else given_time(request)
+            work.overtime = work.budget
+        return work
 
     @cached_property
     def untimed(self) -> GoalCheck:
@@ -146,10 +154,10 @@ class GoalCheck:
         explore = partial(explore_fixed_bounds, planned.main)
         return StuckSearch(GoalRunner(query, self._goal, scope, planned.main.engine, explore, schedule))
 
-    def finish(self, *, follows_violation: bool, waits: bool = True, safety: SearchCost | None = None) -> PhaseResult:
+    def finish(self, *, follows_violation: bool, waits: bool = True, safety: Coverage | None = None) -> PhaseResult:
         """Review the result of all runs if it `waits`, and otherwise of those that have ended.
 
-        `follows_violation` is as in `StuckSearch.result`. `safety` is the cost of that search at the declared bounds.
+        `follows_violation` is as in `StuckSearch.result`. `safety` is the coverage of the safety check, if one ran.
         """
         planned = self._planned
         started = time.monotonic()
@@ -171,14 +179,15 @@ class GoalCheck:
         literals = list_literals(self._compiled.program, result)
         return PhaseResult(self._phase, result, planned, commands=commands, literals=literals)
 
-    def _run_all(self, safety: SearchCost | None) -> Log:
-        self._search.note_safety(safety)
+    def _run_all(self, safety: Coverage | None) -> Log:
         log = self._scheduler.finish(self.work, self._report_progress)
-        completion = self._search.plan_completion(log)
-        if completion is None:
+        log = self._run_stage(log, self._search.plan_after_safety(log, safety))
+        return self._run_stage(log, self._search.plan_until_deadline(log))
+
+    def _run_stage(self, log: Log, schedule: Schedule | None) -> Log:
+        if schedule is None:
             return log
-        work = Work(completion, self.work.perform, self._note)
-        return with_completion(log, self._scheduler.finish(work, self._report_progress))
+        return with_stage(log, self._scheduler.finish(self._plan_work(schedule), self._report_progress))
 
     def _report_progress(self, running: Sequence[Run]) -> None:
         if self._is_sampled:

@@ -24,7 +24,7 @@ from ..ir import Program
 from ..strategies.problem import CompiledProblem
 from .budget import RECOVERY_SHARE, TEMPORAL_SHARE, without_temporal_share
 from .commands import NO_COMMANDS, Commands
-from .plan import Plan, SearchSettings, choose_bounds, has_safety_search, plan_remainder, plan_searches
+from .plan import Plan, SearchSettings, choose_bounds, has_safety_search, in_memory, plan_remainder, plan_searches
 from .recovery import select_goals
 from .request import BoundsMode, CheckRequest
 from .rules import request_guarantees, waived_rules
@@ -43,6 +43,8 @@ class PhaseKind(Enum):
     GUARANTEES = "guarantee"
     """The guarantees alone, after automatic bounds stopped at a broken design rule."""
     RECOVERY = "recovery"
+    REVIEW = "step"
+    """The safety search without a property, for a model that has only goals. It has the warnings of a pass."""
     TEMPORAL = "temporal"
     EXACT_TIME = "exact time"
     """All the other phases on a variant of a model with timers, after a counterexample that has no real times."""
@@ -127,23 +129,25 @@ def list_phases(protocol: Protocol, request: CheckRequest) -> list[Phase]:
     goals = select_goals(protocol, states)
     safety = _without(states, [goal.name for goal in goals])
     names_only_goals = bool(goals) and safety.properties == () and not (safety.never or safety.deadlock)
-    if names_only_goals:
-        recovery_share = 1.0
-        share = 0.0
-        searches = None
-    else:
-        recovery_share = RECOVERY_SHARE if goals else 0.0
-        share = 1 - recovery_share
-        searches = plan_searches(protocol, safety, share)
+    share = 1 - RECOVERY_SHARE if goals else 1.0
+    searches = None if names_only_goals else plan_searches(protocol, safety, share)
+    # After a first search, the default check goes on with the goals.
+    has_later_goals = (
+        request.is_first and not temporal and bool(select_goals(protocol, replace(states, is_first=False)))
+    )
+    review = _plan_review(protocol, safety, searches, follows_goals=bool(goals)) if goals or has_later_goals else None
+    has_all_time = request.time_limit is None if review else names_only_goals  # a review has to end within a limit too
+    recovery_share = 1.0 if has_all_time else RECOVERY_SHARE
+    has_other_phases = bool(goals or review or temporal or obstacle)
 
-    if searches and request.waive and not (goals or temporal or obstacle or has_safety_search(searches)):
+    if searches and request.waive and not (has_other_phases or has_safety_search(searches)):
         what = f"{type(protocol).__name__} has no property to check once its design rules are waived"
         advice = "waive fewer rules, or add a guarantee: an @invariant without @design_rule"
         raise ModelError("no-property", what, because="the check would pass vacuously", instead=advice)
 
     phases = []
     # If no phase has a property, the safety search reports that as an error.
-    if searches and (not (goals or temporal or obstacle) or has_safety_search(searches)):
+    if searches and (not has_other_phases or has_safety_search(searches)):
         phases += [
             Phase(PhaseKind.SAFETY, safety, share, searches),
             Phase(PhaseKind.DEADLOCK, safety, share),
@@ -152,6 +156,8 @@ def list_phases(protocol: Protocol, request: CheckRequest) -> list[Phase]:
             Phase(PhaseKind.GUARANTEES, safety),
         ]
     phases += [Phase(PhaseKind.RECOVERY, states, recovery_share / len(goals), goal=goal) for goal in goals]
+    if review:
+        phases.append(review)
     if temporal:
         phases += [Phase(PhaseKind.TEMPORAL, request, TEMPORAL_SHARE if phases else 1.0, temporal=temporal)]
 
@@ -162,6 +168,21 @@ def list_phases(protocol: Protocol, request: CheckRequest) -> list[Phase]:
     if _has_inexact_timers(protocol):
         phases.append(Phase(PhaseKind.EXACT_TIME, given))
     return phases
+
+
+def _plan_review(
+    protocol: Protocol, request: CheckRequest, searches: Plan | None, *, follows_goals: bool
+) -> Phase | None:
+    """Return the search that reviews the steps of a model with goals, unless the model has its own safety search."""
+    if request.is_auxiliary or request.is_brief:
+        return None
+    if has_safety_search(searches or plan_searches(protocol, replace(request, properties=None))):
+        return None
+    if follows_goals:
+        request = in_memory(request)
+    plan = plan_searches(protocol, request)
+    main = replace(plan.main, seconds=None)  # the user's time goes to the goals
+    return Phase(PhaseKind.REVIEW, request, searches=replace(plan, main=main, needs_no_property=True))
 
 
 def _has_inexact_timers(protocol: Protocol) -> bool:
@@ -217,6 +238,8 @@ def is_due(phase: Phase, so_far: CheckLog) -> bool:
             follows_suspect = not violated and any(report.undecided for report in result.recovery)
             is_safe = result.verdict is Verdict.HOLDS or violated == {request.expected}
             return is_safe or is_rule_only or follows_goal or follows_suspect
+        case PhaseKind.REVIEW:
+            return result.verdict is Verdict.HOLDS or violated == {request.expected}
         case PhaseKind.TEMPORAL:
             return violated <= {request.expected} or request.keep_going
         case PhaseKind.EXACT_TIME:

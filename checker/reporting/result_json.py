@@ -138,7 +138,7 @@ def _search(search: PartialSearch) -> dict[str, Any]:
 
 def _describe_recovery(report: RecoveryResult) -> dict[str, Any]:
     bounds = {"parameters": _plain(report.parameters), "sampled_parameters": _plain(report.sampled_parameters)}
-    return asdict(report) | bounds
+    return asdict(report) | bounds | {"left_out": list(report.left_out)}
 
 
 def _plain(parameters: Parameters) -> dict[str, bool | int | str]:

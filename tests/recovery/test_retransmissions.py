@@ -31,7 +31,7 @@ FLOODED = pytest.mark.parametrize("network", [Bag(), Fifo()], ids=["bag", "fifo"
 
 
 def explore(protocol, **options):
-    return check(protocol, exactly=True, **{"exactly": True, "engine": "reference", **options})
+    return check(protocol, **{"exactly": True, "engine": "reference", **options})
 
 
 @pytest.mark.parametrize("process", WRONG, ids=lambda process: process.__name__)

@@ -149,9 +149,9 @@ def test_candidate_that_changes_a_goal_gets_a_warning_and_is_a_reported_change()
     }
 
 
-def test_short_time_budget_still_checks_some_states_and_warns():
-    result = check_for(Mirroring(), 0.001, properties=["catches_up"])
-    assert (result.verdict, result.recovery[0].states > 0, len(own_warnings(result))) == ("holds", True, 1)
+def test_short_time_budget_covers_what_the_default_check_does():
+    timed, default = (check_for(Mirroring(), seconds, properties=["catches_up"]) for seconds in (0.001, None))
+    assert (timed.verdict, timed.recovery, own_warnings(timed)) == ("holds", default.recovery, [])
 
 
 def test_broken_design_rule_does_not_hide_a_stuck_state(with_recovery):

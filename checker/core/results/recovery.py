@@ -36,6 +36,8 @@ class RecoveryResult:
     """The reason that some states were checked on the slower reference engine, if machine code was wanted."""
     capacity: int | None = None
     """The most messages in flight, if the check had to leave the unbounded network and more would add states."""
+    left_out: tuple[str, ...] = ()
+    """The searches and walks for start states that a pass with automatic bounds has not done."""
 
     def __str__(self) -> str:
         if self.certain:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 from html import escape
 from typing import TYPE_CHECKING
@@ -122,9 +123,20 @@ class Result(SearchResult):
             rows.append((NOT_RAISED, f"{', '.join(literals)} ({reason})"))
         if self.coverage:
             rows += [("left out", omission) for omission in self.coverage.left_out]
-            if self.coverage.has_extended_budget:
-                rows.append(("overtime", "the declared bounds alone exceed the usual budget; lower ones check faster"))
+        rows += [("left out", omission) for omission in self._list_left_out_of_recovery()]
+        if self.coverage and self.coverage.has_extended_budget:
+            rows.append(("overtime", "the declared bounds alone exceed the usual budget; lower ones check faster"))
         return rows
+
+    def _list_left_out_of_recovery(self) -> Iterator[str]:
+        """Yield each omission once. It names its goals unless all have it."""
+        goals: dict[str, list[str]] = {}
+        for report in self.recovery:
+            for omission in report.left_out:
+                goals.setdefault(omission, []).append(report.goal)
+        for omission, names in goals.items():
+            subject = "recovery" if len(names) == len(self.recovery) else " and ".join(names)
+            yield f"for {subject}, {omission}"
 
     def accept(self, *names: str) -> Result:
         """Return a copy in which some warnings are accepted, each by `CODE` or `CODE:SUBJECT`.

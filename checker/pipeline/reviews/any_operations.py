@@ -2,7 +2,7 @@
 
 The list of operations is a part of the state, so the other searches reach only three or four. A monitor needs no such
 bound, and has fewer states if the protocol has no counters of its own. Any failure that the protocol itself repeats
-counts. Whatever else becomes of the search, the pass stands.
+counts, and a lack of memory withdraws the pass. Whatever else becomes of the search, the pass stands.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from ....models.semantics import Outcome, PropertyEvaluator, StepFailed, System
 from ....models.semantics.client_history import PAST, PREFIX, RECORDER
 from ....traces import Moment, Trace, explained
 from ....traces.explanation.operations import records_operations
-from ...core import INTERRUPTED, Limits, ModelFailed, Verdict, failed_step
+from ...core import INTERRUPTED, Doubt, Limits, ModelFailed, StopReason, Verdict, failed_step
 from ...core.results.coverage import PartialSearch
 from ...core.results.search_result import Violation
 from ...core.runs import Search
@@ -74,6 +74,8 @@ def check_any_operations(evidence: Evidence) -> Iterator[Remark]:
         parameters = dict(violation.trace.system.protocol.parameters)
         verdicts = {violation.name: Verdict.VIOLATED}
         yield replace(found, violations=(violation,), properties=verdicts, parameters=parameters, warnings=())
+    elif found is not None and found.stop_reason is StopReason.MEMORY:
+        yield Doubt(f"{found.reason} in the search for any number of operations", StopReason.MEMORY)
     else:
         is_large = found is not None and not found.violations
         reason = "too large for this check" if is_large else "a monitor cannot follow this model"

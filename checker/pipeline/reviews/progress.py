@@ -21,7 +21,7 @@ from ....models.language.diagnostics import Code, Diagnostic
 from ....models.semantics import System
 from ....models.semantics.lineage import baselines, is_bundled_protocol
 from ....models.semantics.properties import properties
-from ...core import Limits, Options
+from ...core import LimitExceeded, Limits, Options, Stop, StopReason
 from ...core.failures import ModelFailed
 from ...core.results.search_result import Doubt, SearchResult, Verdict
 from ...strategies.problem import compile_problem
@@ -76,11 +76,14 @@ def find_missing_progress(evidence: Evidence) -> Iterator[Remark]:
 
 
 def _search(plan: Plan, unbounded: bool, protocol: Protocol, names: Sequence[str], max_states: int) -> SearchResult:
-    """Run a small auxiliary search with the plan's resources."""
+    """Run a small auxiliary search with the plan's resources. Raises: `LimitExceeded` if memory runs out."""
     limits = Limits(states=max_states, memory=plan.main.limits.memory)
     options = Options(limits, go_on=True, threads=plan.request.threads, cached=not plan.request.no_cache)
     search = replace(plan.main, unbounded_network=unbounded, scale=None)
-    return explore_fixed_bounds(search, compile_problem(protocol, names), options)
+    result = explore_fixed_bounds(search, compile_problem(protocol, names), options)
+    if result.stop_reason is StopReason.MEMORY:  # with more, it might have withdrawn the pass
+        raise LimitExceeded(Stop(result.reason, result.stop_reason))
+    return result
 
 
 def _probe(protocol: Protocol, names: Sequence[str], search: BoundedSearch) -> tuple[list[str], list[str]]:

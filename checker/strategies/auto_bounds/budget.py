@@ -32,6 +32,13 @@ RECOVERY_RAISING_SECONDS = 3.0
 RECOVERY_WALKS_SECONDS = 4.5
 """The shares of recovery: for the declared bounds of each goal, and for the higher bounds and the walks of all."""
 
+RECOVERY_SPARE_SECONDS = 12.0
+CHEAP_SAFETY_SECONDS = 40.0
+"""The most that recovery gets of what safety has left, and the cost of safety from which it gets nothing.
+
+A check that has cost more is slow enough already, and a few seconds would not finish another search of such a model.
+"""
+
 SECONDS_PER_WALK = 220e-6
 SECONDS_PER_STATE = 2.5e-6
 """The most that a run may take for each walk, or each generated state of its limit: about twice what Raft takes."""
@@ -151,6 +158,11 @@ def total_cost(outcomes: Iterable[Outcome]) -> float:
     accounts = BudgetAccount.CHECK, BudgetAccount.CHECK_IF_FINISHED
     paid = [outcome for outcome in outcomes if _is_charged(outcome) and outcome.run.account in accounts]
     return _pay(paid, {})
+
+
+def spare_for_recovery(spent: float) -> float:
+    """Return the nominal seconds that recovery gets beyond its own shares, after safety has `spent` so many."""
+    return max(0.0, min(RECOVERY_SPARE_SECONDS, CHEAP_SAFETY_SECONDS - spent))
 
 
 def _is_charged(outcome: Outcome) -> bool:

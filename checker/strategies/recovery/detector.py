@@ -33,9 +33,10 @@ MAX_REPEATED_UNDECIDED = 3
 
 
 class StuckDetector:
-    """The `is_target` of a run, which ends it once its work `is_spent`. With `is_sample`, it may pass over states.
+    """The `is_target` of a run, which ends it once it `is_spent`, given its work and the states offered so far.
 
-    Undecided states have `patience` of their own, so that they do not take the work of the others.
+    With `is_sample`, it may pass over states. Undecided states have `patience` of their own, so that they do not take
+    the work of the others.
 
     `states` counts those that met the precondition. States that differ only in what recovery ignores count as one.
     `unknown` counts those that need higher bounds, with which their fields are not known. `stuck` is the latest
@@ -45,7 +46,7 @@ class StuckDetector:
     def __init__(
         self,
         checker: RecoveryChecker,
-        is_spent: Callable[[float], bool],
+        is_spent: Callable[[float, int], bool],
         patience: Patience,
         *,
         is_sample: bool = False,
@@ -102,7 +103,7 @@ class StuckDetector:
     @property
     def is_spent(self) -> bool:
         """Whether the run has done its work."""
-        return self._is_spent(work_done() - self._patience.spent)
+        return self._is_spent(work_done() - self._patience.spent, self.offered)
 
     @property
     def meets_failure(self) -> bool:

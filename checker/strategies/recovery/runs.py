@@ -51,7 +51,14 @@ SETUP_SECONDS = 0.1
 """The nominal price of building the systems of a run."""
 
 LEAST_SECONDS = 0.2
-"""The work that a run does however short the user's time budget is."""
+"""The work that an optional run does however little of the user's time is left."""
+
+LEAST_STEPS = 2_000
+LEAST_STEPS_FACTOR = 4
+"""The steps that walks take even beyond their allowance, and the multiple of it at which they end anyway.
+
+The first states of a large cluster are costly, and would otherwise end its walks before any has got far.
+"""
 
 SHORTER_TRACE_STATES = 10_000
 """The further states in which a breadth-first search may look for an undecided state of a listing."""
@@ -162,7 +169,11 @@ class GoalRunner:
             outcome = replace(outcome, also_invalid=also_invalid, detail=outcome.detail._replace(found=None))
             if is_violation(other):
                 outcome = other
-        return replace(outcome, detail=outcome.detail._replace(obstacle=searches.obstacle))
+        checked = outcome.detail._replace(obstacle=searches.obstacle)
+        # With fixed bounds, a slower search tests the same states. An undecided state already prevents a pass.
+        if searches.shortage and self.schedule is not None and not (checked.stop or checked.undecided):
+            checked = checked._replace(stop=searches.shortage)
+        return replace(outcome, detail=checked)
 
     def _find_stuck(
         self, run: Search | Walks, problem: CompiledProblem, options: Options, detector: StuckDetector
@@ -241,7 +252,7 @@ class GoalRunner:
         reads_network = self.goal.reliable or self.goal.forwarded is not None
         ceiling = self.schedule.ceiling_of(run, reads_network=reads_network)
         # The engine has a limit too, because it may work for long between two start states.
-        work = run.allowance
+        work = _extend_allowance(run, offered=0)
         if isinstance(run, Walks) or run.earlier_work:
             work += self._seconds_for_undecided(run)
         limits = replace(options.limits, work=work if math.isfinite(work) else None)
@@ -254,7 +265,7 @@ class GoalRunner:
         """Return the work and time of a search that may list its states. The user's limits on them ask for an order."""
         if limits.states is not None or limits.depth is not None:
             return None
-        if self.schedule is None or self.schedule.deadline is None:
+        if self.schedule is None or self.schedule.deadline is None or run.is_required:
             return replace(limits.time, work=run.allowance if math.isfinite(run.allowance) else None)
         work = self.schedule.timed_listing_seconds
         if run.earlier_work:  # it goes on after the deadline
@@ -268,12 +279,12 @@ class GoalRunner:
             return FIXED_BOUNDS_SECONDS
         return max(THOROUGH_SECONDS, self.schedule.deadline.seconds if self.schedule.deadline else 0.0)
 
-    def _is_spent(self, run: Search | Walks, work: float) -> bool:
-        deadline = self.schedule.deadline if self.schedule else None
+    def _is_spent(self, run: Search | Walks, work: float, offered: int) -> bool:
+        deadline = self.schedule.deadline if self.schedule and not run.is_required else None
         # A repetition has to get as far as the undecided states.
         if deadline is not None and deadline.is_over and work > max(LEAST_SECONDS, run.earlier_work):
             return True
-        return work > run.allowance
+        return work > _extend_allowance(run, offered)
 
     def _explore(self, run: Search | Walks, problem: CompiledProblem, options: Options) -> SearchResult:
         if isinstance(run, Walks):
@@ -309,6 +320,13 @@ class GoalRunner:
         return result.violations[0].found if result.violations else None
 
 
+def _extend_allowance(run: Search | Walks, offered: int) -> float:
+    """Return the work at which a run ends that has `offered` so many states."""
+    if isinstance(run, Walks) and offered < LEAST_STEPS:
+        return LEAST_STEPS_FACTOR * run.allowance
+    return run.allowance
+
+
 def _with_paths(run: Search | Walks, options: Options) -> Options:
     """Give a search a state limit, which makes the native engine record paths in its first pass."""
     if isinstance(run, Walks):
@@ -324,7 +342,7 @@ def _judge_smaller_cluster(run: Search, outcome: Outcome) -> Outcome:
             assert outcome.result is not None
             violations = tuple(replace(violation, shortest=False) for violation in outcome.result.violations)
             return Outcome(run, replace(outcome.result, violations=violations), detail=checked._replace(found=found))
-        return Outcome(run, detail=Checked(is_stuck_below=True))
+        return Outcome(run, detail=Checked(stop=checked.stop, is_stuck_below=True))
     if outcome.is_exhaustive and checked.states and not (checked.undecided or checked.unknown or checked.warning):
         return outcome
     return Outcome(run, detail=Checked(stop=checked.stop, has_run_out=checked.has_run_out))

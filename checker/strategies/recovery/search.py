@@ -3,8 +3,7 @@
 One stuck state, in any run, violates the goal. One state that stays undecided makes the check inconclusive, and so does
 a precondition that no state meets, or an open run of `headroom.py`. Otherwise the goal holds, with a warning if the
 budget ended before all states at the declared bounds were tested. A smaller cluster then takes the place of the higher
-bounds. If the cost of the safety search shows that somewhat more work would finish the declared bounds, they are
-searched again.
+bounds. A required run that the time or the memory ends makes the check inconclusive.
 """
 
 from __future__ import annotations
@@ -34,7 +33,7 @@ from ...core import (
 )
 from ...core.counterexamples.reconstruction import is_explained, without_explanation
 from ...core.results.claims import highest
-from ...core.results.coverage import SearchCost
+from ...core.results.coverage import Coverage
 from ...core.results.recovery import RecoveryResult
 from ...core.results.search_result import collect_pruned
 from ...core.results.verdict import as_sample
@@ -49,8 +48,6 @@ from .undecided import advise, is_undecided, merge_repetitions, repeat_if_undeci
 SHORTENING_SECONDS = 2.0
 """The allowance of the search for a shorter trace than a walk has found."""
 
-_SHORT_WARNING = "the time budget cut the recovery check short, so it covers less than in a default check"
-
 
 class StuckSearch:
     """The schedule of a goal, and its result."""
@@ -60,27 +57,28 @@ class StuckSearch:
         self._name = runner.goal.name
 
     def schedule(self) -> Schedule:
-        """Yield the runs."""
+        """Yield the runs that do not wait for the safety check."""
         if self._runner.schedule is None:
             first = yield from perform_run(
                 Search(self._runner.query.protocol.parameters, self._name, kind=SearchKind.INITIAL)
             )
             yield from repeat_if_undecided(first)
         else:
-            yield from self._runner.schedule.schedule(self._name)
+            yield from self._runner.schedule.begin(self._name)
 
-    def note_safety(self, cost: SearchCost | None) -> None:
-        """Tell the schedule what the safety search has cost at the declared bounds."""
-        if self._runner.schedule is not None:
-            self._runner.schedule.safety = cost
-
-    def plan_completion(self, log: Log) -> Schedule | None:
-        """Return the runs that would finish the declared bounds, unless those in the log have settled the verdict."""
+    def plan_after_safety(self, log: Log, safety: Coverage | None) -> Schedule | None:
+        """Return the runs that follow the `safety` check, unless those in the log have settled the verdict."""
         schedule = self._runner.schedule
-        outcomes = merge_repetitions(log.outcomes)
-        if schedule is None or not outcomes or _find_stop(outcomes, log) or any(map(_has_finding, outcomes)):
+        if schedule is None or _is_settled(log):
             return None
-        return schedule.complete(self._name) if schedule.can_complete(outcomes[0]) else None
+        return schedule.follow_safety(self._name, merge_repetitions(log.outcomes), safety)
+
+    def plan_until_deadline(self, log: Log) -> Schedule | None:
+        """Return the runs for the rest of the user's time, unless those in the log have settled the verdict."""
+        schedule = self._runner.schedule
+        if schedule is None or schedule.deadline is None or _is_settled(log):
+            return None
+        return schedule.use_up_time(self._name, merge_repetitions(log.outcomes))
 
     def perform(self, run: Run, end: float) -> Iterator[Outcome]:
         """Do one of the runs. Raises: `ModelError`."""
@@ -201,7 +199,10 @@ class StuckSearch:
         if not (report.states or report.sampled):
             return decide(result, [Doubt(f"no reachable state meets the precondition of {name}", lacks_progress=True)])
         warnings = (*result.warnings, *self._list_caveats(outcomes))
+        if self._runner.schedule is not None:
+            report = replace(report, left_out=self._runner.schedule.list_left_out(reported))
         result = replace(result, reason=str(report), exhaustive=initial.exhaustive, warnings=warnings)
+        result = replace(result, recovery=(report,))
         return decide(result, passes_on_sample=self._runner.schedule is not None)
 
     def _has_symmetry(self) -> bool:
@@ -236,11 +237,8 @@ class StuckSearch:
     def _list_caveats(self, outcomes: Sequence[Outcome]) -> Iterator[Diagnostic]:
         """Yield the warnings for a pass."""
         name = self._name
-        schedule = self._runner.schedule
         initial = _checked(outcomes[0])
-        if schedule is not None and schedule.is_cut_short(outcomes):
-            yield Diagnostic(_SHORT_WARNING, Code.UNFINISHED_SEARCH, name)
-        elif initial.has_run_out:
+        if initial.has_run_out:
             yield Diagnostic(self._describe_partial(outcomes), Code.PARTIAL_RECOVERY, name, detail="budget")
         if initial.unknown:
             text = (
@@ -261,17 +259,30 @@ def _has_finding(outcome: Outcome) -> bool:
     return is_violation(outcome) or is_undecided(outcome) or _checked(outcome).error is not None
 
 
-def with_completion(log: Log, completion: Log) -> Log:
-    """Return the log in which the second search at the declared bounds replaces the first, if it says more."""
+def _is_settled(log: Log) -> bool:
+    outcomes = merge_repetitions(log.outcomes)
+    return not outcomes or bool(_find_stop(outcomes, log)) or any(map(_has_finding, outcomes))
+
+
+def with_stage(log: Log, stage: Log) -> Log:
+    """Return the log with a later stage. Its search at the declared bounds replaces the first, if it says more."""
     first, *others = merge_repetitions(log.outcomes)
-    for second in merge_repetitions(completion.outcomes):
-        checked = _checked(second)
-        if second.is_exhaustive or _has_finding(second):
-            first = second
+    for later in merge_repetitions(stage.outcomes):
+        checked = _checked(later)
+        if not _is_initial(later.run):
+            others.append(later)
+        elif later.is_exhaustive or _has_finding(later):
+            first = later
             others = [outcome for outcome in others if not _is_smaller(outcome.run)]
         elif checked.has_run_out and checked.states > _checked(first).states:
-            first = second
-    return replace(completion, outcomes=[first, *others])
+            first = later
+        elif checked.stop:
+            others.append(Outcome(later.run, stop=checked.stop))
+    return replace(stage, outcomes=[first, *others])
+
+
+def _is_initial(run: Run) -> bool:
+    return isinstance(run, Search) and run.is_initial
 
 
 def _is_smaller(run: Run) -> bool:
@@ -282,17 +293,14 @@ def _find_stop(outcomes: Sequence[Outcome], log: Log) -> Stop:
     """Return the reason that the check is unfinished, if it is."""
     for outcome in outcomes:
         stop = _checked(outcome).stop
-        is_raised_search = isinstance(outcome.run, Search) and outcome is not outcomes[0]
-        # Bounds that need too much memory are just not claimed.
-        if stop and not (stop.reason is StopReason.MEMORY and is_raised_search):
+        if stop and (outcome.run.is_required or stop.reason not in (StopReason.MEMORY, StopReason.TIME)):
             return stop
-    return log.stop if log.is_partial else COMPLETED
+    return log.stop if log.is_partial or log.stop.reason is StopReason.INTERRUPTED else COMPLETED
 
 
 def is_answer(outcome: Outcome) -> bool:
     """Return whether an outcome of the schedule makes the other runs needless."""
-    is_initial = isinstance(outcome.run, Search) and outcome.run.is_initial
-    return is_violation(outcome) or (is_initial and bool(_checked(outcome).stop))
+    return is_violation(outcome) or (_is_initial(outcome.run) and bool(_checked(outcome).stop))
 
 
 def describe_stuck(result: SearchResult) -> SearchResult:

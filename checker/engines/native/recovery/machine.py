@@ -20,7 +20,7 @@ from .kernels import dives, searches
 from .moves import Moves
 from .permutations import Permutations
 from .tables import describe_system
-from .workspace import CompiledSteps, Workspace
+from .workspace import KEPT_POINT_CELLS, CompiledSteps, Workspace
 
 SECONDS_PER_WORK = 4e-9
 SECONDS_PER_REQUEST = 50e-6
@@ -35,9 +35,6 @@ SECONDS_PER_POINT, MAX_SEARCH_SECONDS = 200e-6, 4.0
 
 POINTS_PER_DIVE, MAX_DIVES = 100, 200
 """A complete search also dives again, once for so many points of its budget. It may not get as deep as a dive."""
-
-KEPT_POINT_CELLS = 2**22
-"""The size of the second pool from which it is emptied between two calls."""
 
 FIRST_REPLAYS, REPLAY_GROWTH = 4, 1.5
 """The first dives are all replayed, and later ones at growing intervals."""
@@ -66,6 +63,8 @@ class Machine:
         """Called with the start of each dive that is replayed."""
         self.on_fallback: Callable[[str], None] = lambda reason: None
         """Called with the reason whenever a method has no answer, unless the model has an error."""
+        self.on_shortage: Callable[[], None] = lambda: None
+        """Called whenever the tables are full only for lack of memory."""
 
     def _encode_reads(self, owner: int) -> list[int]:
         fields = self.encoding.layouts[owner].fields.values()
@@ -75,8 +74,7 @@ class Machine:
     @property
     def is_worn_out(self) -> bool:
         """Whether the first pool is so full that a new machine has to take over."""
-        c = self.workspace.c
-        return c[cells.USED] > c[cells.END] - c[cells.END] // 4
+        return self.workspace.is_worn_out
 
     def begin(self) -> bool:
         """Prepare for a dive or a search. Return whether a dive is replayed."""
@@ -102,6 +100,8 @@ class Machine:
             return None
         finally:
             self._charge_work()
+            if workspace.lacks_memory:
+                self.on_shortage()
         if workspace.c[cells.HAS_IDLE_REQUEST]:
             self.system.has_idle_request = True
         stopped = workspace.c[cells.STOPPED]

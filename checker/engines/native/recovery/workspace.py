@@ -28,8 +28,14 @@ from .kernels import dives, effects, moves, network, pool, questions, searches, 
 KNOWN_CELLS, SEEN_CELLS = 2**24, 2**26
 """The sizes of the pools. Pages that are never touched use no memory."""
 
-LEAST_CELLS = 2**20
-"""The same under the tightest memory limit."""
+KEPT_POINT_CELLS = 2**22
+"""The size of the second pool from which it is emptied between two calls."""
+
+LEAST_CELLS = 2 * KEPT_POINT_CELLS
+"""The size of a pool if memory is short. Until it fills up, every search does the same work as in a large one."""
+
+SPARE_FACTOR = 4
+"""The multiple of a larger pool that the address space must have room for. Other workspaces and searches follow."""
 
 _KERNELS = [
     kernel
@@ -70,8 +76,19 @@ def _kernel_source() -> tuple[str, dict[str, int]]:
     return source_of(*_KERNELS), collect_globals(*_KERNELS).constants
 
 
+def _can_reserve(size: int) -> bool:
+    try:
+        Region(size, dense=False).close()
+    except OSError:
+        return False
+    return True
+
+
 class Workspace:
-    """The two pools, and calls of the kernels on them. `c` has the cells of the first. Raises: `OSError`."""
+    """The two pools, and calls of the kernels on them. `c` has the cells of the first.
+
+    Raises: `OSError` if even the smallest pools are refused.
+    """
 
     def __init__(self, compiled: CompiledSteps, memory: int | None, answer: Callback) -> None:
         self._compiled, self._answer = compiled, answer
@@ -91,10 +108,25 @@ class Workspace:
         c[cells.CALLBACK] = ctypes.cast(self._callback, ctypes.c_void_p).value or 0
 
     def _new_pool(self, size: int) -> Region:
+        while size > LEAST_CELLS and not _can_reserve(SPARE_FACTOR * size):
+            size = max(LEAST_CELLS, size // 2)
         region = Region(size + cells.MARGIN, dense=False)
         region.cells[cells.END] = size
         self._kernels[pool.clear_pool](region.address)
         return region
+
+    @property
+    def is_worn_out(self) -> bool:
+        """Whether the first pool is so full that a new workspace has to take over."""
+        return self.c[cells.USED] > self.c[cells.END] - self.c[cells.END] // 4
+
+    @property
+    def lacks_memory(self) -> bool:
+        """Whether a pool has filled up that is smaller than it would be with more memory."""
+        seen = self.seen.cells
+        if seen[cells.END] < SEEN_CELLS and seen[cells.USED] > seen[cells.END]:
+            return True
+        return self.c[cells.END] < KNOWN_CELLS and self.is_worn_out
 
     @property
     def work(self) -> int:
