@@ -101,8 +101,8 @@ class Stage:
 
     def _recover(self, runner):
         return SimpleNamespace(
-            note_safety=lambda cost: None,
-            plan_completion=lambda log: None,
+            plan_after_safety=lambda log, safety: None,
+            plan_until_deadline=lambda log: None,
             schedule=nothing,
             result=lambda log, follows_violation: self._recovered(runner.goal),
             find_shorter=lambda _: None,

@@ -15,7 +15,7 @@ from quorate.checker.pipeline.proving import goal as proof_goal
 from quorate.checker.pipeline.proving import search as proof_search
 from quorate.checker.strategies import exhaustive, perform, problem
 from quorate.checker.strategies.auto_bounds import driver
-from quorate.checker.strategies.recovery import schedule
+from quorate.checker.strategies.recovery import runs, schedule
 from quorate.checker.strategies.vacuity import probes
 
 from ...programs import compile_once
@@ -66,6 +66,8 @@ def brief_goal_checks():
         patch.setattr(goal_check, "plan_enumeration", plan_on_reference)
         for name, seconds in GOAL_SECONDS.items():
             patch.setattr(schedule, name, seconds)
+        patch.setattr(schedule, "spare_for_recovery", lambda spent: 0.0)
+        patch.setattr(runs, "LEAST_STEPS", 0)
         yield
 
 
