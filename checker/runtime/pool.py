@@ -11,6 +11,7 @@ from multiprocessing.connection import Pipe, wait
 from typing import Any, Generic, Self, TypeVar
 
 from .pulse import Pulse
+from .resources import is_address_space_limited
 from .serialisation import serialise
 from .supervisor import ForkedWorker, WorkerLost
 
@@ -94,7 +95,8 @@ class ReusableWorker(ForkedWorker[Any]):
         def work() -> Iterator[Any]:
             self.pulse.adopt()
             yield from perform(*job)
-            while is_reusable():
+            # What the last job has reserved may still count against a limit on the address space.
+            while is_reusable() and not is_address_space_limited():
                 yield _Idle()
                 yield from perform(*jobs.recv())
 

@@ -40,6 +40,11 @@ def available_memory() -> int:
     return max(1, int(MEMORY_SHARE * min([_host_memory(), *map(_memory_left, _cgroups("memory"))])))
 
 
+def is_address_space_limited() -> bool:
+    """Return whether even memory that is reserved and never touched counts against a limit."""
+    return resource.getrlimit(resource.RLIMIT_AS)[0] != resource.RLIM_INFINITY
+
+
 def memory_used() -> int:
     """Return the resident memory of this process in bytes, or its peak if the current value is unavailable."""
     with suppress(OSError), open(f"{PROC}/self/statm", "rb", buffering=0) as statm:

@@ -11,7 +11,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 
 from ....core import LimitExceeded
-from ....runtime.resources import available_memory, memory_used
+from ....runtime.resources import available_memory, is_address_space_limited, memory_used
 from ....runtime.stop import Stop
 
 CELL = 8
@@ -72,6 +72,15 @@ class Region:
         self._map.close()
 
 
+def can_reserve(size: int) -> bool:
+    """Return whether the address space has room for so many cells."""
+    try:
+        Region(size, dense=False).close()
+    except OSError:
+        return False
+    return True
+
+
 class RegionAllocator:
     """Region allocator with a limit in bytes and accounting by purpose.
 
@@ -127,7 +136,8 @@ class RegionAllocator:
             while size:
                 with suppress(OSError):
                     region = Region(size + slack, dense=sparse is None)
-                    if size < most:  # the system does not overcommit, so leave half for other allocations
+                    # If reserved pages count too, leave half for other allocations.
+                    if size < most or (is_address_space_limited() and not can_reserve(size + slack)):
                         region.close()
                         region = Region(max(1, size // 2) + slack, dense=sparse is None)
                     self._open[region.address] = region

@@ -14,7 +14,7 @@ from .....models.language.records import is_signed
 from .....models.semantics import Envelope, System
 from ....codegen.interfaces.packed_steps import AFTER_CRASH
 from ....codegen.interfaces.table_steps import AFTER_DISK_FAULT, routes_of
-from ....core import Options, Statistics, Symmetry
+from ....core import LimitExceeded, Options, Statistics, Stop, StopReason, Symmetry
 from ....core.reduction.dead_messages import MAX_SILENT_DELIVERIES, LocalStateLimit, Sampling
 from ....core.reduction.local_moves import forgeable_messages, possible_liars
 from ....runtime.meter import LOCAL_STEP_SECONDS, charge
@@ -151,6 +151,13 @@ class _Analysis:
 
     def _call(self, kernel: str, *arguments: int) -> None:
         self._caller.call(kernel, self._graphs.address, self._worker.address, *arguments)
+        self._check_room()
+
+    def _check_room(self) -> None:
+        """Raise `LimitExceeded` if an arena is full for lack of memory. The model is not to blame for that."""
+        arenas = self._arena.cells, self._graphs.cells
+        if any(arena[cells.STOP] == cells.FULL and arena[cells.CAPACITY] < _CAPACITY for arena in arenas):
+            raise LimitExceeded(Stop("memory ran out", StopReason.MEMORY))
 
     def begin(self, poll: Callable[[], None]) -> None:
         """Do nothing: events must not be handled in the main thread, where a signal could get lost in them."""
@@ -175,6 +182,7 @@ class _Analysis:
 
     def _add_letter(self, code: int) -> None:
         self._caller.call("add_letter", self._worker.address, code)
+        self._check_room()
         if self._arena.cells[cells.STOP]:
             raise self._limit()
 
