@@ -62,7 +62,7 @@ def measure(protocol: Protocol, is_done: Callable[[Rate], bool], *, is_native: b
     (search,) = checker.list_first_searches()
     if isinstance(search, SwitchingSearch) and search.machine is None:  # asking for it compiles it
         raise SystemExit(f"the recovery of {program.name} has no machine code")
-    detector, seconds = StuckDetector(checker, lambda _: False, Patience(math.inf)), 0.0
+    detector, seconds = StuckDetector(checker, lambda _, offered: False, Patience(math.inf)), 0.0
 
     def is_stuck(state: StoredState) -> bool:
         nonlocal seconds

@@ -80,7 +80,8 @@ def gauges(folder, resets=True, goal=ANY_IS_LOW, network="MessageSet()"):
 
 
 @pytest.fixture
-def short_budget(monkeypatch):
+def short_budget(monkeypatch, no_walks):
+    keep_only(monkeypatch, lambda run: False)
     monkeypatch.setattr(schedule, "RECOVERY_INITIAL_SECONDS", 0.6)
     monkeypatch.setattr(schedule, "WALKS", ())
     monkeypatch.setattr(schedule.RecoverySchedule, "_list_raises", lambda _: ())
@@ -139,10 +140,9 @@ SAFETY = """
 """
 
 
-@pytest.mark.usefixtures("short_budget", "no_walks")
+@pytest.mark.usefixtures("short_budget")
 @pytest.mark.parametrize(("seconds", "is_complete"), [(60.0, True), (0.01, False)])
 def test_the_states_of_safety_are_completed_if_their_cost_allows_it(seconds, is_complete, tmp_path, monkeypatch):
-    keep_only(monkeypatch, lambda run: False)
     monkeypatch.setattr(schedule, "RECOVERY_INITIAL_SECONDS", 0.15)
     monkeypatch.setattr(schedule, "COMPLETION_SECONDS", seconds)
     source = SOURCE.format(resets=True, goal=ANY_IS_LOW, network="MessageSet()") + SAFETY

@@ -9,12 +9,14 @@ import pytest
 from quorate.checker import check, check_for
 from quorate.checker.codegen.dialect.errors import is_out_of_memory, missing_llvm_error
 from quorate.checker.core import LimitExceeded, Stop, StopReason
+from quorate.checker.core.results.report import stopped_result
 from quorate.checker.core.runs import Search, Walks
+from quorate.checker.engines.native.base.memory import RegionAllocator
 from quorate.checker.engines.native.recovery import cells, workspace
 from quorate.checker.engines.native.tables import listing
 from quorate.checker.pipeline import goal_check
 from quorate.checker.runtime.deadline import Deadline
-from quorate.checker.strategies import exhaustive
+from quorate.checker.strategies import exhaustive, network_levels, perform
 from quorate.checker.strategies.auto_bounds import budget, extended_budget, initial
 from quorate.checker.strategies.recovery import runs, schedule
 from quorate.models.language import ModelError
@@ -181,13 +183,14 @@ def refuse_pools_above(monkeypatch, most):
         return region(size, **options)
 
     monkeypatch.setattr(workspace, "Region", reserve)
+    monkeypatch.setattr(workspace, "can_reserve", lambda size: size <= workspace.SPARE_FACTOR * most)
 
 
 @pytest.mark.usefixtures("only_required")
 def test_smaller_pools_cover_the_same(tmp_path, monkeypatch):
     model = sharing(tmp_path)
     usual = check_for(model)
-    refuse_pools_above(monkeypatch, workspace.LEAST_CELLS)
+    refuse_pools_above(monkeypatch, workspace.LIMITED_CELLS)
     result = check_for(model)
     assert (result.verdict, result.recovery) == ("holds", usual.recovery)
 
@@ -225,12 +228,35 @@ def test_a_lack_of_memory_at_higher_bounds_is_no_pass(kind, tmp_path, monkeypatc
     assert_lacks_memory(check_for(sharing(tmp_path)))
 
 
+def test_an_analysis_that_lacks_memory_is_no_pass(tmp_path, monkeypatch):
+    reserve = RegionAllocator.reserve
+
+    def reserve_little(self, purpose, slack=0, sparse=None):
+        return reserve(self, purpose, slack, 1 if purpose == "s" else sparse)
+
+    monkeypatch.setattr(RegionAllocator, "reserve", reserve_little)
+    assert_lacks_memory(check_for(sharing(tmp_path, more=INVARIANT), recovery=False))
+
+
 def test_a_listing_that_lacks_memory_is_no_pass(tmp_path, monkeypatch):
     def run_out(self):
         raise LimitExceeded(NO_MEMORY)
 
     monkeypatch.setattr(listing.Listing, "_sweep", run_out)
     assert_lacks_memory(check_for(sharing(tmp_path)))
+
+
+@pytest.mark.parametrize("module", [perform, network_levels])
+def test_an_unbounded_attempt_that_lacks_memory_is_no_pass(module, tmp_path, monkeypatch):
+    def run_out(compiled, *_, **__):
+        return stopped_result(compiled.problem.system.protocol, NO_MEMORY, 0.0)
+
+    monkeypatch.setattr(module, "check_unbounded", run_out)
+    model = sharing(tmp_path, size=2, more="    network = Fifo(capacity=1)\n" + INVARIANT)
+    if module is perform:
+        assert_lacks_memory(check_for(model, recovery=False))
+    else:
+        assert_lacks_memory(check(model, exactly=True, any_messages=True))
 
 
 def test_a_compiler_that_lacks_memory_withdraws_only_a_pass_whose_work_is_limited(tmp_path, monkeypatch):

@@ -131,6 +131,7 @@ def test_stuck_mutant_is_safe_and_gets_stuck(name):
 def test_bundled_protocol_recovers(bundled, monkeypatch):
     monkeypatch.setattr(schedule, "RECOVERY_INITIAL_SECONDS", 2.5)
     monkeypatch.setattr(schedule, "RECOVERY_RAISING_SECONDS", 0)
+    monkeypatch.setattr(schedule, "spare_for_recovery", lambda spent: 0.0)
     monkeypatch.setattr(schedule, "WALKS", ())
     result = check_for(bundled.model(), properties=[goal.name for goal in recovery_goals(bundled.model)])
     assert result, result

@@ -21,7 +21,7 @@ from ....codegen.lower.recovery import lower_recovery, recovery_layout
 from ....codegen.reuse import lowered
 from ....codegen.tiering import load_code
 from ....core import Options
-from ..base.memory import CELL, Region
+from ..base.memory import CELL, Region, can_reserve
 from . import cells
 from .kernels import dives, effects, moves, network, pool, questions, searches, symmetry
 
@@ -31,8 +31,9 @@ KNOWN_CELLS, SEEN_CELLS = 2**24, 2**26
 KEPT_POINT_CELLS = 2**22
 """The size of the second pool from which it is emptied between two calls."""
 
-LEAST_CELLS = 2 * KEPT_POINT_CELLS
-"""The size of a pool if memory is short. Until it fills up, every search does the same work as in a large one."""
+LIMITED_CELLS = 2 * KEPT_POINT_CELLS
+LEAST_CELLS = 2**20
+"""The size of a pool under the tightest memory limit, and the least if the address space is short."""
 
 SPARE_FACTOR = 4
 """The multiple of a larger pool that the address space must have room for. Other workspaces and searches follow."""
@@ -76,14 +77,6 @@ def _kernel_source() -> tuple[str, dict[str, int]]:
     return source_of(*_KERNELS), collect_globals(*_KERNELS).constants
 
 
-def _can_reserve(size: int) -> bool:
-    try:
-        Region(size, dense=False).close()
-    except OSError:
-        return False
-    return True
-
-
 class Workspace:
     """The two pools, and calls of the kernels on them. `c` has the cells of the first.
 
@@ -96,7 +89,7 @@ class Workspace:
         for kernel in _EXPORTS:
             count = len(inspect.signature(kernel).parameters)
             self._kernels[kernel] = compiled.kernels.function(kernel.__name__, count)
-        share = SEEN_CELLS if memory is None else max(LEAST_CELLS, memory // CELL // 8)
+        share = SEEN_CELLS if memory is None else max(LIMITED_CELLS, memory // CELL // 8)
         self.known = self._new_pool(min(KNOWN_CELLS, share))
         self.seen = self._new_pool(min(SEEN_CELLS, share))
         self.scratch = Region(compiled.code.scratch + 1)
@@ -108,7 +101,7 @@ class Workspace:
         c[cells.CALLBACK] = ctypes.cast(self._callback, ctypes.c_void_p).value or 0
 
     def _new_pool(self, size: int) -> Region:
-        while size > LEAST_CELLS and not _can_reserve(SPARE_FACTOR * size):
+        while size > LEAST_CELLS and not can_reserve(SPARE_FACTOR * size):
             size = max(LEAST_CELLS, size // 2)
         region = Region(size + cells.MARGIN, dense=False)
         region.cells[cells.END] = size
@@ -122,9 +115,10 @@ class Workspace:
 
     @property
     def lacks_memory(self) -> bool:
-        """Whether a pool has filled up that is smaller than it would be with more memory."""
+        """Whether a pool is too full, and would not be with more memory. Until then, its size changes no search."""
         seen = self.seen.cells
-        if seen[cells.END] < SEEN_CELLS and seen[cells.USED] > seen[cells.END]:
+        is_emptied_early = seen[cells.END] // 2 < seen[cells.USED] <= KEPT_POINT_CELLS
+        if seen[cells.END] < SEEN_CELLS and (is_emptied_early or seen[cells.USED] > seen[cells.END]):
             return True
         return self.c[cells.END] < KNOWN_CELLS and self.is_worn_out
 
