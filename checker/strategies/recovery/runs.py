@@ -53,7 +53,7 @@ SETUP_SECONDS = 0.1
 LEAST_SECONDS = 0.2
 """The work that an optional run does however little of the user's time is left."""
 
-LEAST_STEPS = 2_000
+LEAST_STEPS = 1_000
 LEAST_STEPS_FACTOR = 4
 """The steps that walks take even beyond their allowance, and the multiple of it at which they end anyway.
 

@@ -116,6 +116,10 @@ class RecoverySchedule:
                 required.append(replace(run, allowance=LARGER_SHARE * WALK_SECONDS / min(2, self._goals)))
             else:
                 others.append(run)
+        if self._goals > 1 and len(required) > len(REQUIRED_ROWS):
+            # The larger rows repeat the first in all but size, so it gives them half of its work, and may get it back.
+            others.insert(0, required[0])
+            required[0] = replace(required[0], allowance=LARGER_SHARE * required[0].allowance)
         return required, others
 
     def _plan_row(self, row: WalkRow, *, grows: bool) -> Walks:

@@ -39,6 +39,9 @@ POINTS_PER_DIVE, MAX_DIVES = 100, 200
 FIRST_REPLAYS, REPLAY_GROWTH = 4, 1.5
 """The first dives are all replayed, and later ones at growing intervals."""
 
+MANY_REPLAYS, LATE_REPLAY_GROWTH = 64, 4
+"""The replays after which the intervals grow faster. A state has one for each set of processes that may stay down."""
+
 
 class Machine:
     """The searches of one recovery system. A method that cannot answer returns None, and leaves it to the reference.
@@ -58,7 +61,7 @@ class Machine:
         self._permutations = Permutations(system.system, asymmetric, workspace, self.encoding)
         self._reads = [list(self._encode_reads(owner)) for owner in range(len(self.encoding.layouts))]
         self._notes = workspace.scratch.cells[compiled.code.notes :]
-        self._dives = self._next_replay = self._charged = 0
+        self._dives = self._replays = self._next_replay = self._charged = 0
         self.on_replay: Callable[[Point], None] = lambda start: None
         """Called with the start of each dive that is replayed."""
         self.on_fallback: Callable[[str], None] = lambda reason: None
@@ -84,7 +87,8 @@ class Machine:
         self._dives += 1
         is_replayed = self._dives > self._next_replay
         if is_replayed and self._dives >= FIRST_REPLAYS:
-            self._next_replay = int(REPLAY_GROWTH * self._dives)
+            growth = REPLAY_GROWTH if self._replays < MANY_REPLAYS else LATE_REPLAY_GROWTH
+            self._next_replay = int(growth * self._dives)
         self.workspace.c[cells.IS_REPLAYED] = is_replayed
         return is_replayed
 
@@ -194,6 +198,7 @@ class Machine:
             self._crosscheck.compare_step(point, first, second, third, hears_requests=not self._notes[note.IGNORED])
         elif request == cells.CHECK_DIVE:
             charge(SECONDS_PER_REPLAY)
+            self._replays += 1
             start = self.encoding.read_point(point)
             self.on_replay(start)
             self._crosscheck.replay_dive(start)
