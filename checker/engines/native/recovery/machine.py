@@ -20,7 +20,7 @@ from .kernels import dives, searches
 from .moves import Moves
 from .permutations import Permutations
 from .tables import describe_system
-from .workspace import CompiledSteps, Workspace
+from .workspace import KEPT_POINT_CELLS, CompiledSteps, Workspace
 
 SECONDS_PER_WORK = 4e-9
 SECONDS_PER_REQUEST = 50e-6
@@ -36,11 +36,11 @@ SECONDS_PER_POINT, MAX_SEARCH_SECONDS = 200e-6, 4.0
 POINTS_PER_DIVE, MAX_DIVES = 100, 200
 """A complete search also dives again, once for so many points of its budget. It may not get as deep as a dive."""
 
-KEPT_POINT_CELLS = 2**22
-"""The size of the second pool from which it is emptied between two calls."""
-
 FIRST_REPLAYS, REPLAY_GROWTH = 4, 1.5
 """The first dives are all replayed, and later ones at growing intervals."""
+
+MANY_REPLAYS, LATE_REPLAY_GROWTH = 64, 4
+"""The replays after which the intervals grow faster. A state has one for each set of processes that may stay down."""
 
 
 class Machine:
@@ -61,11 +61,13 @@ class Machine:
         self._permutations = Permutations(system.system, asymmetric, workspace, self.encoding)
         self._reads = [list(self._encode_reads(owner)) for owner in range(len(self.encoding.layouts))]
         self._notes = workspace.scratch.cells[compiled.code.notes :]
-        self._dives = self._next_replay = self._charged = 0
+        self._dives = self._replays = self._next_replay = self._charged = 0
         self.on_replay: Callable[[Point], None] = lambda start: None
         """Called with the start of each dive that is replayed."""
         self.on_fallback: Callable[[str], None] = lambda reason: None
         """Called with the reason whenever a method has no answer, unless the model has an error."""
+        self.on_shortage: Callable[[], None] = lambda: None
+        """Called whenever the tables are full only for lack of memory."""
 
     def _encode_reads(self, owner: int) -> list[int]:
         fields = self.encoding.layouts[owner].fields.values()
@@ -75,8 +77,7 @@ class Machine:
     @property
     def is_worn_out(self) -> bool:
         """Whether the first pool is so full that a new machine has to take over."""
-        c = self.workspace.c
-        return c[cells.USED] > c[cells.END] - c[cells.END] // 4
+        return self.workspace.is_worn_out
 
     def begin(self) -> bool:
         """Prepare for a dive or a search. Return whether a dive is replayed."""
@@ -86,7 +87,8 @@ class Machine:
         self._dives += 1
         is_replayed = self._dives > self._next_replay
         if is_replayed and self._dives >= FIRST_REPLAYS:
-            self._next_replay = int(REPLAY_GROWTH * self._dives)
+            growth = REPLAY_GROWTH if self._replays < MANY_REPLAYS else LATE_REPLAY_GROWTH
+            self._next_replay = int(growth * self._dives)
         self.workspace.c[cells.IS_REPLAYED] = is_replayed
         return is_replayed
 
@@ -102,6 +104,8 @@ class Machine:
             return None
         finally:
             self._charge_work()
+            if workspace.lacks_memory:
+                self.on_shortage()
         if workspace.c[cells.HAS_IDLE_REQUEST]:
             self.system.has_idle_request = True
         stopped = workspace.c[cells.STOPPED]
@@ -194,6 +198,7 @@ class Machine:
             self._crosscheck.compare_step(point, first, second, third, hears_requests=not self._notes[note.IGNORED])
         elif request == cells.CHECK_DIVE:
             charge(SECONDS_PER_REPLAY)
+            self._replays += 1
             start = self.encoding.read_point(point)
             self.on_replay(start)
             self._crosscheck.replay_dive(start)

@@ -21,15 +21,22 @@ from ....codegen.lower.recovery import lower_recovery, recovery_layout
 from ....codegen.reuse import lowered
 from ....codegen.tiering import load_code
 from ....core import Options
-from ..base.memory import CELL, Region
+from ..base.memory import CELL, Region, can_reserve
 from . import cells
 from .kernels import dives, effects, moves, network, pool, questions, searches, symmetry
 
 KNOWN_CELLS, SEEN_CELLS = 2**24, 2**26
 """The sizes of the pools. Pages that are never touched use no memory."""
 
+KEPT_POINT_CELLS = 2**22
+"""The size of the second pool from which it is emptied between two calls."""
+
+LIMITED_CELLS = 2 * KEPT_POINT_CELLS
 LEAST_CELLS = 2**20
-"""The same under the tightest memory limit."""
+"""The size of a pool under the tightest memory limit, and the least if the address space is short."""
+
+SPARE_FACTOR = 4
+"""The multiple of a larger pool that the address space must have room for. Other workspaces and searches follow."""
 
 _KERNELS = [
     kernel
@@ -71,7 +78,10 @@ def _kernel_source() -> tuple[str, dict[str, int]]:
 
 
 class Workspace:
-    """The two pools, and calls of the kernels on them. `c` has the cells of the first. Raises: `OSError`."""
+    """The two pools, and calls of the kernels on them. `c` has the cells of the first.
+
+    Raises: `OSError` if even the smallest pools are refused.
+    """
 
     def __init__(self, compiled: CompiledSteps, memory: int | None, answer: Callback) -> None:
         self._compiled, self._answer = compiled, answer
@@ -79,7 +89,7 @@ class Workspace:
         for kernel in _EXPORTS:
             count = len(inspect.signature(kernel).parameters)
             self._kernels[kernel] = compiled.kernels.function(kernel.__name__, count)
-        share = SEEN_CELLS if memory is None else max(LEAST_CELLS, memory // CELL // 8)
+        share = SEEN_CELLS if memory is None else max(LIMITED_CELLS, memory // CELL // 8)
         self.known = self._new_pool(min(KNOWN_CELLS, share))
         self.seen = self._new_pool(min(SEEN_CELLS, share))
         self.scratch = Region(compiled.code.scratch + 1)
@@ -91,10 +101,26 @@ class Workspace:
         c[cells.CALLBACK] = ctypes.cast(self._callback, ctypes.c_void_p).value or 0
 
     def _new_pool(self, size: int) -> Region:
+        while size > LEAST_CELLS and not can_reserve(SPARE_FACTOR * size):
+            size = max(LEAST_CELLS, size // 2)
         region = Region(size + cells.MARGIN, dense=False)
         region.cells[cells.END] = size
         self._kernels[pool.clear_pool](region.address)
         return region
+
+    @property
+    def is_worn_out(self) -> bool:
+        """Whether the first pool is so full that a new workspace has to take over."""
+        return self.c[cells.USED] > self.c[cells.END] - self.c[cells.END] // 4
+
+    @property
+    def lacks_memory(self) -> bool:
+        """Whether a pool is too full, and would not be with more memory. Until then, its size changes no search."""
+        seen = self.seen.cells
+        is_emptied_early = seen[cells.END] // 2 < seen[cells.USED] <= KEPT_POINT_CELLS
+        if seen[cells.END] < SEEN_CELLS and (is_emptied_early or seen[cells.USED] > seen[cells.END]):
+            return True
+        return self.c[cells.END] < KNOWN_CELLS and self.is_worn_out
 
     @property
     def work(self) -> int:
