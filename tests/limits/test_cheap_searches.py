@@ -28,10 +28,25 @@ def test_a_number_is_doubled_beyond_a_thousand(build):
     assert check_for(build(SENDER)()).violation.length == 1000
 
 
-def test_the_length_of_a_list_is_not(build):
-    history = "    @action", '    log: Annotated[list[bool], AtMost("packets")] = shared([])\n\n    @action'
-    result = check_for(build(SENDER, history, ("self.count += 1", "self.count += 1; self.log.append(True)"))())
-    assert (result.verdict, result.parameters) == ("holds", {"packets": 32})
+@pytest.mark.parametrize(
+    ("field", "update"),
+    [
+        ('log: Annotated[list[bool], AtMost("packets")] = shared([])', "self.log.append(True)"),
+        ('seen: set[Annotated[int, Range(0, "packets")]] = shared(set())', "self.seen.add(self.count)"),
+    ],
+    ids=["list", "set"],
+)
+def test_so_is_the_size_of_a_collection(field, update, build):
+    edits = ("    @action", f"    {field}\n\n    @action"), ("self.count += 1", f"{update}; self.count += 1")
+    assert check_for(build(SENDER, *edits, ("% 1000", "% 256"))()).violation.length == 256
+
+
+def test_a_state_that_grows_too_large_ends_the_doubling(build):
+    count = 'Annotated[int, Range(0, "packets")]'
+    field = f'table: Annotated[list[tuple[{count}, {count}]], AtMost("packets")] = shared([])'
+    table = "    @action", f"    {field}\n\n    @action"
+    result = check_for(build(SENDER, table, ("self.count += 1", "self.count += 1; self.table.append((0, 0))"))())
+    assert (result.verdict, result.parameters, result.warnings) == ("holds", {"packets": 256}, ())
 
 
 JOBS = """

@@ -86,8 +86,10 @@ def test_asymmetric_model_falls_back_to_bounded_messages(monkeypatch: pytest.Mon
     assert result.bounded == "renaming listeners changes what a state can do"
 
 
-def test_memory_exhaustion_falls_back_to_bounded_messages(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_memory_exhaustion_falls_back_to_bounded_messages_only_after_the_usual_work(monkeypatch) -> None:
     intercept(monkeypatch, lambda run, do: Outcome(run, stop=NO_MEMORY) if getattr(run, "any_messages", 0) else do())
+    assert check_for(Hearing.with_network(Bag(capacity=1))(), 600.0).verdict is Verdict.INCONCLUSIVE
+    monkeypatch.setattr("quorate.checker.strategies.auto_bounds.extended_budget.MAX_UNBOUNDED_STATES", 0)
     result = check_for(Hearing.with_network(Bag(capacity=1))(), 600.0)
     assert (result.verdict, result.any_messages) == (Verdict.HOLDS, False)
     assert result.coverage is not None

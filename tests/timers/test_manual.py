@@ -15,7 +15,7 @@ pytestmark = pytest.mark.usefixtures("unchanging")
 
 CACHE, LATE = FILES["cache.py"], FILES["late.py"]
 BUG = "cache.py", "--with", "late.py"
-SMALL = "-p", "caches=1", "--engine", "reference"
+SMALL = "-p", "caches=1", "--exactly", "--engine", "reference"
 
 
 @pytest.fixture(autouse=True)

@@ -11,7 +11,7 @@ from ..support.commands import quorate
 
 SESSIONS = FILES["sessions.py"]
 START = "self.sessions[sender] = Timer(10)"
-FAST = "--engine", "reference"
+FAST = "--exactly", "--engine", "reference"
 
 
 @pytest.fixture(autouse=True)
@@ -87,9 +87,9 @@ LEMMAS = """
 
 
 def test_a_lemma_compares_an_entry():
-    assert check(SESSIONS + LEMMAS, "--exactly", *FAST)[0] == 0
+    assert check(SESSIONS + LEMMAS, *FAST)[0] == 0
     wrong = edited(LEMMAS, "s.sessions[c.id], c.session", "c.session, s.sessions[c.id]")
-    assert check(SESSIONS + wrong, "--exactly", *FAST, "--property", "server_outlasts")[0] == 1
+    assert check(SESSIONS + wrong, *FAST, "--property", "server_outlasts")[0] == 1
 
 
 @pytest.mark.slow
@@ -115,8 +115,8 @@ class Client"""
 
 
 def test_each_entry_expires_in_the_end_unless_it_is_started_again():
-    assert check(SESSIONS + ENDS, "--exactly", *FAST)[0] == 0
-    status, output = check(edited(SESSIONS, "\n\nclass Client", RENEWS) + ENDS, "--exactly", *FAST)
+    assert check(SESSIONS + ENDS, *FAST)[0] == 0
+    status, output = check(edited(SESSIONS, "\n\nclass Client", RENEWS) + ENDS, *FAST)
     assert status == 1
     assert "Timer(10) -> another Timer(10)" in output
 
@@ -135,7 +135,7 @@ def test_a_trace_names_the_action_that_an_expiry_enabled_in_vain():
     source = edited(SESSIONS, "\n\nclass Sessions", LATE)
     source = edited(source, "    connected: Timer", "    serves: bool = volatile(False)\n    connected: Timer")
     source = edited(source, "self.has_asked = True", "self.has_asked = self.serves = True")
-    status, output = check(edited(source, "c.session is None or", "not c.serves or"), "--exactly", *FAST)
+    status, output = check(edited(source, "c.session is None or", "not c.serves or"), *FAST)
     assert status == 1
     assert output.count("enables give_up(), which is never taken") == 1
     assert "enables" not in check(SESSIONS, "-p", "grace=5", *FAST)[1]

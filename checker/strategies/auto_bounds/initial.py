@@ -12,6 +12,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from ....models.language import MessageSet
+from ...core import StopReason
 from ...core.run_kinds import FallbackCause, Purpose, SearchKind, SearchNetwork
 from ...core.runs import Outcome, Search
 from ..bounds.facts import Bounds
@@ -42,6 +43,12 @@ def _knows_unbounded(query: SearchQuery) -> bool:
     return query.known is not None and query.known.network_level == "repeating"
 
 
+def _has_done_usual_work(outcome: Outcome) -> bool:
+    """Return whether a search with a share of ample time got as far as one that a default check gives up."""
+    states = outcome.result.distinct_states if outcome.result is not None else 0
+    return outcome.unfinished.reason is StopReason.TIME or states >= extended_budget.MAX_UNBOUNDED_STATES
+
+
 def _search_networks(query: SearchQuery, bounds: Bounds, *, is_timed: bool) -> Series:
     network = query.program.network
     is_unbounded = query.any_messages and has_messages(query.program)
@@ -65,8 +72,8 @@ def _search_networks(query: SearchQuery, bounds: Bounds, *, is_timed: bool) -> S
             return False
         if outcome.is_out_of_work and _knows_unbounded(query):
             return False
-        if outcome.unfinished and not is_timed:  # a lack of time or memory must not weaken the default check
-            return False
+        if outcome.unfinished and not (is_timed and _has_done_usual_work(outcome)):
+            return False  # a lack of time or memory must not weaken the default check
         if outcome.fallback or is_timed:
             return True
         return not isinstance(network, MessageSet)  # it has no bound to fall back on

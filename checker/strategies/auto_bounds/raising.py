@@ -23,7 +23,7 @@ from ..bounds.frontier import find_frontier
 from .budget import SECONDS_PER_STATE, Part, Series, share_budget
 from .required import count_nodes
 from .series import GROWTH, Known, on_network_of, search
-from .templates import lower_until_cheap
+from .templates import count_words, is_costly, lower_until_cheap
 
 MAIN_SECONDS = 2.0
 CHEAP_SECONDS = 0.75
@@ -37,10 +37,11 @@ TINY_SEARCH = 5_000
 """The generated states up to which a bound that only prunes is doubled. A step of one would be mostly compilation."""
 
 MAX_DOUBLED = 32
-"""The highest range. Beyond it, layouts cost uncounted time."""
+"""The highest range in a series of several bounds. Beyond it, their layouts cost uncounted time."""
 
-MAX_NUMBER = 1024
-"""The highest value of a bound that limits only integer fields. Raising one adds just a few bits to a state."""
+MAX_ALONE = 1024
+MAX_WORDS_ALONE = 128
+"""The highest value to which one range is doubled alone, and the largest state that this may lead to."""
 
 PATIENCE_FACTOR = 4
 LEAST_PATIENCE = 0.25
@@ -75,11 +76,11 @@ def search_by_cost(bounds: Bounds, initial: Outcome, earlier: Sequence[Outcome])
     if largest is not initial:
         yield from raise_bounds(bounds, largest, CHEAP_SECONDS, known, others)
     # These come last, so that a high number takes no work from the other bounds.
-    numbers = [name for name in others if name in bounds.only_numbers]
-    yield from share_budget([Part(1, _double_number(bounds, name, known)) for name in numbers])
+    ranges = [name for name in pruning if bounds.roles[name] is ParameterRole.BOUND]
+    yield from share_budget([Part(1, _double_alone(bounds, name, known)) for name in ranges])
 
 
-def _double_number(bounds: Bounds, name: str, known: Sequence[Outcome]) -> Series:
+def _double_alone(bounds: Bounds, name: str, known: Sequence[Outcome]) -> Series:
     """Go on doubling a range that has reached `MAX_DOUBLED`, while the searches stay tiny.
 
     It starts from the largest such search, which may have a crash, and then from the smallest, which gets furthest.
@@ -89,11 +90,11 @@ def _double_number(bounds: Bounds, name: str, known: Sequence[Outcome]) -> Serie
     for start in [*starts[:1], *starts[1:][-1:]]:
         last = start
         seconds = CHEAP_SECONDS
-        while _is_tiny(last) and seconds > 0 and last.run.parameters[name] < MAX_NUMBER:
+        while _is_tiny(last) and seconds > 0 and last.run.parameters[name] < MAX_ALONE:
             assert last.result is not None
             current = bounds.of_search(last.result)
             is_flat = name not in last.result.cut  # a guard may wait for a far higher value
-            parameters = adjust.raise_to(bounds, current, {name: MAX_NUMBER if is_flat else 2 * current[name]})
+            parameters = _raise_while_small(bounds, current, name, MAX_ALONE if is_flat else 2 * current[name])
             if parameters[name] <= current[name]:
                 break
             limit = int(2 * seconds / SECONDS_PER_STATE)
@@ -101,8 +102,18 @@ def _double_number(bounds: Bounds, name: str, known: Sequence[Outcome]) -> Serie
             run = replace(run, kind=SearchKind.SIDE, limit=limit, bounded_limit=limit, patience=LEAST_PATIENCE)
             last = yield from search(on_network_of(last, run), Known([], bounds.only_pruning))
             seconds -= last.cost.seconds + max(SETUP_SECONDS, SECONDS_PER_NODE * count_nodes(bounds.program))
-        if last.is_exhaustive and last.run.parameters[name] >= MAX_NUMBER:
+        if last.is_exhaustive and last.run.parameters[name] >= MAX_ALONE:
             return
+
+
+def _raise_while_small(bounds: Bounds, current: Parameters, name: str, wanted: int) -> Parameters:
+    """Return the bounds with one raised to the `wanted` value, or to half of it and so on, for cheap machine code."""
+    while wanted > current[name]:
+        parameters = adjust.raise_to(bounds, current, {name: wanted})
+        if not is_costly(bounds, parameters) and (count_words(bounds, parameters) or math.inf) <= MAX_WORDS_ALONE:
+            return parameters
+        wanted //= 2
+    return current
 
 
 def _is_tiny(outcome: Outcome) -> bool:

@@ -235,14 +235,19 @@ def shorten_until_small(bounds: Bounds, parameters: Parameters, most_words: floa
         parameters = adjust.update(bounds, parameters, lengths)
         if not lengths:
             break
-        try:
-            system = System(type(bounds.protocol)(**parameters))
-            words = Packing(StateLayout(system, bounds.program, SLOTS)).words
-        except ModelError:
-            continue
-        if words <= most_words or length <= 2:
+        words = count_words(bounds, parameters)
+        if words is not None and (words <= most_words or length <= 2):
             break
     return parameters
+
+
+def count_words(bounds: Bounds, parameters: Parameters) -> int | None:
+    """Return the size of a state in the native engine, or None if that has no layout for these bounds."""
+    try:
+        system = System(type(bounds.protocol)(**parameters))
+        return Packing(StateLayout(system, bounds.program, SLOTS)).words
+    except ModelError:
+        return None
 
 
 def _count_choices(bounds: Bounds, parameters: Parameters) -> int:

@@ -36,7 +36,6 @@ from ...ir.roles import (
     time_constants,
     voter_groups,
 )
-from ...ir.type_bounds import bounds_of, names_in_bounds, state_types, walk_types
 from .byzantine_sizes import Resilience, find_resilience
 from .indirect import list_indirect_bounds
 
@@ -270,20 +269,6 @@ class Bounds:
     def only_pruning(self) -> frozenset[str]:
         """The parameters of which a higher value has every behaviour, and every violation, of a lower one."""
         return self.uses.only_pruning(deadlock=self.deadlock)
-
-    @cached_property
-    def only_numbers(self) -> frozenset[str]:
-        """The bounds that only prune numbers in fields. They size no collection, message or choice of a step."""
-        program = self.program
-        sizes: list[ir.Bound | None] = []
-        for type_ in state_types(program):
-            if isinstance(type_, ir.SeqT):
-                sizes.append(type_.most)
-            elif isinstance(type_, ir.SetT | ir.MapT):
-                members = type_.item if isinstance(type_, ir.SetT) else type_.key
-                sizes += [end for part in walk_types([members]) for end in bounds_of(part)]
-        sizing = source_parameters(program.cls, names_in_bounds(sizes)) | names_in_bounds(sizes)
-        return self.only_pruning - sizing - self.uses.used_as([Use.ARGUMENT, Use.MESSAGE, Use.CAPACITY, Use.FAULTS])
 
     @cached_property
     def raisable_for_constraints(self) -> tuple[str, ...]:
