@@ -33,6 +33,7 @@ from quorate.models.language import (
     lemma,
     receive,
     require,
+    search_bound,
     shared,
 )
 
@@ -43,7 +44,7 @@ Small = Annotated[int, Range(0, 3)]
 
 
 class Counter(Protocol):
-    top: int = 8
+    top: int = search_bound(8)
     count: Count = shared(0)
 
     @action
