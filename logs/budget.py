@@ -18,6 +18,9 @@ from ..models.language import Map
 from ..models.language.tracing import TraceFunction, Tracing
 from ..models.semantics.domains import SparseMap
 
+FREE_STATES = 1000
+"""Number of states at the start of a log in which everything is evaluated."""
+
 FREE_SIZE = 64
 """Size of the largest collection that costs nothing."""
 
@@ -58,7 +61,7 @@ class Budget:
     def allows(self, account: object) -> bool:
         """Return whether an account may use large collections."""
         credit = INITIAL_CREDIT + CREDIT_PER_STATE * self.states
-        return self._spent[account] <= credit or self.unlimited or self.suspended
+        return self._spent[account] <= credit or self.states <= FREE_STATES or self.unlimited or self.suspended
 
     def run(self, account: object, function: Callable[[], Any]) -> Any:
         """Return the result of an account's function. Count its lines if that is due."""

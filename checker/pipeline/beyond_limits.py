@@ -61,6 +61,9 @@ LEAST_STATES = 500_000
 _LOST_WORK = Code.SKIPPED_BOUNDS, Code.UNFINISHED_SEARCH, Code.ENGINE_FALLBACK
 """The warnings of the repetition that a pass takes over."""
 
+_NO_COUNT = StopReason.TIME, StopReason.MEMORY, StopReason.DEPTH, StopReason.WORKER_LOST
+"""The ends of a search that the user or the machine causes. With more of either, it might have found a violation."""
+
 ASSERTION = "assertion"
 """The name of the assertions as a property. No search can leave them out."""
 
@@ -99,6 +102,7 @@ class _Repetition:
         self._is_interrupted = log.result.interrupted
         self._capacities = {NETWORK, *names_in_bounds([getattr(type(protocol).network, "capacity", None)])}
         """The bounds on the messages in flight, which no constraint can count."""
+        self._shortfall: Doubt | None = None
         self._blamed = set[str]()
         self._keys = frozenset[str]()
         """The parameters beyond which the keys of maps have room too."""
@@ -138,6 +142,8 @@ class _Repetition:
         if self._is_interrupted:
             doubt = Doubt(f"{INTERRUPTED} before the pruned steps were checked", stop=StopReason.INTERRUPTED)
             result = restate(replace(result, interrupted=True), [doubt], self._request.expected)
+        elif self._shortfall and not (result.doubts or self._list_news(result)):
+            result = restate(result, [self._shortfall], self._request.expected)
         return replace(self._log, result=result)
 
     def _repeat(self, names: set[str], candidates: Collection[str]) -> None:
@@ -305,6 +311,8 @@ class _Repetition:
             log = self._check(roomy, request)
         self._seconds += log.result.elapsed_seconds
         self._is_interrupted = log.result.interrupted
+        if log.result.doubts and log.result.stop_reason in _NO_COUNT:
+            self._shortfall = Doubt(f"in the check of the pruned steps, {log.result.reason}", log.result.stop_reason)
         return log
 
     def _plan_safety(self, near: SearchResult) -> CheckRequest:

@@ -12,18 +12,13 @@ import time
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 
-from ...models.language import Protocol
 from ...models.language.diagnostics import Code, Diagnostic
-from ...models.language.recovery import recovery_goals
 from ..core import INTERRUPTED, Doubt, LimitExceeded, Limits, SearchResult, Stop, StopReason, Verdict, decide
 from ..core.results.claims import lead_with
 from ..core.watchdog import enforce_time_limit
-from ..strategies.bounds.facts import Bounds
-from ..strategies.unbounded_network import has_messages
 from .phases import CheckLog, FirstSearches, PhaseResult
-from .plan import choose_network, in_memory
-from .recovery import is_checked_by_default
-from .request import BoundsMode, CheckRequest, NetworkMode
+from .plan import in_memory
+from .request import BoundsMode, CheckRequest
 
 _FOR_ALL_BOUNDS = (
     Code.UNTAKEN_STEP,
@@ -42,7 +37,7 @@ _FOR_ALL_BOUNDS = (
 Check = Callable[[CheckRequest, FirstSearches], CheckLog]
 
 
-def continue_check(protocol: Protocol, request: CheckRequest, first: CheckLog, check: Check) -> CheckLog:
+def continue_check(request: CheckRequest, first: CheckLog, check: Check) -> CheckLog:
     """Return the log of the `first` check and the default one together. Raises: as `check`."""
     if not _is_finished(first.result, request.expected):
         return first
@@ -51,8 +46,6 @@ def continue_check(protocol: Protocol, request: CheckRequest, first: CheckLog, c
     try:
         # The default check does its usual work. With the limit in its request, it would use all that time.
         with enforce_time_limit(Limits(seconds=request.time_limit, since=request.since)):
-            if not _covers_more(protocol, default, first):
-                return first
             rest = check(default, _list_passes(first))
     except LimitExceeded as reached:
         log = _cut_short(first, reached.stop, request.expected)
@@ -77,18 +70,6 @@ def _request_default(first: CheckRequest) -> CheckRequest:
     return replace(
         request, bounds=BoundsMode.AUTOMATIC, network=None, is_first=False, preset=False, explicit=first.pinned
     )
-
-
-def _covers_more(protocol: Protocol, default: CheckRequest, first: CheckLog) -> bool:
-    """Return whether the default check has a bound to raise, a wider network or a goal that is still unchecked."""
-    result = first.result
-    program = first.find_program(type(protocol))
-    if Bounds.of(program, protocol, grows=default.begin is None, pinned=default.pinned).raisable:
-        return True
-    is_unbounded = choose_network(protocol, default) is NetworkMode.UNBOUNDED and has_messages(program)
-    if is_unbounded and not (result.any_messages or result.bounded):
-        return True
-    return is_checked_by_default(default) and len(result.recovery) < len(recovery_goals(type(protocol)))
 
 
 def _list_passes(first: CheckLog) -> FirstSearches:
@@ -160,4 +141,6 @@ def _join_passes(first: SearchResult, rest: SearchResult, expected: str) -> Sear
         faults=rest.faults or first.faults,
         interrupted=rest.interrupted,
     )
+    if rest.doubts:
+        result = replace(result, exhaustive=rest.exhaustive, stop_reason=rest.stop_reason)
     return decide(result, rest.doubts, expected=expected)

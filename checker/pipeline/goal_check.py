@@ -148,7 +148,7 @@ class GoalCheck:
         if self._is_sampled:  # its time counts from the start of each run
             options = replace(options, limits=planned.main.limits, progress=lambda _: None)
         query = SearchQuery(program, self._protocol, (), request.without, request.symmetry, options)
-        query = replace(query, begin=TracePrefix.of(request.begin), needs_no_property=True)
+        query = replace(query, begin=TracePrefix.of(request.begin), needs_no_property=True, pinned=request.pinned)
         query = replace(query, ignored=self._phase.request.expected or "")
         schedule = plan_schedule(planned, self._ceiling(), self._phase.request, self._phase.share)
         explore = partial(explore_fixed_bounds, planned.main)

@@ -176,7 +176,7 @@ def _attempt(query: SearchQuery, run: Run, end: float) -> Outcome | Dismissal:
 
 
 def _judge(query: SearchQuery) -> FailureJudge:
-    return FailureJudge(Bounds.of(query.program, query.protocol), query.properties, query.ignored)
+    return FailureJudge(Bounds.of(query.program, query.protocol, pinned=query.pinned), query.properties, query.ignored)
 
 
 def _is_stopped_in_analysis(query: SearchQuery, run: Run, result: SearchResult) -> bool:

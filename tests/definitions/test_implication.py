@@ -196,7 +196,7 @@ def test_a_waiver_in_the_model_counts_like_an_accepted_warning(tmp_path):
     ]
 
 
-REQUEST = CheckRequest(engine="reference", exactly=True)
+REQUEST = CheckRequest(engine="reference")
 
 
 @thin(sample=3)

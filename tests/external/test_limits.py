@@ -6,7 +6,7 @@ from typing import Annotated
 
 import pytest
 
-from quorate.checker import Verdict, check, check_for, replay, simulate, with_node
+from quorate.checker import Limits, Verdict, check, check_for, replay, simulate, with_node
 from quorate.checker.strategies.external.limits import list_read_parameters
 from quorate.models.black_box.register import Register
 from quorate.models.language import (
@@ -23,6 +23,7 @@ from quorate.models.language import (
     ghost,
     history,
     invariant,
+    parameter,
     refines,
     require,
     search_bound,
@@ -109,6 +110,27 @@ class Derived(AtOnce):
     permits: int = derived("2 * half")
 
 
+class LimitedGate(Gate):
+    limit: int = parameter("permits")
+
+
+class InProcess(Gates):
+    gates: Cluster[LimitedGate] = cluster(1)
+
+    @invariant
+    def safe(self) -> bool:
+        return all(gate.held <= gate.limit for gate in self.gates)
+
+
+RULES = {"capacity": lambda model: all(gate.held <= model.permits for gate in model.gates)}
+
+
+class InTable(Gates):
+    @invariant
+    def safe(self) -> bool:
+        return all(rule(self) for rule in RULES.values())
+
+
 def gates(model, most, last=1):
     """Return a protocol whose node grants `most` requests: one permit for each, but `last` for the last."""
 
@@ -124,7 +146,7 @@ def gates(model, most, last=1):
     return with_node(model, reply)()
 
 
-@pytest.mark.parametrize("model", [AtOnce, Later, Monitored, Specified, Derived])
+@pytest.mark.parametrize("model", [AtOnce, Later, Monitored, Specified, Derived, InProcess, InTable])
 def test_a_permit_too_many_is_an_open_run(model):
     result = check(gates(model, 3), exactly=True, threads=1)
     assert open_names_of(result) == ["undeclared-limit:permits"]
@@ -179,3 +201,16 @@ def test_the_open_run_replays():
 
 def test_a_simulation_has_the_open_run_too():
     assert open_names_of(simulate(gates(Later, 3), walks=20, steps=20, threads=1)) == ["undeclared-limit:permits"]
+
+
+class Patient(Gates):
+    tries: int = search_bound(1)
+
+    @invariant
+    def is_patient(self) -> bool:
+        return all(gate.tries < 6 for gate in self.gates)
+
+
+def test_a_depth_limit_ends_no_walk_at_higher_bounds():
+    result = check(gates(Patient, 2), threads=1, limits=Limits(depth=5))
+    assert result.violation.length == 6

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.checker import check, check_for, prove
+from quorate.checker import Limits, check, check_for, prove
 from quorate.checker.frontend import compile_model
 from quorate.checker.loading.excess import with_excess
 from quorate.checker.pipeline import beyond_limits, execute
@@ -145,3 +145,11 @@ def test_a_proof_takes_a_long_step_far_from_the_start(build):
     tick = add("@action", "def tick(self) -> None:", "    require(self.clock < 600)", "    self.clock += 1")
     late = "self.parked += 1", "require(self.clock == 600)\n        self.parked += 100"
     assert prove(build(CAR_PARK, clock, tick, late)(), jobs=1).violation.name == "is_not_overfull"
+
+
+def test_a_limit_that_ends_the_check_of_the_pruned_steps_is_no_pass(build):
+    model = build(CAR_PARK)
+    within = check(build(CAR_PARK, CORRECT)(), exactly=True, engine="reference")
+    result = check(model(), exactly=True, engine="reference", limits=Limits(depth=within.depth))
+    assert (result.verdict, result.stop_reason) == ("inconclusive", "depth")
+    assert "pruned steps" in result.reason

@@ -78,6 +78,7 @@ GROW = [ADD] * 100
 
 @pytest.fixture
 def small_budget(monkeypatch):
+    monkeypatch.setattr(budget, "FREE_STATES", 0)
     monkeypatch.setattr(budget, "INITIAL_CREDIT", 300)
     monkeypatch.setattr(budget, "CREDIT_PER_STATE", 2)
 
@@ -132,6 +133,8 @@ class Nested(Expensive):
 def test_budget_counts_the_lines_that_a_property_runs(monkeypatch):
     monkeypatch.setattr(budget, "INITIAL_CREDIT", 20_000)
     monkeypatch.setattr(budget, "CREDIT_PER_STATE", 0)
+    assert validate(Nested(), GROW).verdict is Verdict.ACCEPTED
+    monkeypatch.setattr(budget, "FREE_STATES", 0)
     assert list(validate(Nested(), GROW).coverage.skipped) == ["pairs"]
 
 

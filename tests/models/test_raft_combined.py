@@ -34,7 +34,7 @@ class LeaseTransferRaft(LeaseRaft):
 @pytest.mark.slow
 @pytest.mark.parametrize("protocol", [SteadyLeaseRaft, LeaseTransferRaft])
 def test_extensions_combine_by_inheritance_and_every_step_is_taken(protocol: type[Protocol]) -> None:
-    result = check(protocol(), exactly=True)
+    result = check(protocol())
     assert result.verdict is Verdict.HOLDS
     assert not result.warnings
 

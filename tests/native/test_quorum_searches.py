@@ -33,7 +33,7 @@ MODELS = {
 @pytest.mark.parametrize("symmetry", [False, True], ids=["plain", "symmetric"])
 @pytest.mark.parametrize("name", MODELS)
 def test_engines_agree(name, symmetry):
-    result = check(MODELS[name], symmetry=symmetry, exactly=True, go_on=True, limits=Limits(depth=5))
+    result = check(MODELS[name], symmetry=symmetry, go_on=True, limits=Limits(depth=5))
     assert result.distinct_states > 20
 
 
@@ -55,7 +55,7 @@ def test_a_sharded_search_resumes_from_a_checkpoint(name, tmp_path):
 )
 def test_states_are_interned_only_if_tables_can_express_the_steps(model, states):
     with tuned() as searches:
-        check(model(), exactly=True, go_on=True, limits=Limits(depth=4))
+        check(model(), go_on=True, limits=Limits(depth=4))
     assert set(searches) == {states}
 
 

@@ -2,14 +2,17 @@
 
 import json
 import shlex
+from dataclasses import replace
+from unittest.mock import patch
 
 import pytest
 
 from quorate.checker import Limits, check, check_for
 from quorate.checker.core import LimitExceeded, Stop
+from quorate.checker.core.runs import Outcome, Walks
 from quorate.checker.loading.model import ModelSpec
 from quorate.checker.pipeline import execute
-from quorate.checker.strategies.auto_bounds import extended_budget, initial
+from quorate.checker.strategies.auto_bounds import driver, extended_budget, initial
 from quorate.testing import assert_holds
 
 from ..support.command_line import folder, quorate  # noqa: F401 (fixtures)
@@ -160,12 +163,86 @@ def test_a_pinned_number_of_crashes_is_counted(tmp_path):
     assert check(model(nodes=3, crashes=1))
 
 
-def test_a_pinned_quorum_keeps_the_size_that_it_was_chosen_for(tmp_path):
-    declared = "    crashes: int = 0\n", '    crashes: int = 0\n    quorum: int = derived("nodes // 2 + 1")\n'
-    model = load(tmp_path, ELECTION, DURABLE, declared, ("> len(self.nodes) // 2", ">= self.quorum"))
-    result = check(model(quorum=2))
+def load_with_quorum(path, rule, *edits):
+    declared = "    crashes: int = 0\n", f'    crashes: int = 0\n    quorum: int = derived("{rule}")\n'
+    return load(path, ELECTION, declared, ("> len(self.nodes) // 2", ">= self.quorum"), *edits)
+
+
+def test_a_pinned_quorum_admits_only_the_sizes_that_it_is_derived_for(tmp_path):
+    result = check(load_with_quorum(tmp_path, "nodes // 2 + 1", DURABLE)(quorum=2))
     assert result
-    assert result.coverage.reasons["nodes"] == "quorum is pinned"
+    assert max(run.parameters["nodes"] for run in result.coverage.runs) == 3
+    assert check(load_with_quorum(tmp_path, "(nodes + 1) // 2", DURABLE)(quorum=2)).parameters["nodes"] == 4
+    assert check(load_with_quorum(tmp_path, "nodes - crashes")(quorum=2)).parameters["crashes"] == 1
+
+
+CHAIN = """\
+from __future__ import annotations
+from quorate.models.language import *
+
+@message
+class Vote:
+    block: bool
+
+class Validator(Process):
+    f: int = parameter("f")
+    has_voted: bool = durable(False)
+    committed: bool | None = durable(None)
+
+    @action
+    def vote(self, block: bool) -> None:
+        require(not self.has_voted)
+        self.has_voted = True
+        self.broadcast(Vote(block), to=Validator)
+
+    @action
+    def commit(self, block: bool) -> None:
+        require(self.committed is None and len(heard(self, Vote(block))) >= len(self.peers) + 1 - self.f)
+        self.committed = block
+
+class Chain(Protocol):
+    validators: Cluster[Validator] = cluster(4)
+    f: int = 0
+    network = MessageSet()
+    faults = (Byzantine(at_most="f", of=Validator),)
+
+    @invariant
+    def no_fork(self) -> bool:
+        return len({v.committed for v in self.validators if not is_faulty(v)} - {None}) <= 1
+
+    @fits
+    def tolerates(self) -> bool:
+        return len(self.validators) > 3 * self.f
+"""
+
+TRUSTING = "+ 1 - self.f", "+ 1 - 2 * self.f"
+
+
+def test_pinning_a_byzantine_cluster_or_its_faulty_members_leaves_the_other_free(tmp_path):
+    assert check(load(tmp_path, CHAIN, TRUSTING)(validators=4)).violation.takes == {"f": 1}
+    small_quorum = load(tmp_path, CHAIN, ("len(self.peers) + 1 - self.f", "2 * self.f + 1"))
+    assert check(small_quorum(f=1)).violation.takes == {"validators": 5, "f": 1}
+    correct = check(load(tmp_path, CHAIN)(validators=4))
+    assert (bool(correct), correct.warnings) == (True, ())
+    assert {(run.parameters["validators"], run.parameters["f"]) for run in correct.coverage.runs} == {(4, 0), (4, 1)}
+
+
+def test_a_comparison_raises_the_bounds_that_it_takes_from_the_base(quorate, tmp_path):  # noqa: F811 (a fixture)
+    base = write(tmp_path, CHAIN).rename(tmp_path / "base.py")
+    assert quorate("compare", base, write(tmp_path, CHAIN, TRUSTING)).exit_code == 1
+
+
+@pytest.mark.usefixtures("given_bounds")
+def test_a_check_with_nothing_to_raise_still_names_what_is_pinned(tmp_path):
+    assert check(load(tmp_path)(nodes=2, crashes=0)).untried_faults == ("crashes=0 (pinned)",)
+
+
+@pytest.mark.usefixtures("given_bounds")
+def test_a_limit_in_the_default_check_leaves_the_result_unfinished(quorate, tmp_path):  # noqa: F811 (a fixture)
+    command = "check", write(tmp_path, COUNTER), "-p", "top=2", "--engine", "reference"
+    late = Outcome(Walks({"top": 2, "width": 1}, "walks"), stop=Stop.at_time(5))
+    with patch.object(driver.AutomaticCheck, "perform", lambda self, run, end: [replace(late, run=run)]):
+        assert [quorate(*command, *flag).exit_code for flag in ([], ["--allow-inconclusive"])] == [3, 0]
 
 
 @pytest.mark.usefixtures("a_few_bounds")

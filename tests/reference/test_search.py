@@ -204,7 +204,7 @@ def test_a_violation_within_a_limit_counts() -> None:
 
 
 def test_an_action_that_was_never_taken_is_a_warning(snapshot) -> None:
-    assert check(Counter(), properties=["counts"], exactly=True).warnings == snapshot
+    assert check(Counter(), properties=["counts"]).warnings == snapshot
 
 
 def test_vacuous_property_is_inconclusive_while_another_holds() -> None:

@@ -3,6 +3,7 @@
 import json
 import shlex
 import shutil
+import time
 from pathlib import Path
 from unittest.mock import Mock
 
@@ -14,6 +15,7 @@ from quorate.checker.cli import main
 from quorate.checker.codegen.lower.errors import NotNative
 from quorate.checker.core import SelfCheckFailed
 from quorate.checker.engines.native.cycles import linking, state_graph
+from quorate.checker.runtime.deadline import Deadline
 from quorate.checker.strategies.temporal import raising as temporal_bounds
 from quorate.models.language import ModelError
 from quorate.testing import assert_holds
@@ -277,3 +279,20 @@ def test_a_parameter_may_still_be_called_fairness(folder):
     Path("model.py").write_text(HEAD.format(process="", protocol="fairness: int = 2"))
     outcome = quorate("check model.py --engine reference -p fairness=3 --format json")
     assert json.loads(outcome.stdout)["parameters"]["fairness"] == 3
+
+
+def test_a_budget_that_is_over_leaves_out_no_search_of_the_default_check(monkeypatch):
+    whole = check_for(toys.Blinkers(), properties=["lights_up"])
+    has_searched = []
+    perform = temporal_bounds.TemporalSearch._perform
+
+    def note_search(self, run, end):
+        yield from perform(self, run, end)
+        has_searched.append(run)
+
+    budget = Deadline.after(100, clock=lambda: time.monotonic() + 1000 * len(has_searched))
+    monkeypatch.setattr(temporal_bounds.TemporalSearch, "_perform", note_search)
+    monkeypatch.setattr("quorate.checker.pipeline.temporal.temporal_budget", lambda *_: budget)
+    timed = check_for(toys.Blinkers(), 100, properties=["lights_up"])
+    assert (timed.verdict, timed.temporal.parameters) == ("holds", whole.temporal.parameters)
+    assert len(has_searched) > 3

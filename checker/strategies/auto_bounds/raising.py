@@ -39,6 +39,9 @@ TINY_SEARCH = 5_000
 MAX_DOUBLED = 32
 """The highest range in a series of several bounds. Beyond it, their layouts cost uncounted time."""
 
+SMALL_SEARCH = 50_000
+"""The generated states up to which one range is doubled alone."""
+
 MAX_ALONE = 1024
 MAX_WORDS_ALONE = 128
 """The highest value to which one range is doubled alone, and the largest state that this may lead to."""
@@ -81,16 +84,16 @@ def search_by_cost(bounds: Bounds, initial: Outcome, earlier: Sequence[Outcome])
 
 
 def _double_alone(bounds: Bounds, name: str, known: Sequence[Outcome]) -> Series:
-    """Go on doubling a range that has reached `MAX_DOUBLED`, while the searches stay tiny.
+    """Go on doubling a range that has reached `MAX_DOUBLED`, while the searches stay small.
 
     It starts from the largest such search, which may have a crash, and then from the smallest, which gets furthest.
     """
-    starts = [outcome for outcome in known if _is_tiny(outcome) and outcome.run.parameters[name] >= MAX_DOUBLED]
+    starts = [outcome for outcome in known if _is_small(outcome) and outcome.run.parameters[name] >= MAX_DOUBLED]
     starts.sort(key=lambda outcome: -outcome.cost.seconds)
     for start in [*starts[:1], *starts[1:][-1:]]:
         last = start
         seconds = CHEAP_SECONDS
-        while _is_tiny(last) and seconds > 0 and last.run.parameters[name] < MAX_ALONE:
+        while _is_small(last) and seconds > 0 and last.run.parameters[name] < MAX_ALONE:
             assert last.result is not None
             current = bounds.of_search(last.result)
             is_flat = name not in last.result.cut  # a guard may wait for a far higher value
@@ -116,8 +119,8 @@ def _raise_while_small(bounds: Bounds, current: Parameters, name: str, wanted: i
     return current
 
 
-def _is_tiny(outcome: Outcome) -> bool:
-    return outcome.result is not None and outcome.is_exhaustive and outcome.result.generated_states < TINY_SEARCH
+def _is_small(outcome: Outcome) -> bool:
+    return outcome.result is not None and outcome.is_exhaustive and outcome.result.generated_states < SMALL_SEARCH
 
 
 def raise_bounds(

@@ -14,7 +14,7 @@ from random import Random
 
 from ....models.language import ModelError
 from ....models.language.parameter_constraints import add_tied_bounds
-from ....models.language.parameters import without_derived
+from ....models.language.parameters import source_parameters, without_derived
 from ....models.language.protocol import explicit_parameters
 from ...core import Parameters
 from ...ir.roles import (
@@ -32,12 +32,14 @@ def increase(bounds: Bounds, current: Parameters, name: str) -> Parameters:
 
 
 def _set_one(bounds: Bounds, current: Parameters, name: str, value: int) -> Parameters:
-    if name in bounds.pinned or (name in bounds.byzantine and value <= current[name]):
+    if name in bounds.byzantine and value <= current[name]:
         return current
     if name in bounds.byzantine:
         return _with_room(
             bounds, current, bounds.byzantine[name].larger(current, bounds.raisable_for_constraints), name
         )
+    if name in bounds.pinned:
+        return current
     others = {name: value}
     if bounds.roles[name] is ParameterRole.CLUSTER:
         others |= _room_for(bounds, current, max(0, value - current[name]))
@@ -87,9 +89,21 @@ def update(bounds: Bounds, current: Parameters, others: Parameters) -> Parameter
     effective = {name: others[name] for name in others if name not in bounds.ignored_by_network}
     pinned = {name: bounds.declared[name] for name in bounds.pinned}
     try:
-        return model(**{**without_derived(model, current), **effective, **pinned}).parameters
+        updated = model(**{**without_derived(model, current), **effective, **pinned}).parameters
     except ModelError:
         return current
+    return updated if all(_suits_constant(bounds, updated, name) for name in pinned) else current
+
+
+def _suits_constant(bounds: Bounds, parameters: Parameters, pinned: str) -> bool:
+    """Return whether the user's value of a derived constant is meant for these parameters too.
+
+    A quorum of two is for three nodes. Four get it only if the model's own rule gives that value.
+    """
+    model = type(bounds.protocol)
+    if bounds.roles.get(pinned) is not ParameterRole.RULE or pinned not in without_derived(model, parameters):
+        return True
+    return all(parameters[name] == bounds.declared[name] for name in source_parameters(model, [pinned]))
 
 
 def _set_all(bounds: Bounds, value_of: Callable[[str], int]) -> Parameters:

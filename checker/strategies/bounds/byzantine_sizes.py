@@ -47,6 +47,8 @@ class Resilience(NamedTuple):
     """Whether a `@fits` constraint relates the two."""
     limits_faulty: bool
     """Whether the constraints limit the number of faulty members, and do not merely tie the cluster to a bound."""
+    pinned: frozenset[str] = frozenset()
+    """The parameters that keep their values. If the cluster is one, only its number of faulty members can rise."""
 
     def larger(self, current: Parameters, raisable: Collection[str]) -> Parameters:
         """Return `current` with one more faulty process and the cluster that it needs, or unchanged if invalid.
@@ -61,11 +63,18 @@ class Resilience(NamedTuple):
         sizes = [size + (size - 1) // faulty if faulty > 0 else size]
         if self.is_declared:
             sizes += range(size + 1, size + MAX_GROWTH + 1)
+        if self.cluster in self.pinned and (self.is_declared or self._suits(faulty + 1, size)):
+            sizes = [size]
         for new_size in sizes:
             candidate = self._with(current, {self.cluster: new_size, self.budget: current[self.budget] + 1}, raisable)
             if candidate and self.faulty(candidate) > faulty:
                 return candidate
         return current
+
+    def _suits(self, faulty: int, size: int) -> bool:
+        """Return whether a cluster has room for so many faulty members, in the proportion of the model's defaults."""
+        usual = self.model().parameters
+        return self.faulty(usual) > 0 and size > faulty * ((usual[self.cluster] - 1) // self.faulty(usual))
 
     def _grow_by_size(self, current: Parameters, raisable: Collection[str]) -> Parameters:
         """Return the size with one more faulty process, and as many processes beyond the least as `current` has."""
@@ -85,7 +94,7 @@ class Resilience(NamedTuple):
     def list_between(self, current: Parameters, raisable: Collection[str]) -> list[int]:
         """Return the larger sizes that the model allows, short of the one that has one more faulty process."""
         size = current[self.cluster]
-        end = self.larger(current, raisable)[self.cluster]
+        end = self._replace(pinned=frozenset()).larger(current, raisable)[self.cluster]
         if self.is_declared:  # one more correct process is worth a try even if a faulty one needs no room
             end = max(end, size + 2)
         padded = {between: self._with(current, {self.cluster: between}, raisable) for between in range(size + 1, end)}
@@ -109,13 +118,15 @@ class Resilience(NamedTuple):
     def _with(self, current: Parameters, changes: Parameters, raisable: Collection[str]) -> Parameters | None:
         tied = add_tied_bounds(self.model, current, changes, raisable)
         try:
-            return self.model(**{**without_derived(self.model, current), **tied}).parameters
+            changed = self.model(**{**without_derived(self.model, current), **tied}).parameters
         except ModelError:
             return None
+        kept = self.pinned & {self.cluster, *source_parameters(self.model, names_in(self.at_most))}
+        return changed if all(changed[name] == current[name] for name in kept) else None
 
 
 def find_resilience(
-    program: ir.Program, protocol: Protocol, roles: Mapping[str, ParameterRole]
+    program: ir.Program, protocol: Protocol, roles: Mapping[str, ParameterRole], pinned: frozenset[str]
 ) -> dict[str, Resilience | None]:
     """Return how each cluster that has Byzantine members or determines their number can grow. None means not at all."""
     model = type(protocol)
@@ -126,14 +137,21 @@ def find_resilience(
         targets = [c.name for c in program.clusters if any(issubclass(cls, fault.of) for cls in c.process.classes)]
         # Growth must not add faulty processes to a cluster that keeps its size.
         is_shared = sum(not own.isdisjoint(source) for source in sources) > 1
-        growth = None if is_shared or len(targets) != 1 else _growth(program, protocol, roles, targets[0], fault)
+        growth = (
+            None if is_shared or len(targets) != 1 else _growth(program, protocol, roles, targets[0], fault, pinned)
+        )
         for name in (*targets, *sorted(own.intersection(model._clusters).difference(targets))):
             found[name] = growth if name in targets and name not in found else None
     return found
 
 
 def _growth(
-    program: ir.Program, protocol: Protocol, roles: Mapping[str, ParameterRole], cluster: str, fault: Byzantine
+    program: ir.Program,
+    protocol: Protocol,
+    roles: Mapping[str, ParameterRole],
+    cluster: str,
+    fault: Byzantine,
+    pinned: frozenset[str],
 ) -> Resilience | None:
     model = type(protocol)
     given = protocol.parameters
@@ -141,14 +159,14 @@ def _growth(
     names = source_parameters(model, names_in(fault.at_most))
     counts = names.difference(model._clusters)
     is_limited = any(limit.parameter == cluster and limit.most is not None for limit in program.limits)
-    if is_limited or explicit_parameters(protocol) & {*counts, *names_in(fault.at_most)}:
+    if is_limited or (explicit_parameters(protocol) - pinned) & {*counts, *names_in(fault.at_most)}:
         return None
     related = dependent_parameters(model, counts) if counts else names
     sizes = dependent_parameters(model, [cluster])
     in_each_fits = [_parameters_in(program, (name,)) for name in program.rules]
     is_declared = any(related & related_sizes and sizes & related_sizes for related_sizes in in_each_fits)
     limits_faulty = is_declared and not _may_all_be_faulty(protocol, cluster, fault)
-    resilience = Resilience(model, cluster, str(fault.at_most), None, is_declared, limits_faulty)
+    resilience = Resilience(model, cluster, str(fault.at_most), None, is_declared, limits_faulty, pinned)
     budgets = counts & own
     if not budgets:
         return resilience if cluster in names and roles[cluster] is ParameterRole.CLUSTER else None

@@ -104,7 +104,7 @@ class Bounds:
         voters = (name for name in majorities if roles.get(name) is ParameterRole.SYMBOLS or name in numbered)
         plain_roles = {name: roles[name] for name in voters}
         roles |= dict.fromkeys(plain_roles, ParameterRole.CLUSTER)
-        found = find_resilience(program, protocol, roles)
+        found = find_resilience(program, protocol, roles, pinned)
         byzantine = {name: resilience for name, resilience in found.items() if resilience}
         roles |= dict.fromkeys(found, ParameterRole.RULE) | dict.fromkeys(byzantine, ParameterRole.CLUSTER)
         rounds = round_bound(program, [name for name, role in roles.items() if role is ParameterRole.BOUND])
@@ -113,11 +113,6 @@ class Bounds:
         reasons = explain_fixed(program, indirect)
         reasons |= {name: FIXED_BY_FAULTS for name in found if name not in byzantine}
         reasons |= dict.fromkeys(pinned, "pinned")
-        # The user has chosen a value such as a quorum for this size of the cluster, and no rule adapts it any more.
-        for name in sorted(name for name in pinned if roles.get(name) is ParameterRole.RULE):
-            tied = source_parameters(type(protocol), [name]) - pinned
-            reasons |= dict.fromkeys(tied, f"{name} is pinned")
-            pinned |= tied
         bounds = cls(
             program,
             protocol,
@@ -297,7 +292,8 @@ class Bounds:
 
     def names_with_role(self, role: ParameterRole) -> tuple[str, ...]:
         """Return the parameters with a role, except those that are pinned, follow another or the network ignores."""
-        ignored = (*self.ignored_by_network, *self.followers, *self.pinned)
+        # The number of Byzantine members rises through their cluster, even if that keeps its size.
+        ignored = (*self.ignored_by_network, *self.followers, *self.pinned.difference(self.byzantine))
         return tuple(name for name, actual in self.roles.items() if actual is role and name not in ignored)
 
     def can_be_raised(self, name: str, cut: Collection[str]) -> bool:

@@ -313,7 +313,8 @@ class _Check:
 
     def _walk_length(self, usual: int) -> int:
         simulation = self._query.walks
-        return int(min(simulation.steps if simulation else usual, (self._limits.depth or math.inf) - 1))
+        depth = None if self._query.finishes_search else self._limits.depth  # it then limits that search alone
+        return int(min(simulation.steps if simulation else usual, (depth or math.inf) - 1))
 
     def _straight_series(self) -> Iterator[Walks]:
         query = self._query

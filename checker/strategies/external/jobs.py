@@ -141,7 +141,7 @@ class Search:
         for number, (name, protocol) in enumerate(self.larger.items(), job + 1):
             has_room = first.is_done and first.statistics.distinct < self.optional_states
             if has_room and (name in first.statistics.cut or name in faults):
-                limits = replace(self.limits, states=self.optional_states)
+                limits = replace(self.limits, states=self.optional_states, depth=None)
                 yield from self._explore(protocol, Status(number, True, protocol.parameters), limits)
 
     def _explore(self, protocol: Protocol, status: Status, limits: Limits) -> Iterator[Report]:

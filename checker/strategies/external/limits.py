@@ -11,11 +11,14 @@ A needless doubt costs a second check, and a missing one hides bugs. So every me
 
 from __future__ import annotations
 
+import dis
 from collections.abc import Iterator
 from contextlib import suppress
+from functools import partial
 from types import FunctionType, ModuleType
 
 from ....models.language import Protocol
+from ....models.language.fields import ParameterDescriptor
 from ....models.language.limits import declared_bounds, declared_limits
 from ....models.language.origins import is_bundled
 from ....models.language.parameters import dependent_parameters, source_parameters
@@ -23,8 +26,10 @@ from ....models.language.protocol import cluster_classes
 from ....models.language.refinement import refinements_of
 from ....models.language.sources import function_of, nested_code
 
-_READ_ANY = frozenset({"domain", "parameters"})
-"""The members through which code may read a parameter without its name."""
+_IMPORT = "import"
+
+_READ_ANY = frozenset({"domain", "parameters", _IMPORT})
+"""The members through which code may read a parameter without its name, and code that is loaded only later."""
 
 
 def list_read_parameters(model: type[Protocol]) -> frozenset[str]:
@@ -50,9 +55,16 @@ def _list_fields(process: type) -> set[str]:
 
 def _list_mentions(value: object, seen: set[object]) -> Iterator[str]:
     """Yield the names and strings in the user's code of a class, a function or a list of them, and in its helpers."""
-    if isinstance(value, tuple | list):
+    if isinstance(value, tuple | list | set | frozenset):
         for item in value:
             yield from _list_mentions(item, seen)
+    elif isinstance(value, dict) and id(value) not in seen:
+        seen.add(id(value))
+        yield from _list_mentions(list(value.values()), seen)
+    elif isinstance(value, ParameterDescriptor):
+        yield value.name
+    elif isinstance(value, partial):
+        yield from _list_mentions(value.func, seen)
     elif isinstance(value, type):
         for base in value.__mro__:
             if base not in seen and not is_bundled(base):
@@ -76,6 +88,8 @@ def _list_mentions_in_function(function: FunctionType, seen: set[object]) -> Ite
     codes = list(nested_code(function.__code__))
     names = {name for code in codes for name in code.co_names}
     yield from names
+    if any(step.opname == "IMPORT_NAME" for code in codes for step in dis.get_instructions(code)):
+        yield _IMPORT
     yield from (constant for code in codes for constant in code.co_consts if isinstance(constant, str))
     for name in names:
         helper = function.__globals__.get(name)

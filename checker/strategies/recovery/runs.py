@@ -134,7 +134,12 @@ class GoalRunner:
 
     @property
     def _judge(self) -> FailureJudge:
-        return FailureJudge(Bounds.of(self.query.program, self.query.protocol), (), self.query.ignored, self.goal)
+        return FailureJudge(
+            Bounds.of(self.query.program, self.query.protocol, pinned=self.query.pinned),
+            (),
+            self.query.ignored,
+            self.goal,
+        )
 
     def _after_error(self, run: Search | Walks, error: ModelError) -> Outcome:
         if not isinstance(error, ModelFailed):  # no run has failed, and the bounds are just not claimed

@@ -40,7 +40,7 @@ TemporalCheck = Callable[[Parameters, Sequence[str], Limits], SearchResult]
 
 
 class TemporalSearch:
-    """A check at the given bounds, with each raised once, and then raised further within a `budget` or the default."""
+    """A check at the given bounds, with each raised once, and then raised further, the longer with a `budget`."""
 
     def __init__(
         self,
@@ -62,6 +62,8 @@ class TemporalSearch:
         self._best: SearchResult | None = None
         self._adopted: list[SearchResult] = []
         self._tried_faults: set[str] = set()
+        self._too_large: set[str] = set()
+        """The bounds whose first raise did not finish."""
 
     def run(self, overtime: Deadline) -> SearchResult:
         """Return the first violation, or else the result at the highest bounds that decided the properties.
@@ -111,11 +113,15 @@ class TemporalSearch:
         self._best = first.result
         if first.result is not None and first.is_exhaustive:
             highest = yield from self._raise(first.result, ())
+            series = [(highest, list[str]())]
             for name in self._bounds.computed:
                 if highest.parameters[name] != given[name]:
-                    yield from self._raise(first.result, [name])
+                    series.append(((yield from self._raise(first.result, [name])), [name]))
             for name in self._list_untried_faults(highest):
                 yield from self._try_fault(name)
+            # The user's time only adds to the default work, since it may end at any run.
+            for last, kept in series if self._budget else ():
+                yield from self._raise(last, kept, is_timed=True)
 
     def _list_untried_faults(self, result: SearchResult) -> list[str]:
         names = find_frontier(self._bounds, result).next
@@ -134,20 +140,20 @@ class TemporalSearch:
             if outcome.result.exhaustive and outcome.result.verdict is Verdict.HOLDS:
                 self._tried_faults.add(name)
 
-    def _raise(self, last: SearchResult, kept: Collection[str]) -> Schedule:
+    def _raise(self, last: SearchResult, kept: Collection[str], *, is_timed: bool = False) -> Schedule:
         """Raise each bound in turn except those `kept`, and return the highest exhaustive result."""
         bounds = self._bounds
-        dropped = set(kept)
+        dropped = {*kept, *(self._too_large if is_timed else ())}
         raised = set[str]()
-        states = LATER_STATES if self._budget is None else math.inf
+        states = math.inf if is_timed else LATER_STATES
         while names := [name for name in find_frontier(bounds, last).next if name not in dropped]:
             for name in names:
                 if not self._open_names or (name in raised and states <= 0):
                     return last
-                if name not in raised:
-                    limit = FIRST_ROUND_STATES
-                elif self._budget:
+                if is_timed:
                     limit = 0  # the user's time limits it
+                elif name not in raised:
+                    limit = FIRST_ROUND_STATES
                 else:
                     limit = int(states)
                 run = Search(
@@ -159,11 +165,13 @@ class TemporalSearch:
                     self._consider(result, may_be_main=not kept)
                     if name in raised:  # the first round has its own limit
                         states -= max(result.distinct_states, LEAST_CHARGE)
-                raised.add(name)
                 if result is not None and result.exhaustive and result.parameters != last.parameters:
                     last = result
                 else:
                     dropped.add(name)
+                    if name not in raised:
+                        self._too_large.add(name)
+                raised.add(name)
         return last
 
     @property

@@ -108,7 +108,7 @@ def _is_as_strong(key: str, before: Any, now: Any) -> bool:
         return True
     if key in ("properties", "prove"):
         return isinstance(before, tuple) and isinstance(now, tuple) and set(now) >= set(before)
-    return key == "time" and bool(now and now >= (before or 0))
+    return key == "time" and bool(before and now and now >= before)
 
 
 def _rename(value: Any, renamed: Mapping[str, str]) -> Any:

@@ -11,7 +11,7 @@ from pathlib import Path
 from ....models.language import ModelError, Protocol
 from ....models.language.external import is_external, reject_external
 from ....models.language.parameters import format_parameter_value, parameter_type, without_derived
-from ....models.language.protocol import cluster_classes, try_parameters
+from ....models.language.protocol import cluster_classes, explicit_parameters, try_parameters, with_explicit
 from ....models.language.recovery import recovery_functions
 from ....models.language.sources import nested_code
 from ....models.semantics.retransmissions import takes_retransmissions, with_retransmissions
@@ -69,6 +69,7 @@ def align_versions(base: Version, candidate: Version) -> tuple[Version, Version]
 
     Raises: `ModelError` if neither is possible.
     """
+    explicit = explicit_parameters(base.protocol) | explicit_parameters(candidate.protocol)
     with candidate.imported.activate():
         design = list_design_parameters(type(candidate.protocol))
         protocol = try_parameters(candidate.protocol, _list_common(base.protocol, candidate.protocol, design))
@@ -76,6 +77,9 @@ def align_versions(base: Version, candidate: Version) -> tuple[Version, Version]
         with base.imported.activate():
             common = _list_common(candidate.protocol, base.protocol, set())
             base, protocol = replace(base, protocol=base.protocol.with_parameters(**common)), candidate.protocol
+    # A check would keep a value that counts as the user's, or raise it less.
+    base = replace(base, protocol=with_explicit(base.protocol, explicit & base.protocol.parameters.keys()))
+    protocol = with_explicit(protocol, explicit & protocol.parameters.keys())
     return _with_equal_retransmissions(base, replace(candidate, protocol=protocol))
 
 
@@ -139,6 +143,7 @@ class Versions:
         second = instantiate_model(
             candidate.model, {name: same[name] for name in same if name not in constants} | added
         )
+        second = with_explicit(second, given.keys() & second.parameters.keys())
         ignored = tuple(name for name in changed if name not in constants)
         return _with_equal_retransmissions(Version(self.base, first, own), Version(str(self), second, others, ignored))
 

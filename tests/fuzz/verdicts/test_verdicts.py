@@ -80,7 +80,7 @@ def test_no_option_loses_a_bug_of_the_default_check(models, tmp_path):
 
 
 def test_an_option_that_ends_the_automatic_bounds_is_noticed(monkeypatch, tmp_path):
-    monkeypatch.setattr(execute, "continue_check", lambda protocol, request, first, check: first)
+    monkeypatch.setattr(execute, "continue_check", lambda request, first, check: first)
     spare = COUNTER.replace("top: int = 1", "top: int = 1\n    width: int = 1")
     assert kinds(spare, "options", tmp_path) == ["wrong pass with options"]
 
