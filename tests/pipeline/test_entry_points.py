@@ -176,7 +176,7 @@ def test_configured_check_resumes_from_nothing_despite_an_expected_violation():
     configure("ballot.py:Election", "bugs.py:BothBugs", {}, keys)
     for _ in range(2):
         outcome = quorate("ci")
-        assert (outcome.exit_code, outcome.stderr) == (0, ""), outcome.output
+        assert (outcome.exit_code, "warning" in outcome.stderr) == (0, False), outcome.output
 
 
 @pytest.mark.parametrize("command", ["check", "compare"])

@@ -132,7 +132,7 @@ def test_a_budget_that_cuts_the_walks_short_does_not_excuse_an_untaken_action(wi
     intercept(monkeypatch, lambda run, do: do() if getattr(run, "is_initial", False) else Outcome(run, stop=late))
     result = check_for(Clock.with_process(NeverRests)(), 5.0)
     assert (result.verdict, "required searches" in result.reason) == ("inconclusive", True)
-    assert any("tickers.rest" in doubt.reason for doubt in result.doubts)
+    assert result.actions["tickers.rest"] == 0
 
 
 class Stalled(Protocol):

@@ -58,9 +58,8 @@ def _list_mentions(value: object, seen: set[object]) -> Iterator[str]:
     if isinstance(value, tuple | list | set | frozenset):
         for item in value:
             yield from _list_mentions(item, seen)
-    elif isinstance(value, dict) and id(value) not in seen:
-        seen.add(id(value))
-        yield from _list_mentions(list(value.values()), seen)
+    elif isinstance(value, dict):
+        yield from _list_mentions([rule for rule in value.values() if isinstance(rule, FunctionType | partial)], seen)
     elif isinstance(value, ParameterDescriptor):
         yield value.name
     elif isinstance(value, partial):
