@@ -18,6 +18,9 @@ TEMPORAL_SHARE = 1 / 3
 RECOVERY_SHARE = 0.25
 """The part of an explicit budget that recovery goals get, if there are other properties."""
 
+REVIEW_SHARE = 1 / 3
+"""The part of a time limit that the goals of a model without other properties leave for the review of its steps."""
+
 USUAL_SECONDS = 30.0
 """The time that a default check of a protocol such as Raft takes on one core."""
 

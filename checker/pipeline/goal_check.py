@@ -214,4 +214,5 @@ def plan_schedule(plan: Plan, ceiling: Ceiling, request: CheckRequest, share: fl
     seconds = share_seconds(request, share)
     bounds = Bounds.of(ceiling.program, plan.protocol, pinned=request.pinned)
     goals = len(recovery_goals(type(plan.protocol)))  # so that a goal is checked alike with and without the others
-    return RecoverySchedule(bounds, ceiling, goals, request.seed, None if seconds is None else Deadline.after(seconds))
+    deadline = None if seconds is None else Deadline.after(seconds)
+    return RecoverySchedule(bounds, ceiling, goals, request.seed, deadline, renews_time=request.time_limit is None)

@@ -22,7 +22,7 @@ from ..core import SearchResult, Verdict
 from ..frontend import compile_model
 from ..ir import Program
 from ..strategies.problem import CompiledProblem
-from .budget import RECOVERY_SHARE, TEMPORAL_SHARE, without_temporal_share
+from .budget import RECOVERY_SHARE, REVIEW_SHARE, TEMPORAL_SHARE, without_temporal_share
 from .commands import NO_COMMANDS, Commands
 from .plan import Plan, SearchSettings, choose_bounds, has_safety_search, in_memory, plan_remainder, plan_searches
 from .recovery import select_goals
@@ -136,8 +136,9 @@ def list_phases(protocol: Protocol, request: CheckRequest) -> list[Phase]:
         request.is_first and not temporal and bool(select_goals(protocol, replace(states, is_first=False)))
     )
     review = _plan_review(protocol, safety, searches, follows_goals=bool(goals)) if goals or has_later_goals else None
-    has_all_time = request.time_limit is None if review else names_only_goals  # a review has to end within a limit too
-    recovery_share = 1.0 if has_all_time else RECOVERY_SHARE
+    recovery_share = 1.0 if review or names_only_goals else RECOVERY_SHARE
+    if review and request.time_limit is not None:
+        recovery_share -= REVIEW_SHARE
     has_other_phases = bool(goals or review or temporal or obstacle)
 
     if searches and request.waive and not (has_other_phases or has_safety_search(searches)):

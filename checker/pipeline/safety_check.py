@@ -50,7 +50,7 @@ def check_safety(
         if broken is None:
             raise with_earlier_violation(error) from error.__cause__
         result = as_undecided(plan.properties or (), broken, error)
-    if broken is not None:  # its budget counts from the start of the check
+    if broken is not None or phase.kind is PhaseKind.REVIEW:  # its budget counts from the start of the check
         result = replace(result, elapsed_seconds=time.monotonic() - started)
     widest = earlier[-1].result if is_second else result
     occasion = Occasion.MAIN_SEARCH if phase.search is plan.main else Occasion.FIRST_SEARCH

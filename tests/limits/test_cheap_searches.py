@@ -41,12 +41,20 @@ def test_so_is_the_size_of_a_collection(field, update, build):
     assert check_for(build(SENDER, *edits, ("% 1000", "% 256"))()).violation.length == 256
 
 
+def test_a_large_state_does_not_prevent_that(build):
+    unrelated = (
+        "    @action",
+        "    log: Annotated[list[Annotated[int, Range(0, 10**9)]], AtMost(300)] = shared([])\n\n    @action",
+    )
+    assert check_for(build(SENDER, unrelated, ("% 1000", "% 256"))()).violation.length == 256
+
+
 def test_a_state_that_grows_too_large_ends_the_doubling(build):
     count = 'Annotated[int, Range(0, "packets")]'
     field = f'table: Annotated[list[tuple[{count}, {count}]], AtMost("packets")] = shared([])'
     table = "    @action", f"    {field}\n\n    @action"
     result = check_for(build(SENDER, table, ("self.count += 1", "self.count += 1; self.table.append((0, 0))"))())
-    assert (result.verdict, result.parameters, result.warnings) == ("holds", {"packets": 256}, ())
+    assert (result.verdict, result.parameters, result.warnings) == ("holds", {"packets": 512}, ())
 
 
 JOBS = """

@@ -227,6 +227,11 @@ def test_pinning_a_byzantine_cluster_or_its_faulty_members_leaves_the_other_free
     assert {(run.parameters["validators"], run.parameters["f"]) for run in correct.coverage.runs} == {(4, 0), (4, 1)}
 
 
+def test_a_pinned_cluster_gets_no_more_faulty_members_than_the_defaults_suggest(tmp_path):
+    loose = load(tmp_path, CHAIN, ("> 3 * self.f", "> self.f"), ("f: int = 0", "f: int = 1"))
+    assert {run.parameters["f"] for run in check(loose(validators=4)).coverage.runs} == {1}
+
+
 def test_a_comparison_raises_the_bounds_that_it_takes_from_the_base(quorate, tmp_path):  # noqa: F811 (a fixture)
     base = write(tmp_path, CHAIN).rename(tmp_path / "base.py")
     assert quorate("compare", base, write(tmp_path, CHAIN, TRUSTING)).exit_code == 1

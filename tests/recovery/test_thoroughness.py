@@ -104,6 +104,15 @@ def test_a_stall_of_a_larger_cluster_is_found_without_any_budget(size, stalled, 
 
 
 @pytest.mark.usefixtures("only_required")
+def test_a_stall_that_needs_one_cluster_to_outgrow_another_is_found(tmp_path):
+    source = SOURCE.format(size=3, shares="len(self.members(Client)) <= len(self.members(Node))", repairs=True)
+    source = source.replace("class Node(", "class Client(Process):\n    pass\n\nclass Node(")
+    source = source.replace("    network =", "    clients: Cluster[Client] = cluster(3)\n    network =")
+    result = check_for(load(tmp_path, source.replace("Copy())", "Copy(), to=Node)")).Model())
+    assert (result.violation.kind, result.parameters) == ("stuck", {"nodes": 3, "clients": 4})
+
+
+@pytest.mark.usefixtures("only_required")
 def test_walks_take_some_steps_even_if_their_allowance_is_used_up(tmp_path, monkeypatch):
     monkeypatch.setattr(schedule, "WALK_SECONDS", 1.9 * runs.SETUP_SECONDS)
     assert check_for(stalling_at(tmp_path, 3, 5)).verdict == "violated"

@@ -119,7 +119,7 @@ def test_there_is_no_overtime_without_the_initial_search():
     def schedule():
         yield [initial(), named("first", "second")]
 
-    log = finish(schedule(), Outcome, budget=Deadline.after(-1.0), overtime=NEVER)
+    log = finish(schedule(), Outcome, budget=Deadline.after(1.0, time.monotonic() - 100), overtime=NEVER)
     assert [(each.run.purpose, each.stop.reason) for each in log.outcomes] == [("initial", "time"), ("first", "time")]
 
 

@@ -51,8 +51,9 @@ def _has_done_usual_work(outcome: Outcome) -> bool:
 
 def _search_networks(query: SearchQuery, bounds: Bounds, *, is_timed: bool) -> Series:
     network = query.program.network
+    may_extend = query.known is None and not query.needs_no_property  # otherwise no verdict depends on it
     is_unbounded = query.any_messages and has_messages(query.program)
-    run = Search(bounds.declared, Purpose.INITIAL, kind=SearchKind.INITIAL, may_extend=query.known is None)
+    run = Search(bounds.declared, Purpose.INITIAL, kind=SearchKind.INITIAL, may_extend=may_extend)
     if is_unbounded:
         run = replace(run, network=SearchNetwork.UNBOUNDED)
     if not is_timed:
@@ -92,7 +93,7 @@ def _search_networks(query: SearchQuery, bounds: Bounds, *, is_timed: bool) -> S
         return last
     own: Outcome = yield from search_bounded(replace(first, run=replace(run, parameters=first.run.parameters)))
     assert isinstance(last.run, Search)
-    if is_timed or not own.is_out_of_work or query.known is not None:
+    if is_timed or not own.is_out_of_work or not may_extend:
         return own
     # Neither network has finished, so the unbounded one may be the cheaper after all.
     if last.falls_back_for(FallbackCause.LARGE_TABLES):

@@ -43,8 +43,8 @@ SMALL_SEARCH = 50_000
 """The generated states up to which one range is doubled alone."""
 
 MAX_ALONE = 1024
-MAX_WORDS_ALONE = 128
-"""The highest value to which one range is doubled alone, and the largest state that this may lead to."""
+MAX_ADDED_WORDS = 128
+"""The highest value to which one range is doubled alone, and the most that one such step may add to a state."""
 
 PATIENCE_FACTOR = 4
 LEAST_PATIENCE = 0.25
@@ -86,34 +86,61 @@ def search_by_cost(bounds: Bounds, initial: Outcome, earlier: Sequence[Outcome])
 def _double_alone(bounds: Bounds, name: str, known: Sequence[Outcome]) -> Series:
     """Go on doubling a range that has reached `MAX_DOUBLED`, while the searches stay small.
 
-    It starts from the largest such search, which may have a crash, and then from the smallest, which gets furthest.
+    It starts from the largest such search, then from the smallest with one of each fault, and then from the smallest
+    itself, which gets furthest.
     """
     starts = [outcome for outcome in known if _is_small(outcome) and outcome.run.parameters[name] >= MAX_DOUBLED]
-    starts.sort(key=lambda outcome: -outcome.cost.seconds)
-    for start in [*starts[:1], *starts[1:][-1:]]:
-        last = start
-        seconds = CHEAP_SECONDS
-        while _is_small(last) and seconds > 0 and last.run.parameters[name] < MAX_ALONE:
-            assert last.result is not None
-            current = bounds.of_search(last.result)
-            is_flat = name not in last.result.cut  # a guard may wait for a far higher value
-            parameters = _raise_while_small(bounds, current, name, MAX_ALONE if is_flat else 2 * current[name])
-            if parameters[name] <= current[name]:
-                break
-            limit = int(2 * seconds / SECONDS_PER_STATE)
-            run = Search(parameters, Purpose.HIGHER_BOUNDS, network=SearchNetwork.UNBOUNDED, raises=name)
-            run = replace(run, kind=SearchKind.SIDE, limit=limit, bounded_limit=limit, patience=LEAST_PATIENCE)
-            last = yield from search(on_network_of(last, run), Known([], bounds.only_pruning))
-            seconds -= last.cost.seconds + max(SETUP_SECONDS, SECONDS_PER_NODE * count_nodes(bounds.program))
-        if last.is_exhaustive and last.run.parameters[name] >= MAX_ALONE:
+    if not starts:
+        return
+    largest = max(starts, key=lambda outcome: outcome.cost.seconds)
+    smallest = min(starts, key=lambda outcome: outcome.cost.seconds)
+    assert smallest.result is not None
+    calm = bounds.of_search(smallest.result)
+    faulty = adjust.raise_to(bounds, calm, dict.fromkeys(bounds.names_with_role(ParameterRole.FAULTS), 1))
+    reached = Known([(yield from _double(bounds, name, largest))], bounds.only_pruning)
+    for parameters in (faulty, calm) if faulty != calm else (calm,):
+        if reached.has_covered(Search({**parameters, name: MAX_ALONE}, Purpose.HIGHER_BOUNDS)):
             return
+        start = smallest if parameters == calm else (yield from _search_briefly(smallest, parameters, CHEAP_SECONDS))
+        if start is not largest:
+            reached = Known([(yield from _double(bounds, name, start))], bounds.only_pruning)
+
+
+def _double(bounds: Bounds, name: str, start: Outcome) -> Series:
+    """Double one range of a search for `MAIN_SECONDS`, and return the last outcome that finished."""
+    last = start
+    seconds = MAIN_SECONDS
+    may_leap = True
+    while _is_small(last) and seconds > 0 and last.run.parameters[name] < MAX_ALONE:
+        assert last.result is not None
+        current = bounds.of_search(last.result)
+        leaps = may_leap and name not in last.result.cut  # a guard may wait for a far higher value
+        parameters = _raise_while_small(bounds, current, name, MAX_ALONE if leaps else 2 * current[name])
+        if parameters[name] <= current[name]:
+            break
+        outcome: Outcome = yield from _search_briefly(last, parameters, min(seconds, CHEAP_SECONDS), name)
+        seconds -= outcome.cost.seconds + max(SETUP_SECONDS, SECONDS_PER_NODE * count_nodes(bounds.program))
+        if outcome.is_exhaustive:
+            last = outcome
+        elif not leaps:
+            break
+        may_leap = False
+    return last
+
+
+def _search_briefly(earlier: Outcome, parameters: Parameters, seconds: float, raises: str = "") -> Series:
+    limit = int(2 * seconds / SECONDS_PER_STATE)
+    run = Search(parameters, Purpose.HIGHER_BOUNDS, network=SearchNetwork.UNBOUNDED, raises=raises)
+    run = replace(run, limit=limit, bounded_limit=limit, patience=seconds)
+    return (yield from search(on_network_of(earlier, run)))
 
 
 def _raise_while_small(bounds: Bounds, current: Parameters, name: str, wanted: int) -> Parameters:
     """Return the bounds with one raised to the `wanted` value, or to half of it and so on, for cheap machine code."""
+    most_words = (count_words(bounds, current) or math.inf) + MAX_ADDED_WORDS
     while wanted > current[name]:
         parameters = adjust.raise_to(bounds, current, {name: wanted})
-        if not is_costly(bounds, parameters) and (count_words(bounds, parameters) or math.inf) <= MAX_WORDS_ALONE:
+        if not is_costly(bounds, parameters) and (count_words(bounds, parameters) or math.inf) <= most_words:
             return parameters
         wanted //= 2
     return current

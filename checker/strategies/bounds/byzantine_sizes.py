@@ -63,7 +63,7 @@ class Resilience(NamedTuple):
         sizes = [size + (size - 1) // faulty if faulty > 0 else size]
         if self.is_declared:
             sizes += range(size + 1, size + MAX_GROWTH + 1)
-        if self.cluster in self.pinned and (self.is_declared or self._suits(faulty + 1, size)):
+        if self.cluster in self.pinned and self._suits(faulty + 1, size):
             sizes = [size]
         for new_size in sizes:
             candidate = self._with(current, {self.cluster: new_size, self.budget: current[self.budget] + 1}, raisable)
@@ -74,7 +74,7 @@ class Resilience(NamedTuple):
     def _suits(self, faulty: int, size: int) -> bool:
         """Return whether a cluster has room for so many faulty members, in the proportion of the model's defaults."""
         usual = self.model().parameters
-        return self.faulty(usual) > 0 and size > faulty * ((usual[self.cluster] - 1) // self.faulty(usual))
+        return size > faulty * ((usual[self.cluster] - 1) // max(1, self.faulty(usual)))
 
     def _grow_by_size(self, current: Parameters, raisable: Collection[str]) -> Parameters:
         """Return the size with one more faulty process, and as many processes beyond the least as `current` has."""

@@ -20,7 +20,7 @@ from types import FunctionType, ModuleType
 from ....models.language import Protocol
 from ....models.language.fields import ParameterDescriptor
 from ....models.language.limits import declared_bounds, declared_limits
-from ....models.language.origins import is_bundled
+from ....models.language.origins import Origin, is_bundled, origin_of
 from ....models.language.parameters import dependent_parameters, source_parameters
 from ....models.language.protocol import cluster_classes
 from ....models.language.refinement import refinements_of
@@ -87,7 +87,8 @@ def _list_mentions_in_function(function: FunctionType, seen: set[object]) -> Ite
     codes = list(nested_code(function.__code__))
     names = {name for code in codes for name in code.co_names}
     yield from names
-    if any(step.opname == "IMPORT_NAME" for code in codes for step in dis.get_instructions(code)):
+    operations = {instruction.opname for code in codes for instruction in dis.get_instructions(code)}
+    if "IMPORT_NAME" in operations and origin_of(function) is Origin.USER:
         yield _IMPORT
     yield from (constant for code in codes for constant in code.co_consts if isinstance(constant, str))
     for name in names:

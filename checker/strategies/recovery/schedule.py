@@ -11,6 +11,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from itertools import product
 
 from ....models.language import Crash
 from ....models.language.arithmetic import names_in
@@ -73,6 +74,9 @@ REQUIRED_ROWS = range(2)
 LARGER_ROWS = range(2, 5)
 """The rows that are walked whatever they cost to compile, and those that are if no earlier one has their clusters."""
 
+ALONE_ROWS = 2, 4
+"""The rows that each of several clusters also gets while the others keep their size."""
+
 WALK_SECONDS = 1.0
 """The allowance of one row, for all goals."""
 
@@ -84,19 +88,33 @@ More than two goals do not share it, or the set-up would leave them nothing.
 
 
 class RecoverySchedule:
-    """The runs for one of so many `goals`, which share the budget. With a `deadline`, they go on until then."""
+    """The runs for one of so many `goals`, which share the budget. With a `deadline`, they go on until then.
 
-    def __init__(self, bounds: Bounds, ceiling: Ceiling, goals: int, seed: int, deadline: Deadline | None) -> None:
+    If it `renews_time`, the third stage gets all of that time, however long the others have taken.
+    """
+
+    def __init__(
+        self,
+        bounds: Bounds,
+        ceiling: Ceiling,
+        goals: int,
+        seed: int,
+        deadline: Deadline | None,
+        *,
+        renews_time: bool = False,
+    ) -> None:
         self._bounds = bounds
         self._goals = goals
         self._seed = seed
         self.deadline = deadline
+        self._renews_time = renews_time
         self._safety: SearchCost | None = None
         self._limits = _limit_lasting_crashes(bounds)
         self._required_walks, other_walks = self._plan_walks()
         self._walks = [*self._required_walks, *other_walks]
         self._ranges = [name for name in bounds.raisable if name not in bounds.clusters]
-        self._raises = list(self._list_raises())  # those that no search has finished yet
+        turns = 1 if deadline is None else TIMED_TURNS
+        self._raises = list(self._list_raises()) * turns  # those that no search has finished yet
         self._search_ceiling = ceiling.with_planned([bounds.declared, adjust.extend(bounds, self._ranges, sum(RAISES))])
         self._walk_ceiling = ceiling.with_planned(run.parameters for run in self._required_walks)
         self._own_ceiling = ceiling.with_planned(())
@@ -106,7 +124,7 @@ class RecoverySchedule:
         required: list[Walks] = []
         others: list[Walks] = []
         for number, row in enumerate(WALKS):
-            run = self._plan_row(row, grows=number in LARGER_ROWS)
+            run = self._plan_row(row, self._bounds, grows=number in LARGER_ROWS)
             if any((run.parameters, run.purpose) == (other.parameters, other.purpose) for other in required + others):
                 continue
             has_new_sizes = all(self._list_sizes(run) != self._list_sizes(other) for other in required)
@@ -116,16 +134,22 @@ class RecoverySchedule:
                 required.append(replace(run, allowance=LARGER_SHARE * WALK_SECONDS / min(2, self._goals)))
             else:
                 others.append(run)
+        # A stall may need one cluster to outgrow another.
+        for name, number in product(self._bounds.clusters, ALONE_ROWS):
+            alone = self._bounds.keeping(set(self._bounds.clusters) - {name})
+            run = self._plan_row(WALKS[number], alone, grows=True)
+            if all(self._list_sizes(run) != self._list_sizes(other) for other in required):
+                required.append(replace(run, allowance=LARGER_SHARE * WALK_SECONDS / min(2, self._goals)))
         if self._goals > 1 and len(required) > len(REQUIRED_ROWS):
             # The larger rows repeat the first in all but size, so it gives them half of its work, and may get it back.
             others.insert(0, required[0])
             required[0] = replace(required[0], allowance=LARGER_SHARE * required[0].allowance)
         return required, others
 
-    def _plan_row(self, row: WalkRow, *, grows: bool) -> Walks:
-        run = plan_walks(self._bounds, row)
-        if grows and (larger := _grow_byzantine_clusters(self._bounds, run.parameters)) != run.parameters:
-            run = plan_walks(self._bounds, row, base=larger)
+    def _plan_row(self, row: WalkRow, bounds: Bounds, *, grows: bool) -> Walks:
+        run = plan_walks(bounds, row)
+        if grows and (larger := _grow_byzantine_clusters(bounds, run.parameters)) != run.parameters:
+            run = plan_walks(bounds, row, base=larger)
         focus = replace(run.focus or Focus(), skips_errors=True, prunes_overflow=True)
         parameters = self._within_limits(run.parameters)
         return replace(run, parameters=parameters, focus=focus, allowance=WALK_SECONDS / self._goals)
@@ -154,8 +178,9 @@ class RecoverySchedule:
 
     def use_up_time(self, goal: str, earlier: Sequence[Outcome]) -> Schedule:
         """Yield the third stage, which ends at the deadline."""
-        for _ in range(1, TIMED_TURNS):
-            self._raises += self._list_raises()
+        assert self.deadline is not None
+        if self._renews_time:
+            self.deadline = self.deadline.with_at_least(self.deadline.seconds)
         return self._beside_walks(self._search_further(goal, earlier, math.inf, math.inf), earlier, math.inf)
 
     def list_left_out(self, outcomes: Sequence[Outcome]) -> tuple[str, ...]:
