@@ -82,13 +82,13 @@ def _list_mentions_in_function(function: FunctionType, seen: set[object]) -> Ite
             captured.append(cell.cell_contents)
     yield from (value for value in captured if isinstance(value, str))
     yield from _list_mentions([value for value in captured if not isinstance(value, type)], seen)
-    if is_bundled(function):
+    if origin_of(function) is not Origin.USER:
         return
     codes = list(nested_code(function.__code__))
     names = {name for code in codes for name in code.co_names}
     yield from names
     operations = {instruction.opname for code in codes for instruction in dis.get_instructions(code)}
-    if "IMPORT_NAME" in operations and origin_of(function) is Origin.USER:
+    if "IMPORT_NAME" in operations:
         yield _IMPORT
     yield from (constant for code in codes for constant in code.co_consts if isinstance(constant, str))
     for name in names:
