@@ -159,8 +159,8 @@ def test_interrupt_returns_the_result_so_far() -> None:
     assert result.coverage.seen["height"] >= 2
 
 
-def test_zero_budget_is_inconclusive() -> None:
-    result = check_for(Climb(), 0.0, limits=Limits(since=time.monotonic()))
+def test_a_budget_that_ends_before_the_initial_search_is_inconclusive() -> None:
+    result = check_for(Climb(), 0.0, limits=Limits(since=time.monotonic() - 60))
     assert (result.verdict, result.stop_reason) == (Verdict.INCONCLUSIVE, "time")
 
 

@@ -57,7 +57,8 @@ def test_a_bound_that_adds_no_state_is_not_raised_further():
     result = check_for(Wall())
     states = [run.outcome for run in result.coverage.runs if run.parameters["coats"] == 2]
     assert (result.verdict, len(states)) == ("holds", 1)
-    assert result.parameters["coats"] == max(run.parameters["coats"] for run in result.coverage.runs)
+    finished = [run for run in result.coverage.runs if run.outcome.startswith("all")]
+    assert result.parameters["coats"] == max(run.parameters["coats"] for run in finished)
 
 
 class Late(Process):

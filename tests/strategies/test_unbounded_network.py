@@ -87,7 +87,10 @@ def test_asymmetric_model_falls_back_to_bounded_messages(monkeypatch: pytest.Mon
 
 
 def test_memory_exhaustion_falls_back_to_bounded_messages_only_after_the_usual_work(monkeypatch) -> None:
-    intercept(monkeypatch, lambda run, do: Outcome(run, stop=NO_MEMORY) if getattr(run, "any_messages", 0) else do())
+    def lacks_memory(run):
+        return getattr(run, "any_messages", False) and not any(name.endswith("_excess") for name in run.parameters)
+
+    intercept(monkeypatch, lambda run, do: Outcome(run, stop=NO_MEMORY) if lacks_memory(run) else do())
     monkeypatch.setattr("quorate.checker.strategies.auto_bounds.driver.random_walks", lambda *_: ())
     assert check_for(Hearing.with_network(Bag(capacity=1))(), 600.0).verdict is Verdict.INCONCLUSIVE
     monkeypatch.setattr("quorate.checker.strategies.auto_bounds.extended_budget.MAX_UNBOUNDED_STATES", 0)

@@ -74,7 +74,7 @@ REQUIRED_ROWS = range(2)
 LARGER_ROWS = range(2, 5)
 """The rows that are walked whatever they cost to compile, and those that are if no earlier one has their clusters."""
 
-ALONE_ROWS = 2, 4
+ALONE_ROWS = slice(2, 5, 2)
 """The rows that each of several clusters also gets while the others keep their size."""
 
 WALK_SECONDS = 1.0
@@ -135,9 +135,9 @@ class RecoverySchedule:
             else:
                 others.append(run)
         # A stall may need one cluster to outgrow another.
-        for name, number in product(self._bounds.clusters, ALONE_ROWS):
+        for name, row in product(self._bounds.clusters, WALKS[ALONE_ROWS]):
             alone = self._bounds.keeping(set(self._bounds.clusters) - {name})
-            run = self._plan_row(WALKS[number], alone, grows=True)
+            run = self._plan_row(row, alone, grows=True)
             if all(self._list_sizes(run) != self._list_sizes(other) for other in required):
                 required.append(replace(run, allowance=LARGER_SHARE * WALK_SECONDS / min(2, self._goals)))
         if self._goals > 1 and len(required) > len(REQUIRED_ROWS):
