@@ -67,6 +67,8 @@ def _is_finished(result: SearchResult, expected: str) -> bool:
 def _request_default(first: CheckRequest) -> CheckRequest:
     """Return the same question without the options that apply to the first search alone."""
     request = replace(in_memory(first), engine="auto", max_depth=None, max_states=None, time_limit=None, since=None)
+    if first.disk:  # the limit then only says when to spill
+        request = replace(request, memory_limit=None)
     return replace(
         request, bounds=BoundsMode.AUTOMATIC, network=None, is_first=False, preset=False, explicit=first.pinned
     )

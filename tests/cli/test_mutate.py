@@ -292,7 +292,7 @@ def test_a_model_with_only_a_recovery_goal_skips_the_short_search(tmp_path):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("restriction", [("-p", "top=1"), ("--property", "is_bool")])
+@pytest.mark.parametrize("restriction", [("-p", "top=1", "--exactly"), ("--property", "is_bool")])
 def test_a_goal_that_the_options_leave_out_is_named_and_can_be_checked(quorate, restriction):
     Path("lamp.py").write_text(LAMP + FLICKER + INVARIANT)
     without = quorate("mutate", "lamp.py", *restriction)

@@ -33,7 +33,7 @@ FORBIDDEN = {
     ),
     # It loads LLVM once, for all the workers that it forks.
     "check die-hard": (*NOT_NATIVE, "quorate.checker.engines.symbolic.solving.obligations", "quorate.models.mutants"),
-    "check two-phase-commit -p managers=2": (
+    "check two-phase-commit -p managers=2 --exactly": (
         *NOT_NATIVE,
         "quorate.checker.engines.native.tables.model",
         "quorate.checker.codegen.lower.symmetry",

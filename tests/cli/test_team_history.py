@@ -162,7 +162,7 @@ BRIEF = {
     "check": (*SMALL, "--exactly", "--engine", "reference", "--max-depth", 2, "--allow-inconclusive"),
     "simulate": (*SMALL, "--walks", 2, "--steps", 5, "--engine", "reference"),
     "compare": (*SMALL, "--exactly"),
-    "mutate": ("-p", "servers=1", "-p", "terms=1", "-p", "entries=1", "--property", "log_terms"),
+    "mutate": ("-p", "servers=1", "-p", "terms=1", "-p", "entries=1", "--exactly", "--property", "log_terms"),
     "prove": (*SMALL, "--invariant", "leader_votes_for_itself", "--jobs", 1, "--time-limit", "1h"),
     "bmc": (*SMALL, "--depth", 1),
     "layout": SMALL,

@@ -62,7 +62,7 @@ class Result(SearchResult):
             return ()
         given = self.coverage.given
         reasons = self.coverage.reasons
-        names = [name for name in self.coverage.roles["faults"] if name in reasons and not given[name]]
+        names = [name for name in self.coverage.roles.get("faults", ()) if name in reasons and not given[name]]
         return tuple(f"{name}={show(given[name])} ({reasons[name]})" for name in names)
 
     def __str__(self) -> str:
