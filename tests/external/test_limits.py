@@ -214,3 +214,8 @@ class Patient(Gates):
 def test_a_depth_limit_ends_no_walk_at_higher_bounds():
     result = check(gates(Patient, 2), threads=1, limits=Limits(depth=5))
     assert result.violation.length == 6
+
+
+def test_a_pass_at_raised_bounds_lists_no_untried_fault():
+    result = check(gates(AtOnce, 2), threads=1)
+    assert (result.verdict, result.coverage is not None, result.untried_faults) == (Verdict.HOLDS, True, ())
