@@ -74,7 +74,8 @@ class Resilience(NamedTuple):
     def _suits(self, faulty: int, size: int) -> bool:
         """Return whether a cluster has room for so many faulty members, in the proportion of the model's defaults."""
         usual = self.model().parameters
-        return size > faulty * ((usual[self.cluster] - 1) // max(1, self.faulty(usual)))
+        share: int = (usual[self.cluster] - 1) // max(1, self.faulty(usual))
+        return size > faulty * share
 
     def _grow_by_size(self, current: Parameters, raisable: Collection[str]) -> Parameters:
         """Return the size with one more faulty process, and as many processes beyond the least as `current` has."""

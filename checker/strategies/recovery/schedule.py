@@ -135,7 +135,8 @@ class RecoverySchedule:
             else:
                 others.append(run)
         # A stall may need one cluster to outgrow another.
-        for name, row in product(self._bounds.clusters, WALKS[ALONE_ROWS]):
+        larger = list(WALKS[ALONE_ROWS])
+        for name, row in product(self._bounds.clusters, larger):
             alone = self._bounds.keeping(set(self._bounds.clusters) - {name})
             run = self._plan_row(row, alone, grows=True)
             if all(self._list_sizes(run) != self._list_sizes(other) for other in required):
