@@ -74,7 +74,7 @@ REQUIRED_ROWS = range(2)
 LARGER_ROWS = range(2, 5)
 """The rows that are walked whatever they cost to compile, and those that are if no earlier one has their clusters."""
 
-ALONE_ROWS = slice(2, 5, 2)
+ALONE_ROWS = 2, 4
 """The rows that each of several clusters also gets while the others keep their size."""
 
 WALK_SECONDS = 1.0
@@ -135,7 +135,7 @@ class RecoverySchedule:
             else:
                 others.append(run)
         # A stall may need one cluster to outgrow another.
-        larger = list(WALKS[ALONE_ROWS])
+        larger = [row for number, row in enumerate(WALKS) if number in ALONE_ROWS]
         for name, row in product(self._bounds.clusters, larger):
             alone = self._bounds.keeping(set(self._bounds.clusters) - {name})
             run = self._plan_row(row, alone, grows=True)
