@@ -123,7 +123,7 @@ def test_interrupted_pass_is_not_headed_holds(
 ) -> None:
     run_check = check.run_check
     monkeypatch.setattr(check, "run_check", lambda *given: replace(run_check(*given), interrupted=True))
-    result = quorate("check", "counter.py", "--engine", "reference", *options)
+    result = quorate("check", "counter.py", "--exactly", "--engine", "reference", *options)
     verdict = result.stdout.splitlines()[0 if options else -1]
     assert (result.exit_code, verdict.split()[0]) == (130, "INTERRUPTED")
 

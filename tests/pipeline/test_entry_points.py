@@ -172,7 +172,7 @@ def test_expected_assertion_does_not_excuse_an_unfinished_deadlock_search(monkey
 
 
 def test_configured_check_resumes_from_nothing_despite_an_expected_violation():
-    keys = 'checkpoint = "run"\nresume = true\nexpect = "violated: counted_once"'
+    keys = 'exactly = true\nany-messages = true\ncheckpoint = "run"\nresume = true\nexpect = "violated: counted_once"'
     configure("ballot.py:Election", "bugs.py:BothBugs", {}, keys)
     for _ in range(2):
         outcome = quorate("ci")

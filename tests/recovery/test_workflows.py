@@ -152,7 +152,11 @@ def test_candidate_that_changes_a_goal_gets_a_warning_and_is_a_reported_change()
 
 def test_short_time_budget_covers_what_the_default_check_does():
     timed, default = (check_for(Mirroring(), seconds, properties=["catches_up"]) for seconds in (0.001, None))
-    assert (timed.verdict, timed.recovery, own_warnings(timed)) == ("holds", default.recovery, [])
+    assert (timed.verdict, own_warnings(timed)) == ("holds", [])
+    (more,), (usual,) = timed.recovery, default.recovery
+    assert more.exhaustive
+    assert all(more.parameters[name] >= value for name, value in usual.parameters.items())
+    assert all(more.sampled_parameters[name] >= value for name, value in usual.sampled_parameters.items())
 
 
 def test_broken_design_rule_does_not_hide_a_stuck_state(with_recovery):
