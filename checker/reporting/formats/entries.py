@@ -37,7 +37,7 @@ class ReportEntry:
     is_cut_short: bool = False
     """Whether it is inconclusive only because the search stopped at a violation of another property."""
     remedy: str = ""
-    """How to settle an open run. It ends the message."""
+    """The declaration that resolves an unconfirmed counterexample. `message` ends with this text."""
 
     @property
     def label(self) -> str:
