@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Generator, Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import closing
 from dataclasses import replace
 from pathlib import Path
@@ -49,7 +49,12 @@ _FAILURES = (CaseOutcome.VIOLATED, CaseOutcome.ERROR, CaseOutcome.INCONCLUSIVE)
     "--compare",
     "base",
     metavar="REV",
-    help="Fail if a check is weaker than at the merge base with REV, such as origin/main.",
+    help="Fail unless each check is proved to cover what it did at the merge base with REV, such as origin/main.",
+)
+@click.option(
+    "--accept-steps",
+    is_flag=True,
+    help="With --compare, add a table to the configuration that accepts the changed steps, but no weakening.",
 )
 @options.strict
 @options.reports
@@ -58,25 +63,33 @@ def command(
     keep_going: bool,
     revision: str | None,
     base: str | None,
+    accept_steps: bool,
     strict: bool,
     reports: Sequence[ReportTarget],
 ) -> None:
     """Replay the saved counterexamples, then run every configured check.
 
     Stops at the first violation and saves its counterexample in the check's trace folder, so that the next run replays
-    it first. With --compare, it also fails on a change that weakens a property, a premise, the configuration or a saved
-    trace. The exit status is that of the worst outcome.
+    it first. With --compare, a change that passes also fails if it alters a step, or weakens a property, a premise,
+    the configuration or a saved trace. The exit status is that of the worst outcome.
     """
     configuration = load_configuration(Path())
+    if base:  # an unknown revision need not wait for the checks
+        find_merge_base(find_repository(configuration.file.parent), base)
+    elif accept_steps:
+        raise click.UsageError("--accept-steps needs a revision: add --compare origin/main")
     entries = configuration.entries if revision is None else changed_since(revision, configuration)
     if strict:
         entries = [replace(entry, is_strict=True) for entry in entries]
     cases = orphan_traces(configuration)
-    comparisons = _compare_with(base, configuration)
     stopped: list[ReportCase] = []
+    uncompared = []
     try:
-        with closing(comparisons):
-            _run_checks(entries, cases, keep_going, only_kept, comparisons)
+        _run_checks(entries, cases, keep_going, only_kept)
+        if base and _is_broken(cases, entries):
+            uncompared.append((f"against {base}", "not compared until the checks pass"))
+        elif base is not None:
+            _compare_with(base, configuration, cases, accepts_steps=accept_steps)
     except KeyboardInterrupt:
         if not only_kept:
             stopped += _stopped_proofs(entries, cases)
@@ -86,41 +99,37 @@ def command(
         order = [entry.name for entry in configuration.entries]
         cases.sort(key=lambda case: order.index(case.name) if case.name in order else -1)
         _print_details(cases, entries)
-        print_stdout(fit_terminal(format_case_table(cases, _skipped_checks(configuration, entries, cases, revision))))
+        skipped = [*uncompared, *_skipped_checks(configuration, entries, cases, revision)]
+        print_stdout(fit_terminal(format_case_table(cases, skipped)))
         write_reports([*cases, *stopped], reports)
     if not entries:
         print_stdout(fit_terminal(f"nothing to check: no relevant changes since {revision}"))
     raise click.exceptions.Exit(_status(cases))
 
 
-def _compare_with(revision: str | None, configuration: Configuration) -> Generator[ReportCase]:
-    """Return the comparisons with a revision, which run when they are read. Raises: `ModelError` if it is unknown."""
-    if revision:
-        find_merge_base(find_repository(configuration.file.parent), revision)
+def _compare_with(revision: str, configuration: Configuration, cases: list[ReportCase], *, accepts_steps: bool) -> None:
+    """Append the comparisons with a revision to the `cases` of the checks and replays."""
+    if not revision:  # as from a variable that is not set
+        review = ChangeReview((), ("--compare is empty",), Place(str(configuration.file), 1), is_compared=False)
+        cases.append(ReportCase("against the base", "quorate ci --compare=", review, 0.0))
+        return
+    from ..workflows.ci.base import check_out_base  # a run without them starts sooner
+    from ..workflows.ci.gate import compare_with_base
 
-    def compare() -> Generator[ReportCase]:
-        if revision is None:
-            return
-        if not revision:  # as from a variable that is not set
-            review = ChangeReview((), ("--compare is empty",), Place(str(configuration.file), 1), is_compared=False)
-            yield ReportCase("against the base", "quorate ci --compare=", review, 0.0)
-            return
-        from ..workflows.ci.base import check_out_base  # a run without them starts sooner
-        from ..workflows.ci.gate import compare_with_base
-
-        with check_out_base(revision, configuration.file.parent) as base:
-            yield from compare_with_base(configuration, base)
-
-    return compare()
+    with show_progress("auto", "ci") as progress, check_out_base(revision, configuration.file.parent) as base:
+        progress.show_line(lambda: f"comparing with {revision}")
+        for case in compare_with_base(configuration, base, tuple(cases), accepts_steps=accepts_steps):
+            cases.append(case)
 
 
-def _run_checks(
-    entries: Sequence[ConfiguredCheck],
-    cases: list[ReportCase],
-    keep_going: bool,
-    only_kept: bool,
-    comparisons: Iterable[ReportCase],
-) -> None:
+def _is_broken(cases: Sequence[ReportCase], entries: Sequence[ConfiguredCheck]) -> bool:
+    """Return whether a change has a bug or an invalid model. It will be edited again, so a comparison can wait."""
+    names = {entry.name for entry in entries}
+    is_invalid = any(case.name in names and isinstance(case.found, ModelError) for case in cases)
+    return is_invalid or any(case.outcome is CaseOutcome.VIOLATED for case in cases)
+
+
+def _run_checks(entries: Sequence[ConfiguredCheck], cases: list[ReportCase], keep_going: bool, only_kept: bool) -> None:
     """Run the checks, appending to `cases` as they finish so that an interrupt loses no results."""
     with show_progress("auto", "ci") as progress:
 
@@ -128,7 +137,7 @@ def _run_checks(
             progress.show_line(lambda: f"checking {', '.join(names)}; {len(cases)} done")
 
         # Closing the generator cancels the checks that are still running.
-        with closing(run_configured_checks(entries, look, keep_going, only_kept, comparisons)) as outcomes:
+        with closing(run_configured_checks(entries, look, keep_going, only_kept)) as outcomes:
             for case in outcomes:
                 cases.append(case)
 

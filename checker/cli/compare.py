@@ -51,7 +51,7 @@ GRACE_SECONDS = 20.0
 @click.option(
     "--fail-on-weakening",
     is_flag=True,
-    help="Exit with 1 if the change removes or alters a property, narrows a premise or lowers a bound.",
+    help="Exit with 1 unless the change is proved to keep each property, premise, bound and step.",
 )
 @options.reporting
 def command(
@@ -90,7 +90,7 @@ def command(
         request = request.for_model(ModelSpec(spec.candidate, candidates, size, parameters))
 
         def run(versions: tuple[Version, Version], progress: ProgressMeter) -> Comparison:
-            return compare(*versions, request, replace(limits, seconds=seconds), progress, seeks_bug=fail_on_weakening)
+            return compare(*versions, request, replace(limits, seconds=seconds), progress)
 
         with spec.placed():
             renderer = _make_renderer(spec.seen, fails_on_weakening=fail_on_weakening)

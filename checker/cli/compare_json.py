@@ -30,7 +30,7 @@ def data(found: Comparison) -> dict[str, Any]:
         "changes": list(found.changes),
         "definitions": [definition._asdict() for definition in found.definitions],
         "weakenings": list(found.weakenings),
-        "excused": list(found.review.excused),
+        "excused": [],
         "renamed": dict(found.renamed),
         "dead": dict(found.dead),
         "possible": dict(found.possible),

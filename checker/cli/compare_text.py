@@ -192,7 +192,6 @@ def _coverage(comparison: Comparison) -> Iterator[tuple[str, str]]:
             "ignored",
             f"the new default of {', '.join(comparison.ignored_defaults)} (both use the bounds of the base)",
         )
-    yield from (("excused", sentence) for sentence in comparison.review.excused)
     yield from (("warning", warning.named) for warning in comparison.warnings)
     for name in comparison.newly_violated:
         result, violation = next((r, v) for r in comparison.candidate_results for v in r.violations if v.name == name)

@@ -50,17 +50,13 @@ class EventKind(Enum):
 
 
 class Event(NamedTuple):
-    """A statement, or one assignment of a parallel one. `targets` has the names of what it assigns or sends.
-
-    `helpers` has the functions of the protocol through which the step calls it, the innermost last.
-    """
+    """A statement, or one assignment of a parallel one. `targets` has the names of what it assigns or sends."""
 
     kind: EventKind
     function: ir.Function
     node: ir.Node
     tests: tuple[Test, ...]
     targets: tuple[str, ...] = ()
-    helpers: tuple[str, ...] = ()
 
 
 def list_ghosts(program: ir.Program) -> frozenset[str]:
@@ -92,7 +88,7 @@ def is_protocol_code(program: ir.Program, function: ir.Function) -> bool:
 class _EventCollector:
     def __init__(self, program: ir.Program, roots: Sequence[str]) -> None:
         self._program, self._roots, self._ghosts = program, roots, list_ghosts(program)
-        self._helpers: tuple[str, ...] = ()
+        self._is_in_helper = False
         self.events: list[Event] = []
 
     def visit_function(self, function: ir.Function, tests: tuple[Test, ...]) -> None:
@@ -122,8 +118,7 @@ class _EventCollector:
             for operand in ir.children(statement):
                 self._visit_calls(function, operand, tests)
             if not is_check(statement) and not is_generated_file(statement.place.file):
-                events = self._describe(function, statement, tests)
-                self.events += [event._replace(helpers=self._helpers) for event in events]
+                self.events += self._describe(function, statement, tests)
 
     def _describe(self, function: ir.Function, statement: ir.Stmt, tests: tuple[Test, ...]) -> Iterator[Event]:
         match statement:
@@ -133,7 +128,7 @@ class _EventCollector:
                     yield Event(kind, function, statement.replaced(targets=(target,), values=(value,)), tests, names)
             case ir.Assert():
                 yield Event(
-                    EventKind.PRECONDITION if self._helpers else EventKind.ASSERTION, function, statement, tests
+                    EventKind.PRECONDITION if self._is_in_helper else EventKind.ASSERTION, function, statement, tests
                 )
             case ir.Return(value=ir.Expr()) if function.name in self._roots and not isinstance(
                 function.returns, ir.NoneT
@@ -163,11 +158,10 @@ class _EventCollector:
             for callee in map(self._program.functions.__getitem__, call.functions):
                 if any(isinstance(node, _STATEMENTS_WITH_EFFECTS) for node in walk_reachable(self._program, callee)):
                     self._bind(function, call, callee, own)
-                    outer = self._helpers
-                    if is_protocol_code(self._program, callee):
-                        self._helpers += (callee.name,)
+                    outer = self._is_in_helper
+                    self._is_in_helper = outer or is_protocol_code(self._program, callee)
                     self.visit_function(callee, own)
-                    self._helpers = outer
+                    self._is_in_helper = outer
 
     def _bind(self, caller: ir.Function, call: ir.Call, callee: ir.Function, tests: tuple[Test, ...]) -> None:
         for parameter, argument in zip(callee.parameters, call.arguments, strict=True):

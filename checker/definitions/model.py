@@ -18,17 +18,15 @@ from ...models.language.fields import StorageClass
 from ...models.language.recovery import RecoveryGoal, RecoveryRole, recovery_goals, recovery_roles
 from ...models.language.sources import nested_code
 from ...models.language.temporal import FairnessDeclaration, fairness_settings, temporal_declarations
-from ...models.semantics.domains import IntDomain, SequenceDomain
 from ...models.semantics.properties import Property, properties
 from ...models.semantics.shape import Shape
 from ...models.semantics.timers.timing import ASSUMPTION
 from ..frontend import compile_model
 from .compiled import ValueEncoder
-from .declarations import list_choices, list_declarations, list_fields, list_stored_classes
+from .declarations import list_choices, list_declarations, list_stored_classes
 from .interpreted import Members, SourceEncoder, function_name, has_assertion, is_in_language
-from .monitors import CompiledCode, constant_part, list_monitored
+from .monitors import CompiledCode, constant_part
 from .parts import MARKS, Definition, Part, Role, make_form, make_name, most_names_first, split_name
-from .watches import Watch
 
 _PREDICATES = (MethodRole.INVARIANT, MethodRole.STEP_INVARIANT, MethodRole.LEMMA)
 
@@ -51,32 +49,10 @@ class Definitions:
         self._builders = dict(self._list_builders())
         self._built: dict[Key, Definition] = {}
 
-    @cached_property
+    @property
     def keys(self) -> list[Key]:
         """The kind and the name of each definition."""
-        self._builders.update(self._list_budgets())
         return list(self._builders)
-
-    def _list_budgets(self) -> list[tuple[Key, Callable[[], Iterable[Part]]]]:
-        """Return the ghost numbers and sequences that nothing reads. All they can do is prune steps at their bound."""
-        if not self.compiled:
-            return []
-        read = {name for key in self._builders for part in self.get(key).parts for name in part.names}
-        budgets: list[tuple[Key, Callable[[], Iterable[Part]]]] = []
-        for cluster, field, _ in list_fields(self.shape):
-            name = make_name("field", cluster, field.name)
-            is_unread_ghost = self.storage.get(name) is StorageClass.GHOST and name not in read
-            is_bounded = isinstance(field.domain, IntDomain | SequenceDomain) and field.domain.bound
-            declared = self.shape.classes.get(cluster, self._model)._declared  # not the copies of a disk or a timer
-            if is_unread_ghost and is_bounded and field.name in declared:
-                budgets.append(
-                    (("ghost budget", ".".join(split_name(name)[1])), partial(self.compiled.list_monitors, [name]))
-                )
-        return budgets
-
-    def digest_protocol(self, step: str) -> str:
-        """Return a digest of what a step does apart from its ghost writes and assertions."""
-        return self.compiled.digest_protocol(step) if self.compiled else ""
 
     def get(self, key: Key) -> Definition:
         """Return a definition. One that the model lacks has no parts."""
@@ -88,13 +64,6 @@ class Definitions:
         """Return the definition that consists of some parts of this model."""
         ordered = most_names_first(parts)
         return Definition(ordered, self.outline.known.union(*(part.names for part in ordered)))
-
-    def list_watches(self, key: Key) -> list[Watch]:
-        """Return the ghost writes and assertions of a definition, each with its place in the protocol."""
-        if self.compiled is None:
-            return []
-        kind, name = key
-        return self.compiled.list_watches(list_monitored(self.get(key).parts), name if kind == "assertion" else "")
 
     def list_assertions_of(self, step: str) -> tuple[Part, ...]:
         """Return the parts of the assertions that can fail in a step."""

@@ -6,6 +6,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, S
 from functools import cached_property
 
 from ...invariants import clients, recording
+from ...models.language import Place
 from .. import ir
 from ..ir.callgraph import direct_callees, reachable_functions, walk_reachable
 from .compiled import (
@@ -22,7 +23,6 @@ from .compiled import (
 from .events import Event, EventKind, is_protocol_code, list_ghosts
 from .parts import Part, Role, digest_of, list_names, make_form, make_name, split_name
 from .slices import StepCode, fields_read_by
-from .watches import Watch
 
 AssertionFilter = Callable[[StepCode, Event], bool]
 
@@ -104,15 +104,6 @@ class CompiledCode:
             digests = sorted(self._form(function).split()[0] for function in reachable_functions(self.program, name))
             yield Part(Role.CONTEXT, make_name("step", cluster, source_name(name)), "", digest_of(digests))
 
-    def digest_protocol(self, name: str) -> str:
-        """Return a digest of what a step does apart from its monitors. No rename changes it."""
-        forms = []
-        for step in self.steps:
-            if step.name == name:
-                forms += step.list_protocol_forms()
-                forms += [part.test for part in self._list_uses(step.protocol_nodes())]
-        return digest_of([form.split()[0] for form in forms])
-
     def list_names(self) -> Iterator[str]:
         """Yield the names of all functions and their locals."""
         for function in self.program.functions.values():
@@ -136,24 +127,11 @@ class CompiledCode:
             subjects |= {step.describe(event) for event in step.events if event.kind is EventKind.ASSERTION}
         return subjects
 
-    def list_watches(self, ghosts: Collection[str], asserting: str) -> list[Watch]:
-        """Return a watch for each write of these ghosts, and for each assertion of a method."""
-        watches = []
-        for step in (*self.steps, *self._helpers):
-            for event in step.events if step.has_effects else ():
-                is_asserted = event.kind is EventKind.ASSERTION and source_name(event.function.name) == asserting
-                if is_asserted or (step in self.steps and _writes(event, frozenset(ghosts))):
-                    watches.append(step.watch(event))
-        return watches
-
-    def list_step_monitors(self, step: StepCode, ghosts: Collection[str], asserting: Collection[str]) -> list[Event]:
-        """Return the writes of some ghosts in a step, and the assertions of some methods that it runs."""
-        monitors = []
-        for event in step.events:
-            is_assertion = event.kind in (EventKind.ASSERTION, EventKind.PRECONDITION)
-            if (is_assertion and source_name(event.function.name) in asserting) or _writes(event, frozenset(ghosts)):
-                monitors.append(event)
-        return monitors
+    def locate_assertions(self, method: str) -> list[Place]:
+        """Return the place of each assertion of a method."""
+        events = [event for step in (*self.steps, *self._helpers) for event in step.events]
+        own = [event for event in events if source_name(event.function.name) == method]
+        return list(dict.fromkeys(event.node.place for event in own if event.kind is EventKind.ASSERTION))
 
     def find_predicates(self, methods: Sequence[str]) -> list[list[str]]:
         """Return the functions of some methods of the protocol. A fault's condition has one for each class."""

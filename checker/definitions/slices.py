@@ -15,11 +15,10 @@ from typing import NamedTuple
 
 from ...models.semantics.client_history import INVOCATIONS
 from .. import ir
-from ..ir.callgraph import direct_callees, reachable_functions, walk_reachable
-from .compiled import CodeEncoder, field_names, function_form, is_generated, local_name
+from ..ir.callgraph import walk_reachable
+from .compiled import CodeEncoder, field_names, is_generated, local_name
 from .events import Event, EventKind, Test, are_exclusive, as_test, list_events
 from .parts import ANY_EFFECT, Part, Role, make_form, split_name
-from .watches import HelperCalls, Watch, WatchedTest
 
 
 class Slice(NamedTuple):
@@ -38,7 +37,6 @@ class StepCode:
         self.events = list_events(program, functions)
         self._positions = {id(event): number for number, event in enumerate(self.events)}
         self.effects = [event for event in self.events if _is_effect(event)]
-        self._identities: dict[int, tuple[str, int]] = {}
         self._guards: tuple[Test, ...] = ()
         if not self.effects:  # its guards then decide nothing but the monitor
             guards = [(number, event) for number, event in enumerate(self.events) if event.kind is EventKind.GUARD]
@@ -76,11 +74,6 @@ class StepCode:
         events = self._with_locals([*changes, *guards], only_earlier=True)
         tests = [node for event in (*events, *effects) for test in event.tests for node in test.nodes]
         return [*tests, *(event.node for event in events if event.kind is EventKind.LOCAL)]
-
-    def list_protocol_forms(self) -> list[str]:
-        """Return the forms of that code, without those of its callees."""
-        forms = [[self._event_form(event, ()), *map(self.describe_test, event.tests)] for event in self._protocol]
-        return [form for own in forms for form in own]
 
     def _with_locals(self, events: Iterable[Event], *, only_earlier: bool = False) -> list[Event]:
         """Return these events, and the assignments of the locals that they or their tests read.
@@ -122,44 +115,6 @@ class StepCode:
         found.parts.extend(self._effect_parts)
         return found
 
-    def watch(self, monitor: Event) -> Watch:
-        """Return how a ghost write or an assertion is tied to the effects of the step."""
-        tests, counts = {}, Counter[str]()
-        for test in {self._identify(test): test for test in monitor.tests}.values():
-            guarded, missed = set[str](), set[str]()
-            for effect in self.effects:
-                (guarded if self.is_under(effect, test) else missed).update(_list_targets(effect))
-            form, reads = self.describe_test(test), self.list_fields_behind(test.function, test.nodes)
-            tests[f"{form} {counts[form]}"] = WatchedTest(reads, frozenset(guarded), frozenset(missed))
-            counts[form] += 1
-        own_reads = [test.reads for test in tests.values() if not test.guards]
-        reads = self.list_fields_behind(monitor.function, [monitor.node]).union(*own_reads)
-        effects = frozenset(name for effect in self.effects for name in _list_targets(effect))
-        before = [effect for effect in self.effects if self.position(effect) < self.position(monitor)]
-        earlier = frozenset(name for effect in before for name in _list_targets(effect))
-        stored = map(self.find_stored_field, self._list_locals_of(monitor))
-        mirrored = frozenset(name for store in stored if store for name in store.targets)
-        return Watch(Part(Role.WRITE, self.name, self.describe(monitor)), reads, tests, effects, earlier, mirrored)
-
-    def count_calls(self, precondition: Event) -> HelperCalls:
-        """Return how much of the step goes through the helper that has an assertion."""
-        inside = self.list_effects_with(precondition)
-        statements = {id(_value_of(effect)): effect for effect in inside}  # each call repeats them
-        targets = Counter(name for effect in statements.values() for name in _list_targets(effect))
-        calls = sum(1 for event in self.events if self._is_copy(event, precondition))
-        return HelperCalls(Part(Role.WRITE, self.name, self.describe(precondition)), calls, targets)
-
-    def _is_copy(self, event: Event, other: Event) -> bool:
-        return event.kind is other.kind and self.describe(event) == self.describe(other)
-
-    def list_effects_with(self, precondition: Event) -> list[Event]:
-        """Return the effects of the helper that has an assertion."""
-        return [effect for effect in self.effects if precondition.helpers[-1] in effect.helpers]
-
-    def count_effects(self) -> Counter[str]:
-        """Return the number of statements for each field that the step assigns, and each class that it sends."""
-        return Counter(name for effect in self.effects for name in _list_targets(effect))
-
     def find_stored_field(self, local: Event) -> Event | None:
         """Return the assignment that leaves the one value of a local in a field, as in `self.term = term`."""
         if not isinstance(local.node, ir.Assign):  # a parameter
@@ -177,56 +132,6 @@ class StepCode:
             if is_stored and is_same_type and store.function is local.function:
                 return store
         return None
-
-    def _list_locals_of(self, monitor: Event) -> list[Event]:
-        """Return the assignments of the locals that a monitor reads, also in the tests that guard nothing else."""
-        found = self._list_locals_behind(monitor.function, [monitor.node])
-        for test in monitor.tests:
-            if not self.is_protocol_test(test):
-                found += self._list_locals_behind(test.function, test.nodes)
-        return found
-
-    def is_under(self, event: Event, test: Test) -> bool:
-        """Return whether a test, or an equal one, decides whether an event happens."""
-        return self._identify(test) in map(self._identify, event.tests)
-
-    def is_protocol_test(self, test: Test) -> bool:
-        """Return whether a test, or an equal one, guards an effect."""
-        return any(self.is_under(effect, test) for effect in self.effects)
-
-    def list_forms(self, events: Sequence[Event]) -> list[str]:
-        """Return the forms of some events, and of all tests, locals and helpers that decide them."""
-        deciding = self._with_locals(events)
-        forms = [form for event in deciding for form in (self.describe(event), *map(self.describe_test, event.tests))]
-        callees = direct_callees(*(node for event in deciding for node in _nodes_of(event)))
-        return forms + [function_form(self._program, callee) for callee in reachable_functions(self._program, *callees)]
-
-    def _identify(self, test: Test) -> tuple[str, int]:
-        """Return the form of a test, and how often its operands have been assigned. After that it is another test."""
-        if id(test) not in self._identities:
-            read = fields_read_by(self._program, test.nodes) | self._locals_read(test.function, test.nodes)
-            writes = sum(1 for event in self.events[: test.position] if read.intersection(event.targets))
-            self._identities[id(test)] = self.describe_test(test), writes
-        return self._identities[id(test)]
-
-    def list_fields_behind(self, function: ir.Function, nodes: Sequence[ir.Node]) -> frozenset[str]:
-        """Return the fields that some code reads, directly or through locals."""
-        values = [local.node for local in self._list_locals_behind(function, nodes)]
-        return frozenset(fields_read_by(self._program, [*nodes, *values]))
-
-    def list_locals_read(self, event: Event) -> set[str]:
-        """Return the arguments and locals that an event reads, directly or through other locals."""
-        readers = [event, *self._list_locals_behind(event.function, [event.node])]
-        return {name for reader in readers for name in self._locals_read(reader.function, [reader.node])}
-
-    def _list_locals_behind(self, function: ir.Function, nodes: Sequence[ir.Node]) -> list[Event]:
-        readers = [Event(EventKind.LOCAL, function, node, ()) for node in nodes]
-        left = [event for event in self.events if event.kind is EventKind.LOCAL]
-        for reader in readers:  # grows while it is read
-            names = self._locals_read(reader.function, [reader.node])
-            readers += [local for local in left if names.intersection(local.targets)]
-            left = [local for local in left if names.isdisjoint(local.targets)]
-        return readers[len(nodes) :]
 
     def describe(self, event: Event) -> str:
         """Return the form of an event, apart from its tests and from the order of ghost writes."""
@@ -280,11 +185,6 @@ class StepCode:
 
 def _is_effect(event: Event) -> bool:
     return event.kind is EventKind.PROTOCOL or any(split_name(name)[1][-1] == INVOCATIONS for name in event.targets)
-
-
-def _list_targets(effect: Event) -> tuple[str, ...]:
-    """Return what an effect assigns or sends, or else the kind of its statement."""
-    return effect.targets or (type(effect.node).__name__,)
 
 
 def _is_about(effect: Event, fields: Collection[str]) -> bool:

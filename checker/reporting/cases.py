@@ -57,9 +57,7 @@ def _is_passing_replay(case: ReportCase) -> bool:
 
 
 def _label_of(case: ReportCase) -> str:
-    if isinstance(case.found, ChangeReview) and case.found.is_weakened:
-        return format_label(case.found.label, case.outcome.status, _LABEL_WIDTH)
-    return _label(case.outcome)
+    return format_label(case.label, case.outcome.status, _LABEL_WIDTH)
 
 
 def _label(outcome: CaseOutcome) -> str:

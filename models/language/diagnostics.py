@@ -72,7 +72,7 @@ class Code(StrEnum):
     MIXED_DESIGNS = "mixed-designs"
     CONSTANT_FIELD = "constant-field"
 
-    UNKNOWN_LOSS = "unknown-loss"
+    UNKNOWN_LOSS = "unknown-loss"  # no check gives it, but stored configurations accept it
 
     NODE_WARNING = "node-warning"
     UNEXERCISED_NODE = "unexercised-node"
@@ -103,6 +103,7 @@ CHECKER_LIMITS = (
     Code.LOOKUP_IN_GUARD,
     Code.UNCONFIRMED_PROGRESS,
     Code.DEFAULT_BOUNDS,
+    Code.UNKNOWN_LOSS,
     Code.BOUNDED_MESSAGES,
     Code.BOUNDED_RETRANSMISSIONS,
     Code.SKIPPED_BOUNDS,
@@ -304,7 +305,7 @@ def add_unused(warnings: Sequence[Diagnostic], acceptances: Sequence[Acceptance]
     """Add a warning or a note for each acceptance that matches none of the warnings of a pass."""
     unused = []
     for acceptance in acceptances:
-        is_for_others = acceptance.code in (Code.UNUSED_ACCEPTANCE, Code.UNKNOWN_LOSS, *REPLAY_CODES)
+        is_for_others = acceptance.code in (Code.UNUSED_ACCEPTANCE, *REPLAY_CODES)
         if is_for_others or any(map(acceptance.covers, warnings)):
             continue
         alike = [warning.name for warning in warnings if warning.code is acceptance.code]

@@ -1,10 +1,9 @@
 """Comparison of two protocol instances, without files or a check of either."""
 
-from quorate.checker.core import Limits
 from quorate.checker.loading.importing import ModuleScope
 from quorate.checker.workflows.compare.definitions import list_definition_changes
 from quorate.checker.workflows.compare.pair import Pair
-from quorate.checker.workflows.compare.review import review_change, start_lockstep
+from quorate.checker.workflows.compare.review import review_change
 from quorate.checker.workflows.compare.side import Side
 from quorate.checker.workflows.compare.version import Version, align_versions
 
@@ -18,16 +17,22 @@ def changes(base, candidate):
     return list(list_definition_changes(make_pair(base, candidate)))
 
 
-def review(base, candidate, *, bug="", states=200, is_exact=False, request=None):
-    pair = make_pair(base, candidate, is_exact=is_exact)
-    lockstep = start_lockstep(pair, Limits(states=states).begun(), lambda statistics: None)
-    if lockstep:
-        lockstep.run()
-    return review_change(pair, lockstep, lambda: bug, request)
+def review(base, candidate, *, is_exact=False):
+    return review_change(make_pair(base, candidate, is_exact=is_exact))
 
 
 def weakenings(base, candidate, **options):
     return [weakening.text for weakening in review(base, candidate, **options).weakenings]
+
+
+def changed_steps(base, candidate, **options):
+    """Return the entries that `--accept-steps` accepts."""
+    return [weakening.text for weakening in review(base, candidate, **options).weakenings if weakening.is_step]
+
+
+def weaker(base, candidate, **options):
+    """Return the other entries."""
+    return [weakening.text for weakening in review(base, candidate, **options).weakenings if not weakening.is_step]
 
 
 def edited(source, *changes):

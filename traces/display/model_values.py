@@ -14,6 +14,7 @@ from ...models.language.origins import PACKAGE_ROOT
 from ...models.language.parameters import format_parameter_value
 from ...models.language.records import is_named_tuple, record_fields
 from ...models.language.timers import RunningTimer
+from ...models.semantics.domains.sparse_map import SparseMap
 
 
 def show(value: Any) -> str:
@@ -29,6 +30,8 @@ def show(value: Any) -> str:
             return repr(value.id)
         case Protocol():
             return type(value).__name__
+        case SparseMap():
+            return show(value.ordered)
         case Map() | dict():
             return "{" + ", ".join(f"{show_member(k)}: {show(v)}" for k, v in value.items()) + "}"
         case frozenset() | set():

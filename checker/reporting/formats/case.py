@@ -95,6 +95,18 @@ class ReportCase:
     """The line for a finding that has none in the repository: that of its check in the configuration."""
 
     @property
+    def label(self) -> str:
+        """The word for the outcome, as people read it."""
+        if isinstance(self.found, ChangeReview) and self.found.is_weakened:
+            return self.found.label
+        return self.outcome.label
+
+    @property
+    def heading(self) -> str:
+        """The label for a table, in capitals unless the case has passed."""
+        return self.label if self.outcome is CaseOutcome.PASSED else self.label.upper()
+
+    @property
     def next_step(self) -> NextStep:
         """The command to run if the case has not passed."""
         return self.remedy or NextStep("to reproduce", self.command)
@@ -118,8 +130,8 @@ class ReportCase:
 
     @property
     def warnings(self) -> tuple[Diagnostic, ...]:
-        """The warnings of a check, proof, replay or comparison."""
-        return () if isinstance(self.found, ModelError) else self.found.warnings
+        """The warnings of a check, proof or replay."""
+        return () if isinstance(self.found, ModelError | ChangeReview) else self.found.warnings
 
     @property
     def other_warnings(self) -> list[Diagnostic]:
@@ -130,7 +142,7 @@ class ReportCase:
     def accept(self, acceptances: Sequence[Acceptance]) -> ReportCase:
         """Return the case with some warnings accepted. Only a check or proof that holds can have a needless one."""
         found = self.found
-        if isinstance(found, ModelError) or not acceptances:
+        if isinstance(found, ModelError | ChangeReview) or not acceptances:
             return self
         return replace(self, found=found.accept(*map(str, acceptances)))
 

@@ -94,7 +94,8 @@ def report_entries(case: ReportCase) -> tuple[ReportEntry, ...]:
             return _with_open_runs(entries, proof.warnings) if proof.open_runs else entries
         case ChangeReview() as review:
             table = replace(review.place, file=repository_path(review.place.file))
-            message = f"{review.label}: {review}" if review.is_weakened else str(review)
+            lines = "; ".join(weakening.line for weakening in review.weakenings)
+            message = f"{review.label}: {lines}" if review.is_weakened else str(review)
             return (ReportEntry("weakening", case.outcome, printable(message), place=table),)
     replayed = case.found
     trace = replayed.trace if case.outcome is CaseOutcome.VIOLATED else None

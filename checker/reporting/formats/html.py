@@ -2,33 +2,27 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 
 from ....traces import Trace
+from ....traces.display.model_values import printable
 from ....traces.export.canvas import Element, add
 from ....traces.export.page import render_trace_page
 from .case import CaseOutcome, ReportCase
 from .entries import ReportEntry, report_entries
+from .review import ChangeReview
 
-_LABELS = {
-    CaseOutcome.VIOLATED: "VIOLATED",
-    CaseOutcome.ERROR: "ERROR",
-    CaseOutcome.INCONCLUSIVE: "INCONCLUSIVE",
-    CaseOutcome.PASSED: "passed",
-}
-"""Outcome labels, from worst to best."""
+_ORDER = CaseOutcome.VIOLATED, CaseOutcome.ERROR, CaseOutcome.INCONCLUSIVE, CaseOutcome.PASSED
+"""The outcomes, from worst to best."""
 
 
 def html(cases: Sequence[ReportCase]) -> str:
     """Render a self-contained page with a summary table that links to the counterexamples."""
-    rows = sorted(
-        ((case, report_entries(case)) for case in cases), key=lambda pair: list(_LABELS).index(pair[0].outcome)
-    )
+    rows = sorted(((case, report_entries(case)) for case in cases), key=lambda pair: _ORDER.index(pair[0].outcome))
     traces = [(entry.trace, case.command) for case, entries in rows for entry in entries if entry.trace]
-    counted = [(label, sum(case.outcome is outcome for case in cases)) for outcome, label in _LABELS.items()]
-    title = (
-        f"quorate: {', '.join(f'{count} {label.lower()}' for label, count in counted if count) or 'nothing checked'}"
-    )
+    counts = Counter(case.label for case, _ in rows)
+    title = f"quorate: {', '.join(f'{count} {label}' for label, count in counts.items()) or 'nothing checked'}"
     head = add(None, "section", class_="cases")
     add(head, "h1", title)
     table = add(add(head, "div", class_="wide", tabindex=0, role="region", aria_label="Verdicts"), "table")
@@ -44,9 +38,7 @@ def _row(table: Element, tag: str, cells: Sequence[str]) -> list[Element]:
 
 
 def _case(table: Element, case: ReportCase, entries: Sequence[ReportEntry], traces: Sequence[Trace]) -> None:
-    verdict, _, cell, _, time = _row(
-        table, "td", [_LABELS[case.outcome], case.name, "", case.bounds, f"{case.seconds:.1f} s"]
-    )
+    verdict, _, cell, _, time = _row(table, "td", [case.heading, case.name, "", case.bounds, f"{case.seconds:.1f} s"])
     verdict.set("class", case.outcome.value)
     time.set("class", "time")
     for entry in entries:
@@ -56,6 +48,8 @@ def _case(table: Element, case: ReportCase, entries: Sequence[ReportEntry], trac
         group = [entry for entry in entries if entry.outcome is outcome and len(entries) > 1]
         if group:
             add(cell, "div", f"{group[0].label}: {', '.join(entry.name for entry in group)}")
+    if isinstance(case.found, ChangeReview) and case.found.is_weakened:
+        add(cell, "pre", "\n".join(map(printable, case.found.explain())))
     for warning in case.other_warnings:
         add(cell, "div", f"{warning.label}: {warning.named}")
     if case.outcome is not CaseOutcome.PASSED:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
 
@@ -31,13 +32,13 @@ _MAX_DIAGRAM_CHARS = 50_000
 
 _MAX_LABEL_CHARS = 200
 
-_LABELS = {
-    CaseOutcome.VIOLATED: "**VIOLATED**",
-    CaseOutcome.ERROR: "**ERROR**",
-    CaseOutcome.INCONCLUSIVE: "INCONCLUSIVE",
-    CaseOutcome.PASSED: "passed",
+_STYLES = {
+    CaseOutcome.VIOLATED: "**{}**",
+    CaseOutcome.ERROR: "**{}**",
+    CaseOutcome.INCONCLUSIVE: "{}",
+    CaseOutcome.PASSED: "{}",
 }
-"""Outcome labels, from worst to best."""
+"""The markup of the label of each outcome, from worst to best."""
 
 
 def markdown(cases: Sequence[ReportCase]) -> str:
@@ -75,12 +76,12 @@ def _list_coverage(cases: Sequence[ReportCase]) -> Iterator[str]:
 
 
 def _title(cases: Sequence[ReportCase]) -> str:
-    counted = [(outcome.label, sum(case.outcome is outcome for case in cases)) for outcome in _LABELS]
-    return f"### quorate: {', '.join(f'{count} {label}' for label, count in counted if count) or 'nothing was checked'}"
+    counts = Counter(case.label for case in sorted(cases, key=lambda case: list(_STYLES).index(case.outcome)))
+    return f"### quorate: {', '.join(f'{count} {label}' for label, count in counts.items()) or 'nothing was checked'}"
 
 
 def _table(results: Sequence[tuple[ReportCase, Sequence[ReportEntry]]], limit: int) -> list[str]:
-    worst_first = sorted(results, key=lambda pair: list(_LABELS).index(pair[0].outcome))
+    worst_first = sorted(results, key=lambda pair: list(_STYLES).index(pair[0].outcome))
     rows = [_row(case, entries) for case, entries in worst_first]
     head = ["| verdict | check | result | bounds | time |", "|---|---|---|---|---|"]
     return [*head, *elide_middle(rows, limit, "| … | {} more | | | |")] if rows else []
@@ -88,7 +89,7 @@ def _table(results: Sequence[tuple[ReportCase, Sequence[ReportEntry]]], limit: i
 
 def _row(case: ReportCase, entries: Sequence[ReportEntry]) -> str:
     cells = [
-        _LABELS[case.outcome],
+        _STYLES[case.outcome].format(case.heading),
         inline_code(truncate(case.name, 60)),
         _summarise(case, entries) + _format_next_step(case),
         inline_code(truncate(case.bounds, _MAX_LABEL_CHARS if isinstance(case.found, Proof) else 80)),
@@ -110,7 +111,7 @@ def _summarise(case: ReportCase, entries: Sequence[ReportEntry]) -> str:
         return escape_markdown(truncate(case.found.reason, _MAX_LABEL_CHARS))
     if len(entries) == 1 or (isinstance(case.found, Proof) and case.found.outcome is not ProofOutcome.PROVED):
         return escape_markdown(truncate(entries[0].message, _MAX_LABEL_CHARS))
-    worst_first = sorted(entries, key=lambda entry: list(_LABELS).index(entry.outcome))
+    worst_first = sorted(entries, key=lambda entry: list(_STYLES).index(entry.outcome))
     groups = groupby(worst_first, key=lambda entry: entry.label)
     assumptions = case.found.assumptions if isinstance(case.found, Result | Proof) else ()
     assumed = (f"assuming {inline_code(truncate(name, 40))}" for name in assumptions)

@@ -3,24 +3,25 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from typing import NamedTuple
 
 from ....models.language import Place
-from ....models.language.diagnostics import Diagnostic, accept_warnings, parse_acceptances
 
 
 class WeakeningReport(NamedTuple):
     """A weakening, and the state or steps that show it. Unless it `is_certain`, it may be a harmless change."""
 
     text: str
+    line: str
+    """The text, and what a changed step no longer does."""
     details: tuple[str, ...]
     is_certain: bool = True
 
 
 @dataclass(frozen=True)
 class ChangeReview:
-    """The weakenings of one check. `notes` says what was excused or left out, and `place` is that of the check.
+    """The weakenings of one check. `notes` says what is proved, new or left out, and `place` is that of the check.
 
     `acceptance` is the table that a person has yet to add to the configuration, or empty. If there is one,
     `weakenings` has only those that it lists. Unless the check `is_compared`, the notes say why.
@@ -31,7 +32,6 @@ class ChangeReview:
     place: Place
     acceptance: str = ""
     is_compared: bool = True
-    warnings: tuple[Diagnostic, ...] = ()
 
     @property
     def is_weakened(self) -> bool:
@@ -47,17 +47,13 @@ class ChangeReview:
         if not self.is_compared:
             return f"not compared: {'; '.join(self.notes)}"
         texts = "; ".join(weakening.text for weakening in self.weakenings)
-        if self.is_weakened:
-            return texts
-        return "; ".join([f"accepted: {texts}" if texts else "no weakening", *self.notes])
-
-    def accept(self, *names: str) -> ChangeReview:
-        """Return a copy in which some warnings are accepted."""
-        return replace(self, warnings=accept_warnings(self.warnings, parse_acceptances(names)))
+        if not self.is_weakened:
+            texts = f"accepted: {texts}" if texts else "no weakening"
+        return "; ".join([texts, *self.notes])
 
     def explain(self) -> Iterator[str]:
         """Yield the states and steps that show the weakenings, and the way to accept them."""
         for weakening in self.weakenings:
-            if weakening.details:
-                yield from (weakening.text, *(f"  {line}" for line in weakening.details), "")
+            if weakening.details or weakening.line != weakening.text:
+                yield from (weakening.line, *(f"  {line}" for line in weakening.details), "")
         yield from ("If this is intended, add it to the configuration:", "", *self.acceptance.split("\n"))

@@ -15,7 +15,7 @@ SEPARATOR = "-"
 def make_acceptance(check: str, weakenings: Sequence[Weakening]) -> Acceptance:
     """Return the table for some weakenings. Its `id` has a digest for each."""
     digests = (digest_of([weakening.content]) for weakening in weakenings)
-    return Acceptance(check, tuple(weakening.text for weakening in weakenings), SEPARATOR.join(digests))
+    return Acceptance(check, tuple(weakening.line for weakening in weakenings), SEPARATOR.join(digests))
 
 
 def list_added(now: Iterable[Acceptance], before: Iterable[Acceptance]) -> list[Acceptance]:
@@ -39,15 +39,19 @@ def _match_each(table: Acceptance, weakenings: Sequence[Weakening]) -> list[Weak
     digests = table.id.split(SEPARATOR)
     if len(digests) != len(table.what):
         return []
-    listed = set(zip(table.what, digests, strict=True))
-    return [weakening for weakening in weakenings if (weakening.text, digest_of([weakening.content])) in listed]
+    matched = []
+    for line, digest in zip(table.what, digests, strict=True):
+        matched += [each for each in weakenings if _is_named_by(each, line) and digest_of([each.content]) == digest]
+    return matched
 
 
 def _match_together(table: Acceptance, weakenings: Sequence[Weakening]) -> list[Weakening]:
     """Return the weakenings of a table that has one digest for all of them, as release 0.6.0 wrote it."""
-    by_text = {weakening.text: weakening for weakening in weakenings}
-    if not by_text.keys() >= set(table.what):
-        return []
-    listed = [by_text[text] for text in table.what]
-    contents = [each.content if each.former_content is None else each.former_content for each in listed]
-    return listed if digest_of(contents) == table.id else []
+    listed = [each for line in table.what for each in weakenings if _is_named_by(each, line)]
+    is_whole = len(listed) == len(table.what)
+    return listed if is_whole and digest_of([each.content for each in listed]) == table.id else []
+
+
+def _is_named_by(weakening: Weakening, line: str) -> bool:
+    """Return whether a line of a table is about a weakening. A summary may follow its text."""
+    return line in (weakening.text, weakening.former_text) or line.startswith(f"{weakening.text}: ")

@@ -1,22 +1,21 @@
-"""Compare each configured check with its version at the merge base, and fail on a weakening that is not accepted."""
+"""Compare each configured check with its version at the merge base, and fail on a change that is not accepted."""
 
 from __future__ import annotations
 
 import json
+import os
 import shlex
 import time
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple
 
 from ....models.language import ModelError, Place
-from ....models.language.diagnostics import Diagnostic
-from ....models.language.external import is_external
 from ....models.language.protocol import cluster_classes
-from ....traces.display.model_values import pluralise
-from ...core import Limits
+from ....traces import Replayed
+from ....traces.stored.steps import title_of
 from ...definitions.model import Definitions
 from ...definitions.parts import digest_of
 from ...loading.bundled import MUTANT_PREFIX
@@ -25,12 +24,13 @@ from ...loading.model import load
 from ...loading.model_errors import convert_model_errors
 from ...reporting.formats import ChangeReview, NextStep, ReportCase, WeakeningReport
 from ...runtime.cache import caching_on_disk
-from ...runtime.stop import StopReason
 from ..compare.definitions import match_definitions
-from ..compare.review import list_violated, review_change, start_lockstep
-from ..compare.version import raise_bounds
+from ..compare.review import review_change
+from ..compare.steps.changes import Stops
 from ..compare.weakening import Weakening
+from ..saved_traces import read_saved_trace
 from .acceptances import list_added, list_unaccepted, make_acceptance
+from .accepting import accept_steps
 from .base import BaseTree
 from .configuration import Acceptance, Configuration
 from .entry import ConfiguredCheck
@@ -40,9 +40,6 @@ from .pairing import load_pair
 from .settings import list_set_parameters, list_weaker_settings
 from .stops import FILE_NAME
 
-LOCKSTEP_STATES = 3_000
-"""The states in which both versions are compared step by step. The other comparisons do not depend on a search."""
-
 
 class _Outcome(NamedTuple):
     """The weakenings of one check, and what else the comparison has to say."""
@@ -51,14 +48,18 @@ class _Outcome(NamedTuple):
     notes: Sequence[str] = ()
     proved: Sequence[Weakening] = ()
     is_compared: bool = True
-    warnings: tuple[Diagnostic, ...] = ()
     trace_files: Sequence[Path] = ()
     """The saved traces of the base."""
 
 
-def compare_with_base(configuration: Configuration, base: BaseTree) -> Iterator[ReportCase]:
-    """Yield a case for each check of the base, or a single one if the base has no usable configuration."""
-    reporter = _Reporter(configuration, base)
+def compare_with_base(
+    configuration: Configuration, base: BaseTree, replays: Sequence[ReportCase], *, accepts_steps: bool
+) -> Iterator[ReportCase]:
+    """Yield a case for each check of the base, or a single one if the base has no usable configuration.
+
+    `replays` has those of the saved traces. If it `accepts_steps`, it writes the tables for the changed steps.
+    """
+    reporter = _Reporter(configuration, base, accepts_steps=accepts_steps)
     if errors := list(_list_invalid(configuration)):
         yield from errors
         return
@@ -82,7 +83,7 @@ def compare_with_base(configuration: Configuration, base: BaseTree) -> Iterator[
         same = [entry for entry in configuration.entries if entry.name == before.name]
         # A check may have been renamed. The new one of its model is its likeliest successor.
         candidates = same or sorted(unmatched, key=lambda entry: entry.asked.model != before.asked.model)
-        outcomes = [(entry, _compare_checks(before, entry, base)) for entry in candidates]
+        outcomes = [(entry, _compare_checks(before, entry, base, _list_stops(entry, replays))) for entry in candidates]
         kept = [pair for pair in outcomes if not pair[1].weakenings]
         kept += [pair for pair in outcomes if same or pair[0].asked.model == before.asked.model]
         if kept:
@@ -105,11 +106,25 @@ def _list_invalid(configuration: Configuration) -> Iterator[ReportCase]:
             yield with_next_step(ReportCase(f"{entry.name} against the base", entry.command, problem, 0.0), entry)
 
 
+def _list_stops(entry: ConfiguredCheck, replays: Sequence[ReportCase]) -> Stops:
+    """Return the fixed traces of a check, by the step that is now impossible, or first does something else."""
+    stops = defaultdict[str, list[str]](list)
+    for case in replays:
+        replayed, file = case.found, Path(case.name)
+        if not (isinstance(replayed, Replayed) and replayed.is_gone and file.parent == entry.traces):
+            continue
+        steps = read_saved_trace(file).steps
+        for number in {replayed.step if replayed.reason else None, replayed.differs_from}:
+            if number is not None and number < len(steps):
+                stops[title_of(steps[number])].append(Path(os.path.relpath(file, entry.folder)).as_posix())
+    return stops
+
+
 class _Reporter:
     """The acceptances that the change itself has added."""
 
-    def __init__(self, configuration: Configuration, base: BaseTree) -> None:
-        self._configuration, self._base = configuration, base
+    def __init__(self, configuration: Configuration, base: BaseTree, *, accepts_steps: bool) -> None:
+        self._configuration, self._base, self._accepts_steps = configuration, base, accepts_steps
         self._accepted = list(configuration.accepted)
         self._started = time.monotonic()
 
@@ -119,21 +134,25 @@ class _Reporter:
 
     def report(self, name: str, entry: ConfiguredCheck | None, outcome: _Outcome) -> ReportCase:
         """Return the case for one check."""
+        if self._accepts_steps:
+            self._accepted = accept_steps(self._configuration, name, outcome.weakenings, outcome.proved, self._accepted)
         unaccepted = list_unaccepted(name, outcome.weakenings, outcome.proved, self._accepted)
         table = self._configuration.format_acceptance(make_acceptance(name, unaccepted)) if unaccepted else ""
         reports = [
-            WeakeningReport(each.text, each.details, each.is_certain) for each in unaccepted or outcome.weakenings
+            WeakeningReport(each.text, each.line, each.details, each.is_certain)
+            for each in unaccepted or outcome.weakenings
         ]
         place = entry.places["name"] if entry else Place(str(self._configuration.file), 1)
         revision = self._base.revision
-        review = ChangeReview(tuple(reports), tuple(outcome.notes), place, table, outcome.is_compared, outcome.warnings)
+        review = ChangeReview(tuple(reports), tuple(outcome.notes), place, table, outcome.is_compared)
         command = shlex.join(["quorate", "ci", "--only-kept", "--compare", revision])
         seconds, self._started = time.monotonic() - self._started, time.monotonic()
         remedy = NextStep("to compare again, once it is undone or accepted", command) if unaccepted else None
+        if unaccepted and all(weakening.is_step for weakening in unaccepted):
+            remedy = NextStep("if that is intended", f"{command} --accept-steps")
         if deleted := self._list_deleted(outcome.trace_files, unaccepted):
             remedy = advise_on_deleted(deleted, self._base.commit[:12])
-        case = ReportCase(f"{name} against {revision}", command, review, seconds, remedy=remedy, place=place)
-        return replace(case, is_strict=entry.is_strict).accept(entry.accepted) if entry else case
+        return ReportCase(f"{name} against {revision}", command, review, seconds, remedy=remedy, place=place)
 
     def _list_deleted(self, traces: Sequence[Path], weakenings: Sequence[Weakening]) -> list[Path]:
         """Return the traces whose deletion is among the weakenings, and their record of stops if that is gone too."""
@@ -142,11 +161,11 @@ class _Reporter:
         return [*deleted, *(file for file in records if (self._base.folder / file).exists() and not file.exists())]
 
 
-def _compare_checks(old: ConfiguredCheck, new: ConfiguredCheck, base: BaseTree) -> _Outcome:
+def _compare_checks(old: ConfiguredCheck, new: ConfiguredCheck, base: BaseTree, stops: Stops) -> _Outcome:
     renamed: dict[str, str] = {}
     try:
         with convert_model_errors(), caching_on_disk(not new.request.no_cache):
-            outcome, renamed = _compare_models(old, new, base)
+            outcome, renamed = _compare_models(old, new, base, stops)
     except ModelError as error:
         outcome = _Outcome([Weakening(f"cannot be compared: {base.show(error.what)}", _digest_version([new]))])
     now_set = list_set_parameters(new)
@@ -166,33 +185,17 @@ def _digest_version(entries: Sequence[ConfiguredCheck]) -> object:
     return [json.dumps(entry.settings, sort_keys=True, default=str) for entry in entries], sources
 
 
-def _compare_models(old: ConfiguredCheck, new: ConfiguredCheck, base: BaseTree) -> tuple[_Outcome, dict[str, str]]:
+def _compare_models(
+    old: ConfiguredCheck, new: ConfiguredCheck, base: BaseTree, stops: Stops
+) -> tuple[_Outcome, dict[str, str]]:
     """Return the outcome for the models, and the new names of what a configuration can name. Raises: `ModelError`."""
-    pair, protocols, ignored = load_pair(old, new, base)
-    before = pair.base.version
-    is_same = pair.has_equal_code()
-    lockstep = None if is_same else start_lockstep(pair, Limits(states=LOCKSTEP_STATES).begun(), lambda counts: None)
-    stop = lockstep.run() if lockstep else None
-    if stop and stop.reason is StopReason.INTERRUPTED:
-        raise KeyboardInterrupt
-
-    def find_bug() -> str:
-        explicit = {name: protocols[1].parameters[name] for name in new.request.explicit & pair.base.bounds.keys()}
-        request = replace(new.request, expected=new.known, checkpoint=None, resume=False)
-        with base.entered():
-            with before.imported.activate():
-                checked = replace(before, protocol=raise_bounds(protocols[0], explicit) or protocols[0])
-            violated = [] if is_external(checked.protocol) else list_violated(checked, request)
-        return next((name for name in violated if name != new.known), "")
-
-    review = review_change(pair, lockstep, find_bug, new.request)
+    pair, ignored = load_pair(old, new, base)
+    review = review_change(pair, stops=stops)
     notes = [*review.remarks, *(f"both versions read {name}, which Git ignores" for name in ignored)]
-    if lockstep and (stop or lockstep.divergences):
-        notes.append(f"both versions ran in lockstep through {pluralise(lockstep.statistics.distinct, 'state')}")
     renamed = pair.renamed | {key[1]: own[1] for key, own in match_definitions(pair).items() if key != own}
     proved = [judged.weakening for judged in review.proved]
     weakenings = [*review.weakenings, *_list_abandoned(old, new)]
-    return _Outcome(weakenings, notes, proved, warnings=review.warnings), renamed
+    return _Outcome(weakenings, notes, proved), renamed
 
 
 def _list_abandoned(old: ConfiguredCheck, new: ConfiguredCheck) -> Iterator[Weakening]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from ....models.language import ModelError, Protocol
+from ....models.language import ModelError
 from ...pipeline.plan import is_exact
 from ..compare.opened_files import record_opened_files
 from ..compare.pair import Pair
@@ -16,10 +16,9 @@ from .entry import ConfiguredCheck
 
 
 class LoadedPair(NamedTuple):
-    """Both versions at equal bounds, the `protocols` of their checks, and the `ignored` files that they share."""
+    """Both versions at equal bounds, and the `ignored` files that they share."""
 
     pair: Pair
-    protocols: tuple[Protocol, Protocol]
     ignored: list[str]
 
 
@@ -37,4 +36,4 @@ def load_pair(old: ConfiguredCheck, new: ConfiguredCheck, base: BaseTree) -> Loa
         old_side = Side.of(before, old_protocol.parameters)
     has_exact_bounds = not new.proof and is_exact(new_protocol, new.request)
     pair = Pair(old_side, Side.of(now, new_protocol.parameters), is_exact=has_exact_bounds)
-    return LoadedPair(pair, (old_protocol, new_protocol), base.files.list_ignored(inputs))
+    return LoadedPair(pair, base.files.list_ignored(inputs))

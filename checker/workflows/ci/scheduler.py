@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 import pickle
 import time
-from collections.abc import Callable, Generator, Hashable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Generator, Hashable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import NamedTuple
@@ -19,7 +19,7 @@ from ...core.results.proof import Proof
 from ...pipeline.budget import REPORT_SECONDS
 from ...pipeline.building import build_result
 from ...pipeline.phases import CheckLog
-from ...reporting.formats import CaseOutcome, ChangeReview, ReportCase
+from ...reporting.formats import CaseOutcome, ReportCase
 from ...runtime.pool import WorkerPool
 from ...runtime.resources import divide_memory
 from ...strategies.problem import add_never_property
@@ -38,18 +38,16 @@ def run_configured_checks(
     progress: RunningCallback,
     keep_going: bool = False,
     only_kept: bool = False,
-    comparisons: Iterable[ReportCase] = (),
 ) -> Generator[ReportCase]:
     """Yield the outcome of each replay and check as it finishes, up to the first violation unless `keep_going`.
 
-    `only_kept` replays the saved traces and skips the checks. The `comparisons` with a base are taken after the
-    replays, which update the record of stops. Closing the generator stops all workers. Only internal errors are raised.
+    `only_kept` replays the saved traces and skips the checks. Closing the generator stops all workers. Only internal
+    errors are raised.
     """
     try:
-        for case in _run_all(entries, progress, only_kept, comparisons):
+        for case in _run_all(entries, progress, only_kept):
             yield case
-            is_bug = case.outcome is CaseOutcome.VIOLATED and not isinstance(case.found, ChangeReview)
-            if is_bug and not keep_going:
+            if case.outcome is CaseOutcome.VIOLATED and not keep_going:
                 return
     finally:
         for entry in entries:
@@ -65,9 +63,7 @@ def _strictest(group: Sequence[ConfiguredCheck]) -> ConfiguredCheck:
     return group[-1] if accepted == group[-1].accepted else replace(group[-1], accepted=accepted)
 
 
-def _run_all(
-    entries: Sequence[ConfiguredCheck], progress: RunningCallback, only_kept: bool, comparisons: Iterable[ReportCase]
-) -> Iterator[ReportCase]:
+def _run_all(entries: Sequence[ConfiguredCheck], progress: RunningCallback, only_kept: bool) -> Iterator[ReportCase]:
     tasks = []
     for entry in entries:
         try:
@@ -81,8 +77,6 @@ def _run_all(
         strictest = _strictest(group)
         for case in replay_saved_traces(strictest, [entry.name for entry in group]):
             yield with_next_step(case, strictest)
-    if len(tasks) == len(entries):  # otherwise the job fails anyway, and its error says why
-        yield from comparisons
     if not only_kept:
         yield from _CheckScheduler(tasks, progress).cases()
 

@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-
 from ...core import Limits, Progress, Result
-from ...pipeline.request import CheckRequest
 from .comparison import Comparison
 from .definitions import list_definition_changes
 from .difference import differences
 from .encoding import fields_of, only_in
+from .lockstep import start_lockstep
 from .pair import Pair
-from .review import review_change, start_lockstep
+from .review import review_change
 from .side import Side
 from .version import Version
 
@@ -25,21 +23,17 @@ def build_comparison(
     progress: Progress,
     verdicts: tuple[Result, Result] | None = None,
     *,
-    find_bug: Callable[[], str] = str,
     is_exact: bool = False,
-    request: CheckRequest | None = None,
 ) -> Comparison:
     """Run both versions in lockstep and collect every difference.
 
     `before` and `after` are their results at the compared bounds, and `verdicts` their results at wider ones.
-    `find_bug` and `request` are as in `review_change`; the former should remember its result.
     """
     pair = Pair(*(Side.of(version, version.defaults) for version in (base, candidate)), is_exact=is_exact)
     lockstep = start_lockstep(pair, limits, progress)
     assert lockstep is not None
-    review_change(pair, None, find_bug)  # `find_bug` runs now, as the search may use up the time
     ended = lockstep.run()
-    review = review_change(pair, lockstep, find_bug, request)
+    review = review_change(pair, lockstep)
     old, new = fields_of(lockstep.systems[0], pair.renames), fields_of(lockstep.systems[1], {})
     titles = dict.fromkeys(title for system in lockstep.systems for title in system.step_names())
     return Comparison(

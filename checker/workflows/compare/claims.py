@@ -19,27 +19,19 @@ from ....models.language.arithmetic import evaluate_bound, names_in
 from ....models.language.domains import Bound
 from ....models.language.limits import is_limit
 from ....models.language.parameters import dependent_parameters, override_parameters, without_derived
-from ....models.language.protocol import try_parameters
 from ....models.semantics import domains as d
 from ....traces.display.model_values import format_bounds
-from ...core import Limits, Verdict
 from ...definitions.declarations import walk_domain
 from ...definitions.parts import rename, split_name
 from ...ir.callgraph import walk_reachable
-from ...ir.digest import semantic_digest
 from ...ir.parameter_kinds import ParameterKind
 from ...ir.parameter_reads import ParameterReads
-from ...pipeline.execute import run_check
-from ...pipeline.request import CheckRequest
 from .limits import START, Limit, list_domains
 from .pair import RAISE, Pair
 from .side import Side
 from .weakening import Weakening
 
 Values = Mapping[str, Any]
-
-MAX_STATES = 50_000
-"""The limit of the search that tries a change at the base's value of a design limit."""
 
 
 class _End(NamedTuple):
@@ -68,7 +60,7 @@ class _Point(NamedTuple):
 
 
 def list_weaker_claims(pair: Pair) -> Iterator[Weakening]:
-    """Yield the types that let a field exceed a design limit further than before, or that no longer have a limit.
+    """Yield the types that allow more beyond a design limit or a literal, or that no longer have a limit.
 
     The type of an undeclared limit may widen, since a check takes the steps beyond it either way.
     """
@@ -78,8 +70,8 @@ def list_weaker_claims(pair: Pair) -> Iterator[Weakening]:
     added = [end for limit, end in now.items() if limit.name not in old_names]
     for limit, old in before.items():
         is_declared = _is_declared(pair.base, old)
-        is_zero = (old.quantity, old.rule) == (START, 0)  # each implication relies on that
-        if not (is_declared or is_zero or _highest_kind(pair.base, old) >= ParameterKind.ENFORCED):
+        is_literal = isinstance(old.rule, int)
+        if not (is_declared or is_literal or _highest_kind(pair.base, old) >= ParameterKind.ENFORCED):
             continue
         new = now.get(limit._replace(name=pair.renames.get(limit.name, limit.name)))
         if new is None:
@@ -87,9 +79,9 @@ def list_weaker_claims(pair: Pair) -> Iterator[Weakening]:
             others = now.values() if _is_constant(pair.base, limit.name) else added
             if is_declared and not any(_is_as_strict(pair, old, other, points) for other in others):
                 yield Weakening(f"removed {old}, which had the design limit {old.rule}")
-        elif (is_declared or is_zero) and (text := _describe_widening(old, new, points)):
-            yield Weakening(text, str(new.rule), may_be_fix=not is_declared)
-        elif not is_zero and _has_lost_limit(pair, old, new):
+        elif (is_declared or is_literal) and new.rule is not None and (text := _describe_widening(old, new, points)):
+            yield Weakening(text, str(new.rule))
+        elif not is_literal and _has_lost_limit(pair, old, new):
             yield Weakening(f"{new} no longer has the limit {old.rule}", str(new.rule))
 
 
@@ -158,7 +150,7 @@ def _list_ends(side: Side) -> Iterator[tuple[Limit, _End]]:
 def _list_points(pair: Pair) -> Iterator[_Point]:
     """Yield the candidate's parameters, and those with each in turn raised, since two rules may agree at one value.
 
-    A limit that the protocol moves with gets the candidate's value in both, since that is only another size.
+    A parameter that the protocol moves with gets the candidate's value in both, unless it is a limit that has risen.
     """
     old, new = pair.base.version.protocol, pair.candidate.version.protocol
     read, given = _list_read_by_protocol(pair.candidate), without_derived(type(new), new.parameters)
@@ -171,7 +163,7 @@ def _list_points(pair: Pair) -> Iterator[_Point]:
         if pair.base.kinds.get(name) is not ParameterKind.DECLARED_LIMIT:
             is_followed = is_read or own in given
         elif is_read and own in given and value < new.parameters[own]:
-            is_followed = _keeps_to(pair, own, value)
+            is_followed = False  # a higher limit claims less
         else:
             is_followed = is_read
         if is_followed and value != new.parameters[own]:
@@ -189,28 +181,6 @@ def _list_points(pair: Pair) -> Iterator[_Point]:
             yield _Point(
                 raised, override_parameters(type(new), new.parameters, **higher), f", with {format_bounds(higher)}"
             )
-
-
-def _keeps_to(pair: Pair, limit: str, value: int) -> bool:
-    """Return whether the candidate passes with a lower value of a design limit. Raises: `KeyboardInterrupt`."""
-    old, new = pair.base.definitions.program, pair.candidate.definitions.program
-    if old is None or new is None:  # a comparison does not start external processes
-        return True
-    version = pair.candidate.version
-    request = CheckRequest(exactly=True, is_brief=True).with_limits(Limits(states=MAX_STATES))
-    try:
-        with version.imported.activate():
-            lower = try_parameters(version.protocol, {limit: value})
-            if lower is None:
-                return False
-            result = run_check(lower, request)
-    except ModelError:  # a step exceeds the limit
-        return False
-    if result.interrupted:
-        raise KeyboardInterrupt
-    if result.verdict is Verdict.INCONCLUSIVE:  # with the same steps, the check of the base has shown it
-        return semantic_digest(old, ()) == semantic_digest(new, ())
-    return result.verdict is Verdict.HOLDS
 
 
 def _list_read_by_protocol(side: Side) -> set[str]:

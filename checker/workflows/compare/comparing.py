@@ -5,11 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace
-from functools import cache
 from time import monotonic
 
 from ....models.language import ModelError
-from ....models.language.recovery import recovery_goals
 from ...core import ANY, Limits, ModelFailed, Progress, Result, Verdict
 from ...frontend import compile_model
 from ...pipeline.execute import run_check
@@ -18,7 +16,6 @@ from ...pipeline.request import BoundsMode, CheckRequest
 from ...strategies.problem import has_safety_properties
 from .builder import build_comparison
 from .comparison import Comparison
-from .review import list_violated
 from .version import Version, raise_bounds
 
 
@@ -28,13 +25,8 @@ def compare(
     request: CheckRequest,
     limits: Limits,
     progress: Progress,
-    *,
-    seeks_bug: bool = False,
 ) -> Comparison:
     """Count the states of both versions at fixed bounds, check them as `request` asks, and compare their steps.
-
-    With `seeks_bug`, the base gets a whole check too if that decides whether a change is a weakening or a fix, and
-    what the properties see is compared.
 
     Raises: `ModelError` if a version is invalid or fails; `KeyboardInterrupt` before the step comparison.
     """
@@ -46,31 +38,7 @@ def compare(
     verdicts = None
     if not has_exact_bounds and _violated(after) <= _violated(before):
         verdicts = _check_fully(base, candidate, request, before, after, limits, progress)
-
-    @cache
-    def find_bug() -> str:
-        remaining = _violated(after) | (_violated(verdicts[1]) if verdicts else set())
-        if fixed := sorted(_violated(before) - remaining):
-            return fixed[0]
-        return _seek_fixed_bug(base, candidate, request, limits) if seeks_bug and not remaining else ""
-
-    gated = None
-    lockstep_limits = limits
-    if seeks_bug:  # the search for losses follows the one in lockstep, which seldom ends before its time
-        gated = replace(request, time_limit=limits.seconds, since=limits.since)
-        lockstep_limits = _share_time(limits, 1 / 2).begun()
-    checks = before, after, lockstep_limits, progress, verdicts
-    return build_comparison(base, candidate, *checks, find_bug=find_bug, is_exact=has_exact_bounds, request=gated)
-
-
-def _seek_fixed_bug(base: Version, candidate: Version, request: CheckRequest, limits: Limits) -> str:
-    """Return a property or goal that the base violates in a whole check, and the candidate does not."""
-    if recovery_goals(type(base.protocol)) and recovery_goals(type(candidate.protocol)):
-        request = replace(request, recovery=True)
-    violated = list_violated(base, with_deadline(request, _share_time(limits, 1 / 2).seconds))
-    if violated and not list_violated(candidate, with_deadline(request, _share_time(limits, 1 / 2).seconds)):
-        return violated[0]
-    return ""
+    return build_comparison(base, candidate, before, after, limits, progress, verdicts, is_exact=has_exact_bounds)
 
 
 def _check_fully(

@@ -60,13 +60,13 @@ class Comparison:
     definitions: tuple[DefinitionChange, ...] = ()
     ignored_defaults: tuple[str, ...] = ()
     verdicts: tuple[Result, Result] | None = None
-    review: Review = field(default_factory=lambda: Review((), ()))
+    review: Review = field(default_factory=Review)
     renamed: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def weakenings(self) -> tuple[str, ...]:
         """A sentence for each weakening."""
-        return tuple(weakening.text for weakening in self.review.weakenings)
+        return tuple(weakening.line for weakening in self.review.weakenings)
 
     @property
     def answer(self) -> ComparisonVerdict:
@@ -112,8 +112,8 @@ class Comparison:
 
     @property
     def warnings(self) -> tuple[Diagnostic, ...]:
-        """The warnings of the candidate's widest search and of the review, unless there is a new violation."""
-        return () if self.newly_violated else (*self.candidate_results[-1].warnings, *self.review.warnings)
+        """The warnings of the candidate's widest search, unless there is a new violation."""
+        return () if self.newly_violated else self.candidate_results[-1].warnings
 
     @property
     def interrupted(self) -> bool:

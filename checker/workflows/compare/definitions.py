@@ -2,21 +2,24 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from typing import Literal, NamedTuple
 
+from ....models.language import Protocol
+from ....models.language.parameters import Derived, source_parameters
 from ....models.semantics.timers.timing import HIDDEN
+from ... import ir
 from ...definitions.interpreted import attribute_name
 from ...definitions.model import Key
 from ...definitions.monitors import list_monitored
-from ...definitions.parts import Changes, Part, list_causes, list_changes, split_name
-from .escapes import Sights
+from ...definitions.parts import NO_RENAMES, Changes, Part, Renames, list_causes, list_changes, rename, split_name
 from .implication.answers import Answer, Decision
 from .pair import Pair
 from .weakening import Weakening
 
 _CLAIMS = ("property", "recovery goal", "assertion")
-_PREMISES = ("assumption", "constraint", "fault condition", "ghost budget")
+_PREMISES = ("assumption", "constraint", "fault condition")
 
 _EVIDENT = Decision(Answer.REFUTED)
 """The decision about a change that needs no solver: a definition comes or goes, or its declaration is another."""
@@ -75,11 +78,6 @@ class Judged(NamedTuple):
     weakening: Weakening
     decision: Decision
 
-    @property
-    def is_premise(self) -> bool:
-        """Whether the definition limits the runs that are checked."""
-        return self.key[0] in _PREMISES
-
 
 def judge_definitions(pair: Pair) -> Iterator[Judged]:
     """Yield the claims that are gone or altered, and the premises that are new or altered. A rename is neither."""
@@ -88,24 +86,16 @@ def judge_definitions(pair: Pair) -> Iterator[Judged]:
         if key in matches and key[0] in (*_CLAIMS, *_PREMISES):
             changes = _compare(pair, key, matches[key])
             parts = [*changes.own, *changes.rules]
-            sights = Sights(pair, key, matches[key])
-            escapes = sights.find_escapes()
-            shown = parts or escapes.parts  # an accepted weakening has a digest of these
-            if shown:
-                decision = _decide(pair, key, matches[key], parts)
-            elif unseen := sights.find_unseen():
-                shown, decision = [unseen.part], unseen.decision
-            if shown:
-                causes = ", ".join(list_causes(shown))
+            if parts:
+                causes = ", ".join(list_causes(parts))
                 text = f"changed {_describe(matches[key])}" + (f" (through {causes})" if causes else "")
-                weakening = Weakening(text, _content(shown), may_be_fix=not (changes.own or escapes.left))
-                yield _explain(key, weakening, decision)
+                yield _explain(key, Weakening(text, _content(parts)), _decide(pair, key, matches[key], parts))
         # An assertion may go with the step that has it, or move to another method.
         elif key[0] in _CLAIMS and (parts := list(_compare(pair, key, key).own)):
             decision = _decide(pair, key, key, ()) if key[0] == "assertion" else _EVIDENT
             if decision.answer is Answer.UNKNOWN:
                 decision = _EVIDENT
-            yield _explain(key, Weakening(f"removed {_describe(key)}", _content(parts)), decision)
+            yield _explain(key, _describe_removal(pair, key, parts), decision)
     for key in pair.candidate.definitions.keys:
         if key[0] in _PREMISES and key not in matches.values():
             parts = list(pair.candidate.definitions.get(key).parts)
@@ -113,19 +103,29 @@ def judge_definitions(pair: Pair) -> Iterator[Judged]:
     yield from _judge_new_steps(pair)
 
 
-def list_weaker_definitions(pair: Pair) -> Iterator[Weakening]:
-    """Yield the changed definitions that are not proved to say as much as before."""
-    return (judged.weakening for judged in judge_definitions(pair) if judged.decision.answer is not Answer.PROVED)
+def list_changed_rules(pair: Pair) -> Iterator[Weakening]:
+    """Yield the derived parameters that code reads, and that keep their value only at the compared bounds."""
+    old, new = pair.base.version.protocol, pair.candidate.version.protocol
+    program = pair.base.definitions.program
+    nodes = ir.walk(*program.functions.values()) if program else ()
+    for name in sorted({node.name for node in nodes if isinstance(node, ir.Parameter)}):
+        own = rename(pair.renames, "parameter", name)
+        before, now = _spell_rule(old, name, pair.renames), _spell_rule(new, own, NO_RENAMES)
+        if before != now and old.parameters[name] == new.parameters.get(own):
+            yield Weakening(f"changed the rule of the derived parameter {own}", now, is_certain=False)
+
+
+def _spell_rule(protocol: Protocol, name: str, renames: Renames) -> list[list[str]]:
+    """Return the words of the rules from which a parameter is derived."""
+    defaults = [protocol._defaults.get(source) for source in source_parameters(type(protocol), [name])]
+    rules = [re.findall(r"\w+|\S", default.rule) for default in defaults if isinstance(default, Derived)]
+    return sorted([rename(renames, "parameter", word) for word in rule] for rule in rules)
 
 
 def _decide(pair: Pair, old_key: Key, new_key: Key, changed: Sequence[Part]) -> Decision:
     if any(part.is_setting for part in changed):
         return _EVIDENT
-    sights = Sights(pair, old_key, new_key)
-    decision = pair.implications.decide(old_key, new_key, sights.find_escapes().parts)
-    if decision.answer is Answer.PROVED and (unseen := sights.find_unseen()):
-        return unseen.decision
-    return decision
+    return pair.implications.decide(old_key, new_key)
 
 
 def _explain(key: Key, weakening: Weakening, decision: Decision) -> Judged:
@@ -170,6 +170,17 @@ def _compare(pair: Pair, old_key: Key, new_key: Key) -> Changes:
             attributes[attribute_name(old_path[-1])] = attribute_name(new_path[-1])
     renamed = list_changes(old, new, {**attributes, **pair.renames})
     return changes if any(renamed) else renamed
+
+
+def _describe_removal(pair: Pair, key: Key, parts: list[Part]) -> Weakening:
+    kind, name = key
+    weakening = Weakening(f"removed {_describe(key)}", _content(parts))
+    if kind != "assertion":
+        return weakening
+    code = pair.base.definitions.compiled
+    lines = [f"`{place.source().strip()}`" for place in code.locate_assertions(name)] if code else []
+    text = f"removed the assertion {lines[0]} of {name}" if len(lines) == 1 else f"removed the assertions of {name}"
+    return weakening._replace(text=text, summary="; ".join(lines) if lines[1:] else "", former_text=weakening.text)
 
 
 def _describe(key: Key) -> str:

@@ -57,14 +57,14 @@ def _difference(lockstep: Lockstep, divergence: Divergence, names: Sequence[str]
 
 
 def _outcome(lockstep: Lockstep, divergence: Divergence, version: int, name: str) -> StepOutcome:
-    refused, here = _explain_rejection(lockstep, divergence, version), divergence.attempts[version]
+    refused, here = explain_rejection(lockstep, divergence, version), divergence.attempts[version]
     moments: list[Moment] = [edge.moments[version] for edge in lockstep.path_to(divergence.state)]
     if here and not refused:
         moments.append(here.moment)
     return StepOutcome(Trace(lockstep.systems[version], tuple(moments), model=name), refused)
 
 
-def _explain_rejection(lockstep: Lockstep, divergence: Divergence, version: int) -> str:
+def explain_rejection(lockstep: Lockstep, divergence: Divergence, version: int) -> str:
     """Return the reason why a version does not take the step, or an empty string if it does."""
     here = divergence.attempts[version]
     match here and here.outcome:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import fields, is_dataclass
 from enum import Enum
 from typing import Any
@@ -11,8 +11,11 @@ from typing import Any
 from ....models.language import Crash, Fifo, Map, Ref, Symbol
 from ....models.semantics import Envelope, State, Step, System
 from ....models.semantics.domains import NamedDomain
+from ....models.semantics.domains.sparse_map import SparseMap
 from ....models.semantics.timers.running import running_timers
 from ....models.semantics.timers.timing import declared_only
+from ....traces.display.encoded_values import format_encoded
+from ....traces.stored.states import encode_state
 from ....traces.stored.steps import MESSAGE_KINDS
 from ...definitions.compiled import member_name
 from ...definitions.parts import NO_RENAMES, Renames, rename, split_name
@@ -48,6 +51,14 @@ def only_in(version: FieldNames, other: FieldNames) -> tuple[str, ...]:
     return tuple(sorted(f"{owner}.{name}".removeprefix(".") for owner, name in extra))
 
 
+def describe_fields(system: System, state: State) -> Iterator[str]:
+    """Yield the fields of each process in a state."""
+    encoded: dict[str, Any] = encode_state(system, state)
+    for owner, own in {"shared": encoded["shared"], **encoded["processes"]}.items():
+        if values := [f"{name} = {format_encoded(value)}" for name, value in declared_only(own).items()]:
+            yield f"  {owner}: {', '.join(values)}"
+
+
 class Encoder:
     """Encoder of one version's states and steps, projected onto the fields that both versions have.
 
@@ -71,7 +82,7 @@ class Encoder:
         """Encode the fields of the protocol and of the processes that both versions have."""
         shape, encoded = self._system.shape, set()
         for ref, values in zip(self._system.refs, state.processes, strict=True):
-            if (own := self._value(ref)).cluster in self._common:
+            if (own := self.value(ref)).cluster in self._common:
                 encoded.add((own, self._fields(ref.cluster, shape.shapes[ref.cluster].fields, values)))
         return self._fields("", shape.fields, state.shared), frozenset(encoded)
 
@@ -79,7 +90,7 @@ class Encoder:
         """Encode the running timers. Their generated fields follow from the steps, and no report shows them."""
         durations = set()
         for timer in running_timers(self._system, state):
-            process = self._value(timer.process)
+            process = self.value(timer.process)
             name = rename(self._renames, "field", timer.process.cluster, timer.field.name)
             if name in self._common.get(process.cluster, ()):
                 durations.add((process, name, timer.duration))
@@ -90,18 +101,18 @@ class Encoder:
         # The position of a fault may differ between the versions.
         crash = None
         if cut := step.crash:
-            crash = cut.sync, self._stays_down[cut.fault], self._value(cut.arguments), cut.unsent
+            crash = cut.sync, self._stays_down[cut.fault], self.value(cut.arguments), cut.unsent
         if step.kind in MESSAGE_KINDS and step.envelope:
             return step.kind, self._envelope(step.envelope), crash
         name = rename(self._renames, "step", step.process.cluster if step.process else "", step.name)
-        return step.kind, name, self._value((step.process, step.arguments, step.faulty)), crash
+        return step.kind, name, self.value((step.process, step.arguments, step.faulty)), crash
 
     def _fields(self, owner: str, names: Iterable[NamedDomain], values: Any) -> Any:
         cached = self._field_cache.get((owner, values))
         if cached is None:
             declared = declared_only({field.name: value for field, value in zip(names, values, strict=True)})
             encoded = {
-                rename(self._renames, "field", owner, name): self._value(value) for name, value in declared.items()
+                rename(self._renames, "field", owner, name): self.value(value) for name, value in declared.items()
             }
             cached = self._field_cache[owner, values] = self._project(
                 rename(self._renames, "parameter", owner), encoded
@@ -129,17 +140,18 @@ class Encoder:
     def _envelope(self, envelope: Envelope) -> Any:
         cached = self._envelopes.get(envelope)
         if cached is None:
-            cached = self._envelopes[envelope] = self._value(tuple(envelope))
+            cached = self._envelopes[envelope] = self.value(tuple(envelope))
         return cached
 
     def _faults(self, state: State) -> Any:
         faults = zip(self._system.faults, state.faults, strict=True)
         common = [
-            (fault.title, self._value(stored)) for fault, stored in faults if fault.title in self._common["faults"]
+            (fault.title, self.value(stored)) for fault, stored in faults if fault.title in self._common["faults"]
         ]
         return tuple(sorted(common, key=lambda fault: fault[0]))
 
-    def _value(self, value: Any) -> Any:
+    def value(self, value: Any) -> Any:
+        """Encode the value of a field, or a message."""
         return encode_value(value, self._common, self._renames)
 
 
@@ -152,6 +164,8 @@ def encode_value(value: Any, common: FieldNames | None = None, renames: Renames 
             return rename(renames, "class", type(value).__name__), value.index
         case Ref():
             return Ref(rename(renames, "parameter", value.cluster), value.index)
+        case SparseMap():  # a dict stays the same when its type gains keys
+            return frozenset(encode_value(pair, common, renames) for pair in value.present.items())
         case Map():
             return frozenset(encode_value(pair, common, renames) for pair in value.items())
         case frozenset():

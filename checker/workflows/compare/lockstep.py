@@ -6,8 +6,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, NamedTuple
 
-from ....models.language.decorators import CostRole, has_cost_role
-from ....models.semantics import Cut, Kind, Outcome, State, Step, StepFailed, System, Tried
+from ....models.semantics import Cut, Outcome, State, Step, StepFailed, System, Tried
 from ....models.semantics.steps import DUPLICATE
 from ....models.semantics.timers.timing import HIDDEN
 from ....traces import Moment
@@ -15,6 +14,7 @@ from ...core import Limits, Progress, Statistics, symmetry_of
 from ...definitions.parts import NO_RENAMES, Renames
 from ...runtime.stop import Stop, run_until_stopped
 from .encoding import Encoder, fields_of
+from .pair import Pair
 
 StatePair = tuple[State | None, State | None]
 """Corresponding states of base and candidate; both None before an initial state is chosen."""
@@ -70,9 +70,8 @@ class Lockstep:
     version attempted. Symmetry reduction applies to the clusters and symbols in `merged`, never to those in
     `asymmetric`. `renames` has the candidate's names for those of the base.
 
-    Two kinds of divergence show a narrower premise: `lost_faults` has the faults that only the base can take, and
-    `pruned` the steps that only the candidate prunes. Unless it `has_lost_steps`, the candidate can do all that the
-    base can.
+    `losses` has divergences in which the base takes the step: for each title, one where the candidate does not, and one
+    where it does something else.
     """
 
     def __init__(
@@ -85,7 +84,7 @@ class Lockstep:
         renames: Renames = NO_RENAMES,
     ) -> None:
         self.systems = base, candidate
-        self._encoders = Encoder(base, candidate, renames, {}), Encoder(candidate, base, {}, renames)
+        self.encoders = Encoder(base, candidate, renames, {}), Encoder(candidate, base, {}, renames)
         # A field that only one version has can distinguish states that are symmetric in the other.
         merging = fields_of(base, {}) == fields_of(candidate, {})
         self._symmetries = [symmetry_of(system, asymmetric, merging) for system in self.systems]
@@ -99,9 +98,7 @@ class Lockstep:
         self.statistics = Statistics()
         self.divergences: dict[str, Divergence] = {}
         self.compared: set[str] = set()
-        self.has_lost_steps = False
-        self.lost_faults: dict[str, Divergence] = {}
-        self.pruned: dict[str, Divergence] = {}
+        self.losses: dict[tuple[str, bool], Divergence] = {}
 
     def run(self) -> Stop:
         """Explore the product and return the reason for stopping early, if any."""
@@ -135,41 +132,13 @@ class Lockstep:
         base, candidate = (self._attempts(version, state) for version in (0, 1))
         for name in dict.fromkeys((*base, *candidate)):
             yield from self._compare_step(Divergence(state, (base.get(name), candidate.get(name))))
-        for name, attempt in base.items():
-            is_only_taken = isinstance(attempt.outcome, Outcome) and name not in candidate
-            if is_only_taken and self._is_lost_fault(attempt.step, candidate.values()):
-                self.lost_faults.setdefault(attempt.title, Divergence(state, (attempt, None)))
-
-    def _is_lost_fault(self, step: Step, attempts: Iterable[Attempt]) -> bool:
-        """Return whether a step that only the base takes is a crash, or an action that is marked `@failure`."""
-        if step.is_crash:
-            return self._is_lost_crash(step, attempts)
-        shape = self.systems[0].shape
-        owner = shape.classes[step.process.cluster] if step.process else type(shape.protocol)
-        return step.kind is Kind.ACTION and has_cost_role(owner, step.name, CostRole.FAILURE)
-
-    def _is_lost_crash(self, crash: Step, attempts: Iterable[Attempt]) -> bool:
-        """Return whether the candidate lacks a crash of the base, as opposed to having another form of it.
-
-        A fix may move a sync point, disable the interrupted step, or give the restart another argument.
-        """
-        old, new = self._encoders
-        if crash.crash:
-            whole = old.step(crash._replace(crash=None))
-            variants = [own.step for own in attempts if new.step(own.step._replace(crash=None)) == whole]
-            return bool(variants) and not any(step.crash for step in variants)
-        plain = old.step(crash._replace(arguments=()))
-        variants = [own.step for own in attempts if new.step(own.step._replace(arguments=())) == plain]
-        if any(old.step(crash) == new.step(step) for step in variants):  # two faults of the base allow it
-            return False
-        return all(len(step.arguments) == len(crash.arguments) for step in variants)
 
     def _attempts(self, version: int, state: StatePair) -> dict[Any, Attempt]:
         """Return a version's attempts by encoded step, numbered because a message can be lost in several ways."""
         attempts: dict[Any, Attempt] = {}
         times = Counter[Any]()
         for step, outcome in self.systems[version].attempts(state[version]):
-            name = self._encoders[version].step(step)
+            name = self.encoders[version].step(step)
             times[name] += 1
             attempts[name, times[name]] = Attempt(step, outcome)
         return attempts
@@ -192,9 +161,8 @@ class Lockstep:
     def _record(self, here: Divergence) -> None:
         """Keep the first divergence of each step, preferring one that no bound prunes."""
         base, candidate = (attempt and attempt.outcome for attempt in here.attempts)
-        self.has_lost_steps = self.has_lost_steps or isinstance(base, Outcome)
-        if isinstance(base, Outcome) and isinstance(candidate, Cut):
-            self.pruned.setdefault(here.title, here)
+        if isinstance(base, Outcome) and not isinstance(candidate, StepFailed):
+            self.losses.setdefault((here.title, isinstance(candidate, Outcome)), here)
         known = self.divergences.get(here.title)
         if known is None or (known.is_pruned and not here.is_pruned):
             self.divergences[here.title] = here
@@ -227,7 +195,16 @@ class Lockstep:
     def _agree(self, base: Tried | StepFailed | None, candidate: Tried | StepFailed | None) -> bool:
         """Return whether both reach corresponding states, both fail, or neither has a successor in bounds."""
         if isinstance(base, Outcome) and isinstance(candidate, Outcome):
-            return bool(self._encoders[0].state(base.state) == self._encoders[1].state(candidate.state))
+            return bool(self.encoders[0].state(base.state) == self.encoders[1].state(candidate.state))
         if isinstance(base, Outcome) or isinstance(candidate, Outcome):
             return False
         return isinstance(base, StepFailed) == isinstance(candidate, StepFailed)
+
+
+def start_lockstep(pair: Pair, limits: Limits, progress: Progress) -> Lockstep | None:
+    """Return the search of both versions, or None if one has external processes."""
+    base, candidate = pair.base, pair.candidate
+    if not (base.system and candidate.system and base.definitions.program and candidate.definitions.program):
+        return None
+    asymmetric = base.definitions.program.asymmetric | candidate.definitions.program.asymmetric
+    return Lockstep(base.system, candidate.system, asymmetric, limits, progress, pair.renames)

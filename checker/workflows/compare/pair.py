@@ -9,7 +9,6 @@ from ....models.language.parameters import without_derived
 from ....models.language.protocol import try_parameters
 from ....models.semantics.instance import Instance
 from ...definitions.parts import infer_renames, rename, split_name
-from ...ir.digest import semantic_digest
 from .implication.answers import Implications
 from .side import Side
 from .version import raise_bounds
@@ -37,14 +36,6 @@ class Pair:
         pairs = [(split_name(old), split_name(new)) for old, new in self.renames.items()]
         shown = [(old, new) for (kind, old), (_, new) in pairs if kind in _SHOWN_KINDS and old[-1] != new[-1]]
         return {".".join(old): ".".join(new) for old, new in shown}
-
-    def has_equal_code(self) -> bool:
-        """Return whether both versions have the same steps, declarations and parameters, so that no run can differ."""
-        old, new = self.base.definitions.program, self.candidate.definitions.program
-        if old is None or new is None or semantic_digest(old, ()) != semantic_digest(new, ()):
-            return False
-        old_values, new_values = (repr(dict(side.instance.protocol.parameters)) for side in (self.base, self.candidate))
-        return old_values == new_values
 
     @cached_property
     def raised(self) -> tuple[Instance, Instance]:

@@ -12,14 +12,21 @@ class Weakening(NamedTuple):
         text: A sentence about it, which begins in lower case.
         content: JSON data that differs for any other change with the same text.
         details: The state or the steps that show it.
-        may_be_fix: Whether it changes the protocol too. It then does not count if the base has a bug.
-        is_certain: False if the solver could not tell whether it says less.
-        former_content: The content by which release 0.6.0 accepted it, if that was another.
+        is_certain: False if it may say as much as before.
+        is_step: Whether only the protocol has changed, so that `--accept-steps` accepts it.
+        summary: One line about what a step no longer does. It depends on a search, so no acceptance does.
+        former_text: The text by which earlier releases accepted it, if that was another.
     """
 
     text: str
     content: object = None
     details: tuple[str, ...] = ()
-    may_be_fix: bool = False
     is_certain: bool = True
-    former_content: object = None
+    is_step: bool = False
+    summary: str = ""
+    former_text: str = ""
+
+    @property
+    def line(self) -> str:
+        """The text with the summary."""
+        return f"{self.text}: {self.summary}" if self.summary else self.text

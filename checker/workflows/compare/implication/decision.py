@@ -29,7 +29,7 @@ from ....ir.callgraph import direct_callees, walk_reachable
 from ....ir.cuts import with_cut_steps
 from ....strategies.vacuity.expressions import NeverWitnessed
 from .instances import Instances, Refuted
-from .monitor_queries import Monitors, compare_monitors
+from .monitor_queries import Monitors, has_lost_assertions, prove_monitors
 from .queries import FieldKey, Flags, Relation, StepPair, compare_results, compare_steps, find_erasure
 from .steps import StepMatcher
 from .transplant import Constants, Transplant, Undecided
@@ -80,14 +80,12 @@ class Decider:
         transplant = Transplant(old, new, self._renames, self._constants)
         return StepMatcher(self._old_code, self._new_code, transplant, self._renames, (cuts, new_cuts))
 
-    def prove(self, old_key: Key, new_key: Key, escapes: Sequence[Part]) -> None:
+    def prove(self, old_key: Key, new_key: Key) -> None:
         """Prove that a claim is at least as strong as it was, or a premise at least as weak."""
         kind, name = old_key
         read: Collection[str] = ()
         prove_predicates: Callable[[Flags], None] | None = None
-        if kind == "ghost budget":
-            read = list_monitored(self._old.definitions.get(old_key).parts)
-        elif kind != "assertion":
+        if kind != "assertion":
             old, new = self._find_predicates(old_key, new_key)
             read = old.code.list_read(old.functions)
             prove_predicates = partial(self._prove_predicates, old, new, self._choose_relation(old_key))
@@ -98,8 +96,8 @@ class Decider:
         new_parts = self._new_code.list_monitors(ghosts)
         if asserting:
             new_parts += self._new_code.define_assertions(new_key[1])
-        steps = self._list_changed_steps(old_parts, new_parts, escapes)
-        is_extended = bool(asserting) and not escapes and self._only_adds_assertions(old_parts, new_parts)
+        steps = self._list_changed_steps(old_parts, new_parts)
+        is_extended = bool(asserting) and self._only_adds_assertions(old_parts, new_parts)
         prove_steps = partial(self._prove_steps, ghosts=ghosts, asserting=asserting, is_extended=is_extended)
         try:
             prove_steps(steps, flags=Flags())
@@ -201,16 +199,14 @@ class Decider:
             self._instances.prove(transplant.program, (old, new), question)
             self._instances.prove_beyond(transplant.program, (old, new), partial(question, has_room=True))
 
-    def _list_changed_steps(
-        self, old_parts: Sequence[Part], new_parts: Sequence[Part], escapes: Sequence[Part]
-    ) -> set[str]:
+    def _list_changed_steps(self, old_parts: Sequence[Part], new_parts: Sequence[Part]) -> set[str]:
         """Return the steps in which the digests do not show that the monitor is the same."""
         changed = self._list_changes(old_parts, new_parts)
         old_ghosts = {self._renames.get(ghost, ghost) for ghost in list_monitored(old_parts)}
         for ghost in sorted(list_monitored(changed) & old_ghosts):
             raise Undecided(f"the declaration of {split_name(ghost)[1][-1]} has changed")
         monitoring = {part.renamed(self._renames).step for part in old_parts} | {part.step for part in new_parts}
-        return self._steps.list_affected([*changed, *escapes], monitoring)
+        return self._steps.list_affected(changed, monitoring)
 
     def _only_adds_assertions(self, old_parts: Sequence[Part], new_parts: Sequence[Part]) -> bool:
         """Return whether the digests show that each old assertion is as it was, so that no more need be asked."""
@@ -227,29 +223,10 @@ class Decider:
                 question = partial(compare_steps, step=pair, ghosts=keys, flags=flags)
                 self._instances.prove(self._steps.program, (*pair.old, *pair.new), question)
                 if not pair.points and not is_extended:  # an interrupted step has the monitors of the whole one
-                    self._prove_monitors(pair, Monitors(keys, flags))
+                    prove_monitors(self._instances, self._steps.program, pair, Monitors(keys, flags))
                 # Even one that the types imply says something, since a later change may add a value to an enum.
-                if asserting and self._has_assertion(pair.old) and not self._has_assertion(pair.new):
+                if asserting and has_lost_assertions(self._steps.program, pair):
                     raise Refuted([f"only the base has an assertion in {pair.title}"])
-
-    def _has_assertion(self, functions: Sequence[ir.Function]) -> bool:
-        nodes = walk_reachable(self._steps.program, *functions)
-        return any(isinstance(node, ir.Assert) for node in nodes)
-
-    def _prove_monitors(self, step: StepPair, monitors: Monitors) -> None:
-        """Prove that the monitors of a step say as much as before, also after any later change of the protocol."""
-
-        def prove(reading: Monitors) -> None:
-            question = partial(compare_monitors, step=step, monitors=reading, room=self._instances.room)
-            self._instances.prove_beyond(self._steps.program, (*step.old, *step.new), question)
-
-        with suppress(Refuted, Undecided):
-            try:
-                prove(monitors)
-            except Refuted:
-                prove(monitors._replace(keeps_tests=True))
-            return
-        prove(monitors._replace(keeps_new_locals=True))
 
     def _list_flags(self, ghosts: Collection[str]) -> Iterator[Flags]:
         """Yield each Boolean ghost, with its namesakes in other clusters."""

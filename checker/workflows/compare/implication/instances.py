@@ -7,7 +7,6 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 from functools import cached_property
 from itertools import product
-from typing import Any
 
 import z3
 
@@ -18,16 +17,14 @@ from .... import ir
 from ....core import Parameters
 from ....engines.symbolic.context import EncodingContext
 from ....engines.symbolic.deadline import LimitReached, Work, limited
-from ....engines.symbolic.formulas.lifting import is_enumerable
-from ....engines.symbolic.formulas.values import SymListSet, SymOptional, SymTuple, Value
 from ....engines.symbolic.solving.queries import BASE_RLIMIT, Sat, SolverResult, solve_once
-from ....engines.symbolic.system.decoding import decode_value, evaluator
 from ....engines.symbolic.system.states import NETWORK_READS, with_plain_network
 from ....ir.callgraph import walk_reachable
 from ....ir.roles import ParameterRole, classify_parameters
 from ....strategies.auto_bounds.templates import HIGH, BoundTemplate, lower_until_cheap, resolve
 from ....strategies.bounds import adjust
 from ....strategies.bounds.facts import Bounds
+from .decoding import make_decoder
 from .queries import Query
 from .room import Room
 from .transplant import Undecided
@@ -77,21 +74,29 @@ class Instances:
         except ModelError as error:
             raise Undecided(f"its types cannot be widened: {error.what}") from error
 
+    def at_other_sizes(self) -> Instances:
+        """Return the instances that a check would have beside these, if it were not exact."""
+        others = Instances(self._program, self._protocol, self._claimed, is_exact=self._is_exact)
+        others._sizes = self._list_sizes()[1:]
+        return others
+
     @cached_property
     def _sizes(self) -> list[Parameters]:
-        """The declared bounds, and those with a fault of each kind and each size of the clusters that a check has."""
+        return [self._protocol.parameters] if self._is_exact else self._list_sizes()
+
+    def _list_sizes(self) -> list[Parameters]:
+        """Return the declared bounds, and those with a fault of each kind and each size of the clusters."""
         sizes = [self._protocol.parameters]
-        if not self._is_exact:
-            bounds = Bounds.of(self._program, self._protocol)
-            faulty = bounds.declared
-            for name in bounds.raisable:
-                if bounds.roles[name] in (ParameterRole.FAULTS, ParameterRole.HARM) and not faulty[name]:
-                    faulty = adjust.increase(bounds, faulty, name)
-            sizes.append(faulty)
-            for size in range(1, MOST_PROCESSES + 1):
-                for clusters in (bounds.clusters, *([name] for name in bounds.clusters)):
-                    sizes.append(adjust.resize(bounds, faulty, clusters, size))
-            sizes += [adjust.increase(bounds, faulty, name) for name in bounds.clusters]
+        bounds = Bounds.of(self._program, self._protocol)
+        faulty = bounds.declared
+        for name in bounds.raisable:
+            if bounds.roles[name] in (ParameterRole.FAULTS, ParameterRole.HARM) and not faulty[name]:
+                faulty = adjust.increase(bounds, faulty, name)
+        sizes.append(faulty)
+        for size in range(1, MOST_PROCESSES + 1):
+            for clusters in (bounds.clusters, *([name] for name in bounds.clusters)):
+                sizes.append(adjust.resize(bounds, faulty, clusters, size))
+        sizes += [adjust.increase(bounds, faulty, name) for name in bounds.clusters]
         return list({repr(dict(parameters)): parameters for parameters in sizes}.values())
 
     def _raise(self, parameters: Parameters) -> list[Parameters]:
@@ -110,6 +115,14 @@ class Instances:
         """Return if no query about some code has a model. Raises: `Refuted`, `Undecided`."""
         with limited(PROOF_WORK):
             self._prove_at_all_sizes(with_plain_network(program), code, question)
+
+    def prove_beyond_limits(self, program: ir.Program, question: Question) -> None:
+        """Do as `prove` at the bounds of the check, on states that may exceed each limit of the design by a little."""
+        if self._claimed:
+            program = self.room.widen(with_plain_network(program))
+            room = {**dict.fromkeys(self.room.names, NEAR_ROOM), self.room.literal: 0}
+            for parameters in self._sizes:
+                self._prove_bounded(program, {**parameters, **room}, question)
 
     def prove_beyond(self, program: ir.Program, code: Sequence[ir.Function], question: Question) -> None:
         """Do as `prove`, on states that have the `room`."""
@@ -201,7 +214,7 @@ class Instances:
                 if result.sat is Sat.UNKNOWN:
                     raise Undecided(f"the solver gave up{where}")
                 if result.model is not None:
-                    lines = list(query.describe(_make_decoder(context, result.model)))
+                    lines = list(query.describe(make_decoder(context, result.model)))
                     raise Refuted([*lines, *([f"  with {format_bounds(changed)}"] if changed else [])])
         except ModelError as error:
             raise Undecided(f"{error.what}{where}") from error
@@ -242,18 +255,3 @@ def _list_range_bounds(type_: ir.Type) -> Iterator[str]:
             yield from names_in(bound or 0)
     for part in ir.parts(type_):
         yield from _list_range_bounds(part)
-
-
-def _make_decoder(context: EncodingContext, model: z3.ModelRef) -> Callable[[ir.Type, Value], Any]:
-    def decode(type_: ir.Type, value: Value) -> Any:
-        if isinstance(value, z3.ArithRef):  # an argument of the type `int`
-            return model.eval(value, model_completion=True).as_long()
-        if isinstance(type_, ir.TupleT) and isinstance(value, SymTuple):
-            return tuple(map(decode, type_.items, value.items))
-        if isinstance(type_, ir.OptionalT) and isinstance(value, SymOptional):
-            return decode(type_.item, value.item) if evaluator(model)(value.present) else None
-        if not is_enumerable(value) and not isinstance(value, SymListSet):
-            return "..."
-        return decode_value(context, type_, value, evaluator(model))
-
-    return decode

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
+from contextlib import suppress
 from functools import partial
 from typing import Any, NamedTuple
 
@@ -15,12 +16,14 @@ from ....engines.symbolic.formulas.algebra import equal, int_less
 from ....engines.symbolic.formulas.logic import Formula, any_of, conj, disj, implies, neg
 from ....engines.symbolic.system.states import arbitrary_state_for
 from ....engines.symbolic.system.symbolic_state import Fields, SymbolicState
-from ....ir.callgraph import fields_written
+from ....ir.callgraph import fields_written, walk_reachable
 from .choices import Choices
 from .code_roles import CodeRoles
 from .detached import SEEN, WRITES, Argument, DetachedRun, is_written, join_states
+from .instances import Instances, Refuted
 from .queries import FieldKey, Flags, Inputs, Query, StepPair, explain_step, list_actors, list_differences
 from .room import Room
+from .transplant import Undecided
 
 
 class Monitors(NamedTuple):
@@ -49,7 +52,31 @@ class _Outcome(NamedTuple):
         return conj(is_written(self.fields, name), neg(equal(self.before[name], self.fields[name])))
 
 
-def compare_monitors(context: EncodingContext, step: StepPair, monitors: Monitors, room: Room) -> Iterator[Query]:
+def prove_monitors(instances: Instances, program: ir.Program, step: StepPair, monitors: Monitors) -> None:
+    """Prove that the monitors of a step say as much as before, also after any later change of the protocol."""
+
+    def prove(reading: Monitors) -> None:
+        question = partial(_compare_monitors, step=step, monitors=reading, room=instances.room)
+        instances.prove_beyond(program, (*step.old, *step.new), question)
+
+    with suppress(Refuted, Undecided):
+        try:
+            prove(monitors)
+        except Refuted:
+            prove(monitors._replace(keeps_tests=True))
+        return
+    prove(monitors._replace(keeps_new_locals=True))
+
+
+def has_lost_assertions(program: ir.Program, step: StepPair) -> bool:
+    """Return whether only the base has an assertion in a step."""
+    old, new = (
+        any(isinstance(node, ir.Assert) for node in walk_reachable(program, *own)) for own in (step.old, step.new)
+    )
+    return old and not new
+
+
+def _compare_monitors(context: EncodingContext, step: StepPair, monitors: Monitors, room: Room) -> Iterator[Query]:
     """Yield the queries whether the new monitors of a step fail wherever the old ones do, and record the same."""
     versions = [[context.code.functions[function.name] for function in own] for own in (step.old, step.new)]
     for ref in list_actors(context, step.cluster):

@@ -14,7 +14,6 @@ from .....models.semantics.client_history import PREFIX as HISTORY_PREFIX
 from .....models.semantics.timers.timing import PREFIX
 from .....traces.display.model_values import show
 from .... import ir
-from ....engines.symbolic.code.domain_checks import check_domain
 from ....engines.symbolic.code.frame import Effects
 from ....engines.symbolic.code.statements import run
 from ....engines.symbolic.context import EncodingContext
@@ -27,6 +26,7 @@ from ....engines.symbolic.system.faults import is_down, is_faulty
 from ....engines.symbolic.system.states import arbitrary_state_for
 from ....engines.symbolic.system.symbolic_state import SymbolicState
 from ....ir.callgraph import walk_reachable
+from .outcomes import Outcome, list_owners
 from .transplant import Undecided
 
 FieldKey = tuple[str, str]
@@ -66,12 +66,6 @@ class Flags:
 
         processes = {ref: lower_fields(ref.cluster, fields) for ref, fields in state.processes.items()}
         return replace(state, shared=lower_fields("", state.shared), processes=processes)
-
-
-class _Outcome(NamedTuple):
-    state: SymbolicState
-    is_taken: Formula
-    fails: Formula
 
 
 class Inputs:
@@ -276,7 +270,7 @@ def explain_step(
     return explain
 
 
-def _take_both(inputs: Inputs, step: StepPair, ref: Ref[Any] | None) -> tuple[_Outcome, _Outcome]:
+def _take_both(inputs: Inputs, step: StepPair, ref: Ref[Any] | None) -> tuple[Outcome, Outcome]:
     """Run both versions of a step from the same state, with the same arguments."""
     states = inputs.draw_state("")
     if step.old and step.new:
@@ -303,23 +297,10 @@ def _take(
     before: SymbolicState,
     ref: Ref[Any] | None,
     arguments: list[Value],
-) -> _Outcome:
-    state = before.copy_for_write(ref)
-    owner = state if ref is None else v.SymProcess(state, v.constant(ref))
-    enabled: Formula = True
-    fails: Formula = False
-    for function in functions:
-        _, effects = inputs.call(state, function, owner, arguments[: len(function.parameters)])
-        fails = disj(fails, conj(enabled, effects.failed))
-        enabled = conj(enabled, effects.enabled)
-    old_fields, fields = (own.shared if ref is None else own.processes[ref] for own in (before, state))
-    declared = inputs.context.program.shared if ref is None else inputs.context.class_of(ref).fields
-    for field in declared:
-        if field.name in fields and fields[field.name] is not old_fields[field.name]:
-            checks = check_domain(inputs.context, field.type, fields[field.name])
-            fails = disj(fails, conj(enabled, checks.failed))
-            enabled = conj(enabled, neg(checks.cut))
-    return _Outcome(state, conj(enabled, neg(fails)), fails)
+) -> Outcome:
+    outcome = Outcome(before, ref).take(functions, arguments)
+    inputs.facts += outcome.effects.defined
+    return outcome
 
 
 def _is_equal(type_: ir.Type, old: Value, new: Value) -> Formula:
@@ -352,7 +333,7 @@ def list_differences(
     agree: Callable[[ir.Type, Value, Value], Formula] = _is_equal,
 ) -> Iterator[_Difference]:
     """Yield the condition under which each of these ghosts differs between two states."""
-    for ref, declared, fields in _list_owners(new):
+    for ref, declared, fields in list_owners(new):
         old_fields = old.shared if ref is None else old.processes[ref]
         for field in declared:
             key = ref.cluster if ref else "", field.name
@@ -362,14 +343,8 @@ def list_differences(
                 yield _Difference(_spell_field(field.name), field.type, before, now, neg(is_same))
 
 
-def _list_owners(state: SymbolicState) -> Iterator[tuple[Ref[Any] | None, Sequence[ir.Field], dict[str, Value]]]:
-    yield None, state.context.program.shared, state.shared
-    for ref, fields in state.processes.items():
-        yield ref, state.context.class_of(ref).fields, fields
-
-
 def _describe_state(title: str, state: SymbolicState, decode: Decode) -> Iterator[str]:
-    for ref, declared, fields in _list_owners(state):
+    for ref, declared, fields in list_owners(state):
         shown = [field for field in declared if field.name in fields and not field.name.startswith(PREFIX)]
         values = [f"{_spell_field(field.name)} = {show(decode(field.type, fields[field.name]))}" for field in shown]
         if values:

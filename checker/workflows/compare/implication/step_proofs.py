@@ -1,0 +1,191 @@
+"""Prove that an edited step does what it did, apart from new fields, messages and arguments.
+
+Each run of the base is then a run of the candidate, on which the properties see the same. That also covers the states
+to which only a later bug leads, so the questions range over every state of the types.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+from contextlib import suppress
+from functools import partial
+from typing import Any, NamedTuple
+
+from .....models.language import Crash
+from .....models.language.fields import StorageClass
+from .... import ir
+from ....definitions.events import EventKind, list_events
+from ....definitions.parts import Renames, split_name
+from ....engines.symbolic.deadline import Work, limited
+from ....ir.cuts import CutStep, with_cut_steps
+from ..steps.edits import StepEdit, StepKind
+from .answers import Aspect
+from .instances import Instances, Refuted
+from .monitor_queries import Monitors, has_lost_assertions, prove_monitors
+from .queries import Flags, StepPair
+from .sends import is_harmless_to_add
+from .step_queries import StepCode, StepQuestion, compare_behaviour
+from .step_transplant import StepTransplant
+from .transplant import Constants, Undecided, list_owned_fields
+
+STEP_WORK = Work(60.0)
+"""The limit of the proofs for one step."""
+
+
+class _Signature(NamedTuple):
+    """The parameters of both versions. `old` and `new` have the position that each of their own gets among these."""
+
+    drawn: list[ir.Variable]
+    chosen: list[ir.Variable]
+    old: list[int]
+    new: list[int]
+
+    def apply(self, function: ir.Function, positions: Sequence[int]) -> ir.Function:
+        """Return a function that takes all these parameters, before any further ones of its own."""
+        parameters = [each.replaced(name=f"{each.name}$unused") for each in (*self.drawn, *self.chosen)]
+        for position, own in zip(positions, function.parameters, strict=False):
+            parameters[position] = own
+        return function.replaced(parameters=(*parameters, *function.parameters[len(positions) :]))
+
+
+class StepProver:
+    """Two versions of a compiled model. `others` are further bounds, at which only a counterexample counts."""
+
+    def __init__(
+        self,
+        programs: tuple[ir.Program, ir.Program],
+        renames: Renames,
+        constants: Constants,
+        instances: Instances,
+        others: Instances | None,
+    ) -> None:
+        (old, self._old_cuts), (new, self._new_cuts) = map(_with_stops, programs)
+        self._transplant = StepTransplant(old, new.replaced(faults=programs[1].faults), renames, constants)
+        self._renames, self._instances, self._others = renames, instances, others
+        owned = list_owned_fields(new)
+        ghosts = {(cluster, field.name) for cluster, field in owned if field.keeping is StorageClass.GHOST}
+        self._ghosts = ghosts & self._transplant.fields
+
+    def prove(self, edit: StepEdit, aspect: Aspect) -> None:
+        """Return if there is a proof. Raises: `Refuted`, `Undecided`."""
+        questions = list(self._list_questions(edit))
+        functions = [
+            function for question in questions for code in (question.old, question.new) for function in code.all
+        ]
+        program = self._transplant.program
+        program = program.replaced(functions={**program.functions, **{each.name: each for each in functions}})
+        with limited(STEP_WORK):
+            self._prove_at(self._instances, program, questions, aspect)
+            if questions[0].is_watched and aspect is Aspect.ALL:
+                self._prove_monitors(edit, program, questions[0])
+            if self._others:
+                with suppress(Undecided):
+                    self._prove_at(self._others, program, questions, aspect)
+
+    def _prove_at(
+        self, instances: Instances, program: ir.Program, questions: Sequence[StepQuestion], aspect: Aspect
+    ) -> None:
+        for step in questions:
+            question, code = partial(compare_behaviour, step=step, aspect=aspect), [*step.old.all, *step.new.all]
+            instances.prove(program, code, question)
+            # A check also takes the steps beyond a limit, where a new guard may keep the model from going.
+            instances.prove_beyond_limits(program, question)
+
+    def _prove_monitors(self, edit: StepEdit, program: ir.Program, step: StepQuestion) -> None:
+        """Prove that the assertions and ghost writes say as much without the protocol around them."""
+        # A new message is no more the protocol's than a new field is. A test around both must still count.
+        known = self._transplant.messages
+        program = program.replaced(functions={name: _keep_sends(own, known) for name, own in program.functions.items()})
+        pair = StepPair(edit.title.removeprefix("the step "), edit.cluster, step.old.functions, step.new.functions)
+        try:
+            prove_monitors(self._instances, program, pair, Monitors(self._ghosts, Flags()))
+        except Refuted as refuted:
+            raise Refuted(["its assertions or ghost writes may miss what they saw", *refuted.lines]) from None
+        if has_lost_assertions(program, pair):
+            raise Refuted(["it no longer has an assertion"])
+
+    def _list_questions(self, edit: StepEdit) -> Iterator[StepQuestion]:
+        """Yield the question about the whole step, and then about the one that a crash interrupts."""
+        assert edit.new is not None
+        transplant, base = self._transplant, self._transplant.old
+        old = [transplant.copy(name) for name in edit.old.functions]
+        new = [transplant.new.functions[name] for name in edit.new.functions]
+        signature = self._match_parameters(edit, old, new)
+        is_unseen = not (base.histories or base.step_invariants or base.temporal)
+        whole = StepQuestion(
+            edit.cluster,
+            StepCode(tuple(signature.apply(function, signature.old) for function in old)),
+            StepCode(tuple(signature.apply(function, signature.new) for function in new)),
+            signature.drawn,
+            signature.chosen,
+            transplant.fields,
+            transplant.new.network,
+            transplant.messages if is_harmless_to_add(transplant.new.network) else None,
+            is_watched=self._is_watched(edit),
+            is_initial=edit.kind is StepKind.INITIAL,
+            may_skip_idle=is_unseen and edit.kind is StepKind.ACTION,
+        )
+        yield whole
+        before = next((cut for cut in self._old_cuts if cut.step in edit.old.functions), None)
+        now = next((cut for cut in self._new_cuts if cut.step in edit.new.functions), None)
+        if before and now:
+            old_code = [
+                signature.apply(transplant.copy(name), signature.old) for name in (before.function, before.count)
+            ]
+            new_code = [
+                signature.apply(transplant.new.functions[name], signature.new) for name in (now.function, now.count)
+            ]
+            interrupted = [StepCode((function,), counter) for function, counter in (old_code, new_code)]
+            yield whole._replace(old=interrupted[0], new=interrupted[1], may_skip_idle=False)
+        elif before or (now and whole.is_watched):
+            raise Undecided("only one version has sync points")
+
+    def _match_parameters(self, edit: StepEdit, old: Sequence[ir.Function], new: Sequence[ir.Function]) -> _Signature:
+        """Match the arguments of an action by name and type. The checker gives all others, so they go by position."""
+        assert edit.new is not None
+        before, now = (list(functions[0].parameters) if functions else [] for functions in (old, new))
+        if edit.kind in (StepKind.HANDLER, StepKind.HISTORY):
+            if any(ir.plain(one.type) != ir.plain(other.type) for one, other in zip(before, now, strict=False)):
+                raise Undecided("it takes its message or its sender as another type")
+            return _Signature(max(now, before, key=len), [], list(range(len(before))), list(range(len(now))))
+        for name in edit.old.functions:
+            for parameter in self._transplant.old.functions[name].parameters:
+                self._transplant.require_all_values(parameter.type)
+        keys = [(name, ir.plain(each.type)) for name, each in zip(edit.old.arguments, before, strict=True)]
+        chosen, positions = [], []
+        for name, parameter in zip(edit.new.arguments, now, strict=True):
+            if (key := (name, ir.plain(parameter.type))) not in keys:
+                keys.append(key)
+                chosen.append(parameter)
+            positions.append(keys.index(key))
+        return _Signature(before, chosen, list(range(len(before))), positions)
+
+    def _is_watched(self, edit: StepEdit) -> bool:
+        if edit.kind in (StepKind.INITIAL, StepKind.HISTORY):
+            return False
+        for event in list_events(self._transplant.old, edit.old.functions):
+            names = {split_name(self._renames.get(name, name))[1][-1] for name in event.targets}
+            is_recorded = event.kind is EventKind.GHOST and any((edit.cluster, name) in self._ghosts for name in names)
+            if is_recorded or event.kind in (EventKind.ASSERTION, EventKind.PRECONDITION):
+                return True
+        return False
+
+
+def _with_stops(program: ir.Program) -> tuple[ir.Program, tuple[CutStep, ...]]:
+    """Add the steps that a crash interrupts, without the restart. That is compared as a step of its own."""
+    return with_cut_steps(program.replaced(faults=(Crash(stays_down=True),)))
+
+
+def _keep_sends(node: Any, classes: Collection[type]) -> Any:
+    """Return code without the sends of other classes of message."""
+    if type(node) is tuple:
+        return tuple(_keep_sends(item, classes) for item in node if not _sends_other(item, classes))
+    if isinstance(node, ir.Function | ir.If | ir.For):
+        return node.replaced(**{name: _keep_sends(operand, classes) for name, operand in vars(node).items()})
+    return node
+
+
+def _sends_other(node: object, classes: Collection[type]) -> bool:
+    if not isinstance(node, ir.Send | ir.Broadcast):
+        return False
+    return all(record.cls not in classes for record in ir.variants(node.message.type))

@@ -1,0 +1,183 @@
+"""The question whether the candidate can match each way in which the base takes a step.
+
+The base's arguments are arbitrary. Those that only the candidate has are enumerated, since one choice must match.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
+from itertools import product
+from typing import Any, NamedTuple
+
+from .....models.language import Place, Ref
+from .... import ir
+from ....engines.symbolic.context import EncodingContext
+from ....engines.symbolic.formulas import values as v
+from ....engines.symbolic.formulas.lifting import lift
+from ....engines.symbolic.formulas.logic import Formula, any_of, conj, disj, neg
+from ....engines.symbolic.formulas.values import Value
+from ....engines.symbolic.system.states import default
+from ....engines.symbolic.system.symbolic_state import Fields, SymbolicState
+from .answers import Aspect
+from .outcomes import Outcome, list_owners
+from .queries import Decode, FieldKey, Flags, Inputs, Query, list_actors, list_differences
+from .sends import Network, check_messages, list_network_differences, uses_network
+from .transplant import Undecided
+
+MAX_CHOICES = 256
+"""The most combinations of new arguments."""
+
+Cause = tuple[Place | str, Formula]
+
+
+class StepCode(NamedTuple):
+    """The functions of one version. If a crash interrupts it, `counter` returns its number of sync points."""
+
+    functions: tuple[ir.Function, ...]
+    counter: ir.Function | None = None
+
+    @property
+    def all(self) -> tuple[ir.Function, ...]:
+        """The functions and the counter."""
+        return (*self.functions, self.counter) if self.counter else self.functions
+
+
+class StepQuestion(NamedTuple):
+    """Two versions of a step whose functions have the same parameters, apart from a last one for the sync point.
+
+    Attributes:
+        drawn, chosen: The parameters that the base has, and those that follow them.
+        fields: Those that both versions have.
+        classes: The messages that count, or None for all.
+        is_watched: Whether it has an assertion or a ghost write, so that it may not run more often either.
+        may_skip_idle: Whether no property can tell if a step that does nothing is taken.
+    """
+
+    cluster: str
+    old: StepCode
+    new: StepCode
+    drawn: Sequence[ir.Variable]
+    chosen: Sequence[ir.Variable]
+    fields: Collection[FieldKey]
+    network: Network
+    classes: Collection[type] | None
+    is_watched: bool = False
+    is_initial: bool = False
+    may_skip_idle: bool = False
+
+
+def compare_behaviour(context: EncodingContext, step: StepQuestion, aspect: Aspect) -> Iterator[Query]:
+    """Yield a query for each process that can take the step."""
+    for ref in list_actors(context, step.cluster):
+        yield _Comparison(context, step, ref).ask(aspect)
+
+
+class _Comparison:
+    """The outcomes of both versions, from one state and with the same arguments."""
+
+    def __init__(self, context: EncodingContext, step: StepQuestion, ref: Ref[Any] | None) -> None:
+        self._context, self._step, self._ref = context, step, ref
+        self._inputs = Inputs(context, [*step.old.functions, *step.new.functions], Flags())
+        self._before = self._draw_state()
+        drawn = [self._draw_argument(parameter) for parameter in step.drawn]
+        choices = self._list_choices()
+        # The base reads none of the chosen arguments.
+        self._old = list(self._take(step.old, [*drawn, *(None for _ in step.chosen)]))
+        self._new = [outcome for chosen in choices for outcome in self._take(step.new, [*drawn, *chosen])]
+
+    def ask(self, aspect: Aspect) -> Query:
+        differences = [[list(self._list_differences(old, new)) for new in self._new] for old in self._old]
+        causes: list[Cause] = []
+        for old, row in zip(self._old, differences, strict=True):
+            causes += self._list_losses(old, row, aspect)
+        if self._step.is_watched and aspect is not Aspect.GUARD:
+            for number, new in enumerate(self._new):
+                causes.append(self._describe_gain(new, [row[number] for row in differences]))
+
+        def explain(decode: Decode) -> Iterator[str]:
+            cause = next(cause for cause, condition in causes if decode(ir.Bool(), condition))
+            where = "in some state" if self._step.old.counter is None else "when a crash interrupts it"
+            yield f"{where}, it {_describe_guard(cause) if isinstance(cause, Place) else cause}"
+            yield "the solver's state, which need not be reachable:"
+
+        return self._inputs.finish(any_of(condition for _, condition in causes), explain)
+
+    def _draw_state(self) -> SymbolicState:
+        _, state = self._inputs.draw_state("")
+        if not self._step.is_initial:
+            return state
+        owners: dict[Ref[Any] | None, Fields] = {}
+        for ref, declared, fields in list_owners(state):
+            owners[ref] = {field.name: default(self._context, field) for field in declared if field.name in fields}
+        return replace(state, shared=owners.pop(None), processes=owners)
+
+    def _draw_argument(self, parameter: ir.Variable) -> Value:
+        if isinstance(parameter.type, ir.ProtocolT):
+            return self._inputs.draw_state("before: ")[1]
+        return self._inputs.draw_value(parameter.name, parameter.type)
+
+    def _list_choices(self) -> list[tuple[Value, ...]]:
+        context, types = self._context, [parameter.type for parameter in self._step.chosen]
+        if any(map(context.is_unbounded, types)):
+            raise Undecided("a new argument is unbounded")
+        if math.prod(len(context.values(type_)) for type_ in types) > MAX_CHOICES:
+            raise Undecided(f"its new arguments have more than {MAX_CHOICES} combinations")
+        return list(product(*([lift(context, type_, value) for value in context.values(type_)] for type_ in types)))
+
+    def _take(self, code: StepCode, arguments: Sequence[Value]) -> Iterator[Outcome]:
+        """Yield the outcome of a version, or one for each sync point at which it is interrupted."""
+        points: list[list[Value]] = [[]]
+        if code.counter:
+            count = Outcome(self._before, self._ref).call(code.counter, arguments)
+            if not isinstance(count, v.Cases):
+                raise Undecided("it has unboundedly many sync points")
+            points = [[v.constant(point)] for point in range(1, max(count.of, default=0) + 1)]
+        for point in points:
+            outcome = Outcome(self._before, self._ref, is_initial=self._step.is_initial)
+            check_messages(outcome.take(code.functions, [*arguments, *point]))
+            self._inputs.facts += outcome.effects.defined
+            yield outcome
+
+    def _list_differences(self, old: Outcome, new: Outcome) -> Iterator[tuple[str, Formula]]:
+        for difference in list_differences(old.state, new.state, self._step.fields, Flags()):
+            yield f"leaves another value in {difference.label}", difference.holds
+        yield from list_network_differences(old, new, self._step.network, self._step.classes)
+
+    def _is_idle(self, outcome: Outcome) -> Formula:
+        changes = list_differences(self._before, outcome.state, self._step.fields, Flags())
+        return neg(disj(uses_network(outcome, self._step.classes), *(change.holds for change in changes)))
+
+    def _list_losses(
+        self, old: Outcome, row: Sequence[Sequence[tuple[str, Formula]]], aspect: Aspect
+    ) -> Iterator[Cause]:
+        """Yield the reasons that no outcome of the candidate matches. One that fails does, since a check reports it."""
+        needs_match = conj(old.is_taken, neg(any_of(new.fails for new in self._new)))
+        if self._step.may_skip_idle:
+            needs_match = conj(needs_match, neg(self._is_idle(old)))
+        runs = any_of(new.is_taken for new in self._new)
+        if aspect is not Aspect.EFFECT:
+            is_lost = conj(needs_match, neg(runs))
+            for obstacle, stops in (obstacle for new in self._new[:1] for obstacle in new.obstacles):
+                cause = obstacle if isinstance(obstacle, Place) else f"is now pruned at the bound of {obstacle}"
+                yield cause, conj(is_lost, stops)
+            yield "no longer runs", is_lost
+        if aspect is not Aspect.GUARD:
+            is_unmatched = conj(needs_match, neg(any_of(map(_is_match, self._new, row))))
+            for new, differences in zip(self._new, row, strict=True):
+                yield from ((text, conj(is_unmatched, new.is_taken, holds)) for text, holds in differences)
+
+    def _describe_gain(self, new: Outcome, column: Sequence[Sequence[tuple[str, Formula]]]) -> Cause:
+        """Return the case that only the candidate does something. Nothing shows that the monitors suffice there."""
+        is_known = any_of(disj(old.fails, _is_match(old, own)) for old, own in zip(self._old, column, strict=True))
+        acts = True if self._step.new.counter else neg(self._is_idle(new))
+        return "does what it did not, and has an assertion or a ghost write", conj(new.is_taken, acts, neg(is_known))
+
+
+def _is_match(outcome: Outcome, differences: Sequence[tuple[str, Formula]]) -> Formula:
+    return conj(outcome.is_taken, neg(any_of(holds for _, holds in differences)))
+
+
+def _describe_guard(place: Place) -> str:
+    return f"no longer runs: `{place.source().strip()}` in line {place.line} stops it"

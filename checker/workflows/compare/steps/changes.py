@@ -1,0 +1,138 @@
+"""The entries for the steps that are not proved to do what they did."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import NamedTuple
+
+from .....models.language import Crash
+from .....traces.display.model_values import format_bounds, show
+from .... import ir
+from ....definitions.declarations import list_fields
+from ....definitions.parts import make_name, split_name
+from ....ir.callgraph import fields_written, walk_reachable
+from ..encoding import encode_value
+from ..implication.answers import Answer, Aspect, Decision
+from ..pair import Pair
+from ..side import Side
+from ..weakening import Weakening
+from .edits import StepEdit, StepKind, Steps
+from .examples import Examples
+
+Stops = Mapping[str, Sequence[str]]
+"""The saved traces that stop at each step, by its title."""
+
+
+class StepReview(NamedTuple):
+    """The changed steps, and a sentence about those that are new and those that are proved."""
+
+    changes: list[Weakening]
+    notes: list[str]
+
+
+def review_steps(pair: Pair, examples: Examples, stops: Stops, *, with_initial: bool) -> StepReview:
+    """Compare each edited step. Those that choose an initial state are left out unless `with_initial`."""
+    steps, changes, notes = Steps(pair.base, pair.candidate, pair.renames), [], []
+    for edit in steps.list_edits():
+        if edit.kind is StepKind.INITIAL and not with_initial:
+            continue
+        decision = _decide(pair, edit, Aspect.ALL)
+        if decision.answer is not Answer.PROVED:
+            changes.append(_with_traces(_describe(pair, edit, decision, examples), edit, stops))
+        elif edit.old.functions:
+            within = f" up to {format_bounds(decision.within)}" if decision.within else ""
+            notes.append(f"edited {edit.title}, proved to do what it did{within}")
+    if added := steps.list_added():
+        notes.append(f"new steps: {', '.join(added)}")
+    return StepReview([*_merge_namesakes(changes), *_list_changed_storage(pair)], list(dict.fromkeys(notes)))
+
+
+def _decide(pair: Pair, edit: StepEdit, aspect: Aspect) -> Decision:
+    if edit.new is None:
+        return Decision(Answer.REFUTED)
+    if edit.old.keeps_message != edit.new.keeps_message:
+        verb = "no longer" if edit.old.keeps_message else "now"
+        return Decision(Answer.UNKNOWN, (f"it {verb} leaves its message in the network",))
+    if not edit.is_compiled:
+        return Decision(Answer.UNKNOWN, ("it is not compiled",))
+    return pair.implications.decide_step(edit, aspect)
+
+
+def _describe(pair: Pair, edit: StepEdit, decision: Decision, examples: Examples) -> Weakening:
+    """Return the entry for a step. A fault that can strike less often is a weakening."""
+    content = edit.old.digest, edit.new and edit.new.digest
+    if edit.new is None:
+        text = f"removed {edit.title}" + (", which is a fault" if edit.old.is_fault else "")
+        return Weakening(text, content, is_certain=edit.old.is_fault, is_step=not edit.old.is_fault)
+    findings, is_lost = [], False
+    # An honest change must not hide a guard in the same step, so each aspect gets its own example.
+    for aspect in (Aspect.GUARD, Aspect.EFFECT):
+        own = _decide(pair, edit, aspect) if decision.answer is Answer.REFUTED else decision
+        example = None if own.answer is Answer.PROVED else examples.find(edit, aspect)
+        if found := example or (own.lines if own.answer is Answer.REFUTED else None):
+            findings.append(found)
+            is_lost = is_lost or aspect is Aspect.GUARD
+    if not findings:
+        findings.append(_explain_doubt(decision))
+    if _has_lost_sync_points(pair, edit):
+        findings.insert(0, ("a crash can no longer interrupt it",))
+    is_weaker = (is_lost and edit.old.is_fault) or _has_lost_sync_points(pair, edit)
+    summary = "; ".join(dict.fromkeys(lines[0] for lines in findings))
+    details = tuple(line for lines in dict.fromkeys(findings) for line in lines[1:])
+    text = f"changed {edit.title}" + (", so that a fault is gone" if is_weaker else "")
+    return Weakening(text, content, details, is_certain=is_weaker, is_step=not is_weaker, summary=summary)
+
+
+def _explain_doubt(decision: Decision) -> tuple[str, ...]:
+    if decision.answer is Answer.UNKNOWN:
+        return (f"it is not proved to do what it did: {decision.lines[0]}",)
+    return decision.lines
+
+
+def _has_lost_sync_points(pair: Pair, edit: StepEdit) -> bool:
+    assert edit.new is not None
+    can_crash = any(isinstance(fault, Crash) for fault in pair.base.instance.faults)
+    return can_crash and _syncs(pair.base, edit.old.functions) and not _syncs(pair.candidate, edit.new.functions)
+
+
+def _syncs(side: Side, functions: Sequence[str]) -> bool:
+    if (program := side.definitions.program) is None:
+        return False
+    nodes = walk_reachable(program, *(program.functions[name] for name in functions))
+    return any(isinstance(node, ir.Sync) for node in nodes)
+
+
+def _with_traces(change: Weakening, edit: StepEdit, stops: Stops) -> Weakening:
+    titles = {f"{edit.cluster}.{version.name}".removeprefix(".") for version in (edit.old, edit.new) if version}
+    files = sorted({file for title in titles for file in stops.get(title, ())})
+    clauses = [change.summary, *(f"the saved trace {file} stops at it" for file in files)]
+    return change._replace(summary="; ".join(filter(None, clauses)))
+
+
+def _merge_namesakes(changes: Sequence[Weakening]) -> Iterator[Weakening]:
+    """Yield one entry for a handler of several classes of message. Its content covers them all."""
+    for text in dict.fromkeys(change.text for change in changes):
+        namesakes = [change for change in changes if change.text == text]
+        shown = min(namesakes, key=lambda change: change.is_step)
+        summary = "; ".join(dict.fromkeys(change.summary for change in namesakes if change.summary))
+        yield shown._replace(content=[change.content for change in namesakes], summary=summary)
+
+
+def _list_changed_storage(pair: Pair) -> Iterator[Weakening]:
+    """Yield the fields to which a crash does something else. The initial states show most changes of a default."""
+    old, new = pair.base.definitions, pair.candidate.definitions
+    defaults = {make_name("field", cluster, field.name): value for cluster, field, value in list_fields(new.shape)}
+    initialised: frozenset[str] = frozenset()
+    if program := new.program:
+        initialised = fields_written(program, *(program.functions[name] for name in program.initial))
+    for cluster, field, default in list_fields(old.shape):
+        name = make_name("field", cluster, field.name)
+        own = pair.renames.get(name, name)
+        path, before, now = split_name(own)[1], old.storage.get(name), new.storage.get(own)
+        if before and now and before is not now:
+            text = f"changed {'.'.join(path)} from {before.name.lower()} to {now.name.lower()}"
+            yield Weakening(text, is_certain=False, is_step=True)
+        is_hidden = bool(cluster) and path[-1] in initialised and own in defaults
+        if is_hidden and encode_value(default, None, pair.renames) != encode_value(defaults[own]):
+            text = f"changed the default of {'.'.join(path)}, which a crash may restore"
+            yield Weakening(text, show(defaults[own]), is_certain=False, is_step=True)
