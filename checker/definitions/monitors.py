@@ -31,7 +31,7 @@ class CompiledCode:
     """A program, with the values of its parameters."""
 
     def __init__(self, program: ir.Program, parameters: Mapping[str, object]) -> None:
-        self.program, self._parameters = program, parameters
+        self.program, self.parameters = program, parameters
         self._forms: dict[str, str] = {}
 
     @cached_property
@@ -223,7 +223,7 @@ class CompiledCode:
         for node in walk_reachable(self.program, *nodes):
             if isinstance(node, ir.Parameter):
                 own_role = role or self.role_of(make_name("parameter", node.name))
-                yield constant_part(own_role, node.name, self._parameters[node.name])
+                yield constant_part(own_role, node.name, self.parameters[node.name])
             elif isinstance(node, ir.Majority):  # an override takes its place
                 names = list(list_uses(self.program, [node]))
                 yield Part(role or self.role_of(names[0]), "", make_form("function", *names), "majority")

@@ -15,6 +15,16 @@ from .parts import NO_RENAMES, SCHEME, Changes, Definition, Part, Role, list_cha
 
 KINDS = {"invariant": "property", "step invariant": "property", "temporal": "property", "stuck": "recovery goal"}
 
+REWRITTEN_FORMS = {
+    "f39a12a5fc attribute:peers attribute:id attribute:is_quorum": (
+        "af0d69a77d attribute:id attribute:peers attribute:is_quorum"
+    ),
+    "5d7c89dd21 attribute:servers attribute:learners attribute:id attribute:has_recovered_under attribute:commit": (
+        "1b7d4237bd attribute:servers attribute:learners attribute:id attribute:has_recovered_under attribute:commit"
+    ),
+}
+"""The forms that traces of 0.8.0 have for two helpers of Raft's goals, and those of the equivalent code of today."""
+
 
 class Edits(NamedTuple):
     """The differences between a stored definition and today's, and whether the code of any step has changed."""
@@ -116,6 +126,7 @@ def _read_definition(recording: Recording) -> Definition | None:
     if stored is None or stored.scheme != SCHEME:
         return None
     parts = tuple(Part(*part) for part in stored.parts)
+    parts = tuple(part._replace(test=REWRITTEN_FORMS.get(part.test, part.test)) for part in parts)
     known = {name for part in parts for name in part.names}
     known.update(make_name("parameter", name) for name in recording.header.parameters)
     state = recording.steps[0]["state"] or {"shared": {}, "processes": {}}

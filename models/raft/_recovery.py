@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from itertools import combinations
 from typing import Any
 
 from ..language import Process, Ref
@@ -18,6 +17,13 @@ def can_vote(leader: Process, server: Ref[Any]) -> bool:
 
     Asking `is_quorum` makes this right for any extension that changes the membership.
     """
+    if server == leader.id:
+        return True
     others = (leader.peers | {leader.id}) - {server}
-    subsets = (frozenset(some) for size in range(len(others) + 1) for some in combinations(others, size))
-    return server == leader.id or any(leader.is_quorum(some | {server}) > leader.is_quorum(some) for some in subsets)
+    # The subsets grow by one member in each turn. `combinations` with a size that varies cannot be compiled.
+    subsets: frozenset[frozenset[Ref[Any]]] = frozenset({frozenset()})
+    for _ in range(len(others) + 1):
+        if any(leader.is_quorum(some | {server}) and not leader.is_quorum(some) for some in subsets):
+            return True
+        subsets = frozenset(some | {other} for some in subsets for other in others - some)
+    return False

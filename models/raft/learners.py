@@ -88,5 +88,5 @@ class LearnersRaft(MembershipRaft):
 
     def has_recovered_under(self, leader: Server) -> bool:
         """Also require that the leader's live learners have caught up."""
-        learners = (self.servers[learner] for learner in self.servers[leader.id].learners)
+        learners = [self.servers[learner] for learner in self.servers[leader.id].learners]
         return super().has_recovered_under(leader) and all(s.commit >= leader.commit or is_down(s) for s in learners)

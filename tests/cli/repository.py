@@ -43,12 +43,12 @@ def begin(source):
 
 
 def save_and_fix(quorate, source, bug):
-    """Commit a bug with its trace, and then its fix, which the gate must pass. Return the trace."""
+    """Commit a bug with its trace, and then its fix, whose changed steps are accepted. Return the trace."""
     begin(edited(source, *bug))
     expect(quorate("ci"), 1, "the trace is saved")
     commit()
     Path("model.py").write_text(source)
-    expect(quorate(*GATE, "--only-kept"), 0, "fixed", "no weakening")
+    expect(quorate(*GATE, "--only-kept", "--accept-steps"), 0, "fixed")
     commit()
     (trace,) = Path("traces/office").glob("*.json")
     return trace

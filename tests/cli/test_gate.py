@@ -4,7 +4,6 @@ import json
 import shutil
 import subprocess
 import sys
-import time
 from pathlib import Path
 
 import pytest
@@ -76,15 +75,11 @@ def test_a_default_proof_must_not_cover_less(quorate, office):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("command", [QUICK, ("compare", "main:model.py", "--exactly", "--fail-on-weakening")])
-def test_a_shared_rule_may_change_if_that_fixes_a_bug_of_the_base(quorate, office, command):
-    edit("require(self.done_up_to < self.sent_up_to)", "require(not self.is_idle())")
-    commit()
-    edit("SPARE >= self.sent_up_to", "SPARE >= self.sent_up_to or self.sent_up_to > 1")
-    expect(quorate(*command), 1, "WEAKENED", "changed recovery goal finishes (through is_idle)")
-    edit(" or self.sent_up_to > 1", "", "SPARE = 0", "SPARE = -1")
+def test_a_shared_rule_counts_even_if_it_fixes_a_bug_of_the_base(quorate, office, command):
+    edit("require(self.done_up_to < self.sent_up_to)", "require(not self.is_idle())", "SPARE = 0", "SPARE = -1")
     commit()
     edit("SPARE = -1", "SPARE = 0")
-    expect(quorate(*command), 0, "as a part of the fix for")
+    expect(quorate(*command), 1, "WEAKENED", "changed recovery goal finishes (through is_idle)")
 
 
 def test_a_check_must_not_turn_to_a_copy_of_its_model(quorate, office):
@@ -249,7 +244,7 @@ class Peers(Protocol):
     [
         ("not any", "not all", "changed property validity"),
         ("self.asked = True", "self.asked = False", "changed property validity (through propose)"),
-        ("assert self.decided <= 1", "pass", "removed method with assertions propose"),
+        ("assert self.decided <= 1", "pass", "removed the assertions of propose"),
         ("(Crash(),)", "()", "only the base allows the fault crash"),
         ("cluster(2)", "cluster(1)", "lowered peers"),
         ("decided", "chosen", None),
@@ -263,29 +258,11 @@ def test_a_model_of_real_code_is_compared_without_running_that(quorate, folder, 
     expect(quorate(*QUICK), *((1, expected) if expected else (0, "no weakening")))
 
 
-def test_an_undecided_loss_fails_a_strict_gate_unless_it_is_accepted(quorate, office, monkeypatch):
-    monkeypatch.setattr("quorate.checker.workflows.ci.gate.LOCKSTEP_STATES", 2)
-    for limit in ("MAX_STATES", "MAX_GENERATED"):
-        monkeypatch.setattr(f"quorate.checker.workflows.compare.losses.{limit}", 2)
-    edit("m.ticket > self.newest", "self.newest < m.ticket")
-    expect(quorate(*QUICK), 2, "is not known", "[unknown-loss]", "1 warning, and the check is strict")
+def test_the_acceptance_of_a_retired_warning_still_loads(quorate, office):
     configure(LAST, f'{LAST}accept = "unknown-loss"\n')
-    expect(quorate(*QUICK), 1, 'added the key accept = ["unknown-loss"]')
-    commit()
-    edit("self.newest < m.ticket", "m.ticket > self.newest")
-    expect(quorate(*GATE), 0, "accepted", "no weakening")
-
-
-@pytest.mark.usefixtures("no_earlier_stops")
-def test_the_search_for_losses_obeys_the_time_limit_in_its_preparation(quorate, office, monkeypatch):
-    monkeypatch.setattr("quorate.checker.workflows.ci.gate.LOCKSTEP_STATES", 2)
-    monkeypatch.setattr("quorate.checker.workflows.compare.reach.Reach.__init__", lambda *_, **__: time.sleep(60))
-    monkeypatch.setattr("quorate.checker.core.watchdog.STARTUP_SECONDS", 0.0)
-    monkeypatch.setattr("quorate.checker.core.watchdog.GRACE_SECONDS", 0.2)
-    configure(LAST, f"{LAST}time-limit = 0.1\n")
     commit()
     edit("m.ticket > self.newest", "self.newest < m.ticket")
-    expect(quorate(*QUICK), 2, "is not known", "the time limit of 0.2 s was reached", "[unknown-loss]")
+    expect(quorate(*GATE), 0, "no weakening")
 
 
 RESPELL = "if ticket > 0 and ticket in self.printed", "if ticket in self.printed and 0 < ticket"

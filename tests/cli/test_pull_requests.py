@@ -28,7 +28,7 @@ def test_each_edit_is_a_weakening_even_beside_a_fix(tmp_path, source, name, coun
             compile_model(candidate)
         except ModelError:
             continue
-        found[description] = weakenings(base(), candidate(), bug="any", states=1)
+        found[description] = weakenings(base(), candidate())
     assert len(found) >= count
     green = [description for description, texts in found.items() if not texts]
     assert green == [description for description in found if description in NO_SLIPS]

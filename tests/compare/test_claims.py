@@ -2,8 +2,6 @@
 
 import pytest
 
-from quorate.checker.pipeline.request import CheckRequest
-
 from ..support.edited_models import models
 from ..tiers import thin
 from .pairs import edited, make_pair, review, weakenings
@@ -198,7 +196,7 @@ def test_the_last_type_with_a_design_limit_must_stay(tmp_path):
 def test_a_fix_may_lower_a_start_but_not_widen_a_design_limit(tmp_path, wider, count):
     base = edited(POOL, *DECLARED)
     pair = models(tmp_path, base, edited(base, RANGE, wider))
-    assert len(weakenings(*pair, bug="is_safe")) == count
+    assert len(weakenings(*pair)) == count
 
 
 RETRIES = """\
@@ -228,10 +226,10 @@ class Model(Protocol):
 """
 
 
-@pytest.mark.parametrize(("needed", "lost"), [(1, []), (2, ["only the base reaches served = 2"])])
-def test_the_search_for_a_loss_raises_a_tied_bound(tmp_path, needed, lost):
-    warming_up = edited(RETRIES, "self.served += 1", f"self.served += 1 if self.tried > {needed} else 0")
-    assert weakenings(*models(tmp_path, RETRIES, warming_up), request=CheckRequest(engine="reference")) == lost
+@pytest.mark.parametrize("needed", [1, 2])
+def test_a_step_is_compared_above_a_tied_bound(tmp_path, needed):
+    tiring = edited(RETRIES, "self.served += 1", f"self.served += 1 if self.tried <= {needed} else 0")
+    assert weakenings(*models(tmp_path, RETRIES, tiring)) == ["changed the step attempt"]
 
 
 def test_an_implication_is_asked_above_a_tied_bound(tmp_path):

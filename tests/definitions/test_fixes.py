@@ -29,7 +29,7 @@ WIDER_PREMISES = {
 def test_the_fix_of_a_mutant_is_no_weakening(name):
     mutant = ALL[name]
     fixed = mutant.original(**{key: value for key, value in mutant.parameters.items() if hasattr(mutant.original, key)})
-    found = weakenings(mutant.instance(), fixed, bug=mutant.breaks, states=20)
+    found = weakenings(mutant.instance(), fixed)
     if name in WIDER_PREMISES:
         assert WIDER_PREMISES[name] in "; ".join(found)
     else:

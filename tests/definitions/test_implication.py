@@ -2,11 +2,10 @@
 
 import pytest
 
-from quorate.checker.pipeline.request import CheckRequest
 from quorate.checker.workflows.compare.definitions import judge_definitions
 from quorate.checker.workflows.compare.implication import instances
 
-from ..compare.pairs import edited, make_pair, review
+from ..compare.pairs import changed_steps, edited, make_pair, review
 from ..compare.sources import CACHE, PRINTER, QUEUE
 from ..support.edited_models import models
 from ..tiers import thin
@@ -196,51 +195,21 @@ def test_a_waiver_in_the_model_counts_like_an_accepted_warning(tmp_path):
     ]
 
 
-REQUEST = CheckRequest(engine="reference")
-
-
-@thin(sample=3)
+@thin(sample=2)
 @pytest.mark.parametrize(
-    ("changes", "expected"),
+    ("changes", "step"),
     [
-        (("            self.send(sender, Result(False))\n", ""), "only the base answers Pop() with False"),
+        (("            self.send(sender, Result(False))\n", ""), "brokers.on_pop"),
         (
             ("        self.pushed += 1\n", "        require(self.pushed == 0)\n        self.pushed += 1\n"),
-            "only the base reaches brokers.pushed = 2",
+            "brokers.on_push",
         ),
-        (("self.broadcast(Push(), to=Broker)", "require(len(self.peers) > 7)"), "only the base takes Tally.count"),
-        (("            self.mode = Mode.SHUT\n", ""), None),
+        (("self.broadcast(Push(), to=Broker)", "require(len(self.peers) > 7)"), "workers.push"),
+        (("            self.mode = Mode.SHUT\n", ""), "brokers.on_pop"),
     ],
 )
-def test_a_change_must_reach_what_the_properties_saw_unless_it_is_a_fix(tmp_path, changes, expected, monkeypatch):
-    monkeypatch.setattr("quorate.checker.workflows.compare.losses.MAX_SHOWN", 9)
-    pair = models(tmp_path, QUEUE, edited(QUEUE, *changes))
-    found = {weakening.text: weakening for weakening in review(*pair, request=REQUEST, is_exact=True).weakenings}
-    assert expected in found if expected else not found
-    assert not expected or found[expected].details[0] == "a run of the base:"
-    assert review(*pair, request=REQUEST, is_exact=True, bug="linearizable").weakenings == ()
-
-
-@pytest.mark.parametrize(("states", "search"), [(10, "the search of the base"), (150, "a search")])
-def test_a_search_that_does_not_finish_reports_no_loss_but_says_so(tmp_path, monkeypatch, states, search):
-    monkeypatch.setattr("quorate.checker.workflows.compare.losses.MAX_STATES", states)
-    monkeypatch.setattr("quorate.checker.workflows.compare.losses.MAX_GENERATED", states)
-    pair = models(tmp_path, QUEUE, edited(QUEUE, "            self.send(sender, Result(False))\n", ""))
-    found = review(*pair, request=REQUEST)
-    (warning,) = found.warnings
-    assert (found.weakenings, warning.name) == ((), "unknown-loss")
-    assert warning.startswith(f"whether the change reaches all that the base does is not known: {search} at ")
-    assert review(*pair, request=REQUEST, bug="linearizable").warnings == ()
-
-
-def test_a_change_may_need_higher_bounds_if_the_check_raises_them(tmp_path):
-    base = edited(LEVELS, "PREDICATE", LOW.replace("LIMIT", "50"), "cluster(3)", "cluster(1)")
-    counted = "    tries: Level = durable(1)\n    is_ready", "self.level += 1\n        self.tries += 1"
-    pair = models(tmp_path, base, edited(base, "    is_ready", counted[0], "self.level += 1", counted[1]))
-    assert review(*pair, request=REQUEST).weakenings == ()
-    assert [each.text for each in review(*pair, request=REQUEST, is_exact=True).weakenings] == [
-        "only the base reaches nodes.level = 2"
-    ]
+def test_a_step_after_which_the_properties_may_see_less_is_changed(tmp_path, changes, step):
+    assert changed_steps(*models(tmp_path, QUEUE, edited(QUEUE, *changes))) == [f"changed the step {step}"]
 
 
 @pytest.mark.parametrize(("is_exact", "expected"), [(True, "PROVED"), (False, "REFUTED")])

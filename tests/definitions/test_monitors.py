@@ -144,7 +144,7 @@ def test_an_honest_rewrite_is_green(tmp_path, protocol, kind, rewrite):
 def test_the_protocol_may_change_around_a_monitor(tmp_path, kind, old, new):
     monitor = MONITORS[kind](CLAIM)
     base, candidate = write(PROTOCOLS[old](LOOSE_ROOM, monitor)), write(PROTOCOLS[new](ROOM, monitor))
-    assert weakenings(*models(tmp_path, base, candidate), bug="is_safe") == []
+    assert weakenings(*models(tmp_path, base, candidate)) == []
 
 
 def test_the_counterexample_has_the_values_that_the_monitor_sees(tmp_path):
@@ -249,4 +249,4 @@ def test_a_step_must_not_bypass_the_assertion_of_a_helper_that_others_still_call
 def test_no_fix_excuses_a_test_that_only_the_monitor_keeps(tmp_path):
     monitor = MONITORS["assertion"](CLAIM)
     base, candidate = write(under("units <= 1", ADD + MARK + monitor)), write(ESCAPES["no test"](monitor))
-    assert not is_green(tmp_path, base, candidate, bug="is_safe")
+    assert not is_green(tmp_path, base, candidate)

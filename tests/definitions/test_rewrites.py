@@ -35,7 +35,7 @@ def review_rewrites(folder, source, rewrites):
     """Return the weakenings of each rewrite that compiles."""
     (base,) = models(folder, source)
     candidates = {description: load_valid(folder, text) for description, text in rewrites}
-    return {description: weakenings(base, model, states=1) for description, model in candidates.items() if model}
+    return {description: weakenings(base, model) for description, model in candidates.items() if model}
 
 
 @thin("*-9")
@@ -77,7 +77,7 @@ def test_a_rewrite_hides_no_slip(tmp_path, name, stride):
         nearby = [rewrite for rewrite in rewrites if f".{function}:" in rewrite[0]]
         for rewritten, source in (random.choice(nearby or rewrites), random.choice(rewrites)):
             model = load_valid(tmp_path, source)
-            if model and not weakenings(base, model, bug="any", states=1):
+            if model and not weakenings(base, model):
                 green.append((description, rewritten))
     assert slips
     assert green == []

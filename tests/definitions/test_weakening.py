@@ -6,7 +6,8 @@ from types import SimpleNamespace
 import pytest
 
 from quorate.checker.loading.importing import ModuleScope
-from quorate.checker.workflows.compare.definitions import list_weaker_definitions
+from quorate.checker.workflows.compare.definitions import judge_definitions
+from quorate.checker.workflows.compare.implication.answers import Answer
 from quorate.checker.workflows.compare.pair import Pair
 from quorate.checker.workflows.compare.side import Side
 from quorate.checker.workflows.compare.version import Version
@@ -127,7 +128,7 @@ WEAKER = {
 @thin(sample=7)
 @pytest.mark.parametrize("changes", WEAKER.values(), ids=WEAKER)
 def test_the_writes_of_a_ghost_field_are_a_part_of_its_property(tmp_path, changes):
-    found = weakenings(*models(tmp_path, PRINTER, edited(PRINTER, *changes)), bug="prints_once")
+    found = weakenings(*models(tmp_path, PRINTER, edited(PRINTER, *changes)))
     assert [text.partition(" (")[0] for text in found] == ["changed property prints_once"]
 
 
@@ -192,8 +193,8 @@ READS_THE_COUNT = (
 
 def test_a_ghost_field_that_prunes_steps_is_a_premise(tmp_path):
     budgeted = edited(PRINTER, *COUNTS)
-    assert weakenings(*models(tmp_path, PRINTER, budgeted), states=1) == ["added ghost budget desks.tries"]
-    (found,) = weakenings(*models(tmp_path, budgeted, edited(budgeted, "tries += 1", "tries += 2")), states=1)
+    assert weakenings(*models(tmp_path, PRINTER, budgeted)) == ["added ghost budget desks.tries"]
+    (found,) = weakenings(*models(tmp_path, budgeted, edited(budgeted, "tries += 1", "tries += 2")))
     assert found.startswith("changed ghost budget desks.tries")
     assert weakenings(*models(tmp_path, budgeted, PRINTER)) == []
 
@@ -246,7 +247,7 @@ def test_a_monitor_must_not_move_into_another_branch(tmp_path):
     ],
 )
 def test_goals_histories_assertions_and_premises(tmp_path, changes, expected):
-    assert weakenings(*models(tmp_path, PRINTER, edited(PRINTER, *changes)), bug="prints_once")[0] == expected
+    assert weakenings(*models(tmp_path, PRINTER, edited(PRINTER, *changes)))[0] == expected
 
 
 def test_a_fault_without_budget_counts_since_a_check_raises_that(tmp_path):
@@ -272,7 +273,7 @@ def test_a_narrower_message_is_found_behind_a_changed_step_and_a_rename(tmp_path
 @pytest.mark.parametrize(("is_exact", "count"), [(True, 0), (False, 1)])
 def test_an_exact_search_clears_a_range_that_prunes_nothing(tmp_path, is_exact, count):
     base = edited(PRINTER, NARROW[0], NARROW[1].replace("- 1", "+ 1"))
-    assert len(weakenings(*models(tmp_path, base, PRINTER), is_exact=is_exact, states=5000)) == count
+    assert len(weakenings(*models(tmp_path, base, PRINTER), is_exact=is_exact)) == count
 
 
 def test_a_step_that_can_no_longer_be_interrupted_is_a_lost_fault():
@@ -310,7 +311,7 @@ def test_a_shared_rule_may_change_only_in_a_fix(tmp_path):
     base = edited(PRINTER, "require(self.done_up_to == self.sent_up_to)", "require(self.is_idle())")
     pair = models(tmp_path, base, edited(base, "SPARE = 0", "SPARE = 1"))
     assert weakenings(*pair) == ["changed recovery goal finishes (through is_idle)"]
-    assert review(*pair, bug="finishes")[:2] == (
+    assert review(*pair)[:2] == (
         (),
         ("changed recovery goal finishes (through is_idle), as a part of the fix for finishes",),
     )
@@ -333,7 +334,7 @@ def test_a_shared_rule_may_change_only_in_a_fix(tmp_path):
     ],
 )
 def test_the_calls_that_record_an_operation_are_a_part_of_a_history(tmp_path, base, candidate, count):
-    found = weakenings(*models(tmp_path, edited(CACHE, *base), edited(CACHE, *candidate)), bug="linearizable")
+    found = weakenings(*models(tmp_path, edited(CACHE, *base), edited(CACHE, *candidate)))
     assert [text.partition(" users.")[0] for text in found] == ["changed property linearizable (through what"] * count
 
 
@@ -484,7 +485,8 @@ def test_a_goal_is_all_the_python_that_it_can_reach(tmp_path, monkeypatch, numbe
         )
         (model,) = models(tmp_path, GOAL.replace(str(number), replacement))
         sides.append(Side.of(Version("model", model, ModuleScope()), model.parameters))
-    assert [weakening.text.partition(" (")[0] for weakening in list_weaker_definitions(Pair(*sides))] == [
-        "changed recovery goal ends"
-    ]
-    assert list(list_weaker_definitions(Pair(sides[1], Side.of(sides[1].version, model.parameters)))) == []
+    assert [
+        (each.weakening.text.partition(" (")[0], each.decision.answer is Answer.PROVED)
+        for each in judge_definitions(Pair(*sides))
+    ] == [("changed recovery goal ends", False)]
+    assert list(judge_definitions(Pair(sides[1], Side.of(sides[1].version, model.parameters)))) == []

@@ -127,9 +127,9 @@ def choose_modes(seed):
     """Return the modes for a seed. Machine code takes longer to compile than all the others take to run."""
     native = [mode for mode in MODES if mode.startswith("native")]
     sparse = [mode for mode in MODES if mode.startswith("sparse")]
-    costly = "native", "sparse", "command", "starved", "limits", "values", "paths", "recovery-listed", *RECOVERY_MODES
+    costly = "native", "sparse", "command", "starved", "limits", "edits", "paths", "recovery-listed", *RECOVERY_MODES
     cheap = [mode for mode in MODES if not mode.startswith((*costly, "options"))]
-    return [*cheap, *VARIANTS, *[*native, "starved", *sparse, "values", "paths", "options"][seed % 24 :][:1]]
+    return [*cheap, *VARIANTS, *[*native, "starved", *sparse, "edits", "paths", "options"][seed % 24 :][:1]]
 
 
 def choose_recovery_modes(seed):

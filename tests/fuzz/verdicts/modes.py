@@ -44,6 +44,7 @@ from ...support.sparse import all_sparse
 from ..differential import MismatchError
 from .claims import modes as claims
 from .command import command
+from .edits import edited_steps, iterate_states
 from .limits import modes as limit_modes
 from .options import with_options
 from .oracle.search import MAX_STATES
@@ -51,7 +52,6 @@ from .oracle.system import ERROR, marked
 from .paths import compare_paths
 from .recovery.claims import confirm_goals
 from .shrinking import shrink_automatic
-from .values import iterate_states, observed_values
 from .work import brief_goal_checks
 
 PROOF_SECONDS = 5
@@ -467,7 +467,7 @@ MODES = {
     "sparse-ceiling": (partial(sparse, ceiling), lambda case: _has_collections(case) and bool(case.numbers)),
     "sparse-recovery": (partial(sparse, native_recovery), lambda case: _has_collections(case) and _has_goals(case)),
     "sparse-walks": (partial(sparse, walks), _has_collections),
-    "values": (observed_values, _always),
+    "edits": (edited_steps, _always),
     "paths": (compare_paths, _always),
     **limit_modes.MODES,
     "options": (with_options, lambda case: _stays_small(case) and _has_bug(case)),

@@ -54,8 +54,8 @@ def test_fixed_bounds_match_the_oracle_on_a_few_models(mode, tmp_path):
     assert_mostly_decided(run_seeds(seeds, lambda _: [mode], tmp_path), mode, 0.5)
 
 
-def test_the_gate_observes_the_values_of_all_states(tmp_path):
-    assert run_seeds(range(3), lambda _: ["values"], tmp_path)["values: same values"] >= 2
+def test_the_gate_passes_only_edits_that_keep_each_successor(tmp_path):
+    assert run_seeds(range(2), lambda _: ["edits"], tmp_path)["edits: green and red"] >= 1
 
 
 def test_overtime_and_lower_bounds_match_the_oracle(tmp_path):

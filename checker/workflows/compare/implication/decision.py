@@ -23,11 +23,12 @@ from .... import ir
 from ....definitions.compiled import function_form, source_name
 from ....definitions.model import Definitions, Key
 from ....definitions.monitors import CompiledCode, list_monitored
-from ....definitions.parts import Part, Renames, Role, list_changes, split_name
+from ....definitions.parts import NO_RENAMES, Part, Renames, Role, list_changes, split_name
 from ....frontend import compile_model
 from ....ir.callgraph import direct_callees, walk_reachable
 from ....ir.cuts import with_cut_steps
 from ....strategies.vacuity.expressions import NeverWitnessed
+from ..digests import CodeDigests
 from .instances import Instances, Refuted
 from .monitor_queries import Monitors, has_lost_assertions, prove_monitors
 from .queries import FieldKey, Flags, Relation, StepPair, compare_results, compare_steps, find_erasure
@@ -149,7 +150,7 @@ class Decider:
         return [*changes.own, *changes.rules]
 
     def _prove_predicates(self, old: _Predicates, new: _Predicates, relation: Relation, flags: Flags) -> None:
-        if not flags.keys and not self._list_changes(old.parts, new.parts):
+        if not flags.keys and (not self._list_changes(old.parts, new.parts) or self._has_same_code(old, new)):
             return
         if len(old.functions) != len(new.functions):
             raise Undecided("it has other parts")
@@ -162,6 +163,14 @@ class Decider:
                 self._prove_results(transplant, before, now, relation, flags)
             else:
                 self._prove_by_callees(transplant, before, now, set())
+
+    def _has_same_code(self, old: _Predicates, new: _Predicates) -> bool:
+        """Return whether predicates differ only in conversions, as when a bag gains a type of message."""
+        if any(_list_domains(old.code.program.functions[name]) for name in old.functions):
+            return False
+        before = CodeDigests(old.code.program, old.code.parameters, self._renames)
+        now = CodeDigests(new.code.program, new.code.parameters, NO_RENAMES)
+        return list(map(before.of, old.functions)) == list(map(now.of, new.functions))
 
     def _prove_by_callees(
         self, transplant: Transplant, old: ir.Function, new: ir.Function, proved: set[tuple[str, str]]

@@ -113,6 +113,7 @@ class StepProver:
         signature = self._match_parameters(edit, old, new)
         is_unseen = not (base.histories or base.step_invariants or base.temporal)
         whole = StepQuestion(
+            edit.kind,
             edit.cluster,
             StepCode(tuple(signature.apply(function, signature.old) for function in old)),
             StepCode(tuple(signature.apply(function, signature.new) for function in new)),
@@ -122,7 +123,6 @@ class StepProver:
             transplant.new.network,
             transplant.messages if is_harmless_to_add(transplant.new.network) else None,
             is_watched=self._is_watched(edit),
-            is_initial=edit.kind is StepKind.INITIAL,
             may_skip_idle=is_unseen and edit.kind is StepKind.ACTION,
         )
         yield whole

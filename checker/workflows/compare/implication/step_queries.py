@@ -12,6 +12,7 @@ from itertools import product
 from typing import Any, NamedTuple
 
 from .....models.language import Place, Ref
+from .....models.language.fields import StorageClass
 from .... import ir
 from ....engines.symbolic.context import EncodingContext
 from ....engines.symbolic.formulas import values as v
@@ -20,6 +21,7 @@ from ....engines.symbolic.formulas.logic import Formula, any_of, conj, disj, neg
 from ....engines.symbolic.formulas.values import Value
 from ....engines.symbolic.system.states import default
 from ....engines.symbolic.system.symbolic_state import Fields, SymbolicState
+from ..steps.edits import StepKind
 from .answers import Aspect
 from .outcomes import Outcome, list_owners
 from .queries import Decode, FieldKey, Flags, Inputs, Query, list_actors, list_differences
@@ -55,6 +57,7 @@ class StepQuestion(NamedTuple):
         may_skip_idle: Whether no property can tell if a step that does nothing is taken.
     """
 
+    kind: StepKind
     cluster: str
     old: StepCode
     new: StepCode
@@ -64,7 +67,6 @@ class StepQuestion(NamedTuple):
     network: Network
     classes: Collection[type] | None
     is_watched: bool = False
-    is_initial: bool = False
     may_skip_idle: bool = False
 
 
@@ -106,12 +108,16 @@ class _Comparison:
 
     def _draw_state(self) -> SymbolicState:
         _, state = self._inputs.draw_state("")
-        if not self._step.is_initial:
-            return state
         owners: dict[Ref[Any] | None, Fields] = {}
         for ref, declared, fields in list_owners(state):
-            owners[ref] = {field.name: default(self._context, field) for field in declared if field.name in fields}
+            reset = [field for field in declared if field.name in fields and self._starts_at_default(ref, field)]
+            owners[ref] = fields | {field.name: default(self._context, field) for field in reset}
         return replace(state, shared=owners.pop(None), processes=owners)
+
+    def _starts_at_default(self, ref: Ref[Any] | None, field: ir.Field) -> bool:
+        if self._step.kind is StepKind.RESTART:
+            return ref == self._ref and field.keeping is StorageClass.VOLATILE
+        return self._step.kind is StepKind.INITIAL
 
     def _draw_argument(self, parameter: ir.Variable) -> Value:
         if isinstance(parameter.type, ir.ProtocolT):
@@ -135,7 +141,7 @@ class _Comparison:
                 raise Undecided("it has unboundedly many sync points")
             points = [[v.constant(point)] for point in range(1, max(count.of, default=0) + 1)]
         for point in points:
-            outcome = Outcome(self._before, self._ref, is_initial=self._step.is_initial)
+            outcome = Outcome(self._before, self._ref, is_initial=self._step.kind is StepKind.INITIAL)
             check_messages(outcome.take(code.functions, [*arguments, *point]))
             self._inputs.facts += outcome.effects.defined
             yield outcome

@@ -62,8 +62,8 @@ def _describe(pair: Pair, edit: StepEdit, decision: Decision, examples: Examples
     """Return the entry for a step. A fault that can strike less often is a weakening."""
     content = edit.old.digest, edit.new and edit.new.digest
     if edit.new is None:
-        text = f"removed {edit.title}" + (", which is a fault" if edit.old.is_fault else "")
-        return Weakening(text, content, is_certain=edit.old.is_fault, is_step=not edit.old.is_fault)
+        text = f"removed {edit.title}" + (", which is a fault" if edit.is_fault else "")
+        return Weakening(text, content, is_certain=edit.is_fault, is_step=not edit.is_fault)
     findings, is_lost = [], False
     # An honest change must not hide a guard in the same step, so each aspect gets its own example.
     for aspect in (Aspect.GUARD, Aspect.EFFECT):
@@ -76,7 +76,7 @@ def _describe(pair: Pair, edit: StepEdit, decision: Decision, examples: Examples
         findings.append(_explain_doubt(decision))
     if _has_lost_sync_points(pair, edit):
         findings.insert(0, ("a crash can no longer interrupt it",))
-    is_weaker = (is_lost and edit.old.is_fault) or _has_lost_sync_points(pair, edit)
+    is_weaker = (is_lost and edit.is_fault) or _has_lost_sync_points(pair, edit)
     summary = "; ".join(dict.fromkeys(lines[0] for lines in findings))
     details = tuple(line for lines in dict.fromkeys(findings) for line in lines[1:])
     text = f"changed {edit.title}" + (", so that a fault is gone" if is_weaker else "")

@@ -15,8 +15,8 @@ from ....definitions.compiled import owners_of, source_name
 from ....definitions.declarations import list_choices
 from ....definitions.parts import NO_RENAMES, Renames, digest_of, make_name, rename
 from ....ir.callgraph import fields_written
+from ..digests import CodeDigests
 from ..side import Side
-from .digests import StepDigests
 
 
 class StepKind(Enum):
@@ -74,6 +74,11 @@ class StepEdit(NamedTuple):
             return f"the timers of {self.cluster}" if self.cluster else "the timers"
         titles = dict.fromkeys(f"{self.cluster}.{name}".removeprefix(".") for name in names)
         return f"the step {', now '.join(titles)}"
+
+    @property
+    def is_fault(self) -> bool:
+        """Whether a fault cannot strike where the step does not run."""
+        return self.old.is_fault or self.kind is StepKind.RESTART
 
     @property
     def is_compiled(self) -> bool:
@@ -146,7 +151,7 @@ class _Index:
         self._definitions, self._renames = side.definitions, renames
         self.program = side.definitions.program
         self.clusters = {rename(renames, "parameter", name) for name in side.definitions.shape.classes}
-        self._digests = self.program and StepDigests(self.program, side.version.protocol.parameters, renames)
+        self._digests = self.program and CodeDigests(self.program, side.version.protocol.parameters, renames)
         self._functions = dict(self._list_functions())
         with side.version.imported.activate():
             self.steps = dict(self._list_steps())
@@ -180,7 +185,7 @@ class _Index:
             types = [self._digests.of_types(name) for name in step.functions] if self._digests else []
             step = step._replace(digest=digest_of([step.digest, names, types]), arguments=tuple(names))
             if cluster and method.name == shape.shapes[cluster].restart:
-                yield _Key(StepKind.RESTART, own_cluster), step._replace(is_fault=True)
+                yield _Key(StepKind.RESTART, own_cluster), step
             else:
                 kind = StepKind.INITIAL if method in shape.initials else StepKind.ACTION
                 yield _Key(kind, own_cluster, rename(self._renames, "step", cluster, method.name)), step

@@ -1,4 +1,4 @@
-"""Digests of steps that are equal in two versions only if the steps do the same.
+"""Digests of functions that are equal in two versions only if the functions do the same.
 
 Unlike the forms of `definitions`, no trace stores them, and they have the code of each callee in place of its name.
 """
@@ -7,12 +7,12 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from .... import ir
-from ....definitions.compiled import CodeEncoder
-from ....definitions.parts import Renames, digest_of, make_name
+from ... import ir
+from ...definitions.compiled import CodeEncoder
+from ...definitions.parts import Renames, digest_of, make_name
 
 
-class StepDigests:
+class CodeDigests:
     """The digests of the functions of one version, in which all names are those of the candidate."""
 
     def __init__(self, program: ir.Program, parameters: Mapping[str, object], renames: Renames) -> None:
@@ -33,7 +33,7 @@ class StepDigests:
 
 
 class _Encoder(CodeEncoder):
-    def __init__(self, digests: StepDigests, function: ir.Function) -> None:
+    def __init__(self, digests: CodeDigests, function: ir.Function) -> None:
         super().__init__(digests.program, function)
         self._digests = digests
 
@@ -42,7 +42,7 @@ class _Encoder(CodeEncoder):
 
     def code(self, node: object) -> object:
         match node:
-            case ir.Widen() | ir.Recast():  # a record that joins a union changes no step
+            case ir.Widen() | ir.Recast():  # a record that joins a union changes no code
                 return self.code(node.value)
             case ir.Call():
                 return "call", list(map(self._digests.of, node.functions)), self.code((node.owner, node.arguments))
