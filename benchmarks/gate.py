@@ -55,30 +55,59 @@ def copy_source(case: Case) -> str:
     return re.sub(r"^from (\.+)(\S*) import", make_absolute, source, flags=re.MULTILINE)
 
 
-def run_ci(folder: Path, *options: str) -> float:
-    """Run `quorate ci`, which must pass, and return its CPU seconds."""
+class Run(NamedTuple):
+    """The exit status of a command, its standard output followed by its standard error, and its CPU seconds."""
+
+    status: int
+    output: str
+    seconds: float
+
+
+def time_ci(folder: Path, *options: str) -> Run:
+    """Run `quorate ci` in a folder, with a cache beside that folder."""
     command = [sys.executable, "-m", "quorate.checker", "ci", *options]
     environment = os.environ | {"QUORATE_CACHE_DIR": str(folder.parent / "cache")}
     before = resource.getrusage(resource.RUSAGE_CHILDREN)
     process = subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True, check=False)
     after = resource.getrusage(resource.RUSAGE_CHILDREN)
-    if process.returncode:
-        sys.exit(f"{process.stdout}{process.stderr}")
-    return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
+    seconds = after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
+    return Run(process.returncode, f"{process.stdout}{process.stderr}", seconds)
+
+
+def run_ci(folder: Path, *options: str) -> float:
+    """Run `quorate ci`, which must pass, and return its CPU seconds."""
+    run = time_ci(folder, *options)
+    if run.status:
+        sys.exit(run.output)
+    return run.seconds
+
+
+def build_project(source: str, model: str, *settings: str) -> dict[str, str]:
+    """Return the files of a project with a strict check of a class, by name. `settings` are more lines of TOML."""
+    check = ["[[check]]", 'name = "safety"', f'model = "protocol.py:{model}"', "strict = true", *settings, ""]
+    return {"protocol.py": source, "quorate.toml": "\n".join(check)}
+
+
+def write_files(folder: Path, files: dict[str, str]) -> None:
+    """Write each text to the file of its name."""
+    for name, text in files.items():
+        (folder / name).write_text(text)
+
+
+def commit_files(folder: Path, files: dict[str, str]) -> None:
+    """Make a repository in a new folder, with these files on the branch `main`."""
+    folder.mkdir()
+    write_files(folder, files)
+    identity = "-c", "user.name=benchmark", "-c", "user.email=benchmark@example.invalid"
+    for arguments in (("init", "-b", "main"), ("add", "."), (*identity, "commit", "-m", "base")):
+        subprocess.run(["git", *arguments], cwd=folder, check=True, capture_output=True)
 
 
 def commit_base(case: Case, folder: Path) -> str:
     """Make a repository with a strict check of a protocol, and return the protocol's source."""
-    folder.mkdir()
     source = copy_source(case)
-    (folder / "protocol.py").write_text(source)
-    settings = ['name = "safety"', f'model = "protocol.py:{case.model}"', "strict = true"]
-    if case.parameters:
-        settings.append(f"parameters = {{ {case.parameters} }}")
-    (folder / "quorate.toml").write_text("\n".join(["[[check]]", *settings, ""]))
-    identity = "-c", "user.name=benchmark", "-c", "user.email=benchmark@example.invalid"
-    for arguments in (("init", "-b", "main"), ("add", "."), (*identity, "commit", "-m", "base")):
-        subprocess.run(["git", *arguments], cwd=folder, check=True, capture_output=True)
+    settings = [f"parameters = {{ {case.parameters} }}"] if case.parameters else []
+    commit_files(folder, build_project(source, case.model, *settings))
     return source
 
 
