@@ -12,6 +12,7 @@ from ..loading.model_errors import as_model_error, relativize_error
 from ..reporting.console import print_stderr
 from ..reporting.wrapping import fit_terminal
 from ..runtime.exit_status import ExitStatus
+from ..runtime.machine_failure import MachineFailure
 from ..runtime.supervisor import WorkerLost
 
 
@@ -25,9 +26,11 @@ def report_failure(failure: BaseException, show_traceback: bool) -> ExitStatus:
 
 
 def classify_failure(failure: BaseException) -> BaseException:
-    """Convert an exception caused by the model to a `ModelError`; return any other unchanged."""
+    """Convert an exception caused by the model or the machine to a `ModelError`; return any other unchanged."""
     if isinstance(failure, ModelError):
         return relativize_error(failure)
+    if isinstance(failure, MachineFailure):
+        return failure.error
     known = isinstance(failure, KeyboardInterrupt | MemoryError | SelfCheckFailed)
     return failure if known or not isinstance(failure, Exception) else as_model_error(failure) or failure
 

@@ -1,12 +1,16 @@
 """`quorate ci` skips a check or a saved trace only when that is safe."""
 
+import os
 import sys
+from unittest import mock
 
 import pytest
 
+from quorate.checker.loading.git_changes import list_changed_files
 from quorate.checker.workflows.ci.changes import changed_since
 from quorate.checker.workflows.ci.configuration import load_configuration
 
+from ..support.command_line import UNUSUAL_GIT
 from ..support.commands import git
 
 
@@ -26,7 +30,8 @@ def commit(folder, source="", model="counter.py"):
 
 
 def is_selected(folder):
-    return bool(changed_since("HEAD", load_configuration(folder)))
+    with mock.patch.dict(os.environ, UNUSUAL_GIT):
+        return bool(changed_since("HEAD", load_configuration(folder)))
 
 
 def test_only_imported_modules_select_a_check(folder):
@@ -63,6 +68,43 @@ def test_installed_model_always_runs(folder, monkeypatch):
     commit(folder, model="installed_counter:Counter")
     assert is_selected(folder)
     del sys.modules["installed_counter"]
+
+
+@pytest.mark.parametrize("mark", ["--assume-unchanged", "--skip-worktree"])
+def test_a_file_that_git_is_told_not_to_look_at_selects_its_check(folder, mark):
+    commit(folder, "from rules_v1 import LIMIT")
+    git(folder, "update-index", mark, "rules_v1.py", "rules_v2.py")
+    assert not is_selected(folder)
+    (folder / "rules_v1.py").write_text("LIMIT = 30\n")
+    index = (folder / ".git/index").read_bytes()
+    with mock.patch.dict(os.environ, UNUSUAL_GIT):
+        assert list_changed_files(folder, "HEAD") == {"rules_v1.py": {"100644"}}
+    assert (folder / ".git/index").read_bytes() == index
+    assert is_selected(folder)
+
+
+def test_a_file_outside_a_sparse_checkout_is_not_deleted(folder):
+    commit(folder)
+    git(folder, "update-index", "--skip-worktree", "rules_v1.py")
+    (folder / "rules_v1.py").unlink()
+    assert not is_selected(folder)
+
+
+def test_a_file_that_is_only_touched_selects_nothing(folder):
+    commit(folder)
+    os.utime(folder / "counter.py", (1, 1))
+    assert not is_selected(folder)
+
+
+@pytest.mark.parametrize("attribute", ["-diff", "diff=empty"])
+def test_a_removed_pin_selects_all_checks_whatever_its_attributes(folder, attribute):
+    (folder / ".gitattributes").write_text(f"*.lock {attribute}\n")
+    (folder / "uv.lock").write_text("quorate 1\n")
+    commit(folder)
+    git(folder, "config", "diff.empty.textconv", "true")
+    assert not is_selected(folder)
+    (folder / "uv.lock").write_text("click 8\n")
+    assert is_selected(folder)
 
 
 def test_retargeted_symlink_selects_the_check(folder):

@@ -20,6 +20,13 @@ from quorate.checker.cli.progress import ProgressMeter
 Quorate = Callable[..., Result]
 Spawn = Callable[..., "subprocess.Popen[str]"]
 
+UNUSUAL_GIT = {
+    "GIT_CONFIG_GLOBAL": str(Path(__file__).with_name("unusual.gitconfig")),
+    **dict.fromkeys(["GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_PREFIX"], "of-another-repository"),
+    **dict.fromkeys(["GIT_LITERAL_PATHSPECS", "GIT_GLOB_PATHSPECS", "GIT_ICASE_PATHSPECS"], "1"),
+}
+"""The settings of a user and the variables of a hook, none of which may change a result."""
+
 
 def mentions(text: str, *parts: object) -> bool:
     """Return whether the text contains these codes, identifiers and numbers, in this order."""
@@ -44,7 +51,7 @@ def quorate(folder: Path, monkeypatch: pytest.MonkeyPatch) -> Quorate:
     monkeypatch.setattr(progress, "_meter", lambda style, name: ProgressMeter(name))
 
     def run(*arguments: object) -> Result:
-        return CliRunner().invoke(main, [str(a) for a in arguments], prog_name="quorate")
+        return CliRunner().invoke(main, [str(a) for a in arguments], prog_name="quorate", env=UNUSUAL_GIT)
 
     return run
 

@@ -44,9 +44,7 @@ def is_in_repository(file: str) -> bool:
     if os.path.isabs(file) or not os.path.isfile(root / file):
         return False
     try:
-        return bool(
-            git(root, "--literal-pathspecs", "ls-files", "--cached", "--others", "--exclude-standard", "--", file)
-        )
+        return bool(git(root, "ls-files", "--cached", "--others", "--exclude-standard", "--", file))
     except GitError:  # without a repository, the working directory stands for it
         return True
 

@@ -4,14 +4,15 @@ from __future__ import annotations
 
 import os
 import sys
-import tempfile
 from collections.abc import Iterator
 from contextlib import chdir, closing, contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
 from ....models.language import ModelError
-from ...loading.git import GitError, git
+from ...loading.git import git
+from ...loading.git_failures import copying_from_git, reading_repository, temporary_folder
+from ...runtime.machine_failure import exposing_machine_failures
 from ..compare.revision_copy import RevisionCopy
 from .changes import find_merge_base
 from .configuration import CONFIG_FILES, Configuration, find_documents, find_repository, load_configuration
@@ -38,7 +39,7 @@ class BaseTree:
         # An ignored folder, such as a virtual environment, is a link to the one that is on the path already.
         sys.path[:0] = [str(path) for path in copies if path.resolve() not in folders]
         try:
-            with chdir(self.folder):
+            with chdir(self.folder), exposing_machine_failures(f"cannot load {self.revision} from {self.copy}"):
                 yield
         finally:
             sys.path[:] = before
@@ -65,7 +66,8 @@ class BaseTree:
     def _has_moved(self, folder: Path) -> bool:
         """Return whether the working tree has no configuration in a folder, other than by a sparse checkout."""
         working = self.top / folder.relative_to(self.copy)
-        entries = git(self.top, "ls-files", "-z", "-t", "--", *(str(working / name) for name in CONFIG_FILES))
+        with reading_repository(self.top):
+            entries = git(self.top, "ls-files", "-z", "-t", "--", *(str(working / name) for name in CONFIG_FILES))
         return not find_documents(working) and not any(entry.startswith("S") for entry in entries)
 
     def show(self, text: str) -> str:
@@ -75,17 +77,16 @@ class BaseTree:
 
 @contextmanager
 def check_out_base(revision: str, folder: Path) -> Iterator[BaseTree]:
-    """Copy the merge base of `revision` and HEAD, for the repository of a folder. Raises: `ModelError`."""
+    """Copy the merge base of `revision` and HEAD, for the repository of a folder.
+
+    Raises: `ModelError` if there is none; `MachineFailure`, also from the block.
+    """
     top = find_repository(folder)
     commit = find_merge_base(top, revision)
-    with tempfile.TemporaryDirectory(prefix="quorate-") as temporary:
-        copy = Path(temporary).resolve() / "base"
-        copy.mkdir()
-        try:
-            files = RevisionCopy(top, commit, copy)
-        except GitError as refused:
-            raise ModelError("unknown-revision", f"cannot read {revision}", because=str(refused)) from refused
-        with closing(files):
-            working = copy / Path.cwd().resolve().relative_to(top)
-            working.mkdir(parents=True, exist_ok=True)
+    with temporary_folder() as temporary:
+        copy = temporary / "base"
+        working = copy / Path.cwd().resolve().relative_to(top)
+        with closing(RevisionCopy(top, commit, copy)) as files:
+            with copying_from_git(revision, copy):
+                working.mkdir(parents=True, exist_ok=True)
             yield BaseTree(revision, commit, top, copy, working, files)

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from pathlib import Path
 
 from ....models.language import ModelError
 from ....models.language.origins import PACKAGE_ROOT
-from ...loading.git import GitError, git
+from ...loading.git import SUBMODULE, SYMLINK, GitError, git
+from ...loading.git_changes import list_changed_files
+from ...loading.git_failures import reading_repository
 from .configuration import Configuration, find_repository
 from .dependencies import known_inputs
 from .entry import ConfiguredCheck
@@ -15,8 +16,6 @@ from .installation import source_folder
 
 PINS = ("*.toml", "*.lock", "*.txt", "*.in", "*.cfg", "*.yml", "*.yaml", "setup.py", "Pipfile", "*Dockerfile*")
 """Files that may determine the installed version of quorate."""
-
-_SYMLINK, _SUBMODULE = "120000", "160000"
 
 
 def changed_since(revision: str, configuration: Configuration) -> list[ConfiguredCheck]:
@@ -27,21 +26,23 @@ def changed_since(revision: str, configuration: Configuration) -> list[Configure
     """
     top = find_repository(configuration.file.parent)
     base = find_merge_base(top, revision)
-    diff = ("diff", "--no-renames", "--no-ext-diff", "--no-relative", "--ignore-submodules=none", "-z", base)
-    changed = {top / name for name in _git(top, *diff, "--name-only")}
-    unchanged = {top / name for name in _git(top, "ls-files", "-z")} - changed
-    untracked = {top / name for name in _git(top, "ls-files", "-z", "--others", "--exclude-standard", "--directory")}
-    modes = {mode for line in _git(top, *diff, "--raw") if line.startswith(":") for mode in line[1:].split()[:2]}
+    with reading_repository(top):
+        changes = list_changed_files(top, base)
+        tracked = git(top, "ls-files", "-z")
+        others = git(top, "ls-files", "-z", "--others", "--exclude-standard", "--directory")
+        changed_pins = list_changed_files(top, base, "-Gquorate", patterns=PINS)
+    changed = {top / name for name in changes}
+    unchanged = {top / name for name in tracked} - changed
     own_source = [folder for folder in (PACKAGE_ROOT, source_folder()) if folder]
     affects_all = (
         configuration.file.resolve() not in unchanged
         # A link or a deleted module can redirect an import to a file that has not changed.
-        or modes & {_SYMLINK, _SUBMODULE}
-        or any(file.is_symlink() for file in untracked)
+        or any(modes & {SYMLINK, SUBMODULE} for modes in changes.values())
+        or any((top / name).is_symlink() for name in others)
         or any(file.suffix == ".py" and not file.exists() for file in changed)
         or any(file.is_relative_to(folder) for file in changed for folder in own_source)
         or any(map(_may_pin_quorate, changed))
-        or _git(top, *diff, "--name-only", "-Gquorate", "--", *PINS)
+        or changed_pins
     )
     return [
         entry
@@ -52,7 +53,16 @@ def changed_since(revision: str, configuration: Configuration) -> list[Configure
 
 def find_merge_base(top: Path, revision: str) -> str:
     """Return the last commit that a revision has in common with HEAD. Raises: `ModelError` if there is none."""
-    return _git(top, "merge-base", "--", revision, "HEAD")[0]
+    try:
+        return git(top, "merge-base", "--", revision, "HEAD")[0]
+    except GitError as refused:
+        advice = "name an existing revision; actions/checkout fetches all of them with fetch-depth: 0"
+        raise ModelError(
+            "no-changes",
+            "cannot determine which files have changed",
+            because=str(refused) or "the revision and this branch have no commit in common",
+            instead=refused.advice or advice,
+        ) from refused
 
 
 def _may_pin_quorate(file: Path) -> bool:
@@ -60,15 +70,3 @@ def _may_pin_quorate(file: Path) -> bool:
         return True
     # Lock files have the name and the version on different lines, so the diff alone does not show it.
     return any(map(file.match, PINS)) and file.is_file() and b"quorate" in file.read_bytes().lower()
-
-
-def _git(top: Path, *arguments: str) -> Sequence[str]:
-    try:
-        return git(top, *arguments)
-    except GitError as refused:
-        raise ModelError(
-            "no-changes",
-            "cannot determine which files have changed",
-            because=str(refused) or "the revision and this branch have no commit in common",
-            instead="name an existing revision; actions/checkout fetches all of them with fetch-depth: 0",
-        ) from refused

@@ -105,7 +105,8 @@ class ConfiguredCheck:
             with convert_model_errors():
                 return self._protocol
         except ModelError as error:
-            raise self.locate(error) from error
+            self.locate(error)
+            raise
 
     @cached_property
     def _protocol(self) -> Protocol:

@@ -14,7 +14,7 @@ from pathlib import Path
 from ....models.language import ModelError
 from ....models.language.external import is_external
 from ...definitions.parts import make_name, split_name
-from ...loading.git import GitError, git
+from ...loading.git import GitError, find_top, git
 from ...loading.importing import ModuleScope
 from ...loading.model import load
 from ...loading.model_errors import convert_model_errors
@@ -47,7 +47,7 @@ class ModelHistory:
 
     def _list_commits(self, since: Path) -> tuple[str, ...]:
         """Return the commit that last wrote a file, and those that have changed the model since, oldest first."""
-        top = Path(git(Path(), "rev-parse", "--show-toplevel")[0]).resolve()
+        top = find_top(Path())
         files = [str(file.resolve()) for file in self._load().imported.files if file.resolve().is_relative_to(top)]
         if not files:
             return ()

@@ -16,8 +16,10 @@ from typing import NamedTuple
 
 from ....models.language import ModelError
 from ....traces import Replayed
-from ...loading.git import GitError, git
+from ...loading.git import GitError, find_top, git
+from ...loading.git_changes import list_changed_files
 from ...reporting.output import write
+from ...runtime.signals import postponing_stops
 from .document import TomlDocument
 
 FILE_NAME = ".stops"
@@ -121,7 +123,7 @@ def _expect(trace: Path, lines: Mapping[str, int]) -> _Expectation:
         own = [steps for check, steps in committed.items() if check in lines]
         return _Expectation(min(recorded, max(own or committed.values())))
     try:
-        deleted = git(trace.parent, "diff", "--name-only", "--no-renames", "--diff-filter=D", "HEAD", "--", ":/*.json")
+        deleted = list_changed_files(find_top(trace.parent), "HEAD", "--diff-filter=D", patterns=["*.json"])
     except GitError:  # there is no repository, or no commit
         return _Expectation(recorded)
     # An update or a move of a committed trace has carried its line over. The line of a new trace is provisional.
@@ -130,7 +132,8 @@ def _expect(trace: Path, lines: Mapping[str, int]) -> _Expectation:
 
 def _read_committed(folder: Path) -> Counts:
     try:
-        return _parse(tomllib.loads("\n".join(git(folder, "show", f"HEAD:./{FILE_NAME}"))))
+        lines = git(folder, "cat-file", "blob", f"HEAD:./{FILE_NAME}")
+        return _parse(tomllib.loads("".join(f"{line}\n" for line in lines)))
     except (GitError, ModelError, tomllib.TOMLDecodeError, RecursionError):
         return {}
 

@@ -9,7 +9,9 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ....models.language import ModelError
-from ...loading.git import GitError, git
+from ...loading.git import GitError, find_top, git
+from ...loading.git_changes import list_changed_files
+from ...loading.git_failures import reading_repository
 from ...loading.suggestions import did_you_mean
 from .revision_copy import RevisionCopy
 
@@ -33,21 +35,20 @@ class RevisionFile:
         The working tree and the index are not touched. Raises: `ModelError` if there is no such revision or file.
         """
         try:
-            top = Path(git(Path(), "rev-parse", "--show-toplevel")[0])
-            names = [name for name in RevisionCopy(top, self.revision, folder).names if name.endswith(".py")]
+            top = find_top(Path())
+            git(top, "cat-file", "-t", self.revision)
         except GitError as refused:
-            raise ModelError(
-                "unknown-revision", f"there is no revision {self.revision}", because=str(refused)
-            ) from refused
-        name = os.path.relpath(Path(self.file).resolve(), top.resolve())
+            what = f"cannot read {self.revision}" if refused.advice else f"there is no revision {self.revision}"
+            raise ModelError("unknown-revision", what, because=str(refused), instead=refused.advice) from refused
+        names = [name for name in RevisionCopy(top, self.revision, folder).names if name.endswith(".py")]
+        name = os.path.relpath(Path(self.file).resolve(), top)
         if name not in names:
             raise ModelError("unknown-model", f"{self.revision} has no file {name}", instead=did_you_mean(name, names))
         return f"{folder / name}{self.cls}"
 
     def require_unchanged(self, inputs: Iterable[Path]) -> None:
         """Raise `ModelError` if the model was loaded with a working-tree file that differs from the revision."""
-        top = Path(git(Path(), "rev-parse", "--show-toplevel")[0])
-        if changed := list_changed_inputs(top, self.revision, inputs):
+        if changed := list_changed_inputs(find_top(Path()), self.revision, inputs):
             raise ModelError(
                 "mixed-revisions",
                 f"{self.revision}:{self.file} reads {changed[0]} from the working tree, where it has changed",
@@ -65,5 +66,6 @@ def revised(model: str) -> RevisionFile | None:
 def list_changed_inputs(top: Path, revision: str, inputs: Iterable[Path]) -> list[str]:
     """Return the files and submodules of the working tree that are among `inputs`, and differ from a revision."""
     used = {file.resolve() for file in inputs}
-    names = git(top, "diff", "--name-only", "--no-renames", "--no-relative", "-z", revision, "--")
+    with reading_repository(top):
+        names = list_changed_files(top, revision)
     return [name for name in names if any(file.is_relative_to((top / name).resolve()) for file in used)]
