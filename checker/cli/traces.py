@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
@@ -16,15 +17,16 @@ from ...traces.display.model_values import pluralise
 from ...traces.stored.files import write_recording
 from .. import Refound, refind
 from ..loading.importing import ModuleScope
+from ..loading.model import LoadedModel
 from ..loading.model_errors import relativize_error
 from ..loading.trace_matching import with_recorded_proofs
 from ..reporting.console import print_stderr, print_stdout
-from ..reporting.output import write_into
-from ..reporting.trace_files import save_as
+from ..reporting.trace_files import find_free_path, save_as
 from ..reporting.wrapping import fit_terminal
 from ..runtime.exit_status import ExitStatus
 from ..workflows.ci.model_history import ModelHistory
-from ..workflows.ci.stops import forget_stops, move_stops, read_expected_steps
+from ..workflows.ci.next_steps import as_argument
+from ..workflows.ci.stops import read_expected_steps, read_stops, replace_trace
 from ..workflows.saved_traces import ModelResolver, TracePath, UnrelatedTrace, find_trace_files, read_saved_trace
 from . import options
 from .command import Subcommand
@@ -76,8 +78,8 @@ def update(
 ) -> None:
     """Bring saved traces up to date after a rewrite of the model, or after a fix that deletes a step.
 
-    Each step is followed by its effects. A file is replaced only by a trace with the recorded effects. The exit status
-    is 2 if a trace is invalid or cannot be updated, and 0 otherwise.
+    Each step is followed by its effects. A file is replaced only by a trace with the recorded effects, or by one that
+    shows its violation today. The exit status is 2 if a trace is invalid or cannot be updated, and 0 otherwise.
     """
     # Older versions of the model are loaded too, and have modules of the same names.
     imported = ModuleScope()
@@ -119,21 +121,35 @@ class _Updater:
         if is_outdated and self.history and (suggested := self.history.find_renames(file.path)):
             migration = self._refind(file, recording, suggested)
         if migration.problem:
-            return ExitStatus.ERROR, "\n  ".join(_describe_failure(migration))
-        if not migration.rewritten:
-            return ExitStatus.HOLDS, f"unchanged: {migration.replayed}"
-        saved, lines = _replace(file.path, recording, migration.rewritten), _summary_lines(migration, recording)
-        move_stops(file.path, saved, migration.possible_steps)
-        if self.removed and len(migration.removed) > len(recording.header.removed):
-            forget_stops(saved)
-        if saved != file.path:
-            lines.append(f"  renamed to {saved}")
+            lines = _describe_failure(migration)
+        elif migration.rewritten:
+            lines = _summary_lines(migration, recording)
+            if (saved := self._replace(file.path, recording, migration)) != file.path:
+                lines.append(f"  renamed to {saved}")
+        else:
+            lines = [f"unchanged: {migration.replayed}"]
+        if migration.additional:
+            added = open_recording(migration.additional)
+            saved = save_as(file.path.parent, name_of(added), migration.additional)
+            lines.append(f"  other steps violate {added.header.violated}, perhaps by another bug; they are in {saved}")
+        if migration.problem:
+            return ExitStatus.ERROR, "\n".join([*lines, f"  {_advise_on_failure(migration, file.path)}"])
         return ExitStatus.HOLDS, "\n".join(lines)
 
+    def _replace(self, path: Path, recording: Recording, migration: Refound) -> Path:
+        """Replace a trace file. If its name was derived from its content, derive a new one."""
+        new, name = path, name_of(open_recording(migration.rewritten))
+        if path.name == name_of(recording) and path.name != name:
+            new = find_free_path(path.with_name(name))
+        has_lost_step = bool(self.removed) and len(migration.removed) > len(recording.header.removed)
+        keeps_stop = not (has_lost_step or migration.is_other_run)
+        replace_trace(path, new, migration.rewritten, migration.possible_steps, keeps_stop=keeps_stop)
+        return new
+
     def _refind(self, file: TracePath, recording: Recording, suggested: Collection[tuple[str, str]]) -> Refound:
-        possible_steps = None
+        possible_steps, was_fixed = None, False
         with suppress(ModelError):  # the next replay reports an invalid record
-            possible_steps = read_expected_steps(file.path)
+            possible_steps, was_fixed = read_expected_steps(file.path), bool(read_stops(file.path))
         with self.imported.activate():
             loaded = self.models.model_among(recording)[0] if file.among else self.models.model(recording)
             migration = refind(
@@ -144,46 +160,48 @@ class _Updater:
                 removed=self.removed,
                 suggested=suggested,
                 possible_steps=possible_steps,
+                was_fixed=was_fixed,
             )
-        if migration.found is None or not migration.rewritten:
-            return migration
-        # The trace is a counterexample of this model now.
-        updated = open_recording(migration.rewritten)
-        header = replace(updated.header, model=loaded.name, module=loaded.model.__module__)
-        header = replace(header, name=loaded.model.__qualname__)
-        return replace(migration, rewritten=write_recording(replace(updated, header=header)))
+        if migration.additional:
+            return replace(migration, additional=_attribute(migration.additional, loaded))
+        if migration.found is not None and migration.rewritten:
+            return replace(migration, rewritten=_attribute(migration.rewritten, loaded))
+        return migration
+
+
+def _attribute(text: str, loaded: LoadedModel) -> str:
+    """Return a trace as a counterexample of today's model."""
+    recording = open_recording(text)
+    header = replace(recording.header, model=loaded.name, module=loaded.model.__module__)
+    return write_recording(replace(recording, header=replace(header, name=loaded.model.__qualname__)))
 
 
 def _describe_failure(migration: Refound) -> list[str]:
+    lines = [f"migration failed: {migration.replayed}"]
+    if migration.problem != str(migration.replayed):
+        lines.append(f"  {migration.problem}")
+    return lines
+
+
+def _advise_on_failure(migration: Refound, path: Path) -> str:
     replayed = migration.replayed
-    lines = [f"migration failed: {replayed}"]
-    if migration.problem != str(replayed):
-        lines.append(migration.problem)
-    if migration.found is not None:
-        violated = migration.found.violated
-        lines.append(f"other steps violate {violated}, perhaps by another bug; a check with --keep saves their trace")
     if replayed.outcome is Replay.STALE and (replayed.is_as_recorded or replayed.has_recorded_behaviour):
-        return [*lines, "if the bug is fixed, undo the fix and run this again; if it was no bug, remove the file"]
-    return [
-        *lines,
+        return "if the bug is fixed, undo the fix and run this again; if it was no bug, remove the file"
+    advice = (
         "the file is unchanged; if something was renamed, add --rename OLD=NEW; if a fix has deleted the step, add "
-        "--removed STEP; otherwise undo the fix and run this again, or remove the file if the trace no longer applies",
-    ]
-
-
-def _replace(path: Path, recording: Recording, text: str) -> Path:
-    """Replace a trace file. If its name was derived from its content, derive a new one."""
-    name = name_of(open_recording(text))
-    if path.name != name_of(recording) or path.name == name:
-        return write_into(path.parent, path.name, text)
-    saved = save_as(path.parent, name, text)
-    path.unlink()
-    return saved
+        "--removed STEP; "
+    )
+    if migration.additional:
+        return f"{advice}if the other steps show the same bug, run: {shlex.join(['rm', as_argument(path)])}"
+    return (
+        f"{advice}otherwise undo the fix and run this again; remove the file if the trace no longer applies, or if it "
+        "fails without the fix too and a check has saved a new one"
+    )
 
 
 def _summary_lines(migration: Refound, old: Recording) -> list[str]:
     new = open_recording(migration.rewritten)
-    if migration.found is not None:
+    if migration.found is not None and not migration.additional:
         length, before = migration.found.length, migration.replayed.recorded_length
         instead = f" instead of {before:,}" if length != before else ""
         first = f"{migration.found.violated} is violated after {pluralise(length, 'step')}{instead}"
@@ -198,6 +216,8 @@ def _summary_lines(migration: Refound, old: Recording) -> list[str]:
     else:
         first = "the same steps, with the arguments and fields of the current model"
     lines = [click.style(f"updated: {first}", fg="green")]
+    if migration.is_other_run:
+        lines.append("  these are other steps than the recorded ones; make sure that they show the same bug")
     lines += (f"  {before} is now {now}" for before, now in migration.renamed.items())
     lines += (f"  {before} is now {', then '.join(names)}" for before, names in migration.replaced.items())
     if migration.has_new_definition and new.steps != old.steps:

@@ -114,10 +114,10 @@ def as_saved(trace: Trace) -> str:
 
 def save_as(folder: Path, name: str, text: str) -> Path:
     """Save a trace under a name that quorate chose, or a numbered one if a file of the user's has it."""
-    return write_into(folder, _free_path(folder / name).name, text)
+    return write_into(folder, find_free_path(folder / name).name, text)
 
 
-def _free_path(path: Path) -> Path:
+def find_free_path(path: Path) -> Path:
     """Return `path` or its first numbered sibling that holds nothing, or only a saved trace."""
     paths = chain([path], (_sibling_path(path, str(number)) for number in count(2)))
     return next(candidate for candidate in paths if not os.path.lexists(candidate) or _is_saved_trace(candidate))
@@ -138,7 +138,7 @@ def _save_to_folder(folder: Path, trace: Trace) -> str:
 
 def _save_to_file(trace: Trace, path: Path, *, is_chosen: bool) -> str:
     """Save a trace. Only a path that the user has chosen may replace a file that is no trace."""
-    form, path = format_of(path), path if is_chosen else _free_path(path)
+    form, path = format_of(path), path if is_chosen else find_free_path(path)
     write(path, as_saved(trace) if form == "json" else EXPORTERS[form](trace))
     return f"the trace is in {path}" + (f"; to replay it: {_command(trace, path)}" if form == "json" else "")
 

@@ -34,6 +34,18 @@ def ignoring_first_stop() -> Iterator[None]:
 
 
 @contextmanager
+def postponing_stops() -> Iterator[None]:
+    """Deliver the signals that would end the process only after a short block, whose writes belong together."""
+    received: list[int] = []
+    try:
+        with handle_signals(dict.fromkeys((*STOP_SIGNALS, signal.SIGHUP), lambda number, _: received.append(number))):
+            yield
+    finally:
+        if received:
+            signal.raise_signal(received[0])
+
+
+@contextmanager
 def handle_signals(handlers: Mapping[signal.Signals, Handler]) -> Iterator[None]:
     """Install signal handlers temporarily.
 

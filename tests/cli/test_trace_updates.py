@@ -1,10 +1,14 @@
 """`quorate traces update` follows steps by their effects, or leaves the file; the gate and `.stops` go along."""
 
 import json
+import os
+import signal
 from pathlib import Path
 
 import pytest
 
+from quorate.checker.workflows.ci import stops
+from quorate.models.language import ModelError
 from quorate.traces import open_recording
 from quorate.traces.replaying.updating.alignment import align
 
@@ -121,6 +125,17 @@ def expect_guarded(quorate, bug=BUG):
     assert "other steps" not in result.output
 
 
+def expect_saved_beside(quorate, before):
+    """Check that the folder has its earlier files unchanged, and one more trace, whose own steps show a bug."""
+    now = read_folder()
+    (added,) = now.keys() - before.keys()
+    del now[added]
+    assert now == before
+    result = quorate("replay", f"traces/office/{added}", "--model", "model.py")
+    expect(result, 1, "reproduced")
+    assert "other steps" not in result.output
+
+
 def test_an_action_becomes_a_handler_beside_one_that_sends_the_same(quorate):
     save(quorate)
     edit(*RESEND, *CLIENT)
@@ -221,8 +236,8 @@ def test_the_trace_of_another_bug_does_not_replace_a_stale_one(quorate):
     save(quorate)
     edit(WRITE, "    def unused(self) -> None:\n", *add_action("guess", "self.confirmed = 1"))
     before = read_folder()
-    expect(quorate(*UPDATE), 2, "other steps violate backed_up")
-    assert read_folder() == before
+    expect(quorate(*UPDATE), 2, "other steps violate backed_up", "run: rm traces/office/")
+    expect_saved_beside(quorate, before)
 
 
 def test_a_step_that_the_fix_has_added_stays_out_of_the_trace(quorate):
@@ -386,7 +401,98 @@ def test_a_removal_is_no_fix_while_other_steps_show_the_bug(quorate):
     expect(quorate("ci"), 1, "the trace is saved")
     before = read_folder()
     Path("model.py").write_text(edited(MODEL, *BUG))
-    expect(quorate(*UPDATE), 2, "the removal of its step has not fixed it")
+    old = trace()
+    expect(quorate(*UPDATE), 2, "the removal of its step has not fixed it", f"run: rm {old}")
+    expect_saved_beside(quorate, before)
+    old.unlink()
+    Path("model.py").write_text(MODEL)
+    expect(quorate(*KEPT), 0, "fixed")
+
+
+def test_a_join_is_no_fix_even_if_the_replay_gets_past_the_removed_step(quorate):
+    stamp = add_action("stamp", "require(self.latest > 0)", "self.is_stamped = True")
+    field = "    latest: Version", "    is_stamped: bool = durable(False)\n    latest: Version"
+    stamped = edited(
+        MODEL, *stamp, *field, "        self.confirmed =", "        require(self.is_stamped)\n        self.confirmed ="
+    )
+    joined = edited(stamped, *stamp[::-1], SEND, f"{SEND}        self.is_stamped = True\n")
+    save(quorate, stamped)
+    before = read_folder()
+    Path("model.py").write_text(joined)
+    expect(quorate(*UPDATE), 2, "its bug was fixed before that step was removed", "undo the fix")
+    git(Path(), "rm", "-rq", "--cached", "traces")
+    git(Path(), "commit", "-m", "Remove the traces")  # the number of its line no longer counts, but the line does
+    expect(quorate(*UPDATE), 2, "its bug was fixed before that step was removed")
+    assert read_folder() == before
+    edit(*BUG)
+    expect(quorate(*UPDATE), 0, "updated: backed_up is violated", "other steps than the recorded ones")
+    Path("model.py").write_text(joined)
+    expect(quorate(*KEPT), 0, "fixed: step", "receives Stored")
+    expect_guarded(quorate)
+
+
+ONLY_SECOND = "m: Store) -> None:\n", "m: Store) -> None:\n        require(m.number == 2)\n"
+
+
+@pytest.mark.parametrize("rename", [(), ("def write", "def submit")], ids=["current", "stale"])
+def test_the_advice_for_a_trace_that_a_feature_stops_sooner_ends_the_failure(quorate, rename):
+    save(quorate)
+    edit(*ONLY_SECOND, *rename)
+    fixed = Path("model.py").read_text()
+    expect(quorate(*KEPT), 2, "quorate traces update")
+    expect(quorate(*UPDATE), 2, "undo the fix and run this again")
+    edit(*BUG)
+    expect(quorate(*UPDATE), 0, "updated: backed_up is violated after 4 steps instead of 3")
+    expect(quorate(*UPDATE), 0, "unchanged")
+    Path("model.py").write_text(fixed)
+    expect(quorate(*KEPT), 0, "fixed: step 4")
+    assert stops.read_stops(trace()) == {"office": 3}
+    expect_guarded(quorate)
+
+
+@pytest.mark.parametrize("has_line", [True, False])
+def test_a_trace_that_still_tests_its_fix_stays_beside_that_of_another_bug(quorate, has_line):
+    save(quorate)
+    if not has_line:
+        STOPS.unlink()
+    edit("class Mirror(", "    @action\n    def wipe(self) -> None:\n        self.on_disk = 0\n\nclass Mirror(")
+    before = read_folder()
+    expect(quorate(*UPDATE), 0, "unchanged", "other steps violate backed_up")
+    expect_saved_beside(quorate, before)
+
+
+@pytest.mark.parametrize("after", [1, 2, 3])
+def test_a_signal_does_not_part_a_trace_from_its_line(quorate, monkeypatch, after):
+    save(quorate)
+    edit(*CLIENT)
+    old, write, lines = trace(), stops.write, []
+
+    def write_and_signal(path, text):
+        write(path, text)
+        lines.append(all(map(stops.read_stops, old.parent.glob("*.json"))))
+        if len(lines) == after:
+            os.kill(os.getpid(), signal.SIGTERM)
+
+    monkeypatch.setattr(stops, "write", write_and_signal)
+    expect(quorate(*UPDATE), 130, "interrupted")
+    assert lines == [True, True, True]
+    assert trace() != old
+    assert (stops.read_stops(trace()), stops.read_stops(old)) == ({"office": 3}, {})
+
+
+@pytest.mark.parametrize("ending", [".stops", ".json"])
+def test_a_failed_write_changes_neither_a_trace_nor_its_line(quorate, monkeypatch, ending):
+    save(quorate)
+    edit(*CLIENT)
+    before, write = read_folder(), stops.write
+
+    def write_others(path, text):
+        if path.name.endswith(ending):
+            raise ModelError("unwritable", f"cannot write {path}")
+        write(path, text)
+
+    monkeypatch.setattr(stops, "write", write_others)
+    expect(quorate(*UPDATE), 2, "error[unwritable]")
     assert read_folder() == before
 
 

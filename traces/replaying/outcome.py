@@ -61,6 +61,7 @@ class Replayed:
         is_as_recorded: Whether the property now holds although every state is the recorded one.
         has_recorded_behaviour: The same, apart from ghost fields, and also for a goal or an assertion.
         tight_bound: A bound that pruned a detour, although the recorded steps fit.
+        own_steps: The number of recorded steps that are still possible, if only other steps show the violation.
     """
 
     outcome: Replay
@@ -85,6 +86,7 @@ class Replayed:
     is_as_recorded: bool = field(default=False, compare=False, repr=False)
     has_recorded_behaviour: bool = field(default=False, compare=False, repr=False)
     tight_bound: str = field(default="", compare=False, repr=False)
+    own_steps: int | None = field(default=None, compare=False, repr=False)
 
     def __str__(self) -> str:
         match self.outcome:

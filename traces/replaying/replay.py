@@ -114,6 +114,9 @@ def _replay_detours(recording: Recording, system: System, bounds: RecoveryBounds
     assert plain.trace is not None
     search = DetourSearch(recording, system, plain.trace.moments[0])
     result = _judge_detours(search, recording, system, bounds, plain)
+    # A trace is meant to get past a removed step by a detour, so its own steps are no measure.
+    if result.outcome is Replay.REPRODUCED and not recording.header.removed:
+        result = replace(result, own_steps=plain.possible_steps)
     if result.outcome is not Replay.FIXED:
         return result
     # A detour past a guard uses up later messages, whose absence says nothing about the fix.

@@ -212,7 +212,12 @@ def _search_nearby(recording: Recording, system: System, fixed: Replayed) -> Rep
     stop = f"stop at step {fixed.step}" if fixed.reason else "no longer show it"
     remark = f"a short search found this violation; the recorded steps {stop}"
     return replace(
-        again, recorded_length=fixed.recorded_length, raised=fixed.raised, has_detours=True, remarks=(remark,)
+        again,
+        recorded_length=fixed.recorded_length,
+        raised=fixed.raised,
+        has_detours=True,
+        remarks=(remark,),
+        own_steps=fixed.possible_steps,
     )
 
 

@@ -36,12 +36,14 @@ class Evidence(NamedTuple):
         removed: The steps that the user says a fix has deleted.
         suggested: The renames in the history of the model.
         possible_steps: The number of steps that the trace took when it was last fixed, if that is known.
+        was_fixed: Whether `.stops` has a line for the trace, even one whose number does not count yet.
     """
 
     renames: Mapping[str, str]
     removed: Collection[str] = ()
     suggested: Suggested = ()
     possible_steps: int | None = None
+    was_fixed: bool = False
 
 
 def instantiate(recording: Recording, model: type[Protocol], parameters: Mapping[str, object]) -> Protocol:

@@ -2,6 +2,9 @@
 
 A trace that stays stale fails the next check, and someone looks at it. A trace that is updated wrongly may call its bug
 fixed for good. So a new trace is offered only if it has the recorded effects, and gets as far as the old one did.
+
+While the bug is present, the steps that show it are offered too, since all advice on a trace ends in "undo the fix and
+update it". They may show another bug, so they stand beside the old trace unless that no longer reaches its fix.
 """
 
 from __future__ import annotations
@@ -43,7 +46,7 @@ class Refound:
 
     Attributes:
         replayed: The replay of the old trace.
-        found: A counterexample on today's model, if the old trace was stale and its property is still violated.
+        found: A counterexample on today's model, if the old steps are outdated and their property is still violated.
         renamed: The replacement of each obsolete name.
         rewritten: The text of the updated trace, or an empty string if it needs no update or cannot get one.
         removed: The steps that the model no longer has at all.
@@ -51,6 +54,8 @@ class Refound:
         problem: The reason that a trace cannot be updated. `found` is then not known to show the same bug.
         has_new_definition: Whether the updated trace accepts a property that has changed.
         possible_steps: The number of steps that the updated trace is to take from now on, if that was given.
+        is_other_run: Whether the updated trace is `found`, without the recorded effects. It has no stop yet.
+        additional: The text of `found`, if that is to be saved beside the old trace.
     """
 
     replayed: Replayed
@@ -62,6 +67,8 @@ class Refound:
     problem: str = ""
     has_new_definition: bool = False
     possible_steps: int | None = None
+    is_other_run: bool = False
+    additional: str = ""
 
 
 def refind(
@@ -73,28 +80,34 @@ def refind(
     removed: Collection[str] = (),
     suggested: Collection[tuple[str, str]] = (),
     possible_steps: int | None = None,
+    was_fixed: bool = False,
 ) -> Refound:
     """Migrate a saved trace: follow its steps by their effects, or else search for a trace of similar length.
 
     `renames` has those that cannot be inferred, and `removed` the actions and handlers that a fix has deleted, if new
     ones could be taken for them. `suggested` has pairs of an old and a new name whose code is the same. A fixed trace
-    must still take its first `possible_steps`. Raises: as `replay`; `KeyboardInterrupt`.
+    must still take its first `possible_steps`. If those are given, or it `was_fixed`, only a step in `removed` counts
+    as its fix. Raises: as `replay`; `KeyboardInterrupt`.
     """
     recording = open_recording(trace)
     replayed = replay(recording, model, parameters)
     update = _Update(recording, model, parameters, replayed)
-    evidence = Evidence(renames, removed, suggested, possible_steps)
+    evidence = Evidence(renames, removed, suggested, possible_steps, was_fixed or possible_steps is not None)
     is_stale = replayed.outcome is Replay.STALE
     with unchanging_models():
         result = update.rename_header(evidence) if is_external(model) else update.follow(evidence)
         if result.problem and is_stale:
             return update.search(evidence, result)
-        if set(result.removed) - set(recording.header.removed):
+        if set(result.removed) - set(recording.header.removed) and not removed:
             # A step that was joined to another is gone too. The bug is then still there, and the removal is no fix.
             searched = update.search(evidence, Refound(replayed, problem="the removal of its step has not fixed it"))
-            if searched.found is not None and not removed:
+            if searched.rewritten:
                 return searched
-    return result
+            if found := searched.found or result.found:
+                if evidence.was_fixed:
+                    return update.replace_run(found, evidence)
+                return replace(searched, found=found, additional=write(found))
+        return update.keep_violation(result, evidence)
 
 
 @dataclass(frozen=True)
@@ -168,7 +181,30 @@ class _Update:
             again = self.follow(evidence._replace(suggested=[*evidence.suggested, *names.items()]))
             if again.rewritten:
                 return again
-        return replace(failed, found=found, renamed=names)
+        return replace(failed, found=found, renamed=names, additional=write(found))
+
+    def keep_violation(self, result: Refound, evidence: Evidence) -> Refound:
+        """Add the steps that show the violation today, unless the result has them."""
+        again = replay(result.rewritten, self.model, self.parameters) if result.rewritten else self.replayed
+        found = _verify(again) if again.has_detours or result.problem else None
+        if found is None:
+            return result
+        stop = result.possible_steps if result.rewritten else evidence.possible_steps
+        stops_sooner = stop is not None and again.own_steps is not None and again.own_steps < stop
+        if stops_sooner or not again.has_detours:
+            return replace(self.replace_run(found, evidence), renamed=result.renamed if result.rewritten else {})
+        return replace(result, found=found, additional=write(found))
+
+    def replace_run(self, found: Trace, evidence: Evidence) -> Refound:
+        """Offer a counterexample in place of the recorded steps."""
+        text = write(found)
+        ends = align(self.recording, open_recording(text))
+        if ends is None:
+            return Refound(self.replayed, found, rewritten=text, is_other_run=True)
+        stop = evidence.possible_steps
+        if stop is not None and 0 <= stop < len(ends):
+            stop = ends[stop]
+        return Refound(self.replayed, found, rewritten=text, possible_steps=stop)
 
     def _judge(self, draft: Recording, system: System, evidence: Evidence) -> Refound:
         """Offer a draft if it is as good as the old trace."""
@@ -207,14 +243,13 @@ class _Update:
             return ""
         if self.replayed.outcome is Replay.REPRODUCED and not has_lost_step:
             return "the new steps would not show the violation"
+        if evidence.was_fixed and set(draft.header.removed) - set(self.recording.header.removed):
+            return "its bug was fixed before that step was removed, so another step may do that work now"
         # The old replay is no measure: it ignores a renamed field of a message, and so may get past the fix.
         before = evidence.possible_steps
         now = _count_recorded(ends, again.possible_steps)
         if before is not None and now < min(before, self.recording.header.length):
-            reason = again.reason
-            if has_lost_step:
-                reason = "its bug was fixed before that step was removed, so another step may do that work now"
-            return f"it would take {now} of its recorded steps, but took {before} before: {reason}"
+            return f"it would take {now} of its recorded steps, but took {before} before: {again.reason}"
         return ""
 
 

@@ -60,7 +60,8 @@ def note_stop(trace: Path, checks: Sequence[str], configured: Collection[str], r
     updated = {key: count for key, count in counts.items() if key[1] != trace.name or key[0] not in own}
     updated |= {(check, trace.name): max(steps, earlier) if may_rise else earlier for check in checks}
     if updated != counts:
-        _write(file, updated)
+        with suppress(ModelError):  # a checkout may be read-only
+            _write(file, updated)
     if not lines and _is_discarded():
         return (
             f"{file} {NO_LINE}, so an edit that stops it sooner would go unnoticed; "
@@ -90,27 +91,36 @@ def read_stops(trace: Path) -> dict[str, int]:
     return {check: steps for (check, name), steps in counts.items() if name == trace.name}
 
 
-def move_stops(old: Path, new: Path, steps: int | None) -> None:
-    """Keep the record of an updated trace, which may have a new name in its folder and take more `steps`."""
+def replace_trace(old: Path, new: Path, text: str, steps: int | None, *, keeps_stop: bool = True) -> None:
+    """Write an updated trace together with its lines. It may have a new name in its folder, and take more `steps`.
+
+    Unless it `keeps_stop`, it loses its lines. Raises: `ModelError` if a file cannot be written; none has then changed.
+    """
     file = old.with_name(FILE_NAME)
+    counts: Counts = {}
     with suppress(ModelError):  # the next replay reports that
         counts = _read(file)
-        moved = {key: count for key, count in counts.items() if key[1] != old.name}
-        lines = {check: count for (check, name), count in counts.items() if name == old.name}
-        for check, count in lines.items():
-            is_least = count == min(lines.values())
-            moved[check, new.name] = steps if steps is not None and is_least else max(count, steps or 0)
-        if moved != counts:
-            _write(file, moved)
-
-
-def forget_stops(trace: Path) -> None:
-    """Drop the record of a trace that is meant to stop at another step from now on."""
-    file = trace.with_name(FILE_NAME)
-    with suppress(ModelError):
-        counts = _read(file)
-        if (kept := {key: steps for key, steps in counts.items() if key[1] != trace.name}) != counts:
-            _write(file, kept)
+    lines = {check: count for (check, name), count in counts.items() if name == old.name and keeps_stop}
+    moved = {key: count for key, count in counts.items() if key[1] != old.name}
+    for check, count in lines.items():
+        is_least = count == min(lines.values())
+        moved[check, new.name] = steps if steps is not None and is_least else max(count, steps or 0)
+    # The lines come first and go last, so that even a killed process leaves no trace without them.
+    both = counts | moved
+    with postponing_stops():
+        if both != counts:
+            _write(file, both, new.name)
+        try:
+            write(new, text)
+        except ModelError:
+            if both != counts:
+                _write(file, counts)
+            raise
+        if new != old:
+            old.unlink()
+        if moved != both:
+            with suppress(ModelError):  # a line too many can only cause a warning
+                _write(file, moved)
 
 
 def _expect(trace: Path, lines: Mapping[str, int]) -> _Expectation:
@@ -148,7 +158,7 @@ def _describe_shortfall(file: Path, earlier: int, replayed: Replayed) -> str:
         return ""
     return (
         f"it now takes {replayed.possible_steps} of its {replayed.recorded_length} steps, but took {earlier} before, "
-        f"{STOPS_SOONER}; run quorate traces update, or undo the fix and save the trace again, or accept this by "
+        f"{STOPS_SOONER}; run quorate traces update, if necessary with the fix undone, or accept this by "
         f"removing its line from {file}"
     )
 
@@ -171,14 +181,14 @@ def _parse(table: Mapping[str, object]) -> Counts:
     return counts
 
 
-def _write(file: Path, counts: Counts) -> None:
+def _write(file: Path, counts: Counts, coming: str = "") -> None:
+    """Write the lines of the traces that exist, and of one that is `coming`. Raises: `ModelError`."""
     lines = [
         f"{_quote(check)}.{_quote(name)} = {steps}\n"
         for (check, name), steps in sorted(counts.items())
-        if os.path.exists(file.parent / name)
+        if name == coming or os.path.exists(file.parent / name)
     ]
-    with suppress(ModelError):  # a checkout may be read-only
-        write(file, _HEAD + "".join(lines))
+    write(file, _HEAD + "".join(lines))
 
 
 def _quote(key: str) -> str:
