@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from quorate.checker.loading.git_changes import list_changed_files
+from quorate.checker.workflows.ci import gate
 from quorate.checker.workflows.compare import revision_copy
 
 from ..support.commands import git
@@ -189,3 +190,9 @@ def test_an_import_of_the_base_that_runs_out_of_file_handles_is_an_error(quorate
     begin(f"raise OSError({errno.EMFILE}, 'Too many open files')\n{MODEL}")
     Path("model.py").write_text(MODEL)
     expect_machine_failure(quorate(*QUICK), "cannot load main", "Too many open files")
+
+
+def test_a_disk_that_fills_during_the_comparison_is_an_error(quorate, monkeypatch):
+    begin(MODEL)
+    monkeypatch.setattr(gate, "load_pair", fill_disk)
+    expect_machine_failure(quorate(*QUICK), "cannot compare office", "No space left")

@@ -25,6 +25,7 @@ from ...loading.model import load
 from ...loading.model_errors import convert_model_errors
 from ...reporting.formats import ChangeReview, NextStep, ReportCase, WeakeningReport
 from ...runtime.cache import caching_on_disk
+from ...runtime.machine_failure import exposing_machine_failures
 from ...runtime.stop import StopReason
 from ..compare.definitions import match_definitions
 from ..compare.review import list_violated, review_change, start_lockstep
@@ -145,7 +146,11 @@ class _Reporter:
 def _compare_checks(old: ConfiguredCheck, new: ConfiguredCheck, base: BaseTree) -> _Outcome:
     renamed: dict[str, str] = {}
     try:
-        with convert_model_errors(), caching_on_disk(not new.request.no_cache):
+        with (
+            exposing_machine_failures(f"cannot compare {new.name}"),
+            convert_model_errors(),
+            caching_on_disk(not new.request.no_cache),
+        ):
             outcome, renamed = _compare_models(old, new, base)
     except ModelError as error:
         outcome = _Outcome([Weakening(f"cannot be compared: {base.show(error.what)}", _digest_version([new]))])
