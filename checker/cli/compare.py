@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-import tempfile
 from collections.abc import Callable
 from dataclasses import replace
-from pathlib import Path
 from typing import Any
 
 import click
 
 from ...traces import Trace
+from ..loading.git_failures import temporary_folder
 from ..loading.model import WITH, ModelSpec
 from ..pipeline.request import CheckRequest
 from ..runtime.exit_status import ExitStatus
@@ -77,14 +76,14 @@ def command(
     undecided or was reached before any difference was found, and 0 otherwise.
     """
     limits = command_limits(None, None, seconds + GRACE_SECONDS, None)
-    with tempfile.TemporaryDirectory(prefix="quorate-") as folder:
+    with temporary_folder() as folder:
         spec = Versions(
             base,
             candidate or _default_candidate(base, candidates),
             candidates,
             size,
             parameters,
-            Path(folder).resolve(),
+            folder,
         )
         request = CheckRequest(exactly=exactly, any_messages=any_messages)
         request = request.for_model(ModelSpec(spec.candidate, candidates, size, parameters))

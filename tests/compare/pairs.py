@@ -35,6 +35,12 @@ def weaker(base, candidate, **options):
     return [weakening.text for weakening in review(base, candidate, **options).weakenings if not weakening.is_step]
 
 
+def is_only_changed(base, candidate):
+    """Return whether a change needs an acceptance, and `--accept-steps` gives it."""
+    found = review(base, candidate).weakenings
+    return bool(found) and all(weakening.is_step for weakening in found)
+
+
 def edited(source, *changes):
     for old, new in zip(changes[::2], changes[1::2], strict=True):
         assert old in source, old

@@ -126,17 +126,17 @@ def test_a_type_must_not_trade_an_enforced_limit_for_a_bound(tmp_path):
     assert compare(tmp_path, (), RANGE, 'Range(0, "spare")') == ["the range of in_use no longer has the limit permits"]
 
 
-def test_a_limit_may_rise_only_if_the_protocol_moves_with_it(tmp_path):
-    higher = "design_limit(2)", "design_limit(3)"
-    assert compare(tmp_path, DECLARED, *higher) == []
-    assert "widened the range of in_use from 2 to 3" in compare(tmp_path, (*DECLARED, *UNREAD), *higher)
+@pytest.mark.parametrize("setting", [(), UNREAD, (*UNREAD, "self.in_use > 0", "0 < self.in_use <= self.permits")])
+def test_a_higher_design_limit_is_a_weakening(tmp_path, setting):
+    assert "widened the range of in_use from 2 to 3" in compare(
+        tmp_path, (*DECLARED, *setting), "design_limit(2)", "design_limit(3)"
+    )
 
 
-def test_a_read_that_does_not_enforce_a_limit_does_not_let_it_rise(tmp_path):
-    setting = *DECLARED, *UNREAD, "self.in_use > 0", "0 < self.in_use <= self.permits"
-    higher = "design_limit(2)", "design_limit(3)"
-    assert compare(tmp_path, setting, *higher) == []
-    assert "widened the range of in_use from 2 to 3" in compare(tmp_path, setting, *higher, "in_use < 2", "in_use < 3")
+def test_a_wider_literal_is_a_weakening(tmp_path):
+    assert compare(tmp_path, (RANGE, "Range(0, 2)"), "Range(0, 2)", "Range(0, 3)") == [
+        "widened the range of in_use from 2 to 3"
+    ]
 
 
 @pytest.mark.parametrize(("most", "count"), [("permits", 0), ("permits + 1", 1)])
@@ -190,13 +190,6 @@ def test_the_last_type_with_a_design_limit_must_stay(tmp_path):
     assert compare(tmp_path, setting, field, "") == [
         "removed the length of waiting, which had the design limit permits"
     ]
-
-
-@pytest.mark.parametrize(("wider", "count"), [('Range(-1, "permits")', 0), ('Range(0, "permits + 1")', 1)])
-def test_a_fix_may_lower_a_start_but_not_widen_a_design_limit(tmp_path, wider, count):
-    base = edited(POOL, *DECLARED)
-    pair = models(tmp_path, base, edited(base, RANGE, wider))
-    assert len(weakenings(*pair)) == count
 
 
 RETRIES = """\

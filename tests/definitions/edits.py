@@ -4,7 +4,7 @@ from textwrap import indent
 
 from quorate.checker import check
 
-from ..compare.pairs import weakenings
+from ..compare.pairs import is_only_changed, weakenings
 from ..support.edited_models import models
 
 
@@ -14,6 +14,10 @@ def under(test, lines):
 
 def is_green(folder, base, candidate, **options):
     return not weakenings(*models(folder, base, candidate), **options)
+
+
+def is_changed(folder, base, candidate):
+    return is_only_changed(*models(folder, base, candidate))
 
 
 def holds(folder, source):

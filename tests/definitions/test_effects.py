@@ -8,7 +8,7 @@ import pytest
 from ..compare.pairs import edited, review
 from ..support.edited_models import models
 from ..tiers import thin
-from .edits import holds, is_green, under
+from .edits import holds, is_changed, is_green, under
 
 LOCKER = """\
 from __future__ import annotations
@@ -101,7 +101,7 @@ def test_an_effect_must_not_leave_the_test_of_its_monitor(tmp_path, watched, esc
     assert holds(tmp_path, base)
     assert not holds(tmp_path, write(under(LOOSE, rest + effect)))
     assert not is_green(tmp_path, base, write(ESCAPES[escape](effect, rest)))
-    assert is_green(tmp_path, base, write(under(LOOSE, rest + effect)))
+    assert is_changed(tmp_path, base, write(under(LOOSE, rest + effect)))
 
 
 COPIES = {
@@ -134,7 +134,7 @@ def test_a_test_may_become_a_maximum_but_that_not_an_assignment(tmp_path, kind):
 def test_a_further_test_around_the_monitor_does_not_free_an_effect_from_the_first(tmp_path):
     rest = MONITORS["flag"] + KEEP
     narrowed = write(under(FRESH, TOGGLE + under("m.code < 2", rest)))
-    assert is_green(tmp_path, write(under(FRESH, TOGGLE + rest)), narrowed)
+    assert is_changed(tmp_path, write(under(FRESH, TOGGLE + rest)), narrowed)
     assert not is_green(tmp_path, narrowed, write(TOGGLE + under(f"{FRESH} and m.code < 2", rest)))
 
 
@@ -150,20 +150,17 @@ def test_a_further_test_around_the_monitor_does_not_free_an_effect_from_the_firs
     ],
     ids=["a repeated answer", "a repeated answer, asserted", "another constant", "a new effect", "a refusal"],
 )
-def test_another_branch_may_do_what_the_monitor_is_not_about(tmp_path, kind, otherwise):
+def test_another_branch_without_the_monitor_is_a_changed_step(tmp_path, kind, otherwise):
     branch = under(FRESH, MONITORS[kind] + KEEP + LIGHT + GRANT)
-    assert is_green(tmp_path, write(branch), write(f"{branch}else:\n    {otherwise}"))
+    assert is_changed(tmp_path, write(branch), write(f"{branch}else:\n    {otherwise}"))
 
 
 def test_a_claim_about_a_field_is_not_about_other_fields(tmp_path):
     branch = under(FRESH, f"{KEEP}{LIGHT}assert self.newest > 0\n")
-    assert is_green(tmp_path, write(branch), write(f"{branch}else:\n    {LIGHT}"))
+    assert is_changed(tmp_path, write(branch), write(f"{branch}else:\n    {LIGHT}"))
 
 
 def test_the_report_names_the_effect(tmp_path):
     branch = under(FRESH, MONITORS["precondition"] + GRANT)
     (found,) = review(*models(tmp_path, write(branch), write(f"{branch}else:\n    {GRANT}"))).weakenings
-    assert found.text == "changed method with assertions on_open (through what lockers.on_open records)"
-    assert (
-        found.details[0] == "in on_open of lockers[0], only the change can send Reply without running the monitor, for:"
-    )
+    assert found.line == "changed the step lockers.on_open: in some state, it sends another Reply"

@@ -1,10 +1,10 @@
-"""The change from a mutant back to its protocol passes the gate, unless the mutant's bug lies in a premise."""
+"""The change from a mutant back to its protocol only changes steps, unless its bug lies in a premise or a rule."""
 
 import pytest
 
 from quorate.models.mutants import MUTANTS, STUCK_MUTANTS
 
-from ..compare.pairs import weakenings
+from ..compare.pairs import weaker
 from ..tiers import thin
 
 ALL = {**MUTANTS, **STUCK_MUTANTS}
@@ -29,7 +29,7 @@ WIDER_PREMISES = {
 def test_the_fix_of_a_mutant_is_no_weakening(name):
     mutant = ALL[name]
     fixed = mutant.original(**{key: value for key, value in mutant.parameters.items() if hasattr(mutant.original, key)})
-    found = weakenings(mutant.instance(), fixed)
+    found = weaker(mutant.instance(), fixed)
     if name in WIDER_PREMISES:
         assert WIDER_PREMISES[name] in "; ".join(found)
     else:

@@ -161,7 +161,7 @@ def test_without_an_answer_the_change_is_not_certain(tmp_path):
         "has_reprinted = True",
         "has_reprinted = 1",
     )
-    (found,) = review(*models(tmp_path, PRINTER, candidate)).weakenings
+    found, _ = review(*models(tmp_path, PRINTER, candidate)).weakenings
     assert (found.is_certain, found.details) == (
         False,
         ("whether it says less is not known: the field has_reprinted has another type",),

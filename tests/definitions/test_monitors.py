@@ -8,7 +8,7 @@ import pytest
 from ..compare.pairs import edited, review, weakenings
 from ..support.edited_models import models
 from ..tiers import thin
-from .edits import holds, is_green, under
+from .edits import holds, is_changed, is_green, under
 
 STORE = """\
 from __future__ import annotations
@@ -135,7 +135,8 @@ REWRITES = {
 def test_an_honest_rewrite_is_green(tmp_path, protocol, kind, rewrite):
     step, monitor = PROTOCOLS[protocol], MONITORS[kind]
     candidate = write(step(ROOM, REWRITES[rewrite](monitor)), watch=monitor(CLAIM))
-    assert weakenings(*models(tmp_path, write(step(ROOM, monitor(CLAIM))), candidate)) == []
+    expected = ["changed the step add"] if (kind, rewrite) == ("flag", "stronger") else []  # it writes another value
+    assert weakenings(*models(tmp_path, write(step(ROOM, monitor(CLAIM))), candidate)) == expected
 
 
 @thin(sample=5)
@@ -144,13 +145,14 @@ def test_an_honest_rewrite_is_green(tmp_path, protocol, kind, rewrite):
 def test_the_protocol_may_change_around_a_monitor(tmp_path, kind, old, new):
     monitor = MONITORS[kind](CLAIM)
     base, candidate = write(PROTOCOLS[old](LOOSE_ROOM, monitor)), write(PROTOCOLS[new](ROOM, monitor))
-    assert weakenings(*models(tmp_path, base, candidate)) == []
+    assert is_changed(tmp_path, base, candidate)
+    assert is_green(tmp_path, write(PROTOCOLS[old](ROOM, monitor)), candidate)
 
 
 def test_the_counterexample_has_the_values_that_the_monitor_sees(tmp_path):
     step = PROTOCOLS["guard"]
-    (found,) = review(*models(tmp_path, write(step(ROOM, f"assert {CLAIM}\n")), write(step(ROOM, "")))).weakenings
-    assert found.text == "removed method with assertions add"
+    found, _ = review(*models(tmp_path, write(step(ROOM, f"assert {CLAIM}\n")), write(step(ROOM, "")))).weakenings
+    assert found.text == "removed the assertion `assert self.used <= 3` of add"
     assert found.details[0] == "in the monitors of add, only the base fails an assertion, for:"
     (seen,) = (line for line in found.details if "used after assignment 1" in line)
     assert int(seen.split()[-1]) > 3
@@ -166,7 +168,7 @@ def test_a_monitor_must_stay_behind_an_assignment_that_is_split(tmp_path, kind):
 
 def test_an_assertion_that_the_types_imply_must_stay_too(tmp_path):
     body = PROTOCOLS["guard"](ROOM, "")
-    (found,) = review(*models(tmp_path, write(f"assert self.used >= 0\n{body}"), write(body))).weakenings
+    found, _ = review(*models(tmp_path, write(f"assert self.used >= 0\n{body}"), write(body))).weakenings
     assert found.details == ("only the base has an assertion in add",)
 
 
@@ -235,10 +237,10 @@ MOVE, PLUS = "self.move(units)\n", "self.used = self.plus(units)\n"
         (under("units == 1", MOVE), under("units == 1", MOVE) + f"else:\n    {ADD}", False),
         ("self.move(0)\n" + MOVE, "self.move(0)\n" + ADD, False),
         (MOVE, f"{ADD}assert {CLAIM}\n", True),
-        (MOVE, "self.move(units - 1)\n", True),
-        (MOVE, under("units == 1", MOVE), True),
-        (MOVE, "", True),
-        (PLUS, "", True),
+        (MOVE, "self.move(units - 1)\n", False),
+        (MOVE, under("units == 1", MOVE), False),
+        (MOVE, "", False),
+        (PLUS, "", False),
     ],
 )
 def test_a_step_must_not_bypass_the_assertion_of_a_helper_that_others_still_call(tmp_path, old, new, expected):
@@ -246,7 +248,7 @@ def test_a_step_must_not_bypass_the_assertion_of_a_helper_that_others_still_call
     assert is_green(tmp_path, *versions) == expected
 
 
-def test_no_fix_excuses_a_test_that_only_the_monitor_keeps(tmp_path):
+def test_a_test_that_only_the_monitor_keeps_is_red(tmp_path):
     monitor = MONITORS["assertion"](CLAIM)
     base, candidate = write(under("units <= 1", ADD + MARK + monitor)), write(ESCAPES["no test"](monitor))
     assert not is_green(tmp_path, base, candidate)

@@ -12,7 +12,7 @@ from quorate.checker.workflows.compare.pair import Pair
 from quorate.checker.workflows.compare.side import Side
 from quorate.checker.workflows.compare.version import Version
 
-from ..compare.pairs import edited, review, weakenings
+from ..compare.pairs import changed_steps, edited, is_only_changed, weakenings, weaker
 from ..compare.sources import ANSWERS_ONCE, CACHE, FORGETS, GUESSES, PRINTER, REPRINTS
 from ..support.edited_models import models
 from ..tiers import thin
@@ -78,9 +78,9 @@ CRASH = "crash of nodes[0], which restarts"
         ("is_even", "has_parity", None),
         ("top: int = 4", "top: int = 6", None),
         ("cluster(3)", "cluster(4)", None),
-        ("stride: int = 2", "stride: int = 0", None),
+        ("stride: int = 2", "stride: int = 0", "changed the step nodes.add"),
         ("times * self.stride", "self.stride * times", None),
-        ("times * self.stride", "2 * times * self.stride", None),
+        ("times * self.stride", "2 * times * self.stride", "changed the step nodes.add"),
         ("Crash(times=2),", "Crash(times=1), Partition(), Crash(times=1)", None),
         ("Bag(loses=True, capacity=3)", "MessageSet()", None),
         ("    @invariant", ASSUMPTION.replace("@assume", "@invariant"), None),
@@ -128,7 +128,7 @@ WEAKER = {
 @thin(sample=7)
 @pytest.mark.parametrize("changes", WEAKER.values(), ids=WEAKER)
 def test_the_writes_of_a_ghost_field_are_a_part_of_its_property(tmp_path, changes):
-    found = weakenings(*models(tmp_path, PRINTER, edited(PRINTER, *changes)))
+    found = weaker(*models(tmp_path, PRINTER, edited(PRINTER, *changes)))
     assert [text.partition(" (")[0] for text in found] == ["changed property prints_once"]
 
 
@@ -142,7 +142,7 @@ def test_the_writes_of_a_ghost_field_are_a_part_of_its_property(tmp_path, change
 )
 def test_an_exit_from_a_loop_decides_what_a_monitor_sees(tmp_path, lines):
     source = edited(PRINTER, NOTE, "".join(f"            {line}\n" for line in lines))
-    found = weakenings(*models(tmp_path, source.replace("LAST", "5"), source.replace("LAST", "0")))
+    found = weaker(*models(tmp_path, source.replace("LAST", "5"), source.replace("LAST", "0")))
     assert [text.partition(" (")[0] for text in found] == ["changed property prints_once"]
 
 
@@ -151,7 +151,7 @@ def test_a_monitor_must_stay_on_its_side_of_an_assignment(tmp_path):
     assign = "        self.newest = m.ticket\n"
     start = "        if m.ticket > self.newest:\n"
     sources = (edited(PRINTER, start, lines + start) for lines in (check + assign, assign + check))
-    assert weakenings(*models(tmp_path, *sources)) == [
+    assert weaker(*models(tmp_path, *sources)) == [
         "changed property prints_once (through what printers.on_submit records)"
     ]
 
@@ -159,9 +159,9 @@ def test_a_monitor_must_stay_on_its_side_of_an_assignment(tmp_path):
 def test_a_local_belongs_to_the_protocol_only_until_that_has_used_it(tmp_path):
     lines = "            number = m.ticket\n            self.newest = number\n            self.note(number)\n"
     base = edited(PRINTER, "            self.newest = m.ticket\n" + NOTE, lines)
-    assert weakenings(*models(tmp_path, base, edited(base, "number = m.ticket", "number = max(m.ticket, 1)"))) == []
+    assert is_only_changed(*models(tmp_path, base, edited(base, "number = m.ticket", "number = max(m.ticket, 2)")))
     later = edited(base, "self.note(number)", "number = 0\n            self.note(number)")
-    assert len(weakenings(*models(tmp_path, base, later))) == 1
+    assert len(weaker(*models(tmp_path, base, later))) == 1
 
 
 def test_a_literal_in_place_of_the_last_parameter_is_a_lower_bound(tmp_path):
@@ -175,7 +175,7 @@ def test_an_action_that_is_marked_as_a_failure_is_a_fault(tmp_path):
     base = edited(
         PRINTER, "    def note", "    @failure\n    @action\n    def jam(self) -> None:\n        pass\n\n    def note"
     )
-    assert weakenings(*models(tmp_path, base, PRINTER)) == ["only the base has the fault printers.jam in some state"]
+    assert weaker(*models(tmp_path, base, PRINTER)) == ["removed the step printers.jam, which is a fault"]
 
 
 COUNTS = (
@@ -184,6 +184,7 @@ COUNTS = (
     "        self.broadcast(Submit",
     "        self.tries += 1\n        self.broadcast(Submit",
 )
+SENDERS = ["changed the step desks.submit", "changed the step desks.resubmit"]
 READS_THE_COUNT = (
     "    def has_work",
     "    @invariant\n    def is_counted(self) -> bool:\n        return all(desk.tries >= 0 for desk in self.desks)\n\n"
@@ -191,26 +192,23 @@ READS_THE_COUNT = (
 )
 
 
-def test_a_ghost_field_that_prunes_steps_is_a_premise(tmp_path):
+def test_a_ghost_field_that_prunes_steps_changes_them(tmp_path):
     budgeted = edited(PRINTER, *COUNTS)
-    assert weakenings(*models(tmp_path, PRINTER, budgeted)) == ["added ghost budget desks.tries"]
-    (found,) = weakenings(*models(tmp_path, budgeted, edited(budgeted, "tries += 1", "tries += 2")))
-    assert found.startswith("changed ghost budget desks.tries")
+    assert weakenings(*models(tmp_path, PRINTER, budgeted)) == SENDERS
+    assert weakenings(*models(tmp_path, budgeted, edited(budgeted, "tries += 1", "tries += 2"))) == SENDERS
     assert weakenings(*models(tmp_path, budgeted, PRINTER)) == []
 
 
 def test_a_new_property_may_bring_a_ghost_field_that_prunes_nothing(tmp_path):
     counted = edited(PRINTER, *COUNTS, *READS_THE_COUNT)
-    assert "only the candidate change prunes desks.resubmit in some state" in weakenings(
-        *models(tmp_path, PRINTER, counted)
-    )
+    assert weakenings(*models(tmp_path, PRINTER, counted)) == SENDERS
     assert weakenings(*models(tmp_path, PRINTER, edited(counted, "tries += 1", "tries = self.sent_up_to"))) == []
 
 
 def test_a_monitor_must_not_move_into_another_branch(tmp_path):
     branch = "        if m.ticket == 2:\n            self.send(sender, Done(1))\n"
     base = edited(PRINTER, NOTE, NOTE[4:] + branch)
-    assert len(weakenings(*models(tmp_path, base, edited(base, NOTE[4:] + branch, branch + NOTE)))) == 1
+    assert len(weaker(*models(tmp_path, base, edited(base, NOTE[4:] + branch, branch + NOTE)))) == 1
 
 
 @thin(sample=6)
@@ -242,7 +240,7 @@ def test_a_monitor_must_not_move_into_another_branch(tmp_path):
         ),
         (
             ("    def note", RESTART.replace("BODY", "require(self.newest == 0)")),
-            "only the base has the fault crash in some state",
+            "changed the step printers.reboot, so that a fault is gone",
         ),
     ],
 )
@@ -259,27 +257,27 @@ def test_a_fault_without_budget_counts_since_a_check_raises_that(tmp_path):
 NARROW = "Submit:\n    ticket: Ticket", 'Submit:\n    ticket: Annotated[int, Range(0, "jobs - 1")]'
 
 
-def test_a_narrower_message_is_shown_by_the_step_that_it_prunes(tmp_path):
-    (found,) = review(*models(tmp_path, PRINTER, edited(PRINTER, *NARROW))).weakenings
-    assert found.text == "lowered the range of Submit.ticket from 2 to 1"
-    assert found.details[-1].split()[1:] == ["desks[0]", "submit()"]
+def test_a_narrower_message_is_a_lower_bound(tmp_path):
+    assert weakenings(*models(tmp_path, PRINTER, edited(PRINTER, *NARROW))) == [
+        "lowered the range of Submit.ticket from 2 to 1"
+    ]
 
 
 def test_a_narrower_message_is_found_behind_a_changed_step_and_a_rename(tmp_path):
     candidate = edited(PRINTER, *NARROW, "Submit", "Job", "self.sent_up_to += 1", "self.sent_up_to = 2")
-    assert weakenings(*models(tmp_path, PRINTER, candidate)) == ["lowered the range of Job.ticket from 2 to 1"]
+    assert weaker(*models(tmp_path, PRINTER, candidate)) == ["lowered the range of Job.ticket from 2 to 1"]
 
 
-@pytest.mark.parametrize(("is_exact", "count"), [(True, 0), (False, 1)])
-def test_an_exact_search_clears_a_range_that_prunes_nothing(tmp_path, is_exact, count):
+@pytest.mark.parametrize("is_exact", [True, False])
+def test_a_lower_range_counts_although_it_prunes_nothing_today(tmp_path, is_exact):
     base = edited(PRINTER, NARROW[0], NARROW[1].replace("- 1", "+ 1"))
-    assert len(weakenings(*models(tmp_path, base, PRINTER), is_exact=is_exact)) == count
+    assert len(weakenings(*models(tmp_path, base, PRINTER), is_exact=is_exact)) == 1
 
 
 def test_a_step_that_can_no_longer_be_interrupted_is_a_lost_fault():
-    assert weakenings(Votes(), Votes.with_process(CarefulVoter)()) == []
-    assert weakenings(Votes(), Votes.with_process(AtomicVoter)()) == [
-        "only the base has the fault nodes.on_ask (interrupted) in some state"
+    assert is_only_changed(Votes(), Votes.with_process(CarefulVoter)())
+    assert weaker(Votes(), Votes.with_process(AtomicVoter)()) == [
+        "changed the step nodes.on_ask, so that a fault is gone"
     ]
 
 
@@ -298,23 +296,20 @@ BUGS = {
 @thin(sample=3)
 @pytest.mark.parametrize("bug", BUGS.values(), ids=BUGS)
 def test_a_fix_around_a_monitor_is_no_weakening(tmp_path, bug):
-    assert weakenings(*models(tmp_path, edited(PRINTER, *bug), PRINTER)) == []
+    assert is_only_changed(*models(tmp_path, edited(PRINTER, *bug), PRINTER))
 
 
 def test_an_early_return_of_the_protocol_is_no_weakening(tmp_path):
     start = "        if m.ticket > self.newest:\n"
     candidate = edited(PRINTER, start, f"        if m.ticket == 0:\n            return\n{start}")
-    assert weakenings(*models(tmp_path, PRINTER, candidate)) == []
+    assert is_only_changed(*models(tmp_path, PRINTER, candidate))
 
 
-def test_a_shared_rule_may_change_only_in_a_fix(tmp_path):
+def test_a_shared_rule_counts_for_the_property_and_for_the_step(tmp_path):
     base = edited(PRINTER, "require(self.done_up_to == self.sent_up_to)", "require(self.is_idle())")
-    pair = models(tmp_path, base, edited(base, "SPARE = 0", "SPARE = 1"))
-    assert weakenings(*pair) == ["changed recovery goal finishes (through is_idle)"]
-    assert review(*pair)[:2] == (
-        (),
-        ("changed recovery goal finishes (through is_idle), as a part of the fix for finishes",),
-    )
+    pair = models(tmp_path, base, edited(base, "SPARE = 0", "SPARE = -1"))
+    assert weaker(*pair) == ["changed recovery goal finishes (through is_idle)"]
+    assert changed_steps(*pair) == ["changed the step desks.submit"]
 
 
 @thin(sample=3)
@@ -334,7 +329,7 @@ def test_a_shared_rule_may_change_only_in_a_fix(tmp_path):
     ],
 )
 def test_the_calls_that_record_an_operation_are_a_part_of_a_history(tmp_path, base, candidate, count):
-    found = weakenings(*models(tmp_path, edited(CACHE, *base), edited(CACHE, *candidate)))
+    found = weaker(*models(tmp_path, edited(CACHE, *base), edited(CACHE, *candidate)))
     assert [text.partition(" users.")[0] for text in found] == ["changed property linearizable (through what"] * count
 
 
@@ -378,8 +373,8 @@ RENAMES = {
 @pytest.mark.parametrize("changes", RENAMES.values(), ids=RENAMES)
 def test_a_rename_is_no_weakening_and_hides_none(tmp_path, changes):
     assert weakenings(*models(tmp_path, PRINTER, edited(PRINTER, *changes))) == []
-    weaker = edited(PRINTER, "ticket > 0 and ticket", "ticket > 1 and ticket", '.tray = "lower"', '.tray = "upper"')
-    assert len(weakenings(*models(tmp_path, PRINTER, edited(weaker, *changes)))) == 2
+    slipped = edited(PRINTER, "ticket > 0 and ticket", "ticket > 1 and ticket", '.tray = "lower"', '.tray = "upper"')
+    assert len(weaker(*models(tmp_path, PRINTER, edited(slipped, *changes)))) == 2
 
 
 HARMLESS = {
@@ -393,7 +388,6 @@ HARMLESS = {
         "    def note",
         "    @action\n    def forget(self) -> None:\n        self.newest = 0\n\n    def note",
     ),
-    "a deleted action": ("    @timer\n    @action\n", ""),
     "a new restart method": ("    def note", RESTART.replace("BODY", "self.newest = self.newest")),
     "protocol code that moves into a helper": (
         *("self.newest = m.ticket", "self.keep(m.ticket)"),

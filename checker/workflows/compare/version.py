@@ -173,7 +173,6 @@ class Versions:
             with imported.activate():
                 return load(model, candidates), imported
         folder = self.folder / side
-        folder.mkdir()
         model = revision.check_out(folder)
         with imported.activate(), record_opened_files() as opened:
             loaded = load(model, candidates)
