@@ -309,7 +309,7 @@ def test_the_notes_name_the_new_steps_and_the_proved_ones(tmp_path):
 
 def test_a_step_without_a_proof_is_changed(tmp_path, monkeypatch):
     monkeypatch.setattr(step_proofs, "STEP_WORK", step_proofs.Work(0))
-    (found,) = review(*compare(tmp_path, GREEN["a helper"])).weakenings
+    (found,) = review(*compare(tmp_path, GREEN["a loop for a broadcast"])).weakenings
     assert found.line == "changed the step nodes.tick: it is not proved to do what it did: its formulas are too large"
 
 

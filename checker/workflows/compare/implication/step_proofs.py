@@ -23,6 +23,7 @@ from .answers import Aspect
 from .instances import Instances, Refuted
 from .monitor_queries import Monitors, has_lost_assertions, prove_monitors
 from .queries import Flags, StepPair
+from .refactorings import is_refactoring
 from .sends import is_harmless_to_add
 from .step_queries import StepCode, StepQuestion, compare_behaviour
 from .step_transplant import StepTransplant
@@ -75,9 +76,13 @@ class StepProver:
         program = self._transplant.program
         program = program.replaced(functions={**program.functions, **{each.name: each for each in functions}})
         with limited(STEP_WORK):
+            if is_refactoring(program, questions[0]):
+                # It has the same ghost writes and assertions, so a model that is too large to ask further has a proof.
+                with suppress(Undecided):
+                    self._prove_monitors(edit, program, questions[0], aspect)
+                return
             self._prove_at(self._instances, program, questions, aspect)
-            if questions[0].is_watched and aspect is Aspect.ALL:
-                self._prove_monitors(edit, program, questions[0])
+            self._prove_monitors(edit, program, questions[0], aspect)
             if self._others:
                 with suppress(Undecided):
                     self._prove_at(self._others, program, questions, aspect)
@@ -91,8 +96,10 @@ class StepProver:
             # A check also takes the steps beyond a limit, where a new guard may keep the model from going.
             instances.prove_beyond_limits(program, question)
 
-    def _prove_monitors(self, edit: StepEdit, program: ir.Program, step: StepQuestion) -> None:
+    def _prove_monitors(self, edit: StepEdit, program: ir.Program, step: StepQuestion, aspect: Aspect) -> None:
         """Prove that the assertions and ghost writes say as much without the protocol around them."""
+        if not step.is_watched or aspect is not Aspect.ALL:
+            return
         # A new message is no more the protocol's than a new field is. A test around both must still count.
         known = self._transplant.messages
         program = program.replaced(functions={name: _keep_sends(own, known) for name, own in program.functions.items()})

@@ -1,0 +1,52 @@
+"""Prove that an edit of a step only rearranges its code, without looking at the values of any type."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+import z3
+
+from .... import ir
+from ....engines.symbolic.solving.queries import QUICK_RLIMITS, Sat, solve_once
+from ....ir.type_bounds import bounds_of, names_in_bounds, walk_types
+from ..steps.edits import StepKind
+from .step_queries import StepQuestion
+from .transplant import Undecided, list_owned_fields
+from .uninterpreted import ALARM, ENABLED, NETWORK, Symbols, UninterpretedRun, sort_of
+
+
+def is_refactoring(program: ir.Program, step: StepQuestion) -> bool:
+    """Return True only if the candidate does what the base does, at all bounds and sizes."""
+    if step.chosen or step.kind is StepKind.INITIAL:
+        return False
+    fields = [field for cluster, field in list_owned_fields(program) if cluster == step.cluster]
+    symbols = Symbols()
+    try:
+        old, new = (_run(program, symbols, fields, step, code.functions) for code in (step.old, step.new))
+    except Undecided:
+        return False
+    common = [field.name for field in fields if (step.cluster, field.name) in step.fields]
+    if any(_may_prune(field.type) for field in fields if field.name in new.assigned and field.name not in common):
+        return False
+    is_same = z3.And(*(old.state[key] == new.state[key] for key in (*common, ENABLED, NETWORK)))
+    must_match = z3.Or(old.state[ENABLED], z3.And(step.is_watched, new.state[ENABLED]))
+    claim = z3.And(z3.Implies(must_match, is_same), z3.Implies(old.state[ALARM], new.state[ALARM]))
+    return solve_once([z3.Not(claim)], QUICK_RLIMITS[-1]).sat is Sat.UNSAT
+
+
+def _run(
+    program: ir.Program,
+    symbols: Symbols,
+    fields: Sequence[ir.Field],
+    step: StepQuestion,
+    functions: Sequence[ir.Function],
+) -> UninterpretedRun:
+    run = UninterpretedRun(program, symbols, fields)
+    arguments = [z3.Const(f"argument {number}", sort_of(each.type)) for number, each in enumerate(step.drawn)]
+    for function in functions:
+        run.run(function, arguments)
+    return run
+
+
+def _may_prune(type_: ir.Type) -> bool:
+    return any(names_in_bounds(bounds_of(part)) for part in walk_types([type_]))
