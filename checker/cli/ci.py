@@ -96,6 +96,9 @@ def command(
         if _status(cases) is not ExitStatus.VIOLATED:
             raise
     finally:
+        # A counterexample is reported with the model's source. Any sooner, the base would import these modules too.
+        for entry in entries:
+            entry.imported.install()
         order = [entry.name for entry in configuration.entries]
         cases.sort(key=lambda case: order.index(case.name) if case.name in order else -1)
         _print_details(cases, entries)

@@ -22,7 +22,7 @@ from ...models.language.protocol import cluster_classes
 from ...models.language.records import is_record_like
 from ...models.language.sources import find_nodes, function_of, nested_code, read_tree, rewritten_definition
 from .compiled import ValueEncoder
-from .parts import make_name
+from .parts import Renames, make_name, split_name
 
 _LANGUAGE = Protocol.__module__.rpartition(".")[0]
 _STEP_ROLES = (MethodRole.ACTION, MethodRole.RECEIVE, MethodRole.RESTART, MethodRole.INITIAL, MethodRole.HISTORY)
@@ -34,6 +34,16 @@ def is_in_language(member: FunctionType | type) -> bool:
     """Return whether a function or class is a part of Python or of the modelling language, and so of no model."""
     module = str(member.__module__)
     return module.startswith(_LANGUAGE) or module.partition(".")[0] in sys.stdlib_module_names
+
+
+def with_attributes(renames: Renames) -> Renames:
+    """Add to some renames those of the attributes by which Python code reaches a field or a method."""
+    attributes = {}
+    for before, now in renames.items():
+        (kind, old_path), (_, new_path) = split_name(before), split_name(now)
+        if kind in ("field", "item", "function") and old_path[-1] != new_path[-1]:
+            attributes[attribute_name(old_path[-1])] = attribute_name(new_path[-1])
+    return {**attributes, **renames}
 
 
 def function_name(function: FunctionType) -> str:

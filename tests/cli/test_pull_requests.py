@@ -9,7 +9,7 @@ from quorate.checker.frontend import compile_model
 from quorate.models.language import ModelError
 
 from ..codegen.lower.harness import load
-from ..compare.pairs import edited, weakenings
+from ..compare.pairs import edited, review
 from ..compare.slips import NO_SLIPS, list_pull_requests
 from ..compare.sources import ANSWERS_ONCE, CACHE, DROPS_WRITES, FORGETS, PRINTER, REPRINTS
 from ..tiers import thin
@@ -20,7 +20,7 @@ from .repository import GATE, save_and_fix
 @pytest.mark.parametrize(
     ("source", "name", "count"), [(PRINTER, "Office", 30), (CACHE, "Cache", 4)], ids=["printer", "cache"]
 )
-def test_each_edit_is_a_weakening_even_beside_a_fix(tmp_path, source, name, count):
+def test_each_edit_is_a_weakening_that_no_command_accepts(tmp_path, source, name, count):
     base, found = getattr(load(tmp_path, source), name), {}
     for description, text in list_pull_requests(source):
         candidate = getattr(load(tmp_path, text), name)
@@ -28,10 +28,10 @@ def test_each_edit_is_a_weakening_even_beside_a_fix(tmp_path, source, name, coun
             compile_model(candidate)
         except ModelError:
             continue
-        found[description] = weakenings(base(), candidate())
+        found[description] = review(base(), candidate()).weakenings
     assert len(found) >= count
-    green = [description for description, texts in found.items() if not texts]
-    assert green == [description for description in found if description in NO_SLIPS]
+    accepted = [description for description, changes in found.items() if all(change.is_step for change in changes)]
+    assert accepted == [description for description in found if description in NO_SLIPS]
 
 
 @thin("crash-4")

@@ -133,7 +133,7 @@ def test_a_fix_may_delete_the_faulty_action_and_its_trace_guards_against_the_ret
     expect(quorate(*REPLAY), 2, "stale", "guess")
     expect(quorate(*UPDATE), 0, "fixed by the removal of users.guess")
     expect(quorate(*UPDATE), 0, "unchanged")
-    expect(quorate(*GATE), 0, "a fix has removed it", "no weakening")
+    expect(quorate(*GATE, "--accept-steps"), 0, "a fix has removed it", "accepted: removed the step users.guess")
     edit(*GUESSES)
     expect(quorate(*REPLAY), 1, "reproduced")
     edit("def guess", "def assume_empty")

@@ -142,7 +142,7 @@ def test_an_action_becomes_a_handler_beside_one_that_sends_the_same(quorate):
     expect(quorate(*UPDATE), 0, "write is now put, then on_put")
     assert list_steps() == [("put",), ("on_put",), ("on_store",), ("on_stored",)]
     assert STOPS.read_text().endswith("= 3\n")
-    expect(quorate(*GATE, "--only-kept"), 0, "no weakening")
+    expect(quorate(*GATE, "--only-kept", "--accept-steps"), 0, "accepted: changed the step primaries.write")
     expect(quorate(*UPDATE), 0, "unchanged")
     expect_guarded(quorate)
 

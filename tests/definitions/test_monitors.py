@@ -146,7 +146,9 @@ def test_the_protocol_may_change_around_a_monitor(tmp_path, kind, old, new):
     monitor = MONITORS[kind](CLAIM)
     base, candidate = write(PROTOCOLS[old](LOOSE_ROOM, monitor)), write(PROTOCOLS[new](ROOM, monitor))
     assert is_changed(tmp_path, base, candidate)
-    assert is_green(tmp_path, write(PROTOCOLS[old](ROOM, monitor)), candidate)
+    # Apart from the protocol, a ghost write runs after a guard that fails, but not under a test that fails.
+    is_same = kind == "assertion" or new != "guard" or old == "guard"
+    assert is_green(tmp_path, write(PROTOCOLS[old](ROOM, monitor)), candidate) == is_same
 
 
 def test_the_counterexample_has_the_values_that_the_monitor_sees(tmp_path):

@@ -44,14 +44,10 @@ def run_configured_checks(
     `only_kept` replays the saved traces and skips the checks. Closing the generator stops all workers. Only internal
     errors are raised.
     """
-    try:
-        for case in _run_all(entries, progress, only_kept):
-            yield case
-            if case.outcome is CaseOutcome.VIOLATED and not keep_going:
-                return
-    finally:
-        for entry in entries:
-            entry.imported.install()  # reporting a counterexample reads the model's source
+    for case in _run_all(entries, progress, only_kept):
+        yield case
+        if case.outcome is CaseOutcome.VIOLATED and not keep_going:
+            return
 
 
 def _strictest(group: Sequence[ConfiguredCheck]) -> ConfiguredCheck:

@@ -10,7 +10,7 @@ from ....models.language import Protocol
 from ....models.language.parameters import Derived, source_parameters
 from ....models.semantics.timers.timing import HIDDEN
 from ... import ir
-from ...definitions.interpreted import attribute_name
+from ...definitions.interpreted import with_attributes
 from ...definitions.model import Key
 from ...definitions.monitors import list_monitored
 from ...definitions.parts import NO_RENAMES, Changes, Part, Renames, list_causes, list_changes, rename, split_name
@@ -163,12 +163,7 @@ def _compare(pair: Pair, old_key: Key, new_key: Key) -> Changes:
     if not any(changes):
         return changes
     # Code that is not compiled has no types, so it may mean a renamed member or another that has kept the name.
-    attributes = {}
-    for before, now in pair.renames.items():
-        (kind, old_path), (_, new_path) = split_name(before), split_name(now)
-        if kind in ("field", "item", "function") and old_path[-1] != new_path[-1]:
-            attributes[attribute_name(old_path[-1])] = attribute_name(new_path[-1])
-    renamed = list_changes(old, new, {**attributes, **pair.renames})
+    renamed = list_changes(old, new, with_attributes(pair.renames))
     return changes if any(renamed) else renamed
 
 

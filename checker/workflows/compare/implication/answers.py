@@ -15,7 +15,7 @@ from ....definitions.parts import Renames, rename
 from ....ir.parameter_kinds import find_parameter_kinds
 from ..encoding import encode_value
 from ..side import Side
-from ..steps.edits import StepEdit
+from ..steps.edits import Aspect, StepEdit
 
 if TYPE_CHECKING:
     from .decision import Decider
@@ -30,14 +30,6 @@ class Answer(Enum):
     PROVED = auto()
     REFUTED = auto()
     UNKNOWN = auto()
-
-
-class Aspect(Enum):
-    """The part of a step that a question is about: where it runs, what it does there, or both and its monitors."""
-
-    GUARD = auto()
-    EFFECT = auto()
-    ALL = auto()
 
 
 class Decision(NamedTuple):

@@ -18,8 +18,7 @@ from ....definitions.events import EventKind, list_events
 from ....definitions.parts import Renames, split_name
 from ....engines.symbolic.deadline import Work, limited
 from ....ir.cuts import CutStep, with_cut_steps
-from ..steps.edits import StepEdit, StepKind
-from .answers import Aspect
+from ..steps.edits import Aspect, StepEdit, StepKind
 from .instances import Instances, Refuted
 from .monitor_queries import Monitors, has_lost_assertions, prove_monitors
 from .queries import Flags, StepPair

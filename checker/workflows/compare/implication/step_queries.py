@@ -21,8 +21,7 @@ from ....engines.symbolic.formulas.logic import Formula, any_of, conj, disj, neg
 from ....engines.symbolic.formulas.values import Value
 from ....engines.symbolic.system.states import default
 from ....engines.symbolic.system.symbolic_state import Fields, SymbolicState
-from ..steps.edits import StepKind
-from .answers import Aspect
+from ..steps.edits import Aspect, StepKind
 from .outcomes import Outcome, list_owners
 from .queries import Decode, FieldKey, Flags, Inputs, Query, list_actors, list_differences
 from .sends import Network, check_messages, list_network_differences, uses_network

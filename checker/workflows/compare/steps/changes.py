@@ -12,11 +12,11 @@ from ....definitions.declarations import list_fields
 from ....definitions.parts import make_name, split_name
 from ....ir.callgraph import fields_written, walk_reachable
 from ..encoding import encode_value
-from ..implication.answers import Answer, Aspect, Decision
+from ..implication.answers import Answer, Decision
 from ..pair import Pair
 from ..side import Side
 from ..weakening import Weakening
-from .edits import StepEdit, StepKind, Steps
+from .edits import Aspect, StepEdit, StepKind, Steps
 from .examples import Examples
 
 Stops = Mapping[str, Sequence[str]]

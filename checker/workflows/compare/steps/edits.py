@@ -13,6 +13,7 @@ from .....models.language.decorators import CostRole, has_cost_role
 from .....models.semantics.timers.timing import HIDDEN
 from ....definitions.compiled import owners_of, source_name
 from ....definitions.declarations import list_choices
+from ....definitions.interpreted import with_attributes
 from ....definitions.parts import NO_RENAMES, Renames, digest_of, make_name, rename
 from ....ir.callgraph import fields_written
 from ..digests import CodeDigests
@@ -27,6 +28,14 @@ class StepKind(Enum):
     RESTART = auto()
     INITIAL = auto()
     HISTORY = auto()
+
+
+class Aspect(Enum):
+    """The part of a step that a question is about: where it runs, what it does there, or both and its monitors."""
+
+    GUARD = auto()
+    EFFECT = auto()
+    ALL = auto()
 
 
 class StepVersion(NamedTuple):
@@ -72,8 +81,8 @@ class StepEdit(NamedTuple):
         names = [version.name for version in (self.old, self.new) if version and version.name]
         if names[-1].startswith(HIDDEN):
             return f"the timers of {self.cluster}" if self.cluster else "the timers"
-        titles = dict.fromkeys(f"{self.cluster}.{name}".removeprefix(".") for name in names)
-        return f"the step {', now '.join(titles)}"
+        title = "the step " + f"{self.cluster}.{names[0]}".removeprefix(".")
+        return title if names[0] == names[-1] else f"{title} (taken as renamed to {names[-1]})"
 
     @property
     def is_fault(self) -> bool:
@@ -203,5 +212,5 @@ class _Index:
         if self._digests and (function := self._functions.get((cluster, key))):
             return StepVersion(method, self._digests.of(function), (function,), is_fault=is_fault)
         parts = self._definitions.list_interpreted([getattr(owner, method, None)])
-        digest = digest_of(sorted(part.renamed(self._renames).content for part in parts))
+        digest = digest_of(sorted(part.renamed(with_attributes(self._renames)).content for part in parts))
         return StepVersion(method, digest, is_fault=is_fault)

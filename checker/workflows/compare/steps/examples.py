@@ -17,10 +17,9 @@ from ....definitions.parts import rename
 from ....runtime.stop import StopReason
 from ..difference import explain_rejection
 from ..encoding import describe_fields
-from ..implication.answers import Aspect
 from ..lockstep import Divergence, Lockstep, start_lockstep
 from ..pair import Pair
-from .edits import StepEdit, StepKind
+from .edits import Aspect, StepEdit, StepKind
 
 MAX_STATES = 3_000
 
@@ -57,7 +56,8 @@ class Examples:
             if not self._runs(old.step, edit):
                 continue
             is_taken = new is not None and isinstance(new.outcome, Outcome)
-            if aspect is Aspect.GUARD and not is_taken:
+            # The candidate is asked for its reason in the words of the base, which a rename would defeat.
+            if aspect is Aspect.GUARD and not is_taken and not self._pair.renamed:
                 return self._describe(
                     divergence, f"it no longer runs: {explain_rejection(self._lockstep, divergence, 1)}"
                 )
