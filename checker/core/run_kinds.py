@@ -57,6 +57,8 @@ class SearchKind(Enum):
     """It has other bounds, and the result may report it as the main search."""
     SIDE = auto()
     """It has other bounds, and only adds to the coverage."""
+    DOUBLED = auto()
+    """It only adds to the coverage of one range, far above the other searches."""
 
 
 class SearchNetwork(Enum):

@@ -40,7 +40,8 @@ def _advice(result: Result) -> str:
         if needs_disk:
             more = " --disk FOLDER"
         elif is_at_limit:
-            more = ", and --exactly in place of the limit"
+            # Both choose the declared network, and the default check still follows.
+            more = ", and --engine native in place of the limit"
         return f"from depth {usage.checkpoint}: the same command with --resume{more}"
     if needs_disk:
         return "add --disk FOLDER to spill states to disk"

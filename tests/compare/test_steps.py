@@ -241,7 +241,7 @@ def test_a_guard_does_not_hide_behind_another_change_of_its_step(tmp_path):
         *compare(tmp_path, (ADD, f"        require(not self.is_late)\n{ADD}        self.cached = 1\n"))
     ).weakenings
     assert "require(not self.is_late)" in found.summary
-    assert "in an initial state, it leaves cached = 1 instead of 0" in found.summary
+    assert "at the start, it leaves cached = 1 instead of 0" in found.summary
 
 
 def test_an_entry_has_a_reachable_state_if_a_short_search_finds_one(tmp_path):

@@ -47,7 +47,7 @@ def main_search(outcomes: Sequence[Outcome]) -> SearchResult | None:
 
     bounded = [search for search in searches if not search.run.any_messages]
     passed = [search for search in bounded if search.result.verdict is Verdict.HOLDS]
-    rivals = [search for search in passed if is_further(search.result.parameters)]
+    rivals = [each for each in passed if each.run.kind is not SearchKind.DOUBLED and is_further(each.result.parameters)]
     if not rivals:
         return highest
     return max(rivals, key=lambda rival: (rival.run.kind is SearchKind.LEADING, rival.result.distinct_states)).result

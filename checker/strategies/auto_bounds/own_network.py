@@ -27,6 +27,8 @@ def begin_own_network(attempts: Sequence[Outcome]) -> Series:
     """
     initial = attempts[0].run
     assert isinstance(initial, Search)
+    # Any table overflows at some range, and the search that has found that has gone on to the own network by itself.
+    attempts = [each for each in attempts if not (isinstance(each.run, Search) and each.run.kind is SearchKind.DOUBLED)]
     if not any(attempt.fallback and not attempt.consumption for attempt in attempts):
         largest = max((attempt for attempt in attempts if attempt.is_exhaustive), key=_count_work)
         assert isinstance(largest.run, Search)

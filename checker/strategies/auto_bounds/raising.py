@@ -131,8 +131,13 @@ def _double(bounds: Bounds, name: str, start: Outcome) -> Series:
 def _search_briefly(earlier: Outcome, parameters: Parameters, seconds: float, raises: str = "") -> Series:
     limit = int(2 * seconds / SECONDS_PER_STATE)
     run = Search(parameters, Purpose.HIGHER_BOUNDS, network=SearchNetwork.UNBOUNDED, raises=raises)
-    run = replace(run, limit=limit, bounded_limit=limit, patience=seconds)
-    return (yield from search(on_network_of(earlier, run)))
+    run = on_network_of(
+        earlier, replace(run, kind=SearchKind.DOUBLED, limit=limit, bounded_limit=limit, patience=seconds)
+    )
+    outcome: Outcome = yield from search(run)
+    if outcome.fallback and run.is_unbounded_attempt:  # no series on the own network follows for its sake
+        outcome = yield from search(run.on_own_network())
+    return outcome
 
 
 def _raise_while_small(bounds: Bounds, current: Parameters, name: str, wanted: int) -> Parameters:

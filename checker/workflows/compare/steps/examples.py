@@ -117,7 +117,7 @@ class Examples:
         assert attempt is not None
         steps = [edge.moments[0].step for edge in self._lockstep.path_to(divergence.state)][1:]
         if not steps:
-            where = "in an initial state"
+            where = "at the start"
         elif len(steps) > MAX_NAMED_STEPS:
             where = f"after {pluralise(len(steps), 'step')}"
         else:
