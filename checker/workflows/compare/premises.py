@@ -54,8 +54,9 @@ def _list_lost_forgeries(pair: Pair) -> Iterator[str]:
 
 def _list_forgers(side: Side, renames: Renames) -> Iterator[tuple[tuple[str, str], set[str]]]:
     """Yield each cluster and class of message with the clusters whose faulty members can send it there."""
-    program = side.definitions.program
-    for process in program.processes if program else ():
+    if (program := side.definitions.program) is None:
+        return
+    for process in program.processes:
         for cluster, handler in product(owners_of(program, process.type), process.handlers):
             key = rename(renames, "parameter", cluster), rename(renames, "class", handler.message.cls.__name__)
             yield key, {rename(renames, "parameter", forger) for forger in handler.forgers}

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import math
 from collections.abc import Collection, Iterator, Sequence
-from dataclasses import replace
 from itertools import product
 from typing import Any, NamedTuple
 
@@ -20,7 +19,7 @@ from ....engines.symbolic.formulas.lifting import lift
 from ....engines.symbolic.formulas.logic import Formula, any_of, conj, disj, neg
 from ....engines.symbolic.formulas.values import Value
 from ....engines.symbolic.system.states import default
-from ....engines.symbolic.system.symbolic_state import Fields, SymbolicState
+from ....engines.symbolic.system.symbolic_state import SymbolicState
 from ..steps.edits import Aspect, StepKind
 from .outcomes import Outcome, list_owners
 from .queries import Decode, FieldKey, Flags, Inputs, Query, list_actors, list_differences
@@ -107,11 +106,10 @@ class _Comparison:
 
     def _draw_state(self) -> SymbolicState:
         _, state = self._inputs.draw_state("")
-        owners: dict[Ref[Any] | None, Fields] = {}
         for ref, declared, fields in list_owners(state):
             reset = [field for field in declared if field.name in fields and self._starts_at_default(ref, field)]
-            owners[ref] = fields | {field.name: default(self._context, field) for field in reset}
-        return replace(state, shared=owners.pop(None), processes=owners)
+            fields.update({field.name: default(self._context, field) for field in reset})
+        return state
 
     def _starts_at_default(self, ref: Ref[Any] | None, field: ir.Field) -> bool:
         if self._step.kind is StepKind.RESTART:

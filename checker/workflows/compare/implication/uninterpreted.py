@@ -10,7 +10,7 @@ the base leaves nothing to match, and a check reports one of the candidate.
 from __future__ import annotations
 
 import operator
-from collections.abc import Hashable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import Any
@@ -38,9 +38,9 @@ class Symbols:
     """The uninterpreted functions, which both versions share."""
 
     def __init__(self) -> None:
-        self._numbers: dict[Hashable, int] = {}
+        self._numbers: dict[object, int] = {}
 
-    def apply(self, key: Hashable, sort: z3.SortRef, *operands: Term) -> Term:
+    def apply(self, key: object, sort: z3.SortRef, *operands: Term) -> Term:
         """Apply the function that a key stands for."""
         name = f"operation {self._numbers.setdefault(key, len(self._numbers))}"
         return z3.Function(name, *(operand.sort() for operand in operands), sort)(*operands)
@@ -275,7 +275,7 @@ class UninterpretedRun:
 
     def _list_functions(self, f: _Frame, expr: Any) -> list[Term]:
         """Return the operands of an expression that binds variables, each as a function of those in its scope."""
-        assigned, depth, variables = self.assigned, self._depth, []
+        assigned, depth, variables = self.assigned, self._depth, list[Term]()
         inner, operands, self.assigned = _Frame(f.owner, f.returns, f.entry, dict(f.locals)), [], {}
 
         def add(term: Term) -> None:
@@ -303,10 +303,10 @@ def _list_operands(node: ir.Node) -> list[ir.Expr]:
     return [child for child in ir.children(node) if isinstance(child, ir.Expr)]
 
 
-def _describe(part: Any) -> Hashable:
+def _describe(part: Any) -> object:
     """Return all that decides an operation apart from the values of its operands."""
 
-    def describe_operand(operand: Any) -> Hashable:
+    def describe_operand(operand: Any) -> object:
         if isinstance(operand, ir.Expr | ir.Pattern):
             return ir.plain(operand.type)
         if isinstance(operand, ir.Generator):
