@@ -63,6 +63,16 @@ def test_it_keeps_a_table_that_a_person_has_added_to(quorate, office, addition):
     assert office.read_text().startswith(annotated)
 
 
+def test_it_keeps_a_table_below_a_comment(quorate, office):
+    edit(*GUARD)
+    expect(quorate(*ACCEPT), 0)
+    configure("[[weakening]]", "# the first attempt\n[[weakening]]")
+    annotated = office.read_text()
+    edit("self.sent_up_to < 2)", "self.sent_up_to < 1)")
+    expect(quorate(*ACCEPT), 0)
+    assert office.read_text().startswith(annotated)
+
+
 def test_it_extends_a_project_file_with_its_own_line_ends(quorate, office):
     configure("[[check]]", "[[tool.quorate.check]]")
     before = f"{office.read_text()}\n[tool.other]\nkey = 1\n".replace("\n", "\r\n").encode()

@@ -217,6 +217,9 @@ def test_a_reset_connection_counts(tmp_path):
         ),
         ((BEFORE_FORGET, ""), "removed the step nodes.forget"),
         ((SYNC, ""), "changed the step nodes.on_pong"),
+        ((SYNC, f"        if self.count > 9:\n    {SYNC}"), "changed the step nodes.on_pong"),
+        (("        self.count = 0\n", "        pass\n"), "changed the step nodes.forget"),
+        (("    @failure\n", ""), "changed the step nodes.forget"),
         (with_restart("require(not self.is_late)"), "changed the step nodes.reboot"),
     ],
 )
@@ -258,7 +261,7 @@ def test_an_exact_check_has_its_steps_compared_at_other_sizes_too(tmp_path):
 def test_initial_states_are_compared_at_other_sizes_too(tmp_path):
     setting = INITIAL[0], INITIAL[1].replace("BODY", SOME_LATE)
     pair = compare(tmp_path, ("= late", "= late and len(self.nodes) < 4"), setting)
-    assert changed_steps(*pair) == ["changed the step start"]
+    assert weaker(*pair) == ["changed the step start"]
 
 
 def test_a_default_counts_although_no_initial_state_has_it(tmp_path):
@@ -333,6 +336,122 @@ def test_a_message_that_can_no_longer_be_forged_is_a_weakening(tmp_path, changes
         "        self.broadcast(Pong())\n",
     )
     assert weakenings(*compare(tmp_path, changes, setting)) == ([expected] if expected else [])
+
+
+def test_a_message_that_is_no_longer_signed_is_a_weakening_if_it_is_heard(tmp_path):
+    setting = "@message\nclass Pong", "@message(signed=True)\nclass Pong", "Bag(copies=2)", "MessageSet()"
+    setting += GUARD, f"{GUARD}        require(len(heard(self, Pong())) > 0)\n", SYNC, ""
+    assert weaker(*compare(tmp_path, ("@message(signed=True)", "@message"), setting)) == [
+        "Pong is no longer signed, so a process hears only what was sent to it"
+    ]
+
+
+@pytest.mark.parametrize(
+    ("kind", "narrower"), [("bool | None", "bool"), ("Annotated[int, Range(0, 1)]", "Annotated[int, Range(1, 1)]")]
+)
+def test_a_narrower_message_counts_if_it_can_be_forged(tmp_path, kind, narrower):
+    value = "True" if "bool" in kind else "1"
+    setting = "class Pong:\n    pass", f"class Pong:\n    flag: {kind}", "Pong()", f"Pong({value})", SYNC, ""
+    assert weakenings(*compare(tmp_path, (kind, narrower), setting)) == []
+    forged = *setting, "Crash(times=1)", "Byzantine(at_most=1)", "Bag(copies=2)", "MessageSet()"
+    (found,) = weaker(*compare(tmp_path, (kind, narrower), forged))
+    assert "of Pong.flag" in found
+
+
+NO_LATE = "node.count != 99 for node in self.nodes)"
+
+
+@pytest.mark.parametrize(
+    ("setting", "count"),
+    [
+        ((NO_LATE, f"{NO_LATE} and all(each.sender != each.to for each in self.sent(Pong))"), 0),
+        ((NO_LATE, f"{NO_LATE} and len(self.sent(Pong)) < 9"), 1),
+        (
+            (
+                "    is_late: bool",
+                "    seen: frozenset[Pong] = durable(frozenset())\n    is_late: bool",
+                LATE,
+                "        self.seen |= {m}\n",
+            ),
+            1,
+        ),
+        (("copies=2", "copies=2, capacity=3"), 1),
+    ],
+    ids=["quantified", "counted", "in a set", "merged"],
+)
+def test_a_new_field_of_a_message_counts_where_equal_messages_matter(tmp_path, setting, count):
+    changes = "class Pong:\n    pass", "class Pong:\n    flag: bool", "Pong()", "Pong(self.is_late)"
+    assert weakenings(*compare(tmp_path, changes, setting)) == count * ["changed the step nodes.on_ping"]
+
+
+def test_a_new_field_may_tell_two_copies_apart(tmp_path):
+    twice = "        self.send(sender, Pong(True))\n        self.send(sender, Pong(False))\n"
+    changes = "class Pong:\n    pass", "class Pong:\n    is_first: bool", PONG + PONG, twice
+    assert weakenings(*compare(tmp_path, changes, (PONG, PONG + PONG))) == []
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "claim", "count"),
+    [
+        ("Fifo(capacity=2)", "Bag(capacity=2)", "", 1),
+        ("Fifo(capacity=2)", "Bag(copies=1)", "", 1),
+        ("Fifo(capacity=2)", "Bag()", "", 0),
+        ("Bag()", "MessageSet()", " and len(self.under_way(Pong)) < 9", 1),
+    ],
+)
+def test_another_kind_of_network_must_have_the_runs_of_the_base(tmp_path, old, new, claim, count):
+    found = weaker(*compare(tmp_path, (old, new), ("Bag(copies=2)", old, NO_LATE, NO_LATE + claim)))
+    assert [text.partition(" from")[0] for text in found] == count * ["changed the network"]
+
+
+LEVELS = """\
+from __future__ import annotations
+from enum import IntEnum
+from quorate.models.language import *
+
+class Level(IntEnum):
+    LOW = 0
+    MID = 1
+    HIGH = 2
+
+class Model(Protocol):
+    level: Level = shared(Level.LOW)
+    is_done: bool = shared(False)
+
+    @action
+    def choose(self, level: Level, votes: Map[Level, bool]) -> None:
+        require(len(votes) == 3)
+        self.level = level
+
+    @action
+    def finish(self) -> None:
+        require(self.level > Level.MID)
+        self.is_done = True
+
+    @invariant
+    def is_safe(self) -> bool:
+        return self.level >= Level.LOW
+"""
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "expected"),
+    [
+        ("MID = 1", "MID = 3", "changed Level.MID from 1 to 3"),
+        ("    HIGH = 2\n", "    HIGH = 2\n    TOP = 3\n", "raised the number of keys of votes in choose from 3 to 4"),
+    ],
+)
+def test_an_enum_can_change_what_the_same_code_means(tmp_path, old, new, expected):
+    assert expected in weaker(*models(tmp_path, LEVELS, edited(LEVELS, old, new)))
+
+
+def test_the_entry_for_an_initial_state_has_its_shared_fields(tmp_path):
+    first, second = (
+        review(*models(tmp_path, LEVELS, edited(LEVELS, "shared(Level.LOW)", f"shared(Level.{name})"))).weakenings[0]
+        for name in ("MID", "HIGH")
+    )
+    assert (first.text, first.is_step) == (second.text, False)
+    assert first.content != second.content
 
 
 BAG = """\

@@ -33,8 +33,8 @@ def accept_steps(
     newline = "\r\n" if "\r\n" in text else "\n"
     text, kept = re.sub(r"\r\n?", "\n", text), []
     for table in added:
-        # Only a blank line and another table may follow, since a key or a comment there is a person's.
-        printed = re.search(rf"\n*{re.escape(configuration.format_acceptance(table))}(?=\s*\Z|\n\n+\[)", text)
+        # A key or a comment that touches the table is a person's.
+        printed = re.search(rf"\n\n+{re.escape(configuration.format_acceptance(table))}(?=\s*\Z|\n\n+\[)", text)
         is_own = table.check == check and list_unaccepted(check, others, proved, [table]) == others
         if printed and is_own:
             text = text[: printed.start()] + text[printed.end() :]

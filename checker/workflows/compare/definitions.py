@@ -2,18 +2,14 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Sequence
 from typing import Literal, NamedTuple
 
-from ....models.language import Protocol
-from ....models.language.parameters import Derived, source_parameters
 from ....models.semantics.timers.timing import HIDDEN
-from ... import ir
 from ...definitions.interpreted import with_attributes
 from ...definitions.model import Key
 from ...definitions.monitors import list_monitored
-from ...definitions.parts import NO_RENAMES, Changes, Part, Renames, list_causes, list_changes, rename, split_name
+from ...definitions.parts import Changes, Part, list_causes, list_changes, split_name
 from .implication.answers import Answer, Decision
 from .pair import Pair
 from .weakening import Weakening
@@ -101,25 +97,6 @@ def judge_definitions(pair: Pair) -> Iterator[Judged]:
             parts = list(pair.candidate.definitions.get(key).parts)
             yield Judged(key, Weakening(f"added {_describe(key)}", _content(parts)), _EVIDENT)
     yield from _judge_new_steps(pair)
-
-
-def list_changed_rules(pair: Pair) -> Iterator[Weakening]:
-    """Yield the derived parameters that code reads, and that keep their value only at the compared bounds."""
-    old, new = pair.base.version.protocol, pair.candidate.version.protocol
-    program = pair.base.definitions.program
-    nodes = ir.walk(*program.functions.values()) if program else ()
-    for name in sorted({node.name for node in nodes if isinstance(node, ir.Parameter)}):
-        own = rename(pair.renames, "parameter", name)
-        before, now = _spell_rule(old, name, pair.renames), _spell_rule(new, own, NO_RENAMES)
-        if before != now and old.parameters[name] == new.parameters.get(own):
-            yield Weakening(f"changed the rule of the derived parameter {own}", now, is_certain=False)
-
-
-def _spell_rule(protocol: Protocol, name: str, renames: Renames) -> list[list[str]]:
-    """Return the words of the rules from which a parameter is derived."""
-    defaults = [protocol._defaults.get(source) for source in source_parameters(type(protocol), [name])]
-    rules = [re.findall(r"\w+|\S", default.rule) for default in defaults if isinstance(default, Derived)]
-    return sorted([rename(renames, "parameter", word) for word in rule] for rule in rules)
 
 
 def _decide(pair: Pair, old_key: Key, new_key: Key, changed: Sequence[Part]) -> Decision:

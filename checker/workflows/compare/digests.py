@@ -6,6 +6,7 @@ Unlike the forms of `definitions`, no trace stores them, and they have the code 
 from __future__ import annotations
 
 from collections.abc import Mapping
+from enum import Enum
 
 from ... import ir
 from ...definitions.compiled import CodeEncoder
@@ -39,6 +40,11 @@ class _Encoder(CodeEncoder):
 
     def refer(self, name: str) -> object:
         return self._digests.renames.get(name, name)
+
+    def value(self, value: object) -> object:
+        if isinstance(value, Enum) and isinstance(value, int):
+            return super().value(value), value.value
+        return super().value(value)
 
     def code(self, node: object) -> object:
         match node:

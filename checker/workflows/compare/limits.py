@@ -6,12 +6,13 @@ import math
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from ....models.language import Bag, Fifo, MessageSet
+from ....models.language import Bag, Byzantine, Fifo, MessageSet
 from ....models.language.limits import declared_bounds
 from ....models.semantics import domains as d
 from ....models.semantics.instance import Instance
 from ....models.semantics.shape import Shape
 from ....models.semantics.timers.timing import declared_only
+from ... import ir
 from ...definitions.declarations import list_choices, list_fields, walk_domain
 from ...definitions.parts import Renames, make_name, rename
 from ...ir.parameter_kinds import ParameterKind
@@ -22,7 +23,8 @@ _NETWORKS = (Fifo, Bag, MessageSet)
 """Each kind of network has the executions of those before it."""
 
 START = "the start of the range"
-"""The only limit that narrows a model by rising."""
+KEYS = "the number of keys"
+"""The limits that narrow a model by rising. Code that counts the items of a total map, or tests all, sees a new key."""
 
 
 class Limit(NamedTuple):
@@ -65,9 +67,10 @@ def list_narrower_limits(old: Instance, new: Instance, renames: Renames) -> dict
         own = limit._replace(name=renames.get(limit.name, limit.name))
         label, value = now.get(own, ("", earlier))
         shown = "no limit" if earlier == math.inf else earlier
-        if limit.quantity == START and value > earlier:
-            narrower[own] = f"raised {START} of {label} from {shown} to {value}"
-        elif limit.quantity != START and value < earlier:
+        is_rising = limit.quantity in (START, KEYS)
+        if is_rising and value > earlier:
+            narrower[own] = f"raised {limit.quantity} of {label} from {shown} to {value}"
+        elif not is_rising and value < earlier:
             narrower[own] = f"lowered {limit.quantity} of {label} from {shown} to {value}"
     return narrower
 
@@ -77,8 +80,30 @@ def list_narrower_network(pair: Pair) -> Iterator[Weakening]:
     old, new = (type(side.instance.protocol).network for side in (pair.base, pair.candidate))
     if _NETWORKS.index(type(new)) < _NETWORKS.index(type(old)):
         yield Weakening(f"narrowed the network from {type(old).__name__} to {type(new).__name__}")
+    elif type(new) is not type(old) and (obstacle := _explain_narrowing(pair, new)):
+        yield Weakening(f"changed the network from {type(old).__name__} to {type(new).__name__}, {obstacle}", repr(new))
     elif getattr(old, "loses", False) and not getattr(new, "loses", True):
         yield Weakening("the network no longer loses messages")
+
+
+def _explain_narrowing(pair: Pair, network: object) -> str:
+    """Return the reason that a kind of network with more executions may not show those of the base, or ""."""
+    if any(getattr(network, keyword, None) is not None for keyword in ("capacity", "copies")):
+        return "whose limits count other things"
+    program = pair.base.definitions.program
+    nodes = ir.walk(*program.functions.values()) if program else ()
+    return "in which other messages are under way" if any(isinstance(node, ir.UnderWay) for node in nodes) else ""
+
+
+def _list_chosen_items(instance: Instance) -> set[str]:
+    """Return the fields of the records that a search makes up: as the arguments of a step, or as forgeries."""
+    records = list(instance.shape.resolver.records)
+    if not any(isinstance(fault, Byzantine) for fault in instance.faults):
+        domains = [domain for _, _, domain, is_chosen in list_domains(instance.shape) if is_chosen]
+        for domain in domains:  # grows while it is read
+            domains += domain.parts
+        records = [domain for domain in domains if isinstance(domain, d.RecordDomain)]
+    return {make_name("item", record.cls.__name__, name) for record in records for name in record.field_names}
 
 
 def _list_limits(instance: Instance) -> Iterator[tuple[Limit, tuple[str, float]]]:
@@ -88,7 +113,9 @@ def _list_limits(instance: Instance) -> Iterator[tuple[Limit, tuple[str, float]]
             bound = getattr(network, keyword)
             value = math.inf if bound is None else instance.shape.resolver.bound(bound)[0]
             yield Limit("network", f"the {keyword}", 0), ("the network", value)
-    for name, label, domain, is_chosen in list_domains(instance.shape):
+    chosen_items = _list_chosen_items(instance)
+    for name, label, domain, is_argument in list_domains(instance.shape):
+        is_chosen = is_argument or name in chosen_items
         quantities: list[str] = []
         for part in walk_domain(domain):
             if isinstance(part, d.SymbolDomain):
@@ -125,6 +152,8 @@ def _measure(domain: d.Domain, *, is_chosen: bool) -> Iterator[tuple[str, int]]:
             yield START, domain.lo
     elif isinstance(domain, d.SequenceDomain):
         yield "the length", domain.most
+    elif isinstance(domain, d.MapDomain) and not isinstance(domain, d.DictDomain):
+        yield KEYS, domain.index.cardinality
 
 
 def _count_choices(domain: d.Domain) -> int:

@@ -87,14 +87,13 @@ def list_lost_initial_states(pair: Pair) -> Iterator[Weakening]:
     lost = [start for values, starts in old.items() for start in starts[len(new.get(values, ())) :]]
     if not lost:
         return
-    old_count, new_count = (sum(map(len, states.values())) for states in (old, new))
+    old_count = sum(map(len, old.values()))
     steps = [format_encoded_step(encode_step(base, step)) for step, _ in lost]
     details = steps[0], *describe_fields(base, lost[0][1])
     text = f"only the base has {pluralise(len(lost), 'initial state')} of its {old_count:,}"
-    content = steps, [encode_state(candidate, state)["processes"] for starts in new.values() for _, state in starts]
-    # With as many states as before, it is their values that have changed, as they do in the fix of a default.
-    is_fewer = new_count < old_count
-    yield Weakening(text, content, details, is_certain=is_fewer, is_step=not is_fewer)
+    states = [encode_state(candidate, state) for starts in new.values() for _, state in starts]
+    content = steps, [state["processes"] for state in states], *(state["shared"] for state in states if state["shared"])
+    yield Weakening(text, content, details)
 
 
 def _encode_initial_states(system: System, encoder: Encoder) -> dict[Any, list[tuple[Step, State]]]:

@@ -7,9 +7,10 @@ from typing import NamedTuple
 
 from ....traces.display.model_values import format_bounds
 from .claims import list_weaker_claims
-from .definitions import Judged, judge_definitions, list_changed_rules
+from .definitions import Judged, judge_definitions
 from .implication.answers import Answer
 from .lockstep import Lockstep
+from .meanings import list_changed_meanings
 from .pair import Pair
 from .premises import list_lost_initial_states, list_narrower_premises
 from .steps.changes import Stops, review_steps
@@ -46,7 +47,7 @@ def review_change(pair: Pair, lockstep: Lockstep | None = None, stops: Stops = N
     judged = list(judge_definitions(pair))
     proved = tuple(each for each in judged if each.decision.answer is Answer.PROVED)
     found = [each.weakening for each in judged if each.decision.answer is not Answer.PROVED]
-    found += [*list_changed_rules(pair), *list_weaker_claims(pair), *list_new_waivers(pair)]
+    found += [*list_changed_meanings(pair), *list_weaker_claims(pair), *list_new_waivers(pair)]
     initial = list(list_lost_initial_states(pair))
     found += [*initial, *list_narrower_premises(pair)]
     steps = review_steps(pair, Examples(pair, lockstep), stops, with_initial=not initial)

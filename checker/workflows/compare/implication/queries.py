@@ -360,6 +360,8 @@ def _describe_state(title: str, state: SymbolicState, decode: Decode) -> Iterato
 
 def _spell_field(name: str) -> str:
     """Return the name of a field, or words for one that the library has declared."""
+    if name.startswith(PREFIX):
+        return "the state of a timer"
     for prefix, owner in ((HISTORY_PREFIX, "recorded"), ("_refinement_", "refinement")):
         if name.startswith(prefix):
             return f"the {owner} {name.removeprefix(prefix).replace('_', ' ')}"

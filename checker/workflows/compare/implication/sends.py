@@ -49,6 +49,10 @@ def list_network_differences(
 ) -> Iterator[tuple[str, Formula]]:
     """Yield words for each way in which the steps may differ, and its condition. Only some `classes` may count."""
     before, now = _list_sends(old, None), _list_sends(new, classes)
+    now = [_without_new_fields(send, before) for send in now]
+    for send in now:
+        if all(send.cls is not other.cls for other in before):
+            yield f"also sends {send.cls.__name__}", send.guard
     for verb, sends, others in (("no longer sends the same", before, now), ("sends another", now, before)):
         for position, send in enumerate(sends):
             yield f"{verb} {send.cls.__name__}", conj(send.guard, neg(_has_match(sends, position, others, network)))
@@ -66,6 +70,11 @@ def _list_sends(outcome: Outcome, classes: Collection[type] | None) -> list[_Sen
             items = dict(zip(send.type.names, send.message.items, strict=True))
             sends.append(_Send(send.guard, send.to, send.type.cls, items, outcome.unsent.get(number, False)))
     return sends
+
+
+def _without_new_fields(send: _Send, before: Sequence[_Send]) -> _Send:
+    known = {name for other in before if other.cls is send.cls for name in other.items}
+    return send._replace(items={name: item for name, item in send.items.items() if name in known})
 
 
 def _has_match(sends: Sequence[_Send], position: int, others: Sequence[_Send], network: Network) -> Formula:

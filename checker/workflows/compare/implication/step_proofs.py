@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from functools import partial
+from itertools import islice
 from typing import Any, NamedTuple
 
 from .....models.language import Crash
@@ -68,7 +69,7 @@ class StepProver:
 
     def prove(self, edit: StepEdit, aspect: Aspect) -> None:
         """Return if there is a proof. Raises: `Refuted`, `Undecided`."""
-        questions = list(self._list_questions(edit))
+        questions = list(islice(self._list_questions(edit), 1 if aspect is Aspect.SYNC else None))
         functions = [
             function for question in questions for code in (question.old, question.new) for function in code.all
         ]
@@ -118,11 +119,15 @@ class StepProver:
         new = [transplant.new.functions[name] for name in edit.new.functions]
         signature = self._match_parameters(edit, old, new)
         is_unseen = not (base.histories or base.step_invariants or base.temporal)
+        before = next((cut for cut in self._old_cuts if cut.step in edit.old.functions), None)
+        now = next((cut for cut in self._new_cuts if cut.step in edit.new.functions), None)
+        old_counter = before and signature.apply(transplant.copy(before.count), signature.old)
+        new_counter = now and signature.apply(transplant.new.functions[now.count], signature.new)
         whole = StepQuestion(
             edit.kind,
             edit.cluster,
-            StepCode(tuple(signature.apply(function, signature.old) for function in old)),
-            StepCode(tuple(signature.apply(function, signature.new) for function in new)),
+            StepCode(tuple(signature.apply(function, signature.old) for function in old), old_counter),
+            StepCode(tuple(signature.apply(function, signature.new) for function in new), new_counter),
             signature.drawn,
             signature.chosen,
             transplant.fields,
@@ -132,17 +137,10 @@ class StepProver:
             may_skip_idle=is_unseen and edit.kind is StepKind.ACTION,
         )
         yield whole
-        before = next((cut for cut in self._old_cuts if cut.step in edit.old.functions), None)
-        now = next((cut for cut in self._new_cuts if cut.step in edit.new.functions), None)
         if before and now:
-            old_code = [
-                signature.apply(transplant.copy(name), signature.old) for name in (before.function, before.count)
-            ]
-            new_code = [
-                signature.apply(transplant.new.functions[name], signature.new) for name in (now.function, now.count)
-            ]
-            interrupted = [StepCode((function,), counter) for function, counter in (old_code, new_code)]
-            yield whole._replace(old=interrupted[0], new=interrupted[1], may_skip_idle=False)
+            old_code = StepCode((signature.apply(transplant.copy(before.function), signature.old),), old_counter)
+            new_code = StepCode((signature.apply(transplant.new.functions[now.function], signature.new),), new_counter)
+            yield whole._replace(old=old_code, new=new_code, is_interrupted=True, may_skip_idle=False)
         elif before or (now and whole.is_watched):
             raise Undecided("only one version has sync points")
 

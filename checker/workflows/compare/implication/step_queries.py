@@ -15,8 +15,9 @@ from .....models.language.fields import StorageClass
 from .... import ir
 from ....engines.symbolic.context import EncodingContext
 from ....engines.symbolic.formulas import values as v
+from ....engines.symbolic.formulas.algebra import int_less
 from ....engines.symbolic.formulas.lifting import lift
-from ....engines.symbolic.formulas.logic import Formula, any_of, conj, disj, neg
+from ....engines.symbolic.formulas.logic import Formula, all_of, any_of, conj, disj, implies, neg
 from ....engines.symbolic.formulas.values import Value
 from ....engines.symbolic.system.states import default
 from ....engines.symbolic.system.symbolic_state import SymbolicState
@@ -33,7 +34,7 @@ Cause = tuple[Place | str, Formula]
 
 
 class StepCode(NamedTuple):
-    """The functions of one version. If a crash interrupts it, `counter` returns its number of sync points."""
+    """The functions of one version. If they have sync points, `counter` returns their number."""
 
     functions: tuple[ir.Function, ...]
     counter: ir.Function | None = None
@@ -65,6 +66,7 @@ class StepQuestion(NamedTuple):
     network: Network
     classes: Collection[type] | None
     is_watched: bool = False
+    is_interrupted: bool = False
     may_skip_idle: bool = False
 
 
@@ -82,23 +84,23 @@ class _Comparison:
         self._inputs = Inputs(context, [*step.old.functions, *step.new.functions], Flags())
         self._before = self._draw_state()
         drawn = [self._draw_argument(parameter) for parameter in step.drawn]
-        choices = self._list_choices()
-        # The base reads none of the chosen arguments.
-        self._old = list(self._take(step.old, [*drawn, *(None for _ in step.chosen)]))
-        self._new = [outcome for chosen in choices for outcome in self._take(step.new, [*drawn, *chosen])]
+        self._old_arguments = [*drawn, *(None for _ in step.chosen)]  # it reads none of the chosen ones
+        self._new_arguments = [[*drawn, *chosen] for chosen in self._list_choices()]
+        self._old = list(self._take(step.old, self._old_arguments))
+        self._new = [outcome for arguments in self._new_arguments for outcome in self._take(step.new, arguments)]
 
     def ask(self, aspect: Aspect) -> Query:
         differences = [[list(self._list_differences(old, new)) for new in self._new] for old in self._old]
         causes: list[Cause] = []
         for old, row in zip(self._old, differences, strict=True):
-            causes += self._list_losses(old, row, aspect)
-        if self._step.is_watched and aspect is not Aspect.GUARD:
+            causes += [self._describe_lost_sync(row)] if aspect is Aspect.SYNC else self._list_losses(old, row, aspect)
+        if self._step.is_watched and aspect in (Aspect.EFFECT, Aspect.ALL):
             for number, new in enumerate(self._new):
                 causes.append(self._describe_gain(new, [row[number] for row in differences]))
 
         def explain(decode: Decode) -> Iterator[str]:
             cause = next(cause for cause, condition in causes if decode(ir.Bool(), condition))
-            where = "in some state" if self._step.old.counter is None else "when a crash interrupts it"
+            where = "when a crash interrupts it" if self._step.is_interrupted else "in some state"
             yield f"{where}, it {_describe_guard(cause) if isinstance(cause, Place) else cause}"
             yield "the solver's state, which need not be reachable:"
 
@@ -132,16 +134,27 @@ class _Comparison:
     def _take(self, code: StepCode, arguments: Sequence[Value]) -> Iterator[Outcome]:
         """Yield the outcome of a version, or one for each sync point at which it is interrupted."""
         points: list[list[Value]] = [[]]
-        if code.counter:
-            count = Outcome(self._before, self._ref).call(code.counter, arguments)
-            if not isinstance(count, v.Cases):
-                raise Undecided("it has unboundedly many sync points")
+        if self._step.is_interrupted:
+            count = self._count_points(code, arguments)
             points = [[v.constant(point)] for point in range(1, max(count.of, default=0) + 1)]
         for point in points:
             outcome = Outcome(self._before, self._ref, is_initial=self._step.kind is StepKind.INITIAL)
             check_messages(outcome.take(code.functions, [*arguments, *point]))
             self._inputs.facts += outcome.effects.defined
             yield outcome
+
+    def _count_points(self, code: StepCode, arguments: Sequence[Value]) -> v.Cases:
+        count = Outcome(self._before, self._ref).call(code.counter, arguments) if code.counter else v.constant(0)
+        if not isinstance(count, v.Cases):
+            raise Undecided("it has unboundedly many sync points")
+        return count
+
+    def _describe_lost_sync(self, row: Sequence[Sequence[tuple[str, Formula]]]) -> Cause:
+        (old,), matches = self._old, list(map(_is_match, self._new, row))
+        before = self._count_points(self._step.old, self._old_arguments)
+        has_fewer = [int_less(self._count_points(self._step.new, own), before) for own in self._new_arguments]
+        only_fewer = all_of(map(implies, matches, has_fewer))
+        return "does the same with fewer sync points", conj(old.is_taken, any_of(matches), only_fewer)
 
     def _list_differences(self, old: Outcome, new: Outcome) -> Iterator[tuple[str, Formula]]:
         for difference in list_differences(old.state, new.state, self._step.fields, Flags()):
@@ -174,7 +187,7 @@ class _Comparison:
     def _describe_gain(self, new: Outcome, column: Sequence[Sequence[tuple[str, Formula]]]) -> Cause:
         """Return the case that only the candidate does something. Nothing shows that the monitors suffice there."""
         is_known = any_of(disj(old.fails, _is_match(old, own)) for old, own in zip(self._old, column, strict=True))
-        acts = True if self._step.new.counter else neg(self._is_idle(new))
+        acts = True if self._step.is_interrupted else neg(self._is_idle(new))
         return "does what it did not, and has an assertion or a ghost write", conj(new.is_taken, acts, neg(is_known))
 
 

@@ -5,12 +5,16 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Any
 
+from .....models.language import Fifo
 from .....models.language.enums import enum_members
 from .... import ir
 from ....definitions.compiled import CodeEncoder, owners_of
 from ....definitions.parts import Renames, rename
+from ....ir.type_bounds import walk_types
 from .queries import FieldKey
 from .transplant import Constants, Transplant, Undecided, list_owned_fields
+
+_COMPARISONS = ir.Equal, ir.Order, ir.Contains, ir.Count, ir.Sorted, ir.ExtremeOf, ir.Heard
 
 
 class StepTransplant(Transplant):
@@ -75,5 +79,32 @@ class StepTransplant(Transplant):
         assert isinstance(message.type, ir.RecordT)
         (record,) = ir.variants(self.convert(message.type))
         names = tuple(self._record_item(message.type, name) for name in message.type.names)
+        if len(names) < len(record.names) and _is_compared_whole(self.old, message.type.cls):
+            raise Undecided(f"{record} has a new field, which tells apart messages that were equal")
         type_ = record.replaced(names=names, items=tuple(map(record.item, names)))
         return message.replaced(type=type_, items=self._operand(message.items))
+
+
+def _is_compared_whole(program: ir.Program, message: type) -> bool:
+    """Return whether it can matter if two messages of a class are equal: to code, or to the room in the network."""
+
+    def has_message(*types: ir.Type) -> bool:
+        return any(isinstance(part, ir.RecordT) and part.cls is message for part in walk_types(types))
+
+    network = program.network
+    merges = not isinstance(network, Fifo) and getattr(network, "copies", 1) is not None
+    if merges and getattr(network, "capacity", None) is not None:
+        return True
+    nodes = list(ir.walk(*program.functions.values()))
+    # `any` and `all` over the messages that were sent do not count them.
+    uncounted = {id(each.iterable) for node in nodes if isinstance(node, ir.Quantified) for each in node.generators}
+    for node in nodes:
+        if isinstance(node, _COMPARISONS):
+            compared = [child.type for child in ir.children(node) if isinstance(child, ir.Expr)]
+        elif isinstance(node, ir.Expr) and not (isinstance(node, ir.Sent | ir.UnderWay) and id(node) in uncounted):
+            compared = [ir.parts(part)[0] for part in walk_types([node.type]) if isinstance(part, ir.SetT | ir.MapT)]
+        else:
+            continue
+        if has_message(*compared):
+            return True
+    return False

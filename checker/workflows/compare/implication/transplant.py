@@ -163,6 +163,8 @@ class Transplant:
             members = [member for member in enum_members(self._class(type(value))) if member.name == name]
             if not members:
                 raise Undecided(f"the value {value.name} is gone")
+            if isinstance(value, int) and members[0].value != value.value:  # code may use it as a number
+                raise Undecided(f"{value.name} has another number")
             return members[0]
         if isinstance(value, Symbol):
             return self._class(type(value)).nth(value.index)

@@ -53,34 +53,42 @@ def _decide(pair: Pair, edit: StepEdit, aspect: Aspect) -> Decision:
     if edit.old.keeps_message != edit.new.keeps_message:
         verb = "no longer" if edit.old.keeps_message else "now"
         return Decision(Answer.UNKNOWN, (f"it {verb} leaves its message in the network",))
+    if edit.old.is_fault and not edit.new.is_fault:
+        return Decision(Answer.REFUTED, ("it is no longer marked as a failure",))
     if not edit.is_compiled:
         return Decision(Answer.UNKNOWN, ("it is not compiled",))
     return pair.implications.decide_step(edit, aspect)
 
 
 def _describe(pair: Pair, edit: StepEdit, decision: Decision, examples: Examples) -> Weakening:
-    """Return the entry for a step. A fault that can strike less often is a weakening."""
-    content = edit.old.digest, edit.new and edit.new.digest
+    """Return the entry for a step. Faults and initial states are premises, so a change of theirs is a weakening."""
+    content, is_fault = (edit.old.digest, edit.new and edit.new.digest), edit.old.is_fault
+    suffix = ", which is a fault" if is_fault else ""
     if edit.new is None:
-        text = f"removed {edit.title}" + (", which is a fault" if edit.is_fault else "")
-        return Weakening(text, content, is_certain=edit.is_fault, is_step=not edit.is_fault)
-    findings, is_lost = [], False
+        return Weakening(f"removed {edit.title}{suffix}", content, is_certain=is_fault, is_step=not is_fault)
     # An honest change must not hide a guard in the same step, so each aspect gets its own example.
-    for aspect in (Aspect.GUARD, Aspect.EFFECT):
-        own = _decide(pair, edit, aspect) if decision.answer is Answer.REFUTED else decision
-        example = None if own.answer is Answer.PROVED else examples.find(edit, aspect)
-        if found := example or (own.lines if own.answer is Answer.REFUTED else None):
-            findings.append(found)
-            is_lost = is_lost or aspect is Aspect.GUARD
-    if not findings:
-        findings.append(_explain_doubt(decision))
-    if _has_lost_sync_points(pair, edit):
-        findings.insert(0, ("a crash can no longer interrupt it",))
-    is_weaker = (is_lost and edit.is_fault) or _has_lost_sync_points(pair, edit)
-    summary = "; ".join(dict.fromkeys(lines[0] for lines in findings))
-    details = tuple(line for lines in dict.fromkeys(findings) for line in lines[1:])
-    text = f"changed {edit.title}" + (", so that a fault is gone" if is_weaker else "")
-    return Weakening(text, content, details, is_certain=is_weaker, is_step=not is_weaker, summary=summary)
+    findings = {aspect: _find(pair, edit, aspect, decision, examples) for aspect in (Aspect.GUARD, Aspect.EFFECT)}
+    findings[Aspect.SYNC] = _find_lost_sync(pair, edit, decision)
+    if findings[Aspect.SYNC] or (findings[Aspect.GUARD] and edit.kind is StepKind.RESTART):
+        is_fault, suffix = True, ", so that a fault is gone"
+    found = list(dict.fromkeys(filter(None, findings.values())))
+    is_premise = is_fault or edit.kind is StepKind.INITIAL
+    return Weakening(
+        f"changed {edit.title}{suffix}",
+        content,
+        tuple(line for lines in found or [_explain_doubt(decision)] for line in lines[1:]),
+        is_certain=is_premise and bool(found),
+        is_step=not is_premise,
+        summary="; ".join(dict.fromkeys(lines[0] for lines in found or [_explain_doubt(decision)])),
+    )
+
+
+def _find(pair: Pair, edit: StepEdit, aspect: Aspect, whole: Decision, examples: Examples) -> tuple[str, ...]:
+    """Return the lines that show a difference in one aspect, preferably in a reachable state."""
+    decision = _decide(pair, edit, aspect) if whole.answer is Answer.REFUTED else whole
+    if decision.answer is Answer.PROVED:
+        return ()
+    return examples.find(edit, aspect) or (decision.lines if decision.answer is Answer.REFUTED else ())
 
 
 def _explain_doubt(decision: Decision) -> tuple[str, ...]:
@@ -89,10 +97,16 @@ def _explain_doubt(decision: Decision) -> tuple[str, ...]:
     return decision.lines
 
 
-def _has_lost_sync_points(pair: Pair, edit: StepEdit) -> bool:
+def _find_lost_sync(pair: Pair, edit: StepEdit, whole: Decision) -> tuple[str, ...]:
+    """Return the lines that show a place at which only the base can be interrupted."""
     assert edit.new is not None
     can_crash = any(isinstance(fault, Crash) for fault in pair.base.instance.faults)
-    return can_crash and _syncs(pair.base, edit.old.functions) and not _syncs(pair.candidate, edit.new.functions)
+    if not (can_crash and _syncs(pair.base, edit.old.functions)):
+        return ()
+    if not _syncs(pair.candidate, edit.new.functions):
+        return ("a crash can no longer interrupt it",)
+    decision = _decide(pair, edit, Aspect.SYNC) if whole.answer is Answer.REFUTED else whole
+    return decision.lines if decision.answer is Answer.REFUTED else ()
 
 
 def _syncs(side: Side, functions: Sequence[str]) -> bool:

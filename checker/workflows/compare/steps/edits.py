@@ -10,7 +10,7 @@ from enum import Enum, auto
 from typing import NamedTuple
 
 from .....models.language.decorators import CostRole, has_cost_role
-from .....models.semantics.timers.timing import HIDDEN
+from .....models.semantics.timers.timing import HIDDEN, PREFIX
 from ....definitions.compiled import owners_of, source_name
 from ....definitions.declarations import list_choices
 from ....definitions.interpreted import with_attributes
@@ -31,11 +31,15 @@ class StepKind(Enum):
 
 
 class Aspect(Enum):
-    """The part of a step that a question is about: where it runs, what it does there, or both and its monitors."""
+    """The part of a step that a question is about: where it runs, what it does there, or both and its monitors.
+
+    `SYNC` asks whether it still has as many sync points where it does the same.
+    """
 
     GUARD = auto()
     EFFECT = auto()
     ALL = auto()
+    SYNC = auto()
 
 
 class StepVersion(NamedTuple):
@@ -77,17 +81,14 @@ class StepEdit(NamedTuple):
     def title(self) -> str:
         """The step in the user's words."""
         if self.kind is StepKind.HISTORY:
-            return "what @history records"
+            functions = (*self.old.functions, *(self.new.functions if self.new else ()))
+            is_timing = any(source_name(name).startswith(PREFIX) for name in functions)
+            return "the timers or what @history records" if is_timing else "what @history records"
         names = [version.name for version in (self.old, self.new) if version and version.name]
         if names[-1].startswith(HIDDEN):
             return f"the timers of {self.cluster}" if self.cluster else "the timers"
         title = "the step " + f"{self.cluster}.{names[0]}".removeprefix(".")
         return title if names[0] == names[-1] else f"{title} (taken as renamed to {names[-1]})"
-
-    @property
-    def is_fault(self) -> bool:
-        """Whether a fault cannot strike where the step does not run."""
-        return self.old.is_fault or self.kind is StepKind.RESTART
 
     @property
     def is_compiled(self) -> bool:
@@ -107,7 +108,9 @@ class Steps:
         old, new = self._old.steps, self._new.steps
         for key, before in old.items():
             now = new.get(key, ABSENT if key.kind is StepKind.RESTART else None)
-            if key.kind is not StepKind.INITIAL and (now is None or now.digest != before.digest):
+            if key.kind is not StepKind.INITIAL and (
+                now is None or now.digest != before.digest or before.is_fault > now.is_fault
+            ):
                 yield StepEdit(key.kind, key.cluster, before, now)
         for key, now in new.items():
             if key.kind is StepKind.RESTART and key not in old and key.cluster in self._old.clusters:
