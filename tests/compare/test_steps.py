@@ -396,6 +396,7 @@ def test_a_new_field_may_tell_two_copies_apart(tmp_path):
         ("Fifo(capacity=2)", "Bag(capacity=2)", "", 1),
         ("Fifo(capacity=2)", "Bag(copies=1)", "", 1),
         ("Fifo(capacity=2)", "Bag()", "", 0),
+        ("Bag()", "MessageSet()", "", 0),
         ("Bag()", "MessageSet()", " and len(self.under_way(Pong)) < 9", 1),
     ],
 )

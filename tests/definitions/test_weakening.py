@@ -82,7 +82,11 @@ CRASH = "crash of nodes[0], which restarts"
         ("times * self.stride", "self.stride * times", None),
         ("times * self.stride", "2 * times * self.stride", "changed the step nodes.add"),
         ("Crash(times=2),", "Crash(times=1), Partition(), Crash(times=1)", None),
-        ("Bag(loses=True, capacity=3)", "MessageSet()", None),
+        (
+            "Bag(loses=True, capacity=3)",
+            "MessageSet()",
+            "changed the network from Bag to MessageSet, in which a repeated message can end a stall",
+        ),
         ("    @invariant", ASSUMPTION.replace("@assume", "@invariant"), None),
     ],
 )

@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from ....models.language import Bag, Byzantine, Fifo, MessageSet
 from ....models.language.limits import declared_bounds
+from ....models.language.recovery import recovery_goals
 from ....models.semantics import domains as d
 from ....models.semantics.instance import Instance
 from ....models.semantics.shape import Shape
@@ -91,6 +92,9 @@ def _explain_narrowing(pair: Pair, network: object) -> str:
     if any(getattr(network, keyword, None) is not None for keyword in ("capacity", "copies")):
         return "whose limits count other things"
     program = pair.base.definitions.program
+    has_liveness = recovery_goals(type(pair.base.instance.protocol)) or (program and program.temporal)
+    if isinstance(network, MessageSet) and has_liveness:
+        return "in which a repeated message can end a stall"
     nodes = ir.walk(*program.functions.values()) if program else ()
     return "in which other messages are under way" if any(isinstance(node, ir.UnderWay) for node in nodes) else ""
 
