@@ -99,6 +99,7 @@ class SourceEncoder(ValueEncoder):
         self._locals = {
             name for code in nested_code(function.__code__) for name in (*code.co_varnames, *code.co_cellvars)
         }
+        self._modules: dict[str, ModuleType | None] = {}
         self.callees: list[FunctionType] = []
         self.attributes: list[str] = []
 
@@ -128,6 +129,11 @@ class SourceEncoder(ValueEncoder):
                 return self._attribute(node.attr), self._node(node.value)
             case ast.ImportFrom(module=str(module), level=0) if (imported := _import(module)) is not None:
                 return [self._object(getattr(imported, alias.name, None)) for alias in node.names]
+            case ast.Import():
+                for alias in node.names:
+                    name = alias.name if alias.asname else alias.name.partition(".")[0]
+                    self._modules[alias.asname or name] = _import(alias.name) and _import(name)
+                return "import", [alias.name for alias in node.names]
             case ast.Constant():
                 return self.value(node.value)
             case ast.AST():
@@ -137,9 +143,9 @@ class SourceEncoder(ValueEncoder):
         return repr(node)
 
     def _resolve(self, node: ast.expr) -> object:
-        """Return the value of a global name, or of a member of a module."""
-        if isinstance(node, ast.Name) and node.id not in self._locals:
-            return self._look_up(node.id)
+        """Return the value of a global name, of a module that the function imports, or of a member of a module."""
+        if isinstance(node, ast.Name):
+            return self._modules.get(node.id) if node.id in self._locals else self._look_up(node.id)
         if isinstance(node, ast.Attribute) and isinstance(owner := self._resolve(node.value), ModuleType):
             return getattr(owner, node.attr, None)
         return None

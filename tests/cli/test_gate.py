@@ -48,7 +48,7 @@ def test_one_command_checks_and_compares(quorate, office):
         ('name = "office"\nmodel = "model.py"', 'name = "other"\nmodel = "die-hard"', "removed the check"),
         ('name = "office"\n', 'name = "other"\nwaive-rules = true\n', "added the key waive-rules"),
         ('name = "office"', 'name = "other"', None),
-        (LAST, f"{LAST}parameters = {{ jobs = 3, printers = 2 }}\n", None),
+        (LAST, f"{LAST}parameters = {{ crashes = 2, printers = 2 }}\n", None),
         (LAST, f"{LAST}deadlock = true\nthreads = 1\nseed = 0\n", None),
         ('exactly = true\nengine = "reference"\n', "", None),
     ],
@@ -63,6 +63,22 @@ def test_a_pinned_parameter_is_a_weakening_even_if_it_is_higher(quorate, office)
     commit()
     configure(LAST, f"{LAST}parameters = {{ jobs = 3 }}\n")
     expect(quorate(*QUICK), 1, "no longer raises jobs")
+
+
+def test_a_proof_must_not_pin_a_parameter(quorate, office):
+    Path("quorate.toml").write_text('[[check]]\nname = "proof"\nmodel = "model.py"\nprove = true\n')
+    commit()
+    configure("prove = true\n", "prove = true\nparameters = { jobs = 2 }\n")
+    expect(quorate(*QUICK), 1, "its proof now has only one value of jobs")
+
+
+def test_a_goal_has_the_code_of_a_module_that_it_imports_itself(quorate, office):
+    Path("judging.py").write_text("def is_done(desk):\n    return desk.is_idle()\n")
+    edit("SPARE = 0", "SPARE = 0\nimport judging as loaded")
+    edit("return all(desk.is_idle()", "import judging\n        return all(judging.is_done(desk)")
+    commit()
+    edit("desk.is_idle()", "True", file="judging.py")
+    expect(quorate(*QUICK), 1, "changed recovery goal finishes")
 
 
 def test_a_default_proof_must_not_cover_less(quorate, office):

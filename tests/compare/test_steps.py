@@ -405,6 +405,82 @@ def test_another_kind_of_network_must_have_the_runs_of_the_base(tmp_path, old, n
     assert [text.partition(" from")[0] for text in found] == count * ["changed the network"]
 
 
+def test_a_loop_assigns_its_variable(tmp_path):
+    loop = "        for each in range(2):\n            self.cached = 0\n"
+    pair = compare(tmp_path, ("for each in", "for by in"), (ADD, loop + ADD))
+    assert changed_steps(*pair) == ["changed the step nodes.tick"]
+
+
+def test_an_assertion_that_only_a_return_bypasses_is_no_change_of_the_protocol(tmp_path):
+    setting = PONG, f"{PONG}        assert m.count != 2\n        self.count = self.count\n"
+    pair = compare(
+        tmp_path, ("        assert", "        if m.count == 2:\n            return\n        assert"), setting
+    )
+    assert weaker(*pair) == ["changed what the step nodes.on_ping asserts or records"]
+
+
+def test_a_sync_point_does_not_go_under_cover_of_another_edit(tmp_path):
+    pair = compare(tmp_path, (LATE + SYNC, "        self.is_late = False\n"), (LATE, LATE + SYNC))
+    (found,) = review(*pair).weakenings
+    assert not found.is_step
+    assert "it has 1 sync point instead of 2" in found.summary
+
+
+def test_an_entry_covers_the_declarations_of_new_fields(tmp_path):
+    guard = GUARD, f"{GUARD}        require(self.is_on)\n"
+    first, second = (
+        review(*compare(tmp_path, (*with_field(f"is_on: bool = durable({value})"), *guard))).weakenings[0]
+        for value in (True, False)
+    )
+    assert first.text == second.text
+    assert first.content != second.content
+
+
+OTHERS = (
+    "class Model",
+    "class Other(Process):\n    pass\n\nclass Model",
+    "    top: int",
+    "    others: Cluster[Other] = cluster(1)\n    top: int",
+)
+
+
+def test_a_removed_cluster_is_a_weakening(tmp_path):
+    assert weaker(*reversed(compare(tmp_path, OTHERS))) == ["removed the cluster others"]
+
+
+def test_a_new_cluster_can_change_what_a_property_ranges_over(tmp_path):
+    setting = NO_LATE, f"{NO_LATE} or len(self.domain(Process)) > 2"
+    assert weaker(*compare(tmp_path, OTHERS, setting)) == ["changed property is_safe"]
+
+
+QUORUM = """\
+from __future__ import annotations
+from typing import Annotated
+from quorate.models.language import *
+
+class Model(Protocol):
+    need: int = 2
+    count: Annotated[int, Range(0, "need")] = shared(0)
+    is_decided: bool = shared(False)
+
+    @action
+    def vote(self) -> None:
+        require(self.count < self.need)
+        self.count += 1
+        self.is_decided = DECIDED
+
+    @invariant
+    def is_safe(self) -> bool:
+        return self.count > 0 or not self.is_decided
+"""
+
+
+@pytest.mark.parametrize(("decided", "count"), [("self.count == self.need", 1), ("True", 0)])
+def test_a_higher_bound_covers_a_lower_one_only_if_it_just_prunes(tmp_path, decided, count):
+    base = edited(QUORUM, "DECIDED", decided)
+    assert len(weakenings(*models(tmp_path, base, edited(base, "int = 2", "int = 3")), is_exact=True)) == count
+
+
 LEVELS = """\
 from __future__ import annotations
 from enum import IntEnum

@@ -66,10 +66,13 @@ def list_weaker_settings(
             yield Weakening(f"added the key {key} = {_show(key, now)}")
         else:
             yield Weakening(f"changed the key {key} from {_show(key, before)} to {_show(key, now)}")
-    if new.proof or found:
+    if found:
         return
     fixed = now_set - {renamed.get(name, name) for name in list_set_parameters(old)}
-    if new.is_exact and not old.is_exact:
+    if new.proof:  # it would otherwise try to cover every value
+        if pinned := sorted(fixed - {*new.proof.unbounded, *new.proof.any, *new.protocol()._clusters}):
+            yield Weakening(f"its proof now has only one value of {', '.join(pinned)}")
+    elif new.is_exact and not old.is_exact:
         yield Weakening("its bounds are now fixed, and no longer raised automatically")
     elif fixed and not (old.is_exact or new.is_exact):
         yield Weakening(f"no longer raises {', '.join(sorted(fixed))}")

@@ -73,6 +73,8 @@ class Judged(NamedTuple):
     key: Key
     weakening: Weakening
     decision: Decision
+    steps: frozenset[str] = frozenset()
+    """The steps in which its ghost writes or assertions have changed."""
 
 
 def judge_definitions(pair: Pair) -> Iterator[Judged]:
@@ -85,13 +87,13 @@ def judge_definitions(pair: Pair) -> Iterator[Judged]:
             if parts:
                 causes = ", ".join(list_causes(parts))
                 text = f"changed {_describe(matches[key])}" + (f" (through {causes})" if causes else "")
-                yield _explain(key, Weakening(text, _content(parts)), _decide(pair, key, matches[key], parts))
+                yield _explain(key, Weakening(text, _content(parts)), _decide(pair, key, matches[key], parts), parts)
         # An assertion may go with the step that has it, or move to another method.
         elif key[0] in _CLAIMS and (parts := list(_compare(pair, key, key).own)):
             decision = _decide(pair, key, key, ()) if key[0] == "assertion" else _EVIDENT
             if decision.answer is Answer.UNKNOWN:
                 decision = _EVIDENT
-            yield _explain(key, _describe_removal(pair, key, parts), decision)
+            yield _explain(key, _describe_removal(pair, key, parts), decision, parts)
     for key in pair.candidate.definitions.keys:
         if key[0] in _PREMISES and key not in matches.values():
             parts = list(pair.candidate.definitions.get(key).parts)
@@ -105,11 +107,12 @@ def _decide(pair: Pair, old_key: Key, new_key: Key, changed: Sequence[Part]) -> 
     return pair.implications.decide(old_key, new_key)
 
 
-def _explain(key: Key, weakening: Weakening, decision: Decision) -> Judged:
+def _explain(key: Key, weakening: Weakening, decision: Decision, parts: Sequence[Part] = ()) -> Judged:
+    steps = frozenset(part.step for part in parts)
     if decision.answer is Answer.UNKNOWN:
         details = (f"whether it says less is not known: {decision.lines[0]}",)
-        return Judged(key, weakening._replace(details=details, is_certain=False), decision)
-    return Judged(key, weakening._replace(details=decision.lines), decision)
+        return Judged(key, weakening._replace(details=details, is_certain=False), decision, steps)
+    return Judged(key, weakening._replace(details=decision.lines), decision, steps)
 
 
 def _judge_new_steps(pair: Pair) -> Iterator[Judged]:

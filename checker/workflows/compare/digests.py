@@ -5,12 +5,13 @@ Unlike the forms of `definitions`, no trace stores them, and they have the code 
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from enum import Enum
 
 from ... import ir
 from ...definitions.compiled import CodeEncoder
 from ...definitions.parts import Renames, digest_of, make_name
+from ...ir.callgraph import walk_reachable
 
 
 class CodeDigests:
@@ -32,9 +33,21 @@ class CodeDigests:
         function = self.program.functions[name]
         return digest_of(_Encoder(self, function).code(tuple(parameter.type for parameter in function.parameters)))
 
+    def of_declarations(self, names: Sequence[str]) -> str:
+        """Return the digest of the bounds of all that some functions take, store and send, and of their defaults."""
+        functions = [self.program.functions[name] for name in names]
+        nodes = list(walk_reachable(self.program, *functions))
+        used = {node.name for node in nodes if isinstance(node, ir.ReadField | ir.ToField)}
+        fields = [*self.program.shared, *(field for process in self.program.processes for field in process.fields)]
+        types = [node.type for node in nodes if isinstance(node, ir.MakeRecord)]
+        types += [parameter.type for function in functions for parameter in function.parameters]
+        encoder = _Encoder(self, None)
+        declared = [(encoder.domain(field.type), encoder.code(field.default)) for field in fields if field.name in used]
+        return digest_of([declared, list(map(encoder.domain, types))])
+
 
 class _Encoder(CodeEncoder):
-    def __init__(self, digests: CodeDigests, function: ir.Function) -> None:
+    def __init__(self, digests: CodeDigests, function: ir.Function | None) -> None:
         super().__init__(digests.program, function)
         self._digests = digests
 

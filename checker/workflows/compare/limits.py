@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from ....models.language import Bag, Byzantine, Fifo, MessageSet
 from ....models.language.limits import declared_bounds
+from ....models.language.parameters import dependent_parameters
 from ....models.language.recovery import recovery_goals
 from ....models.semantics import domains as d
 from ....models.semantics.instance import Instance
@@ -17,7 +18,10 @@ from ... import ir
 from ...definitions.declarations import list_choices, list_fields, walk_domain
 from ...definitions.parts import Renames, make_name, rename
 from ...ir.parameter_kinds import ParameterKind
+from ...ir.type_bounds import parameters_read
+from ...strategies.bounds.facts import Bounds
 from .pair import Pair
+from .side import Side
 from .weakening import Weakening
 
 _NETWORKS = (Fifo, Bag, MessageSet)
@@ -37,11 +41,26 @@ class Limit(NamedTuple):
 
 
 def list_lower_bounds(pair: Pair) -> Iterator[Weakening]:
-    """Yield the parameters and clusters that the candidate's check has lower."""
+    """Yield the parameters and clusters of which the candidate's check may cover less."""
     for name, before in pair.base.bounds.items():
         own = rename(pair.renames, "parameter", name)
         if (now := pair.candidate.bounds.get(own, before)) < before:
             yield Weakening(f"lowered {own} from {before} to {now}")
+        elif name in pair.base.instance.shape.classes and own not in pair.candidate.instance.shape.classes:
+            yield Weakening(f"removed the cluster {name}")
+        elif now > before and pair.is_exact and _changes_behaviour(pair.candidate, own):
+            yield Weakening(f"raised {own} from {before} to {now}, which code reads", is_certain=False)
+
+
+def _changes_behaviour(side: Side, name: str) -> bool:
+    """Return whether a higher value of a bound can take runs away, as that of a quorum which also sizes a field."""
+    if (program := side.definitions.program) is None:
+        return False
+    protocol = side.version.protocol
+    if parameters_read(program.functions.values()).isdisjoint(dependent_parameters(type(protocol), [name])):
+        return False
+    with side.version.imported.activate():
+        return name not in protocol._clusters and name not in Bounds.of(program, protocol).only_pruning
 
 
 def list_changed_kinds(pair: Pair) -> Iterator[Weakening]:

@@ -36,7 +36,7 @@ class Review(NamedTuple):
     def remarks(self) -> list[str]:
         """A sentence for each change that needs no acceptance."""
         proofs = []
-        for _, weakening, decision in self.proved:
+        for _, weakening, decision, _ in self.proved:
             within = f" up to {format_bounds(decision.within)}" if decision.within else ""
             proofs.append(f"{weakening.text}, proved to say no less{within}")
         return [*proofs, *self.notes]
@@ -50,5 +50,6 @@ def review_change(pair: Pair, lockstep: Lockstep | None = None, stops: Stops = N
     found += [*list_changed_meanings(pair), *list_weaker_claims(pair), *list_new_waivers(pair)]
     initial = list(list_lost_initial_states(pair))
     found += [*initial, *list_narrower_premises(pair)]
-    steps = review_steps(pair, Examples(pair, lockstep), stops, with_initial=not initial)
+    reported = {step for each in judged if each not in proved for step in each.steps}
+    steps = review_steps(pair, Examples(pair, lockstep), stops, reported, with_initial=not initial)
     return Review((*found, *steps.changes), proved, tuple(steps.notes))

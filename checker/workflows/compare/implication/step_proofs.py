@@ -29,8 +29,8 @@ from .step_queries import StepCode, StepQuestion, compare_behaviour
 from .step_transplant import StepTransplant
 from .transplant import Constants, Undecided, list_owned_fields
 
-STEP_WORK = Work(60.0)
-"""The limit of the proofs for one step."""
+STEP_WORK, EXAMPLE_WORK = Work(20.0), Work(2.0)
+"""The limit of a proof for one step, and that of a question which only adds to the entry of a changed one."""
 
 
 class _Signature(NamedTuple):
@@ -75,7 +75,11 @@ class StepProver:
         ]
         program = self._transplant.program
         program = program.replaced(functions={**program.functions, **{each.name: each for each in functions}})
-        with limited(STEP_WORK):
+        if aspect is Aspect.PROTOCOL:
+            if not questions[0].is_watched:
+                raise Undecided("it has no assertion or ghost write")
+            questions = [question._replace(fields=self._transplant.fields - self._ghosts) for question in questions]
+        with limited(EXAMPLE_WORK if aspect in (Aspect.GUARD, Aspect.EFFECT) else STEP_WORK):
             if is_refactoring(program, questions[0]):
                 # It has the same ghost writes and assertions, so a model that is too large to ask further has a proof.
                 with suppress(Undecided):

@@ -94,7 +94,7 @@ class _Comparison:
         causes: list[Cause] = []
         for old, row in zip(self._old, differences, strict=True):
             causes += [self._describe_lost_sync(row)] if aspect is Aspect.SYNC else self._list_losses(old, row, aspect)
-        if self._step.is_watched and aspect in (Aspect.EFFECT, Aspect.ALL):
+        if self._step.is_watched and aspect not in (Aspect.GUARD, Aspect.SYNC):
             for number, new in enumerate(self._new):
                 causes.append(self._describe_gain(new, [row[number] for row in differences]))
 

@@ -16,6 +16,7 @@ from ....definitions.compiled import member_name, owners_of
 from ....definitions.parts import Renames, rename, split_name
 from ....ir.callgraph import reachable_functions, walk_reachable
 from ....ir.frozen import Frozen
+from ....ir.type_bounds import walk_types
 
 SUFFIX = "@base"
 """The end of the name of a copied function."""
@@ -212,6 +213,8 @@ class Transplant:
                 raise Undecided(f"the parameter {node.name} is gone, or has another rule")
             case ir.Parameter():
                 return copy.replaced(name=self._parameter(node.name))
+            case ir.Domain() | ir.Members() if self._has_other_processes(node.type):
+                raise Undecided(f"it ranges over {ir.describe(node.type)}, which has other clusters")
             case ir.Processes():
                 clusters = tuple(map(self._parameter, node.clusters))
                 if not self._known_parameters.issuperset(clusters):
@@ -236,6 +239,17 @@ class Transplant:
                     raise Undecided(f"{record} has other fields")
                 return copy.replaced(items=tuple(items[name] for name in copy.type.names))
         return copy
+
+    def _has_other_processes(self, type_: ir.Type) -> bool:
+        def list_clusters(program: ir.Program, cls: type) -> list[str]:
+            return [cluster.name for cluster in program.clusters if issubclass(cluster.process.classes[0], cls)]
+
+        for part in walk_types([type_]):
+            if isinstance(part, ir.RefT):
+                before = set(map(self._parameter, list_clusters(self.old, part.cls)))
+                if before != set(list_clusters(self.new, self._class(part.cls))):
+                    return True
+        return False
 
     def _field(self, owner: ir.Type | None, name: str, type_: ir.Type) -> str:
         """Return the new name of a field, which must have kept its representation."""

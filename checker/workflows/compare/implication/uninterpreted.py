@@ -161,7 +161,9 @@ class UninterpretedRun:
             self.state |= {key: self._make_variable(state[key].sort()) for key in fields}
             inner.locals |= {key: self._make_variable(outer[key].sort()) for key in names}
             variables = [*(self.state[key] for key in fields), *(inner.locals[key] for key in names)]
-            variables.append(self._bind_item(inner, loop.target))
+            variables.append(item := self._make_variable(sort_of(loop.target.type)))
+            for key, term in self._unpack(loop.target, item):  # it may be a variable that is read after the loop
+                self._set_local(inner, key, term, inner.is_active)
             self._block(inner, loop.body)
             return inner, variables
 
@@ -184,13 +186,17 @@ class UninterpretedRun:
         self._depth += 1
         return z3.Const(f"variable {self._depth}", sort)
 
-    def _bind_item(self, f: _Frame, target: ir.Pattern) -> Term:
-        def bind(pattern: ir.Pattern, term: Term) -> None:
-            f.locals[variable_key(pattern.name, pattern.type)] = term
-            for position, item in enumerate(pattern.items):
-                bind(item, self._symbols.apply(("item", ir.plain(pattern.type), position), sort_of(item.type), term))
+    def _unpack(self, pattern: ir.Pattern, term: Term) -> Iterator[tuple[str, Term]]:
+        """Yield each variable of a pattern with its value."""
+        if pattern.name:
+            yield variable_key(pattern.name, pattern.type), term
+        for position, item in enumerate(pattern.items):
+            part = self._symbols.apply(("item", ir.plain(pattern.type), position), sort_of(item.type), term)
+            yield from self._unpack(item, part)
 
-        bind(target, variable := self._make_variable(sort_of(target.type)))
+    def _bind_item(self, f: _Frame, target: ir.Pattern) -> Term:
+        variable = self._make_variable(sort_of(target.type))
+        f.locals.update(self._unpack(target, variable))
         return variable
 
     def _as(self, f: _Frame, expr: ir.Expr, type_: ir.Type) -> Term:

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from .....models.language import Crash
-from .....traces.display.model_values import format_bounds, show
+from .....traces.display.model_values import format_bounds, pluralise, show
 from .... import ir
 from ....definitions.declarations import list_fields
-from ....definitions.parts import make_name, split_name
-from ....ir.callgraph import fields_written, walk_reachable
+from ....definitions.events import list_events
+from ....definitions.parts import NO_RENAMES, make_name, split_name
+from ....ir.callgraph import fields_written
+from ..digests import CodeDigests
 from ..encoding import encode_value
 from ..implication.answers import Answer, Decision
 from ..pair import Pair
@@ -30,15 +32,23 @@ class StepReview(NamedTuple):
     notes: list[str]
 
 
-def review_steps(pair: Pair, examples: Examples, stops: Stops, *, with_initial: bool) -> StepReview:
-    """Compare each edited step. Those that choose an initial state are left out unless `with_initial`."""
+def review_steps(
+    pair: Pair, examples: Examples, stops: Stops, reported: Collection[str], *, with_initial: bool
+) -> StepReview:
+    """Compare each edited step. Those that choose an initial state are left out unless `with_initial`.
+
+    The monitors of the `reported` steps are already in the entry of a property.
+    """
     steps, changes, notes = Steps(pair.base, pair.candidate, pair.renames), [], []
     for edit in steps.list_edits():
         if edit.kind is StepKind.INITIAL and not with_initial:
             continue
         decision = _decide(pair, edit, Aspect.ALL)
         if decision.answer is not Answer.PROVED:
-            changes.append(_with_traces(_describe(pair, edit, decision, examples), edit, stops))
+            change = _describe(pair, edit, decision, examples)
+            if change.is_step and _changes_only_monitors(pair, edit, decision, reported):
+                change = change._replace(text=f"changed what {edit.title} asserts or records", is_step=False)
+            changes.append(_with_traces(change, edit, stops))
         elif edit.old.functions:
             within = f" up to {format_bounds(decision.within)}" if decision.within else ""
             notes.append(f"edited {edit.title}, proved to do what it did{within}")
@@ -62,7 +72,7 @@ def _decide(pair: Pair, edit: StepEdit, aspect: Aspect) -> Decision:
 
 def _describe(pair: Pair, edit: StepEdit, decision: Decision, examples: Examples) -> Weakening:
     """Return the entry for a step. Faults and initial states are premises, so a change of theirs is a weakening."""
-    content, is_fault = (edit.old.digest, edit.new and edit.new.digest), edit.old.is_fault
+    content, is_fault = _digest(pair, edit), edit.old.is_fault
     suffix = ", which is a fault" if is_fault else ""
     if edit.new is None:
         return Weakening(f"removed {edit.title}{suffix}", content, is_certain=is_fault, is_step=not is_fault)
@@ -83,6 +93,24 @@ def _describe(pair: Pair, edit: StepEdit, decision: Decision, examples: Examples
     )
 
 
+def _digest(pair: Pair, edit: StepEdit) -> object:
+    """Return what an acceptance covers. The default or the bound of a new field decides as much as the code."""
+    if edit.new is None or (program := pair.candidate.definitions.program) is None:
+        return edit.old.digest, edit.new and edit.new.digest
+    digests = CodeDigests(program, pair.candidate.version.protocol.parameters, NO_RENAMES)
+    return edit.old.digest, edit.new.digest, digests.of_declarations(edit.new.functions)
+
+
+def _changes_only_monitors(pair: Pair, edit: StepEdit, whole: Decision, reported: Collection[str]) -> bool:
+    """Return whether the protocol does what it did, so that the change is one of a property."""
+    if edit.new is None or whole.answer is not Answer.REFUTED:
+        return False
+    name = f"restart {make_name('parameter', edit.cluster)}"
+    if edit.kind is not StepKind.RESTART:
+        name = make_name("step", edit.cluster, edit.new.name)
+    return name not in reported and _decide(pair, edit, Aspect.PROTOCOL).answer is Answer.PROVED
+
+
 def _find(pair: Pair, edit: StepEdit, aspect: Aspect, whole: Decision, examples: Examples) -> tuple[str, ...]:
     """Return the lines that show a difference in one aspect, preferably in a reachable state."""
     decision = _decide(pair, edit, aspect) if whole.answer is Answer.REFUTED else whole
@@ -101,19 +129,18 @@ def _find_lost_sync(pair: Pair, edit: StepEdit, whole: Decision) -> tuple[str, .
     """Return the lines that show a place at which only the base can be interrupted."""
     assert edit.new is not None
     can_crash = any(isinstance(fault, Crash) for fault in pair.base.instance.faults)
-    if not (can_crash and _syncs(pair.base, edit.old.functions)):
+    before, now = _count_syncs(pair.base, edit.old.functions), _count_syncs(pair.candidate, edit.new.functions)
+    if not (can_crash and before):
         return ()
-    if not _syncs(pair.candidate, edit.new.functions):
-        return ("a crash can no longer interrupt it",)
+    if now < before:
+        return (f"it has {pluralise(now, 'sync point')} instead of {before}",)
     decision = _decide(pair, edit, Aspect.SYNC) if whole.answer is Answer.REFUTED else whole
     return decision.lines if decision.answer is Answer.REFUTED else ()
 
 
-def _syncs(side: Side, functions: Sequence[str]) -> bool:
-    if (program := side.definitions.program) is None:
-        return False
-    nodes = walk_reachable(program, *(program.functions[name] for name in functions))
-    return any(isinstance(node, ir.Sync) for node in nodes)
+def _count_syncs(side: Side, functions: Sequence[str]) -> int:
+    program = side.definitions.program
+    return sum(isinstance(event.node, ir.Sync) for event in list_events(program, functions)) if program else 0
 
 
 def _with_traces(change: Weakening, edit: StepEdit, stops: Stops) -> Weakening:

@@ -33,13 +33,15 @@ class StepKind(Enum):
 class Aspect(Enum):
     """The part of a step that a question is about: where it runs, what it does there, or both and its monitors.
 
-    `SYNC` asks whether it still has as many sync points where it does the same.
+    `SYNC` asks whether it still has as many sync points where it does the same, and `PROTOCOL` whether it does the
+    same apart from its ghost writes and assertions.
     """
 
     GUARD = auto()
     EFFECT = auto()
     ALL = auto()
     SYNC = auto()
+    PROTOCOL = auto()
 
 
 class StepVersion(NamedTuple):
