@@ -33,6 +33,7 @@ class Case(NamedTuple):
     counter: str
 
 
+FIXED = "exactly = true", "any-messages = true"
 LEADS = "require(self.role is Role.LEADER)"
 CASES = {
     "raft": Case("raft/raft.py", "Raft", "", LEADS, "self.term"),
@@ -106,7 +107,7 @@ def commit_files(folder: Path, files: dict[str, str]) -> None:
 def commit_base(case: Case, folder: Path) -> str:
     """Make a repository with a strict check of a protocol, and return the protocol's source."""
     source = copy_source(case)
-    settings = [f"parameters = {{ {case.parameters} }}"] if case.parameters else []
+    settings = [f"parameters = {{ {case.parameters} }}", *FIXED] if case.parameters else []
     commit_files(folder, build_project(source, case.model, *settings))
     return source
 
@@ -115,7 +116,7 @@ def measure(case: Case, runs: int) -> tuple[float, float]:
     """Return the median CPU seconds of the check, and of the check with the comparison."""
     with tempfile.TemporaryDirectory() as temporary:
         folder = Path(temporary, "project")
-        source, edits = commit_base(case, folder), count(1)
+        source, edits = commit_base(case, folder), count(2)  # no counter is below -1
 
         def run_edited(*options: str) -> float:
             guard = f"{case.guard.removesuffix(')')} and {case.counter} > -{next(edits)})"
@@ -134,10 +135,10 @@ def main() -> None:
     parser.add_argument("--runs", type=int, default=3)
     parser.add_argument("--only", choices=CASES, action="append")
     arguments = parser.parse_args()
-    print("| check | CPU s | with `--compare` | ratio |\n|---|--:|--:|--:|")
+    print("| check | CPU s | with `--compare` | added |\n|---|--:|--:|--:|")
     for name in arguments.only or CASES:
         check, gate = measure(CASES[name], arguments.runs)
-        print(f"| {name} | {check:.1f} | {gate:.1f} | {gate / check:.1f} |", flush=True)
+        print(f"| {name} | {check:.1f} | {gate:.1f} | {gate - check:.1f} |", flush=True)
 
 
 if __name__ == "__main__":
