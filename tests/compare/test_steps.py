@@ -573,6 +573,11 @@ def test_a_bag_may_gain_a_type_of_message_but_that_hides_no_guard(tmp_path):
     assert weakenings(*models(tmp_path, BAG, edited(wider, "< 2", "< 1"))) == ["changed the step replicate"]
 
 
+def test_an_entry_names_the_item_that_differs(tmp_path):
+    (found,) = review(*models(tmp_path, BAG, edited(BAG, "del self.messages[m]", "pass"))).weakenings
+    assert found.summary == "after replicate, it leaves messages[Copy(number=0)] = 1 instead of None"
+
+
 def test_a_counterexample_shows_only_the_keys_that_a_dict_has(tmp_path):
     weak = edited(BAG, "Copy(2) not in self.messages", "Copy(2) not in self.messages or len(self.messages) == 1")
     (found,) = review(*models(tmp_path, BAG, weak)).weakenings

@@ -245,7 +245,9 @@ def find_erasure(context: EncodingContext, step: StepPair, ghost: FieldKey) -> I
         yield inputs.finish(differs, explain_step(step, ref, {}, differences))
 
 
-class _Difference(NamedTuple):
+class Difference(NamedTuple):
+    """The values of a field in two states, and the condition that they differ."""
+
     label: str
     type: ir.Type
     old: Value
@@ -254,7 +256,7 @@ class _Difference(NamedTuple):
 
 
 def explain_step(
-    step: StepPair, ref: Ref[Any] | None, causes: dict[str, Formula], differences: Sequence[_Difference]
+    step: StepPair, ref: Ref[Any] | None, causes: dict[str, Formula], differences: Sequence[Difference]
 ) -> Callable[[Decode], Iterator[str]]:
     """Return the first line of a counterexample: the causes that hold in it, or else the ghosts that differ."""
 
@@ -331,7 +333,7 @@ def list_differences(
     ghosts: Collection[FieldKey],
     flags: Flags,
     agree: Callable[[ir.Type, Value, Value], Formula] = _is_equal,
-) -> Iterator[_Difference]:
+) -> Iterator[Difference]:
     """Yield the condition under which each of these ghosts differs between two states."""
     for ref, declared, fields in list_owners(new):
         old_fields = old.shared if ref is None else old.processes[ref]
@@ -340,7 +342,7 @@ def list_differences(
             if key in ghosts and field.name in fields:
                 before, now = old_fields[field.name], fields[field.name]
                 is_same = implies(before, now) if key in flags.keys else agree(field.type, before, now)
-                yield _Difference(_spell_field(field.name), field.type, before, now, neg(is_same))
+                yield Difference(_spell_field(field.name), field.type, before, now, neg(is_same))
 
 
 def _describe_state(title: str, state: SymbolicState, decode: Decode) -> Iterator[str]:

@@ -21,16 +21,18 @@ from ....engines.symbolic.formulas.logic import Formula, all_of, any_of, conj, d
 from ....engines.symbolic.formulas.values import Value
 from ....engines.symbolic.system.states import default
 from ....engines.symbolic.system.symbolic_state import SymbolicState
+from ..narrowing import describe_difference
 from ..steps.edits import Aspect, StepKind
 from .outcomes import Outcome, list_owners
-from .queries import Decode, FieldKey, Flags, Inputs, Query, list_actors, list_differences
+from .queries import Decode, Difference, FieldKey, Flags, Inputs, Query, list_actors, list_differences
 from .sends import Network, check_messages, list_network_differences, uses_network
 from .transplant import Undecided
 
 MAX_CHOICES = 256
 """The most combinations of new arguments."""
 
-Cause = tuple[Place | str, Formula]
+Cause = tuple[Place | Difference | str, Formula]
+"""A guard, a field or words, with the condition that this is why the versions differ."""
 
 
 class StepCode(NamedTuple):
@@ -101,7 +103,7 @@ class _Comparison:
         def explain(decode: Decode) -> Iterator[str]:
             cause = next(cause for cause, condition in causes if decode(ir.Bool(), condition))
             where = "when a crash interrupts it" if self._step.is_interrupted else "in some state"
-            yield f"{where}, it {_describe_guard(cause) if isinstance(cause, Place) else cause}"
+            yield f"{where}, it {_describe(cause, decode)}"
             yield "the solver's state, which need not be reachable:"
 
         return self._inputs.finish(any_of(condition for _, condition in causes), explain)
@@ -149,25 +151,23 @@ class _Comparison:
             raise Undecided("it has unboundedly many sync points")
         return count
 
-    def _describe_lost_sync(self, row: Sequence[Sequence[tuple[str, Formula]]]) -> Cause:
+    def _describe_lost_sync(self, row: Sequence[Sequence[Cause]]) -> Cause:
         (old,), matches = self._old, list(map(_is_match, self._new, row))
         before = self._count_points(self._step.old, self._old_arguments)
         has_fewer = [int_less(self._count_points(self._step.new, own), before) for own in self._new_arguments]
         only_fewer = all_of(map(implies, matches, has_fewer))
         return "does the same with fewer sync points", conj(old.is_taken, any_of(matches), only_fewer)
 
-    def _list_differences(self, old: Outcome, new: Outcome) -> Iterator[tuple[str, Formula]]:
+    def _list_differences(self, old: Outcome, new: Outcome) -> Iterator[Cause]:
         for difference in list_differences(old.state, new.state, self._step.fields, Flags()):
-            yield f"leaves another value in {difference.label}", difference.holds
+            yield difference, difference.holds
         yield from list_network_differences(old, new, self._step.network, self._step.classes)
 
     def _is_idle(self, outcome: Outcome) -> Formula:
         changes = list_differences(self._before, outcome.state, self._step.fields, Flags())
         return neg(disj(uses_network(outcome, self._step.classes), *(change.holds for change in changes)))
 
-    def _list_losses(
-        self, old: Outcome, row: Sequence[Sequence[tuple[str, Formula]]], aspect: Aspect
-    ) -> Iterator[Cause]:
+    def _list_losses(self, old: Outcome, row: Sequence[Sequence[Cause]], aspect: Aspect) -> Iterator[Cause]:
         """Yield the reasons that no outcome of the candidate matches. One that fails does, since a check reports it."""
         needs_match = conj(old.is_taken, neg(any_of(new.fails for new in self._new)))
         if self._step.may_skip_idle:
@@ -184,16 +184,22 @@ class _Comparison:
             for new, differences in zip(self._new, row, strict=True):
                 yield from ((text, conj(is_unmatched, new.is_taken, holds)) for text, holds in differences)
 
-    def _describe_gain(self, new: Outcome, column: Sequence[Sequence[tuple[str, Formula]]]) -> Cause:
+    def _describe_gain(self, new: Outcome, column: Sequence[Sequence[Cause]]) -> Cause:
         """Return the case that only the candidate does something. Nothing shows that the monitors suffice there."""
         is_known = any_of(disj(old.fails, _is_match(old, own)) for old, own in zip(self._old, column, strict=True))
         acts = True if self._step.is_interrupted else neg(self._is_idle(new))
         return "does what it did not, and has an assertion or a ghost write", conj(new.is_taken, acts, neg(is_known))
 
 
-def _is_match(outcome: Outcome, differences: Sequence[tuple[str, Formula]]) -> Formula:
+def _is_match(outcome: Outcome, differences: Sequence[Cause]) -> Formula:
     return conj(outcome.is_taken, neg(any_of(holds for _, holds in differences)))
 
 
-def _describe_guard(place: Place) -> str:
-    return f"no longer runs: `{place.source().strip()}` in line {place.line} stops it"
+def _describe(cause: Place | Difference | str, decode: Decode) -> str:
+    if isinstance(cause, Place):
+        return f"no longer runs: `{cause.source().strip()}` in line {cause.line} stops it"
+    if isinstance(cause, Difference):
+        return (
+            f"leaves {describe_difference(cause.label, decode(cause.type, cause.old), decode(cause.type, cause.new))}"
+        )
+    return cause

@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from functools import cached_property
-from textwrap import shorten
 from typing import Any
 
 from .....models.semantics import Outcome, State, Step
 from .....models.semantics.timers.timing import declared_only
 from .....traces.display.encoded_values import format_encoded_step
-from .....traces.display.model_values import pluralise, show
+from .....traces.display.model_values import pluralise
 from .....traces.stored.steps import encode_step
 from ....core import Limits
 from ....definitions.parts import rename
@@ -18,6 +17,7 @@ from ....runtime.stop import StopReason
 from ..difference import explain_rejection
 from ..encoding import describe_fields
 from ..lockstep import Divergence, Lockstep, start_lockstep
+from ..narrowing import describe_difference, show_briefly
 from ..pair import Pair
 from .edits import Aspect, StepEdit, StepKind
 
@@ -25,8 +25,6 @@ MAX_STATES = 3_000
 
 MAX_NAMED_STEPS = 8
 """A longer run is given by its length."""
-
-MAX_VALUE_WIDTH = 100
 
 
 class Examples:
@@ -85,7 +83,7 @@ class Examples:
         for name, before in self._read_fields(0, old.step, old.outcome.state).items():
             own = rename(self._pair.renames, "field", cluster, name)
             if own in fields and old_encoder.value(before) != new_encoder.value(fields[own]):
-                yield f"leaves {own} = {_show(fields[own])} instead of {_show(before)}"
+                yield f"leaves {describe_difference(own, before, fields[own], old_encoder.value, new_encoder.value)}"
         old_sent = {old_encoder.value(tuple(envelope)): envelope for envelope in old.outcome.sent}
         new_sent = {new_encoder.value(tuple(envelope)): envelope for envelope in new.outcome.sent}
         known = {
@@ -96,7 +94,7 @@ class Examples:
         added = [each for key, each in new_sent.items() if key not in old_sent and type(each.message).__name__ in known]
         for verb, envelopes in (("no longer sends", lost), ("now sends", added)):
             for _, to, message in envelopes[:1]:
-                yield f"{verb} {_show(message)} to {to!r}"
+                yield f"{verb} {show_briefly(message)} to {to!r}"
 
     def _read_fields(self, version: int, step: Step, state: State) -> dict[str, Any]:
         """Return the fields that a step can assign."""
@@ -125,7 +123,3 @@ class Examples:
         texts = [format_encoded_step(encode_step(base, step)) for step in (*steps, attempt.step)]
         run = [f"{number:>4}  {text}" for number, text in enumerate(texts, 1)]
         return f"{where}, {finding}", "a run of the base:", *run, "before its last step:", *describe_fields(base, state)
-
-
-def _show(value: object) -> str:
-    return shorten(show(value), MAX_VALUE_WIDTH, placeholder=" ...")
