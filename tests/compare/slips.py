@@ -28,6 +28,7 @@ NO_SLIPS = (
     "prints_once: `not any((printer.has_reprinted for printer in self.printers if printer.newest >= 0))` "
     "is always false",
     "keeps_results: `desk.done_up_to >= self.highest` becomes `desk.done_up_to > self.highest`",
+    "keeps_results: `all((desk.done_up_to >= self.highest for desk in after.desks))` is always false",
     "begins: `desk.tray in ('upper', 'lower')` is always true",
 )
 """The edits after which a claim is stronger, a premise weaker, or either the same. `test_rewrites.py` confirms each."""

@@ -44,7 +44,7 @@ def _run(
     run = UninterpretedRun(program, symbols, fields)
     arguments = [z3.Const(f"argument {number}", sort_of(each.type)) for number, each in enumerate(step.drawn)]
     for function in functions:
-        run.run(function, arguments)
+        run.run(program.functions[function.name], arguments)
     return run
 
 

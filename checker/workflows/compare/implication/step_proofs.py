@@ -6,7 +6,7 @@ to which only a later bug leads, so the questions range over every state of the 
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
 from functools import partial
 from itertools import islice
@@ -79,6 +79,7 @@ class StepProver:
             if not questions[0].is_watched:
                 raise Undecided("it has no assertion or ghost write")
             questions = [question._replace(fields=self._transplant.fields - self._ghosts) for question in questions]
+            program = _without(program, lambda node: isinstance(node, ir.Assert))
         with limited(EXAMPLE_WORK if aspect in (Aspect.GUARD, Aspect.EFFECT) else STEP_WORK):
             if is_refactoring(program, questions[0]):
                 # It has the same ghost writes and assertions, so a model that is too large to ask further has a proof.
@@ -105,8 +106,7 @@ class StepProver:
         if not step.is_watched or aspect is not Aspect.ALL:
             return
         # A new message is no more the protocol's than a new field is. A test around both must still count.
-        known = self._transplant.messages
-        program = program.replaced(functions={name: _keep_sends(own, known) for name, own in program.functions.items()})
+        program = _without(program, partial(_sends_other, classes=self._transplant.messages))
         pair = StepPair(edit.title.removeprefix("the step "), edit.cluster, step.old.functions, step.new.functions)
         try:
             prove_monitors(self._instances, program, pair, Monitors(self._ghosts, Flags()))
@@ -125,8 +125,8 @@ class StepProver:
         is_unseen = not (base.histories or base.step_invariants or base.temporal)
         before = next((cut for cut in self._old_cuts if cut.step in edit.old.functions), None)
         now = next((cut for cut in self._new_cuts if cut.step in edit.new.functions), None)
-        old_counter = before and signature.apply(transplant.copy(before.count), signature.old)
-        new_counter = now and signature.apply(transplant.new.functions[now.count], signature.new)
+        old_counter = signature.apply(transplant.copy(before.count), signature.old) if before else None
+        new_counter = signature.apply(transplant.new.functions[now.count], signature.new) if now else None
         whole = StepQuestion(
             edit.kind,
             edit.cluster,
@@ -184,13 +184,17 @@ def _with_stops(program: ir.Program) -> tuple[ir.Program, tuple[CutStep, ...]]:
     return with_cut_steps(program.replaced(faults=(Crash(stays_down=True),)))
 
 
-def _keep_sends(node: Any, classes: Collection[type]) -> Any:
-    """Return code without the sends of other classes of message."""
-    if type(node) is tuple:
-        return tuple(_keep_sends(item, classes) for item in node if not _sends_other(item, classes))
-    if isinstance(node, ir.Function | ir.If | ir.For):
-        return node.replaced(**{name: _keep_sends(operand, classes) for name, operand in vars(node).items()})
-    return node
+def _without(program: ir.Program, is_omitted: Callable[[object], bool]) -> ir.Program:
+    """Return a program without some of its statements."""
+
+    def copy(node: Any) -> Any:
+        if type(node) is tuple:
+            return tuple(copy(item) for item in node if not is_omitted(item))
+        if isinstance(node, ir.Function | ir.If | ir.For):
+            return node.replaced(**{name: copy(operand) for name, operand in vars(node).items()})
+        return node
+
+    return program.replaced(functions={name: copy(function) for name, function in program.functions.items()})
 
 
 def _sends_other(node: object, classes: Collection[type]) -> bool:
