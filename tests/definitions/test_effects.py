@@ -101,7 +101,8 @@ def test_an_effect_must_not_leave_the_test_of_its_monitor(tmp_path, watched, esc
     assert holds(tmp_path, base)
     assert not holds(tmp_path, write(under(LOOSE, rest + effect)))
     assert not is_green(tmp_path, base, write(ESCAPES[escape](effect, rest)))
-    assert is_changed(tmp_path, base, write(under(LOOSE, rest + effect)))
+    # Where the looser test admits more, a precondition always fails, and the check reports that.
+    assert (is_green if kind == "precondition" else is_changed)(tmp_path, base, write(under(LOOSE, rest + effect)))
 
 
 COPIES = {

@@ -9,7 +9,7 @@ from quorate.checker.core import Verdict
 from quorate.models.language import ModelError
 
 from ..codegen.lower.harness import load
-from ..compare.pairs import edited, weakenings
+from ..compare.pairs import edited, is_only_changed, weakenings
 from ..manual import run
 from ..tiers import thin
 
@@ -279,7 +279,7 @@ def test_a_change_of_the_specification_or_the_mapping_is_a_weakening(edits, tmp_
 
 def test_a_change_of_the_protocol_is_no_weakening(tmp_path):
     wrong, fixed = (load(tmp_path, source).Counter() for source in (edited(POOL, "self.is_ready and ", ""), POOL))
-    assert weakenings(wrong, fixed) == []
+    assert is_only_changed(wrong, fixed)
 
 
 def test_a_saved_trace_is_reproduced_fixed_or_stale(tmp_path, monkeypatch):
