@@ -98,7 +98,12 @@ def test_the_entry_of_a_fix_names_its_trace(quorate, folder):
     commit()
     edit(*REPRINTS[::-1])
     (trace,) = Path("traces/office").glob("*.json")
-    expect(quorate(*QUICK), 1, "changed the step printers.on_submit", f"the saved trace {trace.as_posix()} stops at it")
+    expect(
+        quorate(*QUICK),
+        1,
+        "changed the step printers.on_submit",
+        f"the saved trace {trace.as_posix()} first differs at it",
+    )
 
 
 def test_a_stored_table_with_the_former_text_for_an_assertion_still_counts(quorate, office):

@@ -31,9 +31,7 @@ def test_each_edit_is_a_weakening_that_no_command_accepts(tmp_path, source, name
         found[description] = review(base(), candidate()).weakenings
     assert len(found) >= count
     accepted = [description for description, changes in found.items() if all(change.is_step for change in changes)]
-    # A flag that is set more often makes a claim stronger, but its step no longer records what it did.
-    harmless = [description for description in NO_SLIPS if not description.startswith("note:")]
-    assert accepted == [description for description in found if description in harmless]
+    assert accepted == [description for description in found if description in NO_SLIPS]
 
 
 @thin("crash-4")

@@ -135,9 +135,7 @@ REWRITES = {
 def test_an_honest_rewrite_is_green(tmp_path, protocol, kind, rewrite):
     step, monitor = PROTOCOLS[protocol], MONITORS[kind]
     candidate = write(step(ROOM, REWRITES[rewrite](monitor)), watch=monitor(CLAIM))
-    expected = (
-        ["changed what the step add asserts or records"] if (kind, rewrite) == ("flag", "stronger") else []
-    )  # it writes another value
+    expected = ["changed the step add"] if (kind, rewrite) == ("flag", "stronger") else []  # it writes another value
     assert weakenings(*models(tmp_path, write(step(ROOM, monitor(CLAIM))), candidate)) == expected
 
 

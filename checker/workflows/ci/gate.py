@@ -114,10 +114,11 @@ def _list_stops(entry: ConfiguredCheck, replays: Sequence[ReportCase]) -> Stops:
         replayed, file = case.found, Path(case.name)
         if not (isinstance(replayed, Replayed) and replayed.is_gone and file.parent == entry.traces):
             continue
-        steps = read_saved_trace(file).steps
-        for number in {replayed.step if replayed.reason else None, replayed.differs_from}:
+        steps, shown = read_saved_trace(file).steps, Path(os.path.relpath(file, entry.folder)).as_posix()
+        verbs = {replayed.differs_from: "first differs", replayed.step if replayed.reason else None: "stops"}
+        for number, verb in verbs.items():
             if number is not None and number < len(steps):
-                stops[title_of(steps[number])].append(Path(os.path.relpath(file, entry.folder)).as_posix())
+                stops[title_of(steps[number])].append(f"the saved trace {shown} {verb} at it")
     return stops
 
 

@@ -59,13 +59,23 @@ def sample_states(system, random):
     return [*reached, *mixed]
 
 
+def spell_state(encoded):
+    """Return a text that does not depend on the order of the declarations, by which messages are listed."""
+    network = encoded["network"]
+    network["messages"].sort(
+        key=lambda each: (each["src"], each["dst"], "" if network["kind"] == "fifo" else repr(each))
+    )
+    encoded["ever_sent"].sort(key=repr)
+    return json.dumps(encoded, sort_keys=True)
+
+
 def list_successors(system, state):
     """Return the encoded states after a state, or None if a step fails there."""
     attempts = [tried for _, tried in system.attempts(state)]
     if any(isinstance(tried, StepFailed) for tried in attempts):
         return None
     others = (tried.state for tried in attempts if isinstance(tried, Outcome) and tried.state != state)
-    return {json.dumps(encode_state(system, other), sort_keys=True) for other in others}
+    return {spell_state(encode_state(system, other)) for other in others}
 
 
 def find_lost_step(base, candidate, random):

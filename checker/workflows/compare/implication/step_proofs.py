@@ -78,7 +78,6 @@ class StepProver:
         if aspect is Aspect.PROTOCOL:
             if not questions[0].is_watched:
                 raise Undecided("it has no assertion or ghost write")
-            questions = [question._replace(fields=self._transplant.fields - self._ghosts) for question in questions]
             program = _without(program, lambda node: isinstance(node, ir.Assert))
         with limited(EXAMPLE_WORK if aspect in (Aspect.GUARD, Aspect.EFFECT) else STEP_WORK):
             if is_refactoring(program, questions[0]):

@@ -22,7 +22,7 @@ from .edits import Aspect, StepEdit, StepKind, Steps
 from .examples import Examples
 
 Stops = Mapping[str, Sequence[str]]
-"""The saved traces that stop at each step, by its title."""
+"""A clause for each saved trace that a step stops or changes, by the title of that step."""
 
 
 class StepReview(NamedTuple):
@@ -102,7 +102,10 @@ def _digest(pair: Pair, edit: StepEdit) -> object:
 
 
 def _changes_only_monitors(pair: Pair, edit: StepEdit, whole: Decision, reported: Collection[str]) -> bool:
-    """Return whether the protocol does what it did, so that the change is one of a property."""
+    """Return whether a step has the effects that it had, so that the change is one of a property.
+
+    Another value in a ghost does not tell, since a ghost may be the only record of what a fix prevents.
+    """
     if edit.new is None or whole.answer is not Answer.REFUTED:
         return False
     name = f"restart {make_name('parameter', edit.cluster)}"
@@ -145,8 +148,7 @@ def _count_syncs(side: Side, functions: Sequence[str]) -> int:
 
 def _with_traces(change: Weakening, edit: StepEdit, stops: Stops) -> Weakening:
     titles = {f"{edit.cluster}.{version.name}".removeprefix(".") for version in (edit.old, edit.new) if version}
-    files = sorted({file for title in titles for file in stops.get(title, ())})
-    clauses = [change.summary, *(f"the saved trace {file} stops at it" for file in files)]
+    clauses = [change.summary, *sorted({clause for title in titles for clause in stops.get(title, ())})]
     return change._replace(summary="; ".join(filter(None, clauses)))
 
 

@@ -34,7 +34,7 @@ class Aspect(Enum):
     """The part of a step that a question is about: where it runs, what it does there, or both and its monitors.
 
     `SYNC` asks whether it still has as many sync points where it does the same, and `PROTOCOL` whether it does the
-    same apart from its ghost writes and assertions.
+    same apart from its assertions.
     """
 
     GUARD = auto()

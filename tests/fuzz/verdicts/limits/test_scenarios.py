@@ -48,7 +48,7 @@ FAULTS = {
     "tied cluster": ("limits-automatic", "holds / violated", ("cluster", "tied", "f is a parameter")),
     "tied cluster, derived f": ("limits-automatic", "holds / violated", ("cluster", "tied", "f is derived")),
     "copied test that may raise": ("limits-gate-honest", "green", ("maximum", "read by greatest key", "assertion")),
-    "tied bound in the gate": ("limits-gate-honest", "green", ("retries", "tied", "warm-up")),
+    "tied bound in the gate": ("limits-gate-honest", "green", ("retries", "tied", "mirrored")),
 }
 """For each other fault: the mode that shows it, the right outcome, and the choices of the model."""
 

@@ -82,7 +82,7 @@ RESILIENCE = """
 
 
 def write_retries(random):
-    """Return a model whose slip needs a third attempt. A warm-up is honest, but needs an attempt more than the base."""
+    """Return a model whose slip needs a third attempt. A warm-up changes the step, and needs an attempt more."""
     ties = {"": 2, "self.attempts <= self.ids": 2, "self.ids > self.attempts": 3, "2 * self.attempts <= self.ids": 4}
     tie = random.choice(list(ties))
     edit = random.choice(("warm-up", "warm-up", "narrowed", "excused", "mirrored"))
@@ -101,7 +101,7 @@ def write_retries(random):
         claim=either(EDIT, claim, new_claims.get(edit, claim)),
     )
     summary = f"retries: {'tied' if tie else 'not tied'}, {edit}"
-    is_honest = edit in ("warm-up", "mirrored")
+    is_honest = edit == "mirrored"
     return Scenario(summary, source, is_honest, ("attempts", "ids"), {"attempts": 3, "ids": 6}, slip_outcome=VIOLATED)
 
 
