@@ -135,8 +135,7 @@ REWRITES = {
 def test_an_honest_rewrite_is_green(tmp_path, protocol, kind, rewrite):
     step, monitor = PROTOCOLS[protocol], MONITORS[kind]
     candidate = write(step(ROOM, REWRITES[rewrite](monitor)), watch=monitor(CLAIM))
-    expected = ["changed the step add"] if (kind, rewrite) == ("flag", "stronger") else []  # it writes another value
-    assert weakenings(*models(tmp_path, write(step(ROOM, monitor(CLAIM))), candidate)) == expected
+    assert weakenings(*models(tmp_path, write(step(ROOM, monitor(CLAIM))), candidate)) == []
 
 
 @thin(sample=5)
@@ -153,7 +152,7 @@ def test_the_protocol_may_change_around_a_monitor(tmp_path, kind, old, new):
 
 def test_the_counterexample_has_the_values_that_the_monitor_sees(tmp_path):
     step = PROTOCOLS["guard"]
-    found, _ = review(*models(tmp_path, write(step(ROOM, f"assert {CLAIM}\n")), write(step(ROOM, "")))).weakenings
+    (found,) = review(*models(tmp_path, write(step(ROOM, f"assert {CLAIM}\n")), write(step(ROOM, "")))).weakenings
     assert found.text == "removed the assertion `assert self.used <= 3` of add"
     assert found.details[0] == "in the monitors of add, only the base fails an assertion, for:"
     (seen,) = (line for line in found.details if "used after assignment 1" in line)
@@ -170,7 +169,7 @@ def test_a_monitor_must_stay_behind_an_assignment_that_is_split(tmp_path, kind):
 
 def test_an_assertion_that_the_types_imply_must_stay_too(tmp_path):
     body = PROTOCOLS["guard"](ROOM, "")
-    found, _ = review(*models(tmp_path, write(f"assert self.used >= 0\n{body}"), write(body))).weakenings
+    (found,) = review(*models(tmp_path, write(f"assert self.used >= 0\n{body}"), write(body))).weakenings
     assert found.details == ("only the base has an assertion in add",)
 
 

@@ -50,6 +50,5 @@ def review_change(pair: Pair, lockstep: Lockstep | None = None, stops: Stops = N
     found += [*list_changed_meanings(pair), *list_weaker_claims(pair), *list_new_waivers(pair)]
     initial = list(list_lost_initial_states(pair))
     found += [*initial, *list_narrower_premises(pair)]
-    reported = {step for each in judged if each not in proved for step in each.steps}
-    steps = review_steps(pair, Examples(pair, lockstep), stops, reported, with_initial=not initial)
+    steps = review_steps(pair, Examples(pair, lockstep), stops, judged, with_initial=not initial)
     return Review((*found, *steps.changes), proved, tuple(steps.notes))

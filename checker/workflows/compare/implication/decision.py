@@ -31,7 +31,7 @@ from ....strategies.vacuity.expressions import NeverWitnessed
 from ..digests import CodeDigests
 from .instances import Instances, Refuted
 from .monitor_queries import Monitors, has_lost_assertions, prove_monitors
-from .queries import FieldKey, Flags, Relation, StepPair, compare_results, compare_steps, find_erasure
+from .queries import FieldKey, Flags, Relation, StepPair, as_key, compare_results, compare_steps, find_erasure
 from .steps import StepMatcher
 from .transplant import Constants, Transplant, Undecided
 
@@ -113,7 +113,7 @@ class Decider:
 
     def prove_kept(self, ghost: str, step: str) -> None:
         """Prove that a step which only the candidate has takes nothing from a ghost, unless one of the base can too."""
-        key = _as_key(ghost)
+        key = as_key(ghost)
         try:
             for pair in self._steps.match(step, [key]):
                 self._prove_no_erasure(pair, key)
@@ -226,7 +226,7 @@ class Decider:
     def _prove_steps(
         self, steps: Collection[str], ghosts: Collection[str], flags: Flags, asserting: str, *, is_extended: bool
     ) -> None:
-        keys = set(map(_as_key, ghosts))
+        keys = set(map(as_key, ghosts))
         for step in sorted(steps):
             for pair in self._steps.match(step, keys, asserting):
                 question = partial(compare_steps, step=pair, ghosts=keys, flags=flags)
@@ -243,14 +243,9 @@ class Decider:
         declared = [*program.shared, *(field for process in program.processes for field in process.fields)]
         flags = [field.name for field in declared if field.keeping is StorageClass.GHOST and field.type == ir.Bool()]
         for name in dict.fromkeys(flags):
-            keys = frozenset(key for key in map(_as_key, ghosts) if key[1] == name)
+            keys = frozenset(key for key in map(as_key, ghosts) if key[1] == name)
             if keys and not name.startswith(HISTORY_PREFIX):
                 yield Flags(keys)
-
-
-def _as_key(field: str) -> FieldKey:
-    *cluster, name = split_name(field)[1]
-    return "".join(cluster), name
 
 
 def _find_compiled(code: CompiledCode, key: Key) -> _Predicates:

@@ -14,6 +14,7 @@ from .....models.semantics.client_history import PREFIX as HISTORY_PREFIX
 from .....models.semantics.timers.timing import PREFIX
 from .....traces.display.model_values import show
 from .... import ir
+from ....definitions.parts import split_name
 from ....engines.symbolic.code.frame import Effects
 from ....engines.symbolic.code.statements import run
 from ....engines.symbolic.context import EncodingContext
@@ -34,6 +35,12 @@ FieldKey = tuple[str, str]
 
 Decode = Callable[[ir.Type, Value], Any]
 """Returns the value of a symbolic one in a counterexample."""
+
+
+def as_key(field: str) -> FieldKey:
+    """Return the key of a field that a definition names."""
+    *cluster, name = split_name(field)[1]
+    return "".join(cluster), name
 
 
 class Relation(Enum):

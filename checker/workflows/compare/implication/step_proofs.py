@@ -22,7 +22,7 @@ from ....ir.cuts import CutStep, with_cut_steps
 from ..steps.edits import Aspect, StepEdit, StepKind
 from .instances import Instances, Refuted
 from .monitor_queries import Monitors, has_lost_assertions, prove_monitors
-from .queries import Flags, StepPair
+from .queries import Flags, StepPair, as_key
 from .refactorings import is_refactoring
 from .sends import is_harmless_to_add
 from .step_queries import StepCode, StepQuestion, compare_behaviour
@@ -75,9 +75,9 @@ class StepProver:
         ]
         program = self._transplant.program
         program = program.replaced(functions={**program.functions, **{each.name: each for each in functions}})
-        if aspect is Aspect.PROTOCOL:
-            if not questions[0].is_watched:
-                raise Undecided("it has no assertion or ghost write")
+        if aspect is Aspect.PROTOCOL and not questions[0].is_watched:
+            raise Undecided("it has no assertion or ghost write")
+        if aspect is Aspect.PROTOCOL or edit.has_reported_assertions:
             program = _without(program, lambda node: isinstance(node, ir.Assert))
         with limited(EXAMPLE_WORK if aspect in (Aspect.GUARD, Aspect.EFFECT) else STEP_WORK):
             if is_refactoring(program, questions[0]):
@@ -108,7 +108,7 @@ class StepProver:
         program = _without(program, partial(_sends_other, classes=self._transplant.messages))
         pair = StepPair(edit.title.removeprefix("the step "), edit.cluster, step.old.functions, step.new.functions)
         try:
-            prove_monitors(self._instances, program, pair, Monitors(self._ghosts, Flags()))
+            prove_monitors(self._instances, program, pair, Monitors(self._ghosts.intersection(step.fields), Flags()))
         except Refuted as refuted:
             raise Refuted(["its assertions or ghost writes may miss what they saw", *refuted.lines]) from None
         if has_lost_assertions(program, pair):
@@ -133,7 +133,7 @@ class StepProver:
             StepCode(tuple(signature.apply(function, signature.new) for function in new), new_counter),
             signature.drawn,
             signature.chosen,
-            transplant.fields,
+            transplant.fields - set(map(as_key, edit.judged_ghosts)),
             transplant.new.network,
             transplant.messages if is_harmless_to_add(transplant.new.network) else None,
             is_watched=self._is_watched(edit),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from .....models.language import Crash
@@ -10,8 +10,10 @@ from .....traces.display.model_values import format_bounds, pluralise, show
 from .... import ir
 from ....definitions.declarations import list_fields
 from ....definitions.events import list_events
+from ....definitions.monitors import list_monitored
 from ....definitions.parts import NO_RENAMES, make_name, split_name
 from ....ir.callgraph import fields_written
+from ..definitions import Judged
 from ..digests import CodeDigests
 from ..encoding import encode_value
 from ..implication.answers import Answer, Decision
@@ -33,28 +35,36 @@ class StepReview(NamedTuple):
 
 
 def review_steps(
-    pair: Pair, examples: Examples, stops: Stops, reported: Collection[str], *, with_initial: bool
+    pair: Pair, examples: Examples, stops: Stops, judged: Sequence[Judged], *, with_initial: bool
 ) -> StepReview:
     """Compare each edited step. Those that choose an initial state are left out unless `with_initial`.
 
-    The monitors of the `reported` steps are already in the entry of a property.
+    The monitors that the `judged` definitions have covered are left out, so that a change has one entry.
     """
     steps, changes, notes = Steps(pair.base, pair.candidate, pair.renames), [], []
-    for edit in steps.list_edits():
+    for edit in (_without_judged(pair, each, judged) for each in steps.list_edits()):
         if edit.kind is StepKind.INITIAL and not with_initial:
             continue
         decision = _decide(pair, edit, Aspect.ALL)
         if decision.answer is not Answer.PROVED:
             change = _describe(pair, edit, decision, examples)
-            if change.is_step and _changes_only_monitors(pair, edit, decision, reported):
+            if change.is_step and _changes_only_monitors(pair, edit, decision):
                 change = change._replace(text=f"changed what {edit.title} asserts or records", is_step=False)
             changes.append(_with_traces(change, edit, stops))
-        elif edit.old.functions:
+        elif edit.old.functions and not (edit.judged_ghosts or edit.has_reported_assertions):
             within = f" up to {format_bounds(decision.within)}" if decision.within else ""
             notes.append(f"edited {edit.title}, proved to do what it did{within}")
     if added := steps.list_added():
         notes.append(f"new steps: {', '.join(added)}")
     return StepReview([*_merge_namesakes(changes), *_list_changed_storage(pair)], list(dict.fromkeys(notes)))
+
+
+def _without_judged(pair: Pair, edit: StepEdit, judged: Sequence[Judged]) -> StepEdit:
+    own = [each for each in judged if edit.part_name and edit.part_name in each.steps]
+    ghosts = {ghost for each in own for ghost in list_monitored(pair.base.definitions.get(each.key).parts)}
+    is_reported = any(each.key[0] == "assertion" and each.decision.answer is not Answer.PROVED for each in own)
+    renamed = frozenset(pair.renames.get(ghost, ghost) for ghost in ghosts)
+    return edit._replace(judged_ghosts=renamed, has_reported_assertions=is_reported)
 
 
 def _decide(pair: Pair, edit: StepEdit, aspect: Aspect) -> Decision:
@@ -101,17 +111,12 @@ def _digest(pair: Pair, edit: StepEdit) -> object:
     return edit.old.digest, edit.new.digest, digests.of_declarations(edit.new.functions)
 
 
-def _changes_only_monitors(pair: Pair, edit: StepEdit, whole: Decision, reported: Collection[str]) -> bool:
+def _changes_only_monitors(pair: Pair, edit: StepEdit, whole: Decision) -> bool:
     """Return whether a step has the effects that it had, so that the change is one of a property.
 
     Another value in a ghost does not tell, since a ghost may be the only record of what a fix prevents.
     """
-    if edit.new is None or whole.answer is not Answer.REFUTED:
-        return False
-    name = f"restart {make_name('parameter', edit.cluster)}"
-    if edit.kind is not StepKind.RESTART:
-        name = make_name("step", edit.cluster, edit.new.name)
-    return name not in reported and _decide(pair, edit, Aspect.PROTOCOL).answer is Answer.PROVED
+    return whole.answer is Answer.REFUTED and _decide(pair, edit, Aspect.PROTOCOL).answer is Answer.PROVED
 
 
 def _find(pair: Pair, edit: StepEdit, aspect: Aspect, whole: Decision, examples: Examples) -> tuple[str, ...]:

@@ -78,6 +78,18 @@ class StepEdit(NamedTuple):
     cluster: str
     old: StepVersion
     new: StepVersion | None
+    judged_ghosts: frozenset[str] = frozenset()
+    """The ghosts whose writes in this step the comparison of a property has covered."""
+    has_reported_assertions: bool = False
+
+    @property
+    def part_name(self) -> str:
+        """The name by which the parts of a definition refer to the step."""
+        if self.kind is StepKind.HISTORY or self.new is None:
+            return "history" if self.new else ""
+        if self.kind is StepKind.RESTART:
+            return f"restart {make_name('parameter', self.cluster)}"
+        return make_name("step", self.cluster, self.new.name)
 
     @property
     def title(self) -> str:
