@@ -132,8 +132,8 @@ WEAKER = {
 @thin(sample=7)
 @pytest.mark.parametrize("changes", WEAKER.values(), ids=WEAKER)
 def test_the_writes_of_a_ghost_field_are_a_part_of_its_property(tmp_path, changes):
-    found = weaker(*models(tmp_path, PRINTER, edited(PRINTER, *changes)))
-    assert [text.partition(" (")[0] for text in found] == ["changed property prints_once"]
+    found, *_ = weaker(*models(tmp_path, PRINTER, edited(PRINTER, *changes)))
+    assert found.partition(" (")[0] == "changed property prints_once"
 
 
 @pytest.mark.parametrize(

@@ -106,7 +106,8 @@ class StepProver:
             return
         # A new message is no more the protocol's than a new field is. A test around both must still count.
         program = _without(program, partial(_sends_other, classes=self._transplant.messages))
-        pair = StepPair(edit.title.removeprefix("the step "), edit.cluster, step.old.functions, step.new.functions)
+        old, new = (tuple(program.functions[each.name] for each in code.functions) for code in (step.old, step.new))
+        pair = StepPair(edit.title.removeprefix("the step "), edit.cluster, old, new)
         try:
             prove_monitors(self._instances, program, pair, Monitors(self._ghosts.intersection(step.fields), Flags()))
         except Refuted as refuted:
