@@ -82,7 +82,7 @@ class TraceData:
 
     @property
     def _states_before(self) -> list[State | None]:
-        return [None, *(moment.state for moment in self.moments[:-1])]
+        return [None, *(moment.state for moment in self.moments)][:-1]
 
     @cached_property
     def evidence(self) -> tuple[Evidence, ...]:

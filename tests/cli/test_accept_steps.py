@@ -121,3 +121,4 @@ def test_a_page_has_the_label_and_the_table(quorate, office, form):
     expect(quorate(*QUICK, f"--report={form}=report"), 1)
     page = Path("report").read_text()
     assert [part for part in ("quorate: 1 changed", "CHANGED", "[[weakening]]") if part not in page] == []
+    assert "\\ncheck = " not in page  # the lines of the table can be copied

@@ -89,6 +89,35 @@ def committed(protocol: Path, folder: Path) -> Path:
     return protocol
 
 
+LAMPS = """\
+from quorate.models.language import *
+
+class Lamp(Protocol):
+    is_on: bool = shared(False)
+
+    @action
+    def switch(self) -> None:
+        self.is_on = not self.is_on
+
+    @step_invariant
+    def changes(self, after: "Lamp") -> bool:
+        return self.is_on != after.is_on
+
+class Chosen(Lamp):
+    @initial
+    def start(self, is_on: bool) -> None:
+        self.is_on = is_on
+"""
+
+
+@pytest.mark.parametrize("options", [("--trace", "lamp.json"), ("--format", "json")])
+@pytest.mark.parametrize("names", [("Lamp", "Chosen"), ("Chosen", "Lamp")])
+def test_an_initial_method_may_come_or_go(quorate: Quorate, folder: Path, names, options) -> None:
+    (folder / "lamps.py").write_text(LAMPS)
+    result = quorate("compare", *(f"lamps.py:{name}" for name in names), "--exactly", *options)
+    assert (result.exit_code, "there is no such initial state" in result.stdout) == (0, True), result.output
+
+
 def test_report_shows_disabled_handler_and_added_field(quorate: Quorate, protocol: Path) -> None:
     result = quorate(
         "compare", "--exactly", "our protocol/counting.py", "--with", "our protocol/deaf.py", "--trace", "deaf.json"

@@ -6,7 +6,6 @@ from collections import Counter
 from collections.abc import Sequence
 
 from ....traces import Trace
-from ....traces.display.model_values import printable
 from ....traces.export.canvas import Element, add
 from ....traces.export.page import render_trace_page
 from .case import CaseOutcome, ReportCase
@@ -41,6 +40,11 @@ def _case(table: Element, case: ReportCase, entries: Sequence[ReportEntry], trac
     verdict, _, cell, _, time = _row(table, "td", [case.heading, case.name, "", case.bounds, f"{case.seconds:.1f} s"])
     verdict.set("class", case.outcome.value)
     time.set("class", "time")
+    if isinstance(case.found, ChangeReview) and case.found.is_weakened:
+        block = add(cell, "pre")
+        for line in case.found.explain():
+            add(block, "div", line or " ")
+        entries = ()
     for entry in entries:
         if entry.failed or len(entries) == 1 or (entry.trace and entry.outcome is CaseOutcome.INCONCLUSIVE):
             _failure(add(cell, "div"), entry, traces)
@@ -48,8 +52,6 @@ def _case(table: Element, case: ReportCase, entries: Sequence[ReportEntry], trac
         group = [entry for entry in entries if entry.outcome is outcome and len(entries) > 1]
         if group:
             add(cell, "div", f"{group[0].label}: {', '.join(entry.name for entry in group)}")
-    if isinstance(case.found, ChangeReview) and case.found.is_weakened:
-        add(cell, "pre", "\n".join(map(printable, case.found.explain())))
     for warning in case.other_warnings:
         add(cell, "div", f"{warning.label}: {warning.named}")
     if case.outcome is not CaseOutcome.PASSED:

@@ -54,6 +54,5 @@ class ChangeReview:
     def explain(self) -> Iterator[str]:
         """Yield the states and steps that show the weakenings, and the way to accept them."""
         for weakening in self.weakenings:
-            if weakening.details or weakening.line != weakening.text:
-                yield from (weakening.line, *(f"  {line}" for line in weakening.details), "")
+            yield from (weakening.line, *(f"  {line}" for line in weakening.details), "")
         yield from ("If this is intended, add it to the configuration:", "", *self.acceptance.split("\n"))
