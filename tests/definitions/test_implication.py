@@ -176,6 +176,24 @@ def test_formulas_that_take_too_long_are_no_proof(tmp_path, monkeypatch):
     assert "too large" in found.details[0]
 
 
+@pytest.mark.parametrize(
+    ("new", "expected"),
+    [
+        ("not any(node.level >= 50 for node in self.nodes)", "PROVED"),
+        (f"{LOW} and {READY} < 2", "PROVED"),
+        (f"{LOW} or {READY} < 2", "UNKNOWN"),
+        (LOW.replace("<", "<="), "UNKNOWN"),
+    ],
+)
+def test_a_rewrite_needs_no_values_if_those_are_too_many(tmp_path, monkeypatch, new, expected):
+    def give_up(*_):
+        raise instances.Undecided("a type has too many values")
+
+    monkeypatch.setattr(instances.Instances, "prove", give_up)
+    sources = (LEVELS.replace("PREDICATE", predicate.replace("LIMIT", "50")) for predicate in (LOW, new))
+    assert names(answers(tmp_path, *sources)) == {"is_safe": expected}
+
+
 @pytest.mark.parametrize(("statement", "count"), [("self.printed.clear()", 1), ("self.printed.add(1)", 0)])
 def test_a_new_step_must_not_erase_what_a_monitor_has_recorded(tmp_path, statement, count):
     step = f"    @action\n    def reset(self) -> None:\n        self.newest = 0\n        {statement}\n\n    def note"

@@ -32,6 +32,7 @@ from ..digests import CodeDigests
 from .instances import Instances, Refuted
 from .monitor_queries import Monitors, has_lost_assertions, prove_monitors
 from .queries import FieldKey, Flags, Relation, StepPair, as_key, compare_results, compare_steps, find_erasure
+from .refactorings import is_related
 from .steps import StepMatcher
 from .transplant import Constants, Transplant, Undecided
 
@@ -204,9 +205,13 @@ class Decider:
         question = partial(compare_results, old=old, new=new, relation=relation, flags=flags, added=added)
         if new.name in transplant.new.rules:
             self._instances.prove_for_parameters(transplant.program, (old, new), question)
-        else:
+            return
+        try:
             self._instances.prove(transplant.program, (old, new), question)
             self._instances.prove_beyond(transplant.program, (old, new), partial(question, has_room=True))
+        except Undecided:  # it may read a type that is too large to enumerate
+            if flags.keys or not is_related(transplant.program, old, new, relation):
+                raise
 
     def _list_changed_steps(self, old_parts: Sequence[Part], new_parts: Sequence[Part]) -> set[str]:
         """Return the steps in which the digests do not show that the monitor is the same."""

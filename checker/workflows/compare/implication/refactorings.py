@@ -1,4 +1,4 @@
-"""Prove that an edit of a step only rearranges its code, without looking at the values of any type."""
+"""Prove that an edit of a step or a predicate only rearranges its code, without looking at the values of any type."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from .... import ir
 from ....engines.symbolic.solving.queries import QUICK_RLIMITS, Sat, solve_once
 from ....ir.type_bounds import bounds_of, names_in_bounds, walk_types
 from ..steps.edits import StepKind
+from .queries import Relation
 from .step_queries import StepQuestion
 from .transplant import Undecided, list_owned_fields
 from .uninterpreted import ALARM, ENABLED, NETWORK, Symbols, UninterpretedRun, sort_of
@@ -30,8 +31,27 @@ def is_refactoring(program: ir.Program, step: StepQuestion) -> bool:
         return False
     is_same = z3.And(*(old.state[key] == new.state[key] for key in (*common, ENABLED, NETWORK)))
     must_match = z3.Or(old.state[ENABLED], z3.And(step.is_watched, new.state[ENABLED]))
-    claim = z3.And(z3.Implies(must_match, is_same), z3.Implies(old.state[ALARM], new.state[ALARM]))
-    return solve_once([z3.Not(claim)], QUICK_RLIMITS[-1]).sat is Sat.UNSAT
+    return _is_valid(z3.Implies(must_match, is_same), z3.Implies(old.state[ALARM], new.state[ALARM]))
+
+
+def is_related(program: ir.Program, old: ir.Function, new: ir.Function, relation: Relation) -> bool:
+    """Return True only if the results of two predicates have a relation, at all bounds and sizes."""
+    old_types, new_types = ([ir.plain(each.type) for each in function.parameters] for function in (old, new))
+    if old_types != new_types or not old.returns == new.returns == ir.Bool():
+        return False
+    arguments = [z3.Const(f"argument {number}", sort_of(type_)) for number, type_ in enumerate(new_types)]
+    symbols = Symbols()
+    old_run, new_run = (UninterpretedRun(program, symbols, ()) for _ in range(2))
+    try:
+        before, now = old_run.evaluate(old, arguments), new_run.evaluate(new, arguments)
+    except Undecided:
+        return False
+    claims = {Relation.STRONGER: z3.Implies(now, before), Relation.WEAKER: z3.Implies(before, now)}
+    return _is_valid(claims.get(relation, before == now), z3.Implies(old_run.state[ALARM], new_run.state[ALARM]))
+
+
+def _is_valid(*claims: z3.BoolRef) -> bool:
+    return solve_once([z3.Not(z3.And(*claims))], QUICK_RLIMITS[-1]).sat is Sat.UNSAT
 
 
 def _run(

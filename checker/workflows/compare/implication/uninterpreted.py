@@ -85,6 +85,10 @@ class UninterpretedRun:
         """Run a method of the step's owner."""
         self._inline(function, _SELF, arguments, z3.BoolVal(True))
 
+    def evaluate(self, function: ir.Function, arguments: Sequence[Term]) -> Term:
+        """Return the result of a function that assigns no field."""
+        return self._inline(function, z3.Const("owner", _VALUE), arguments, z3.BoolVal(True))
+
     def _inline(self, function: ir.Function, owner: Term, arguments: Sequence[Term], entry: Term) -> Term:
         keys = [variable_key(parameter.name, parameter.type) for parameter in function.parameters]
         given = dict(zip(keys, arguments, strict=True))
