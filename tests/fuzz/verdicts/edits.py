@@ -2,6 +2,7 @@
 
 import ast
 import json
+import re
 from collections import Counter
 from itertools import islice
 from random import Random
@@ -37,9 +38,10 @@ def list_steps(tree):
 
 
 def list_mistakes(source):
-    """Yield the source after each edit that `mutate` would make to a step."""
+    """Yield the source after each edit that `mutate` would make to a step. A ghost flag may be set more often."""
+    ghosts = re.findall(r"(\w+): .* = ghost\(", source)
     for number, step in enumerate(list_steps(ast.parse(source))):
-        for mistake in MistakeFinder((), (), ()).find(step):
+        for mistake in MistakeFinder(ghosts, (), ()).find(step):
             tree = ast.parse(source)
             substitute(list_steps(tree)[number], mistake.node, mistake.replacements[0])
             yield ast.unparse(tree)

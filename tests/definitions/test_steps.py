@@ -4,11 +4,11 @@ import pytest
 
 from quorate.checker.workflows.compare.implication import step_proofs
 
+from ..compare.pairs import changed_steps, edited, review, weakenings, weaker
+from ..compare.sources import CACHE, PRINTER, QUEUE
 from ..fuzz.verdicts.edits import judge_edits
 from ..support.edited_models import models
 from ..tiers import thin
-from .pairs import changed_steps, edited, review, weakenings, weaker
-from .sources import CACHE, PRINTER, QUEUE
 
 RELAY = """\
 from __future__ import annotations
