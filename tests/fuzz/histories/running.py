@@ -3,6 +3,7 @@
 The oracle puts the bug back, and replays without the short search, which would find the bug whatever the trace says.
 """
 
+import re
 from enum import Enum
 from pathlib import Path
 from random import Random
@@ -82,10 +83,15 @@ def run_history(seed, updates=4):
 def judge_update(source, bug):
     before = read_folder()
     result = run("traces", "update", str(FOLDER), "--model", "model.py")
+    # A rewrite may allow another run that violates the property. Its trace is saved beside the one that we follow.
+    if added := re.search(r"perhaps by another bug; they are in (\S+)", " ".join(result.output.split())):
+        if run("replay", added[1], "--model", "model.py").exit_code != 1:
+            return Outcome.WRONG, result.output
+        Path(added[1]).unlink()
     if result.exit_code:
         is_safe = result.exit_code == 2 and "migration failed" in result.output and read_folder() == before
         return Outcome.REFUSED if is_safe else Outcome.WRONG, result.output
-    # A rewrite may allow another run that violates the property. But no trace may be stale or have a warning.
+    # No trace may be stale or have a warning.
     checked = run("ci", "--only-kept", "--strict")
     if checked.exit_code not in (0, 1):
         return Outcome.WRONG, result.output + checked.output
