@@ -35,7 +35,7 @@ LABELS = "ERROR", "WEAKENED", "CHANGED", "PASSED"
 
 
 class Kind(StrEnum):
-    """What a pull request claims to be."""
+    """The kind of change that the description of a pull request states."""
 
     FEATURE = "feature"
     FIX = "fix"

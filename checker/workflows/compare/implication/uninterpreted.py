@@ -24,7 +24,7 @@ from .transplant import Undecided
 Term = Any
 
 ENABLED, ALARM, NETWORK = "$enabled", "$alarm", "$network"
-"""What a step changes beside its fields: whether its guards hold, whether an assertion fails, and what it has sent."""
+"""The state keys for a step's enabling condition, its assertion failure condition, and the messages that it sends."""
 
 _RETURNED, _BROKEN, _CONTINUED, _RESULT = "$returned", "$broken", "$continued", "$result"
 
