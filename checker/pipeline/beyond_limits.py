@@ -54,6 +54,9 @@ FAR_GROWTH = 3
 A counter that nothing stops has many more, and the first search has covered its start.
 """
 
+FARTHEST_STATES = 500
+"""That least number for real code with fixed bounds and the most room, where a property may list hundreds of values."""
+
 GROWTH = 20
 LEAST_STATES = 500_000
 """The limit of the first search with fixed bounds: a multiple of the states within them, or a least number."""
@@ -229,7 +232,12 @@ class _Repetition:
         return search._replace(unfinished=search.unfinished | capacities, reason=reason)
 
     def _search_far(
-        self, names: Collection[str], tight: Collection[str], near: SearchResult, room: int = FAR_EXCESS
+        self,
+        names: Collection[str],
+        tight: Collection[str],
+        near: SearchResult,
+        room: int = FAR_EXCESS,
+        least_states: int = FAR_STATES,
     ) -> CheckLog:
         """Return the log of a short search with much room. It can find a violation that needs several such steps."""
         values = self._protocol.parameters
@@ -237,7 +245,7 @@ class _Repetition:
         request = replace(self._plan_request(), bounds=BoundsMode.FIXED, seconds=None, recovery=bool(near.recovery))
         if not request.walks:
             states = 0 if self._is_automatic else FAR_GROWTH * near.distinct_states
-            request = replace(request, max_states=None, state_limit=max(FAR_STATES, states))
+            request = replace(request, max_states=None, state_limit=max(least_states, states))
         return self._run(amounts, request)
 
     def _take_every_step(self, names: Collection[str], tight: frozenset[str], near: CheckLog) -> _Search:
@@ -411,7 +419,8 @@ class _NodeRepetition(_Repetition):
 
     def _take_every_step(self, names: Collection[str], tight: frozenset[str], near: CheckLog) -> _Search:
         """Search briefly with the most room. The properties have seen each pruned step, but not what follows it."""
-        far = self._search_far(names, tight, near.result, ROOMS[-1])
+        least_states = FAR_STATES if self._is_automatic else FARTHEST_STATES
+        far = self._search_far(names, tight, near.result, ROOMS[-1], least_states)
         if self._list_news(far.result) or far.result.interrupted:
             return _Search(far)
         reason = f"a run exceeds it by more than {ROOMS[-1]}, and stays unchecked after that"

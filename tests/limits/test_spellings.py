@@ -135,3 +135,54 @@ def test_so_does_one_whose_limit_is_the_size_of_a_cluster(build):
         ("> self.couriers", "> len(self.couriers)"),
     )
     assert "undeclared-limit:couriers" in names_of(prove(build(ORDERS, *edits)()))
+
+
+INSPECTION = "self.is_late = self.busy > self.couriers"
+LIFTED = "class Model", '@default_proof("is_on_time", unbounded=["history", "couriers"])\nclass Model'
+
+
+@pytest.mark.parametrize(
+    ("statement", "kind"),
+    [("assert self.busy <= self.couriers", "assertion"), ("share = 6 // (self.couriers + 1 - self.busy)", "error")],
+)
+def test_omitted_code_that_fails_beyond_a_lifted_limit_leaves_a_run_open(statement, kind, build):
+    proof = prove(build(ORDERS, (INSPECTION, statement), LIFTED)())
+    assert not proof
+    assert [run.trace.kind for run in proof.open_runs] == [kind]
+
+
+def test_omitted_code_that_keeps_to_a_lifted_limit_has_no_warning_of_it(build):
+    capped = ("= sum(", "= min(1, sum("), ("if is_urgent)", "if is_urgent))")
+    proof = prove(build(ORDERS, (INSPECTION, "assert self.busy <= self.couriers"), *capped, LIFTED)())
+    assert (bool(proof), proof.unbounded) == (True, ("history", "couriers"))
+    assert [warning.code for warning in proof.warnings] == ["bound-kept"]
+
+
+DESK = """
+@default_proof("is_counted", unbounded=["seats"])
+class Model(Protocol):
+    seats: int = 2
+    sold: Annotated[int, Range(0, "seats")] = shared(0)
+    has_sold: bool = shared(False)
+
+    @action
+    def sell(self) -> None:
+        require(self.sold <= self.seats)
+        self.sold += 1
+        self.has_sold = True
+
+    @invariant
+    def is_counted(self) -> bool:
+        return self.has_sold or self.sold == 0
+
+    @invariant
+    def has_room(self) -> bool:
+        return self.sold <= self.seats
+"""
+
+
+def test_an_invariant_that_the_proof_leaves_out_is_searched_beyond_a_lifted_limit(build):
+    violation = prove(build(DESK)()).violation
+    assert (violation.name, violation.takes["seats_excess"]) == ("has_room", 1)
+    proof = prove(build(DESK, ("require(self.sold <=", "require(self.sold <"))())
+    assert (bool(proof), proof.unbounded, list(proof.warnings)) == (True, ("seats",), [])

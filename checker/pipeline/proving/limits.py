@@ -3,6 +3,9 @@
 With `held: Annotated[int, Range(0, "permits")]`, the induction assumes `held <= permits`. If that is what the protocol
 should enforce, the proof would assume its own claim. So the solver must show that no step exceeds `permits`. Failing
 that, a search takes those steps, and the proof gets a violation, an open run or a warning.
+
+A proof that lifts `permits` has those steps. But it says nothing about the code that it omits and the invariants that
+it leaves to a search, and a higher `permits` moves their tests along with the range. So they need that search too.
 """
 
 from __future__ import annotations
@@ -32,12 +35,17 @@ def check_limits(proof: Proof, prover: Prover, search: ViolationSearch) -> Proof
     model = search.goal.plain
     context = prover.context()
     dropped = context.free - context.symbolic  # the proof has no such bound
-    doubtful = list_doubtful(model.program) - dropped
-    if not doubtful or _stays_within(doubtful, proof, prover):
+    doubtful = list_doubtful(model.program)
+    assumed = doubtful - dropped
+    if assumed and _stays_within(assumed, proof, prover):
+        doubtful -= assumed
+    if not prover.options.omits and set(search.goal.unnamed) <= set(proof.lemmas):
+        doubtful -= dropped
+    if not doubtful:
         return proof
 
     def warn_of_gaps(names: Collection[str]) -> Iterator[Diagnostic]:
-        if uncovered := _list_uncovered(names, proof, prover):
+        if uncovered := _list_uncovered(assumed.intersection(names), proof, prover):
             finding = "the proof does not cover them, and its lemmas do not rule them out"
             yield warn_beyond(model.protocol, uncovered, finding)
 
@@ -108,7 +116,9 @@ def _search_with_room(
     except ModelError:  # the caller warns that these steps are not covered
         return None
     free = (*search.free, *(name_excess(variant.program.cls, name) for name in sorted(names)))
-    goal = replace(search.goal, plain=variant, extended=variant, invariants=invariants, unnamed=())
+    proved = tuple(name for name in invariants if name not in search.goal.unnamed)
+    unnamed = tuple(name for name in invariants if name in search.goal.unnamed)
+    goal = replace(search.goal, plain=variant, extended=variant, invariants=proved, unnamed=unnamed)
     beyond = Kept()
     try:
         with keeping(beyond):

@@ -154,15 +154,17 @@ def _replay_on(recording: Recording, protocol: Protocol, given: Container[str]) 
 
     replayed = _raise_bounds(attempt, protocol, set(raisable) - kinds.doubtful)
     tight = replayed.cut_by or replayed.tight_bound
+    excuse = None
     if tight in kinds.doubtful:
         replayed = _raise_bounds(attempt, protocol, raisable)
     if tight in kinds.doubtful and replayed.outcome is not Replay.REPRODUCED:
         beyond = _replay_beyond(recording, protocol, tight, given)
-        excuse = None
         if beyond and beyond.outcome is Replay.REPRODUCED and beyond.trace:
             excuse = excuse_partial_room(protocol, [tight], beyond.trace)
         if excuse:
             replayed = replace(replayed, warnings=(*replayed.warnings, excuse.warning))
+            if replayed.cut_by in kinds.limits:  # a limit is never raised, so no update could make the trace fit
+                replayed = replace(replayed, outcome=Replay.FIXED, cut_by="")
         elif beyond and (beyond.outcome is Replay.REPRODUCED or replayed.cut_by in kinds.limits):
             return beyond
         if beyond is None and replayed.outcome is Replay.FIXED and tight in replayed.raised:
@@ -180,6 +182,8 @@ def _replay_on(recording: Recording, protocol: Protocol, given: Container[str]) 
     system = System(protocol)
     if again := _search_nearby(recording, system, replayed):
         return again
+    if excuse:  # the property still forbids the run beyond the bound, so no change of it has ended the violation
+        return replayed
     return judge_fixed(recording, replayed, recorded, program, system)
 
 

@@ -9,9 +9,7 @@ from .case import LimitCase
 from .scenarios.generator import generate
 
 UNFIXED = {
-    "limits-prove: wrong pass, misses a step of omitted code": "decrement, assertion,",
     "limits-prove: a pass warns of undeclared-limit": "",
-    "limits-replay: stale, although only the types have changed": "",
 }
 """The kinds of failure that quorate still has, each with a text in its models. A campaign reports them as any other."""
 

@@ -20,6 +20,7 @@ HANDOVERS = {
     "a flag remembers the test": ("limits", "holds / violated", ("remembers a flag", "invariant", *PLAIN)),
     "a copy remembers the test": ("limits", "holds / open", ("remembers the count", "invariant", *PLAIN)),
     "own share": ("limits", "holds / open", OWN_SHARE),
+    "own share, in a replay": ("limits-replay", "fixed / inconclusive", OWN_SHARE),
     "own share of a ring": ("limits", "holds / open", ("own share", "ring", *PLAIN)),
     "side door": ("limits", "holds / open", ("side door", "invariant", *PLAIN)),
     "two fronts": ("limits", "holds / open", ("two fronts", "invariant", *PLAIN)),

@@ -27,6 +27,8 @@ GATE_FAULTS = {
 
 RING = "read by ring", "number", "guard", "steps of 1", "invariant", "tight type", "no noise", "one bound"
 BACKLOG = "backlog", "sum", "bounded by limit", "plain decrement", "flag"
+OMITTED_ASSERTION = "backlog", "sum", "bounded by size", "plain decrement", "assertion"
+CAPPED = "backlog", "sum", "bounded by size", "capped decrement", "flag"
 JOURNAL = "counter", "range", "bounded by terms", "slip at once"
 OVERSHOOT = "read by name", "number", "invariant", "tight type", "one bound"
 
@@ -43,6 +45,8 @@ FAULTS = {
     "partial room for a property": ("limits", "open / violated", ("type_ok", "slip at once")),
     "partial room, declared": ("limits-declared", "holds / violated", JOURNAL),
     "partial room, with an addition": ("limits-added", "stays red", JOURNAL),
+    "omitted assertion": ("limits-prove", "holds / violated", OMITTED_ASSERTION),
+    "open run beyond a limit, in a replay": ("limits-replay", "fixed / inconclusive", CAPPED),
     "options": ("limits-options", "violated", ("cluster", "tied", "f is derived")),
     "interrupt": ("limits-stopped", "never true", ("invariant", "guard", "steps of 1", "tight type", *BY_NAME)),
     "tied cluster": ("limits-automatic", "holds / violated", ("cluster", "tied", "f is a parameter")),
