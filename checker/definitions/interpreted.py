@@ -8,16 +8,21 @@ from __future__ import annotations
 import ast
 import importlib
 import inspect
+import re
 import sys
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
+from dataclasses import astuple
 from enum import Enum
 from functools import cached_property, partial
 from types import FunctionType, ModuleType
+from typing import Any, NewType, get_args, get_origin
 
-from ...models.language import Process, Protocol
+from ...models.language import AtMost, ModelError, Process, Protocol, Range
 from ...models.language.decorators import MethodRole, methods_with_role
+from ...models.language.enums import enum_members
 from ...models.language.fields import ParameterDescriptor
+from ...models.language.hints import expand_aliases, is_alias, type_hints
 from ...models.language.protocol import cluster_classes
 from ...models.language.records import is_record_like
 from ...models.language.sources import find_nodes, function_of, nested_code, read_tree, rewritten_definition
@@ -25,7 +30,7 @@ from .compiled import ValueEncoder
 from .parts import Renames, make_name, split_name
 
 _LANGUAGE = Protocol.__module__.rpartition(".")[0]
-_STEP_ROLES = (MethodRole.ACTION, MethodRole.RECEIVE, MethodRole.RESTART, MethodRole.INITIAL, MethodRole.HISTORY)
+STEP_ROLES = (MethodRole.ACTION, MethodRole.RECEIVE, MethodRole.RESTART, MethodRole.INITIAL, MethodRole.HISTORY)
 _PLAIN = (bool, int, float, str, bytes, tuple, list, set, frozenset, Mapping, Enum, range, type(None))
 _IGNORED = ("annotation", "returns", "decorator_list", "type_comment", "type_params", "ctx", "kind")
 
@@ -63,11 +68,15 @@ class Members:
         self._classes = [model, *cluster_classes(model).values(), *stored]
         self._declared = {*model._clusters, *model._defaults}
         self._steps = {
-            cls: {name for role in _STEP_ROLES for name in methods_with_role(cls, role)} for cls in self._classes
+            cls: {name for role in STEP_ROLES for name in methods_with_role(cls, role)} for cls in self._classes
         }
 
     def __contains__(self, cls: type) -> bool:
         return cls in self._classes
+
+    def is_step(self, cls: type, name: str) -> bool:
+        """Return whether the checker calls a method of one of these classes, as a step or as a part of one."""
+        return name in self._steps[cls]
 
     def named(self, name: str) -> Iterator[object]:
         """Yield the members that an attribute may be, with those that they override. A step is never called."""
@@ -100,6 +109,7 @@ class SourceEncoder(ValueEncoder):
             name for code in nested_code(function.__code__) for name in (*code.co_varnames, *code.co_cellvars)
         }
         self._modules: dict[str, ModuleType | None] = {}
+        self._types: list[object] = []
         self.callees: list[FunctionType] = []
         self.attributes: list[str] = []
 
@@ -113,6 +123,18 @@ class SourceEncoder(ValueEncoder):
                 names = [(self._global(name), self._attribute(name)) for name in code.co_names]
                 definitions.append([code.co_code.hex(), constants, names])
         return self.finish(definitions, [self._object(default) for default in defaults])
+
+    def list_types(self) -> Iterator[str]:
+        """Yield the form of each type whose values the function may list. Its own form has only their names."""
+        for hint in self._types:
+            if "domain" in self.attributes or not is_record_like(hint):
+                encoder = _TypeEncoder()
+                yield encoder.finish(encoder.hint(hint))
+
+    def _note_type(self, value: object) -> None:
+        is_class = is_record_like(value) or (isinstance(value, type) and issubclass(value, Enum))
+        if is_class or get_origin(value) or is_alias(value) or isinstance(value, NewType):
+            self._types.append(value)
 
     def _node(self, node: object) -> object:
         match node:
@@ -164,6 +186,7 @@ class SourceEncoder(ValueEncoder):
         self.attributes.append(name)
         constants = []
         for member in self._members.named(name):
+            self._note_type(member)
             if isinstance(member, ParameterDescriptor):
                 self.attributes.append(member.name)
                 constants.append(self.refer(attribute_name(member.name)))
@@ -174,6 +197,7 @@ class SourceEncoder(ValueEncoder):
         return self.refer(attribute_name(name)), constants
 
     def _object(self, value: object) -> object:
+        self._note_type(value)
         function = _unwrap(value)
         if isinstance(function, FunctionType) and not is_in_language(function):
             self.callees.append(function)
@@ -199,6 +223,27 @@ class SourceEncoder(ValueEncoder):
         for base in cls.__mro__:
             members = [] if is_in_language(base) else map(_unwrap, vars(base).values())
             self.callees += [member for member in members if isinstance(member, FunctionType) and _has_source(member)]
+
+
+class _TypeEncoder(ValueEncoder):
+    """Builder of the form of an annotation, with its bounds and the values of its classes."""
+
+    def hint(self, hint: Any, enclosing: tuple[object, ...] = ()) -> object:
+        """Return the data for an annotation, or for one of its parts."""
+        if isinstance(hint, Range | AtMost):
+            words = re.findall(r"\w+|\S", ", ".join(map(str, astuple(hint))))
+            return [self.refer(make_name("parameter", word)) if word.isidentifier() else word for word in words]
+        with suppress(ModelError, NameError, TypeError):  # code may mention a type that is no domain
+            hint = expand_aliases(hint)
+            if is_record_like(hint) and hint not in enclosing:
+                return [self.hint(item, (*enclosing, hint)) for item in type_hints(hint, include_extras=True).values()]
+        if isinstance(hint, type) and issubclass(hint, Enum):
+            return self.value(tuple(enum_members(hint)))
+        if origin := get_origin(hint):
+            return origin.__name__, [self.hint(argument, enclosing) for argument in get_args(hint)]
+        if isinstance(hint, type) and not is_in_language(hint):
+            return self.refer(make_name("class", hint.__name__))
+        return self.value(hint) if isinstance(hint, _PLAIN) else getattr(hint, "__name__", type(hint).__name__)
 
 
 def _has_source(function: FunctionType) -> bool:

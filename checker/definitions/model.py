@@ -23,8 +23,8 @@ from ...models.semantics.shape import Shape
 from ...models.semantics.timers.timing import ASSUMPTION
 from ..frontend import compile_model
 from .compiled import ValueEncoder
-from .declarations import list_choices, list_declarations, list_stored_classes
-from .interpreted import Members, SourceEncoder, function_name, has_assertion, is_in_language
+from .declarations import list_choices, list_declarations, list_fields, list_stored_classes
+from .interpreted import STEP_ROLES, Members, SourceEncoder, function_name, has_assertion, is_in_language
 from .monitors import CompiledCode, constant_part
 from .parts import MARKS, Definition, Part, Role, make_form, make_name, most_names_first, split_name
 
@@ -37,15 +37,17 @@ Key = tuple[str, str]
 class Definitions:
     """The properties, assertions and premises of a protocol instance. Raises: `ModelError` if it is invalid.
 
-    A witness decides only whether a pass has a warning, so the definition in a trace leaves it out.
+    A witness decides only whether a pass has a warning, so a definition that `is_stored` in a trace leaves it out. It
+    also lacks the declarations and callers of code that is not compiled, since `SCHEME` fixes its parts.
     """
 
-    def __init__(self, protocol: Protocol, *, has_witnesses: bool = True) -> None:
-        self._model, self._has_witnesses = type(protocol), has_witnesses
+    def __init__(self, protocol: Protocol, *, is_stored: bool = False) -> None:
+        self._model, self._is_stored = type(protocol), is_stored
         self.program = None if is_external(protocol) else compile_model(protocol)
         self.shape = Shape(protocol)
         self._members = Members(self._model, list_stored_classes(self.shape))
         self.compiled = None if self.program is None else CompiledCode(self.program, protocol.parameters)
+        self._encoded: dict[FunctionType, tuple[str, SourceEncoder]] = {}
         self._builders = dict(self._list_builders())
         self._built: dict[Key, Definition] = {}
 
@@ -105,6 +107,8 @@ class Definitions:
                 yield ("assertion", name), partial(self.compiled.define_assertions, name)
         else:
             asserting = [method for _, method in self._list_methods() if has_assertion(method)]
+            asserting += [step for step in self._list_step_methods() if any(map(has_assertion, self._reach(step)))]
+            asserting = list(dict.fromkeys(asserting))
             for name in dict.fromkeys(method.__name__ for method in asserting):
                 own = [method for method in asserting if method.__name__ == name]
                 yield ("assertion", name), partial(self.list_interpreted, own)
@@ -129,14 +133,14 @@ class Definitions:
         settings = declared.on_step, declared.between_crashes, declared.is_rule
         yield Part(Role.OWN, "", make_form(settings))
         functions = [declared.function]
-        if declared.witness and self._has_witnesses:
+        if declared.witness and not self._is_stored:
             yield Part(Role.OWN, "", make_form(["required", declared.required]))
             functions.append(declared.witness)
         if not self.compiled:
             yield from self.list_interpreted(functions)
             return
         compiled = next(item for item in self.compiled.program.properties if item.name == declared.name)
-        witnesses = [compiled.witness] if compiled.witness and self._has_witnesses else []
+        witnesses = [compiled.witness] if compiled.witness and not self._is_stored else []
         yield from self.compiled.define([[compiled.function]], witnesses)
 
     def _temporal(self, name: str) -> Iterator[Part]:
@@ -184,13 +188,15 @@ class Definitions:
         functions = [root for root in roots if isinstance(root, FunctionType)]
         count, parts, attributes = len(functions), [], set[str]()
         for number, function in enumerate(functions):  # grows while it is read
-            encoder = SourceEncoder(function, self._members)
-            form = encoder.form()
+            form, encoder = self._encode(function)
+            role = Role.OWN
             if number < count:
                 parts.append(Part(Role.OWN, "", f"{number} {form}"))
             else:
                 role = self.compiled.role_of_method(function.__name__) if self.compiled else Role.OWN
                 parts.append(Part(role, "", make_form("function", function_name(function)), form))
+            if not self._is_stored:
+                parts += [Part(role, "", make_form("type"), listed) for listed in encoder.list_types()]
             attributes.update(encoder.attributes)
             callees = encoder.callees if self.compiled else [*encoder.callees, *self._list_writers(attributes)]
             functions += [callee for callee in dict.fromkeys(callees) if callee not in functions[count:]]
@@ -202,14 +208,53 @@ class Definitions:
         if self.compiled:
             read = [name for name in self.storage if split_name(name)[1][-1] in attributes]
             yield from self.compiled.list_monitors(read)
+        elif not self._is_stored:
+            yield from self._list_settings(functions, attributes)
+
+    def _encode(self, function: FunctionType) -> tuple[str, SourceEncoder]:
+        if function not in self._encoded:
+            encoder = SourceEncoder(function, self._members)
+            self._encoded[function] = encoder.form(), encoder
+        return self._encoded[function]
+
+    def _reach(self, root: FunctionType) -> list[FunctionType]:
+        """Return a function and all that it may call."""
+        functions = [root]
+        for function in functions:  # grows while it is read
+            functions += [each for each in dict.fromkeys(self._encode(function)[1].callees) if each not in functions]
+        return functions
+
+    def _list_settings(self, functions: Sequence[FunctionType], attributes: set[str]) -> Iterator[Part]:
+        """Yield the decorators that make some functions run, and the defaults of the fields that they mention."""
+        for cls, method in self._list_methods():
+            if method in functions:
+                roles = [role.name for role in STEP_ROLES if method.__name__ in methods_with_role(cls, role)]
+                subject = make_form("roles", function_name(method))
+                yield Part(Role.SETTING, "", subject, "+".join(roles))
+        for cluster, field, default in list_fields(self.shape):
+            if field.name in attributes:
+                subject, encoder = make_form("default", make_name("field", cluster, field.name)), ValueEncoder()
+                yield Part(Role.SETTING, "", subject, encoder.finish(encoder.value(default)))
 
     def _list_writers(self, attributes: set[str]) -> Iterator[FunctionType]:
-        """Yield the methods that mention one of these ghost fields. Without an IR, each counts as a whole."""
+        """Yield the methods that mention one of these ghost fields. Without an IR, each counts as a whole.
+
+        So does a step that leaves the write to a helper, since it decides whether that runs.
+        """
         ghosts = {split_name(name)[1][-1] for name, keeping in self.storage.items() if keeping is StorageClass.GHOST}
         for cls, method in self._list_methods():
             predicates = [name for role in _PREDICATES for name in methods_with_role(cls, role)]
             mentioned = {word for code in nested_code(method.__code__) for word in code.co_names}
             if method.__name__ not in predicates and mentioned & ghosts & attributes:
+                yield method
+        for step in () if self._is_stored else self._list_step_methods():
+            mentioned = {name for function in self._reach(step) for name in self._encode(function)[1].attributes}
+            if mentioned & ghosts & attributes:
+                yield step
+
+    def _list_step_methods(self) -> Iterator[FunctionType]:
+        for cls, method in self._list_methods():
+            if self._members.is_step(cls, method.__name__):
                 yield method
 
     def _list_methods(self) -> Iterator[tuple[type, FunctionType]]:

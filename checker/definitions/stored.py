@@ -50,7 +50,7 @@ def describe_property(protocol: Protocol, kind: str, name: str, last: Step) -> S
 
 
 def _define(protocol: Protocol, kind: str, name: str, last: Step) -> Definition:
-    definitions = Definitions(protocol, has_witnesses=False)
+    definitions = Definitions(protocol, is_stored=True)
     parts: tuple[Part, ...] = ()
     if kind == "assertion":
         parts = definitions.list_assertions_of(
@@ -84,7 +84,7 @@ def match_step_code(recording: Recording, protocol: Protocol) -> list[tuple[str,
     if stored is None:
         return []
     old = {part.step: part.test for part in _list_step_parts(stored)}
-    new = {part.step: part.test for part in Definitions(protocol, has_witnesses=False).list_steps()}
+    new = {part.step: part.test for part in Definitions(protocol, is_stored=True).list_steps()}
     pairs = []
     for step, code in old.items():
         same = [other for other in new if other not in old and new[other] == code]

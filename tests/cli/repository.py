@@ -3,6 +3,7 @@
 from pathlib import Path
 
 from ..compare.pairs import edited
+from ..compare.sources import REPRINTS
 from ..support.command_line import mentions
 from ..support.commands import git
 
@@ -48,7 +49,12 @@ def save_and_fix(quorate, source, bug):
     expect(quorate("ci"), 1, "the trace is saved")
     commit()
     Path("model.py").write_text(source)
-    expect(quorate(*GATE, "--only-kept", "--accept-steps"), 0, "fixed")
+    result = quorate(*GATE, "--only-kept", "--accept-steps")
+    if bug == REPRINTS:  # only a ghost shows this fix, so no command accepts it
+        expect(result, 1, "asserts or records")
+        accept(result)
+        result = quorate(*GATE, "--only-kept")
+    expect(result, 0, "fixed")
     commit()
     (trace,) = Path("traces/office").glob("*.json")
     return trace

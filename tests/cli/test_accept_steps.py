@@ -101,7 +101,7 @@ def test_the_entry_of_a_fix_names_its_trace(quorate, folder):
     expect(
         quorate(*QUICK),
         1,
-        "changed the step printers.on_submit",
+        "changed what the step printers.on_submit asserts or records",
         f"the saved trace {trace.as_posix()} first differs at it",
     )
 

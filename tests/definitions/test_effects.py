@@ -5,7 +5,7 @@ from textwrap import indent
 
 import pytest
 
-from ..compare.pairs import edited, review
+from ..compare.pairs import edited, review, weaker
 from ..support.edited_models import models
 from ..tiers import thin
 from .edits import holds, is_changed, is_green, under
@@ -101,8 +101,13 @@ def test_an_effect_must_not_leave_the_test_of_its_monitor(tmp_path, watched, esc
     assert holds(tmp_path, base)
     assert not holds(tmp_path, write(under(LOOSE, rest + effect)))
     assert not is_green(tmp_path, base, write(ESCAPES[escape](effect, rest)))
-    # Where the looser test admits more, a precondition always fails, and the check reports that.
-    assert (is_green if kind == "precondition" else is_changed)(tmp_path, base, write(under(LOOSE, rest + effect)))
+    loosened = write(under(LOOSE, rest + effect))
+    if kind == "precondition":  # it always fails where the looser test admits more, and the check reports that
+        assert is_green(tmp_path, base, loosened)
+    elif effect == LIGHT:  # the lamp may be green already, and then only the ghosts differ
+        assert weaker(*models(tmp_path, base, loosened)) == ["changed what the step lockers.on_open asserts or records"]
+    else:
+        assert is_changed(tmp_path, base, loosened)
 
 
 COPIES = {

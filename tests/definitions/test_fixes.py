@@ -23,6 +23,7 @@ WIDER_PREMISES = {
     "lease-lock-clock-jumps": "no faulty clock",
     "raft-clock-stands-still": "no faulty clock",
     "raft-clocks-drift": "changed assumption",
+    "paxos-forgets-ballot-and-promises-again": "a repeated message can end a stall",
     "two-phase-commit-blocks": "changed recovery goal",
 }
 """These run the correct code under more faults, or ask more of it. To undo that is a weakening, not a fix."""

@@ -80,7 +80,10 @@ NO_LATE = "node.count != 99 for node in self.nodes)"
 )
 def test_a_new_field_of_a_message_counts_where_equal_messages_matter(tmp_path, setting, count):
     changes = "class Pong:\n    pass", "class Pong:\n    flag: bool", "Pong()", "Pong(self.is_late)"
-    assert weakenings(*compare(tmp_path, changes, setting)) == count * ["changed the step nodes.on_ping"]
+    expected = count * ["changed the step nodes.on_ping"]
+    if "len(" in setting[1]:
+        expected.insert(0, "changed the fields of Pong, which the property is_safe compares as a whole")
+    assert weakenings(*compare(tmp_path, changes, setting)) == expected
 
 
 def test_a_new_field_may_tell_two_copies_apart(tmp_path):

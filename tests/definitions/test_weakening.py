@@ -289,9 +289,6 @@ UNGUARDED = "        if m.ticket > self.newest:\n            self.newest = m.tic
 BUGS = {
     "a lost field": FORGETS,
     "a missing answer": ANSWERS_ONCE,
-    "a comparison": REPRINTS,
-    "a missing test": (UNGUARDED, "        self.newest = m.ticket\n" + NOTE[4:]),
-    "a missing test and assignment": (UNGUARDED, NOTE[4:]),
     "a missing assignment": ("            self.newest = m.ticket\n", ""),
     "a missing guard": ("require(self.done_up_to == self.sent_up_to)", "pass"),
 }
@@ -301,6 +298,19 @@ BUGS = {
 @pytest.mark.parametrize("bug", BUGS.values(), ids=BUGS)
 def test_a_fix_around_a_monitor_is_no_weakening(tmp_path, bug):
     assert is_only_changed(*models(tmp_path, edited(PRINTER, *bug), PRINTER))
+
+
+UNRECORDED = {
+    "a comparison": REPRINTS,
+    "a missing test": (UNGUARDED, "        self.newest = m.ticket\n" + NOTE[4:]),
+    "a missing test and assignment": (UNGUARDED, NOTE[4:]),
+}
+
+
+@pytest.mark.parametrize("bug", UNRECORDED.values(), ids=UNRECORDED)
+def test_a_fix_that_only_a_ghost_shows_in_some_state_is_a_change_of_the_property(tmp_path, bug):
+    pair = models(tmp_path, edited(PRINTER, *bug), PRINTER)
+    assert weaker(*pair) == ["changed what the step printers.on_submit asserts or records"]
 
 
 def test_an_early_return_of_the_protocol_is_no_weakening(tmp_path):
@@ -334,7 +344,10 @@ def test_a_shared_rule_counts_for_the_property_and_for_the_step(tmp_path):
 )
 def test_the_calls_that_record_an_operation_are_a_part_of_a_history(tmp_path, base, candidate, count):
     found = weaker(*models(tmp_path, edited(CACHE, *base), edited(CACHE, *candidate)))
-    assert [text.partition(" users.")[0] for text in found] == ["changed property linearizable (through what"] * count
+    expected = ["changed property linearizable (through what"] * count
+    if candidate == ("self.respond(m.value)", "pass"):  # the call has an assertion too
+        expected.append("changed what the step")
+    assert [text.partition(" users.")[0] for text in found] == expected
 
 
 RENAMES = {

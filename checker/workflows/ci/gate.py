@@ -201,6 +201,10 @@ def _compare_models(
     renamed = pair.renamed | {key[1]: own[1] for key, own in match_definitions(pair).items() if key != own}
     proved = [judged.weakening for judged in review.proved]
     weakenings = [*review.weakenings, *_list_abandoned(old, new)]
+    if pair.base.system is None:
+        from .real_code import list_weaker_nodes  # other checks start sooner without it
+
+        weakenings += list_weaker_nodes(old, new, base)
     return _Outcome(weakenings, notes, proved), renamed
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import defaultdict
 from collections.abc import Iterator
 from enum import Enum
 
@@ -12,7 +13,10 @@ from ....models.language.parameters import Derived, source_parameters
 from ....models.language.records import is_signed
 from ... import ir
 from ...definitions.compiled import member_name
+from ...definitions.events import EventKind
+from ...definitions.monitors import list_monitored
 from ...definitions.parts import NO_RENAMES, Renames, rename, split_name
+from ...ir.callgraph import walk_reachable
 from ...ir.type_bounds import walk_types
 from .pair import Pair
 from .weakening import Weakening
@@ -24,6 +28,7 @@ def list_changed_meanings(pair: Pair) -> Iterator[Weakening]:
     if old is None or new is None:
         return
     yield from _list_changed_rules(pair, old)
+    yield from _list_changed_records(pair, old)
     numbers = dict(_list_numbers(new))
     for name, before in dict(_list_numbers(old)).items():
         own = pair.renames.get(name, name)
@@ -45,6 +50,69 @@ def _list_numbers(program: ir.Program) -> Iterator[tuple[str, int]]:
     for cls in sorted(classes, key=lambda cls: cls.__name__):
         if issubclass(cls, int):
             yield from ((member_name(member), member.value) for member in enum_members(cls))
+
+
+def _list_changed_records(pair: Pair, program: ir.Program) -> Iterator[Weakening]:
+    """Yield the claims that tell whole records apart, where those have gained or lost a field."""
+    now = {record.cls.__name__: record.field_names for record in pair.candidate.instance.shape.resolver.records}
+    for record in pair.base.instance.shape.resolver.records:
+        name = rename(pair.renames, "class", record.cls.__name__)
+        before = {rename(pair.renames, "item", record.cls.__name__, item) for item in record.field_names}
+        if changed := sorted(before.symmetric_difference(now.get(name, before))):
+            for claim, code in _list_claims(pair).items():
+                compared = [type_ for node in walk_reachable(program, *code) for type_ in _list_compared(node)]
+                if any(isinstance(part, ir.RecordT) and part.cls is record.cls for part in walk_types(compared)):
+                    text = f"changed the fields of {name}, which {claim} compares as a whole"
+                    yield Weakening(text, changed, is_certain=False, summary=", ".join(changed))
+
+
+def _list_claims(pair: Pair) -> dict[str, list[ir.Node]]:
+    """Return the code of each property of the base with its ghost writes, and that of the assertions."""
+    code = pair.base.definitions.compiled
+    assert code is not None
+    claims = defaultdict[str, list[ir.Node]](list)
+    for declared in (*code.program.properties, *code.program.temporal):
+        claim = f"the property {declared.name}"
+        claims[claim].append(code.program.functions[declared.function])
+        ghosts = list_monitored(code.define([[declared.function]]))
+        for step in code.steps:
+            writes = [event for event in step.events if event.kind is EventKind.GHOST and ghosts & {*event.targets}]
+            claims[claim] += step.slice(writes).own
+    for step in code.steps:
+        kinds = EventKind.ASSERTION, EventKind.PRECONDITION
+        claims["an assertion"] += step.slice([event for event in step.events if event.kind in kinds]).own
+    return claims
+
+
+def _list_compared(node: ir.Node) -> list[ir.Type]:
+    """Return the types whose equality or order decides the result of a node. `any` and `all` do not count items."""
+    operands = [child for child in ir.children(node) if isinstance(child, ir.Expr)]
+    match node:
+        case ir.Equal() if any(map(_is_empty, operands)):
+            return []
+        case ir.Equal() | ir.Order() | ir.Sorted() | ir.Heard():
+            return [operand.type for operand in operands]
+        case ir.Contains(item=item) | ir.Count(item=item) | ir.MapItem(key=item):
+            return [item.type]
+        case ir.ExtremeOf():
+            return [(node.key or node.body).type]
+        case ir.Sum() | ir.SeqOf() | ir.OnlyOf():
+            operands = [generator.iterable for generator in node.generators]
+        case ir.SetOperation(op=ir.SetOp.UNION):
+            return []
+        case ir.Length() | ir.SetOperation() | ir.MapValues() | ir.MapPairs() | ir.ToSeq() | ir.For():
+            pass
+        case _:
+            return []
+    return [ir.parts(operand.type)[0] for operand in operands if isinstance(operand.type, ir.SetT | ir.MapT)]
+
+
+def _is_empty(expr: ir.Expr) -> bool:
+    if isinstance(expr, ir.Widen):
+        return _is_empty(expr.value)
+    if isinstance(expr, ir.Literal):
+        return expr.value in (None, (), frozenset())
+    return isinstance(expr, ir.MakeSeq | ir.MakeSet) and not expr.items
 
 
 def _list_changed_rules(pair: Pair, program: ir.Program) -> Iterator[Weakening]:

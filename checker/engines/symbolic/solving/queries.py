@@ -124,9 +124,9 @@ def solve(variants: Sequence[Sequence[Formula]], budget: SolverBudget) -> Solver
     return SolverResult(Sat.UNKNOWN, attempts, reason or "timeout")
 
 
-def solve_once(formulas: Sequence[Formula], units: int) -> SolverResult:
+def solve_once(formulas: Sequence[Formula], units: int, settings: Mapping[str, Any] | None = None) -> SolverResult:
     """Check satisfiability in a single attempt, within a resource limit."""
-    return _attempt(formulas, {}, 0, units)
+    return _attempt(formulas, settings or {}, 0, units)
 
 
 def _schedule(variants: int, budget: SolverBudget) -> Iterator[tuple[int, Mapping[str, Any], int, int]]:

@@ -160,6 +160,8 @@ class Decider:
             before, now = transplant.copy(old_name), new.code.program.functions[new_name]
             if _list_domains(before) != _list_domains(now):
                 raise Undecided("it ranges over other values")
+            for domain in _list_domains(old.code.program.functions[old_name]):
+                transplant.require_same_values(domain)
             if flags.keys or not _has_long_loop(transplant.program, before, now):
                 self._prove_results(transplant, before, now, relation, flags)
             else:

@@ -20,13 +20,17 @@ from .transplant import Undecided
 class Outcome:
     """The result of some functions that run in turn. An `is_initial` step may assign the fields of every process.
 
+    If it `skips_assertions`, it shows what the step would do after one that fails.
+
     Attributes:
         obstacles: Each guard and bound with the condition that it is the first to stop the step.
         unsent: For each send, the condition that a crash within the step may hold it back.
     """
 
-    def __init__(self, before: SymbolicState, ref: Ref[Any] | None, *, is_initial: bool = False) -> None:
-        self._before, self._ref = before, ref
+    def __init__(
+        self, before: SymbolicState, ref: Ref[Any] | None, *, is_initial: bool = False, skips_assertions: bool = False
+    ) -> None:
+        self._before, self._ref, self._skips_assertions = before, ref, skips_assertions
         self.state, initialised = before.copy_for_initial() if is_initial else (before.copy_for_write(ref), ())
         self.effects = Effects(initialised=initialised)
         self.obstacles: list[tuple[Place | str, Formula]] = []
@@ -60,6 +64,8 @@ class Outcome:
         owner = state if ref is None else v.SymProcess(state, v.constant(ref))
         fields = state.shared if ref is None else state.processes[ref]
         statements = {**STATEMENTS, ir.Require: self._require, ir.Interrupt: self._interrupt}
+        if self._skips_assertions:
+            statements[ir.Assert] = lambda frame, statement: None
         frame = SymbolicFrame(EXPRESSIONS, statements, state, owner, self.effects, fields)
         result = frame.call(function.name, owner, arguments[: len(function.parameters)])
         if self.effects.weakened:

@@ -15,9 +15,15 @@ from .step_queries import StepQuestion
 from .transplant import Undecided, list_owned_fields
 from .uninterpreted import ALARM, ENABLED, NETWORK, Symbols, UninterpretedRun, sort_of
 
+EXTENSIONAL_RLIMIT = 100_000
+"""The resource limit for showing that loop bodies in other words are equal. Each further unit takes longer."""
+
 
 def is_refactoring(program: ir.Program, step: StepQuestion) -> bool:
-    """Return True only if the candidate does what the base does, at all bounds and sizes."""
+    """Return True only if the candidate does what the base does, at all bounds and sizes.
+
+    As in `compare_behaviour`, an error of the base leaves no run to match, and a check reports one of the candidate.
+    """
     if step.chosen or step.kind is StepKind.INITIAL:
         return False
     fields = [field for cluster, field in list_owned_fields(program) if cluster == step.cluster]
@@ -35,7 +41,7 @@ def is_refactoring(program: ir.Program, step: StepQuestion) -> bool:
 
 
 def is_related(program: ir.Program, old: ir.Function, new: ir.Function, relation: Relation) -> bool:
-    """Return True only if the results of two predicates have a relation, at all bounds and sizes."""
+    """Return True only if the results of two predicates have a relation, and the new one fails where the old does."""
     old_types, new_types = ([ir.plain(each.type) for each in function.parameters] for function in (old, new))
     if old_types != new_types or not old.returns == new.returns == ir.Bool():
         return False
@@ -47,11 +53,14 @@ def is_related(program: ir.Program, old: ir.Function, new: ir.Function, relation
     except Undecided:
         return False
     claims = {Relation.STRONGER: z3.Implies(now, before), Relation.WEAKER: z3.Implies(before, now)}
-    return _is_valid(claims.get(relation, before == now), z3.Implies(old_run.state[ALARM], new_run.state[ALARM]))
+    return _is_valid(claims.get(relation, before == now), z3.Implies(old_run.fails, new_run.fails))
 
 
 def _is_valid(*claims: z3.BoolRef) -> bool:
-    return solve_once([z3.Not(z3.And(*claims))], QUICK_RLIMITS[-1]).sat is Sat.UNSAT
+    negation = [z3.Not(z3.And(*claims))]
+    if solve_once(negation, QUICK_RLIMITS[-1], {"smt.array.extensional": False}).sat is Sat.UNSAT:
+        return True
+    return solve_once(negation, EXTENSIONAL_RLIMIT).sat is Sat.UNSAT
 
 
 def _run(

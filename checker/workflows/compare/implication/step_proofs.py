@@ -14,7 +14,9 @@ from typing import Any, NamedTuple
 
 from .....models.language import Crash
 from .....models.language.fields import StorageClass
+from .....models.semantics.timers.timing import PREFIX
 from .... import ir
+from ....definitions.compiled import source_name
 from ....definitions.events import EventKind, list_events
 from ....definitions.parts import Renames, split_name
 from ....engines.symbolic.deadline import Work, limited
@@ -66,10 +68,13 @@ class StepProver:
         owned = list_owned_fields(new)
         ghosts = {(cluster, field.name) for cluster, field in owned if field.keeping is StorageClass.GHOST}
         self._ghosts = ghosts & self._transplant.fields
+        self._recorded = {key for key in self._ghosts if not key[1].startswith(PREFIX)}  # timers belong to the protocol
 
     def prove(self, edit: StepEdit, aspect: Aspect) -> None:
         """Return if there is a proof. Raises: `Refuted`, `Undecided`."""
-        questions = list(islice(self._list_questions(edit), 1 if aspect is Aspect.SYNC else None))
+        if aspect is Aspect.MONITORS and not self._is_watched(edit):
+            return
+        questions = list(islice(self._list_questions(edit, aspect), 1 if aspect is Aspect.SYNC else None))
         functions = [
             function for question in questions for code in (question.old, question.new) for function in code.all
         ]
@@ -77,8 +82,10 @@ class StepProver:
         program = program.replaced(functions={**program.functions, **{each.name: each for each in functions}})
         if aspect is Aspect.PROTOCOL and not questions[0].is_watched:
             raise Undecided("it has no assertion or ghost write")
-        if aspect is Aspect.PROTOCOL or edit.has_reported_assertions:
-            program = _without(program, lambda node: isinstance(node, ir.Assert))
+        if aspect is Aspect.PROTOCOL:
+            program = _without(program, _is_assertion)
+        elif edit.reported_assertions:
+            program = _without(program, _is_assertion, edit.reported_assertions)
         with limited(EXAMPLE_WORK if aspect in (Aspect.GUARD, Aspect.EFFECT) else STEP_WORK):
             if is_refactoring(program, questions[0]):
                 # It has the same ghost writes and assertions, so a model that is too large to ask further has a proof.
@@ -115,7 +122,7 @@ class StepProver:
         if has_lost_assertions(program, pair):
             raise Refuted(["it no longer has an assertion"])
 
-    def _list_questions(self, edit: StepEdit) -> Iterator[StepQuestion]:
+    def _list_questions(self, edit: StepEdit, aspect: Aspect) -> Iterator[StepQuestion]:
         """Yield the question about the whole step, and then about the one that a crash interrupts."""
         assert edit.new is not None
         transplant, base = self._transplant, self._transplant.old
@@ -127,6 +134,7 @@ class StepProver:
         now = next((cut for cut in self._new_cuts if cut.step in edit.new.functions), None)
         old_counter = signature.apply(transplant.copy(before.count), signature.old) if before else None
         new_counter = signature.apply(transplant.new.functions[now.count], signature.new) if now else None
+        ignored = self._recorded if aspect is Aspect.PROTOCOL else set(map(as_key, edit.judged_ghosts))
         whole = StepQuestion(
             edit.kind,
             edit.cluster,
@@ -134,9 +142,10 @@ class StepProver:
             StepCode(tuple(signature.apply(function, signature.new) for function in new), new_counter),
             signature.drawn,
             signature.chosen,
-            transplant.fields - set(map(as_key, edit.judged_ghosts)),
+            transplant.fields - ignored,
             transplant.new.network,
             transplant.messages if is_harmless_to_add(transplant.new.network) else None,
+            ghosts=self._recorded,
             is_watched=self._is_watched(edit),
             may_skip_idle=is_unseen and edit.kind is StepKind.ACTION,
         )
@@ -184,8 +193,8 @@ def _with_stops(program: ir.Program) -> tuple[ir.Program, tuple[CutStep, ...]]:
     return with_cut_steps(program.replaced(faults=(Crash(stays_down=True),)))
 
 
-def _without(program: ir.Program, is_omitted: Callable[[object], bool]) -> ir.Program:
-    """Return a program without some of its statements."""
+def _without(program: ir.Program, is_omitted: Callable[[object], bool], methods: Collection[str] = ()) -> ir.Program:
+    """Return a program without some of its statements, in the given methods or else in all."""
 
     def copy(node: Any) -> Any:
         if type(node) is tuple:
@@ -194,7 +203,12 @@ def _without(program: ir.Program, is_omitted: Callable[[object], bool]) -> ir.Pr
             return node.replaced(**{name: copy(operand) for name, operand in vars(node).items()})
         return node
 
-    return program.replaced(functions={name: copy(function) for name, function in program.functions.items()})
+    names = [name for name in program.functions if not methods or source_name(name) in methods]
+    return program.replaced(functions={**program.functions, **{name: copy(program.functions[name]) for name in names}})
+
+
+def _is_assertion(node: object) -> bool:
+    return isinstance(node, ir.Assert)
 
 
 def _sends_other(node: object, classes: Collection[type]) -> bool:

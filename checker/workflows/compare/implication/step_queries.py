@@ -54,6 +54,7 @@ class StepQuestion(NamedTuple):
         drawn, chosen: The parameters that the base has, and those that follow them.
         fields: Those that both versions have.
         classes: The messages that count, or None for all.
+        ghosts: The fields that only record.
         is_watched: Whether it has an assertion or a ghost write, so that it may not run more often either.
         may_skip_idle: Whether no property can tell if a step that does nothing is taken.
     """
@@ -67,6 +68,7 @@ class StepQuestion(NamedTuple):
     fields: Collection[FieldKey]
     network: Network
     classes: Collection[type] | None
+    ghosts: Collection[FieldKey] = ()
     is_watched: bool = False
     is_interrupted: bool = False
     may_skip_idle: bool = False
@@ -92,13 +94,7 @@ class _Comparison:
         self._new = [outcome for arguments in self._new_arguments for outcome in self._take(step.new, arguments)]
 
     def ask(self, aspect: Aspect) -> Query:
-        differences = [[list(self._list_differences(old, new)) for new in self._new] for old in self._old]
-        causes: list[Cause] = []
-        for old, row in zip(self._old, differences, strict=True):
-            causes += [self._describe_lost_sync(row)] if aspect is Aspect.SYNC else self._list_losses(old, row, aspect)
-        if self._step.is_watched and aspect not in (Aspect.GUARD, Aspect.SYNC):
-            for number, new in enumerate(self._new):
-                causes.append(self._describe_gain(new, [row[number] for row in differences]))
+        causes = list(self._list_other_monitors()) if aspect is Aspect.MONITORS else self._list_causes(aspect)
 
         def explain(decode: Decode) -> Iterator[str]:
             cause = next(cause for cause, condition in causes if decode(ir.Bool(), condition))
@@ -107,6 +103,34 @@ class _Comparison:
             yield "the solver's state, which need not be reachable:"
 
         return self._inputs.finish(any_of(condition for _, condition in causes), explain)
+
+    def _list_causes(self, aspect: Aspect) -> list[Cause]:
+        fields = self._step.fields
+        differences = [[list(self._list_differences(old, new, fields)) for new in self._new] for old in self._old]
+        causes: list[Cause] = []
+        for old, row in zip(self._old, differences, strict=True):
+            causes += [self._describe_lost_sync(row)] if aspect is Aspect.SYNC else self._list_losses(old, row, aspect)
+        if self._step.is_watched and aspect not in (Aspect.GUARD, Aspect.SYNC):
+            for number, new in enumerate(self._new):
+                causes.append(self._describe_gain(new, [row[number] for row in differences]))
+        return causes
+
+    def _list_other_monitors(self) -> Iterator[Cause]:
+        """Yield the cases in which the candidate has the effects of the base, but not its assertions or ghosts."""
+        ghosts = {key for key in self._step.fields if key in self._step.ghosts}
+        real = set(self._step.fields) - ghosts
+        unasserted = self._take(self._step.old, self._old_arguments, skips_assertions=True)
+        for old, quiet in zip(self._old, unasserted, strict=True):
+            causes: list[Cause] = []
+            is_kept: Formula = False
+            for new in self._new:
+                is_alike = conj(quiet.is_taken, _is_match(new, list(self._list_differences(quiet, new, real))))
+                own: list[Cause] = [("does the same, but no longer fails an assertion", old.fails)]
+                own += [(each, each.holds) for each in list_differences(quiet.state, new.state, ghosts, Flags())]
+                causes += [(cause, conj(is_alike, holds)) for cause, holds in own]
+                if self._step.is_interrupted:  # several sync points may leave the same effects
+                    is_kept = disj(is_kept, conj(is_alike, _is_match(new, own)))
+            yield from ((cause, conj(holds, neg(is_kept))) for cause, holds in causes)
 
     def _draw_state(self) -> SymbolicState:
         _, state = self._inputs.draw_state("")
@@ -133,14 +157,15 @@ class _Comparison:
             raise Undecided(f"its new arguments have more than {MAX_CHOICES} combinations")
         return list(product(*([lift(context, type_, value) for value in context.values(type_)] for type_ in types)))
 
-    def _take(self, code: StepCode, arguments: Sequence[Value]) -> Iterator[Outcome]:
+    def _take(self, code: StepCode, arguments: Sequence[Value], *, skips_assertions: bool = False) -> Iterator[Outcome]:
         """Yield the outcome of a version, or one for each sync point at which it is interrupted."""
         points: list[list[Value]] = [[]]
         if self._step.is_interrupted:
             count = self._count_points(code, arguments)
             points = [[v.constant(point)] for point in range(1, max(count.of, default=0) + 1)]
         for point in points:
-            outcome = Outcome(self._before, self._ref, is_initial=self._step.kind is StepKind.INITIAL)
+            is_initial = self._step.kind is StepKind.INITIAL
+            outcome = Outcome(self._before, self._ref, is_initial=is_initial, skips_assertions=skips_assertions)
             check_messages(outcome.take(code.functions, [*arguments, *point]))
             self._inputs.facts += outcome.effects.defined
             yield outcome
@@ -158,8 +183,8 @@ class _Comparison:
         only_fewer = all_of(map(implies, matches, has_fewer))
         return "does the same with fewer sync points", conj(old.is_taken, any_of(matches), only_fewer)
 
-    def _list_differences(self, old: Outcome, new: Outcome) -> Iterator[Cause]:
-        for difference in list_differences(old.state, new.state, self._step.fields, Flags()):
+    def _list_differences(self, old: Outcome, new: Outcome, fields: Collection[FieldKey]) -> Iterator[Cause]:
+        for difference in list_differences(old.state, new.state, fields, Flags()):
             yield difference, difference.holds
         yield from list_network_differences(old, new, self._step.network, self._step.classes)
 

@@ -8,7 +8,7 @@ from typing import Any
 from .....models.language import Fifo
 from .....models.language.enums import enum_members
 from .... import ir
-from ....definitions.compiled import CodeEncoder, owners_of
+from ....definitions.compiled import owners_of
 from ....definitions.parts import Renames, rename
 from ....ir.type_bounds import walk_types
 from .queries import FieldKey
@@ -60,17 +60,10 @@ class StepTransplant(Transplant):
         if isinstance(operand, ir.Send | ir.Broadcast):
             return operand.replaced(to=self._operand(operand.to), message=self._copy_message(operand.message))
         copy = super()._operand(operand)
-        if isinstance(operand, ir.Domain | ir.Members) and self._spell(operand, self.old) != self._spell(
-            copy, self.new
-        ):
+        is_listing = isinstance(operand, ir.Domain | ir.Members)
+        if is_listing and self._spell(operand.type, self.old) != self._spell(copy.type, self.new):
             raise Undecided(f"it ranges over {ir.describe(operand.type)}, which has other values")
         return copy
-
-    def _spell(self, node: ir.Expr, program: ir.Program) -> list[str]:
-        """Return the form of the values over which a node ranges, with the candidate's names."""
-        encoder = CodeEncoder(program, None)
-        words = encoder.finish(encoder.domain(node.type)).split()
-        return [self._renames.get(word, word) for word in words] if program is self.old else words
 
     def _copy_message(self, message: ir.Expr) -> Any:
         """Copy what a step sends. A message that has gained fields is made with the old ones."""

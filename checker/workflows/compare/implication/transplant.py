@@ -12,11 +12,11 @@ from .....models.language.arithmetic import names_in
 from .....models.language.enums import enum_members
 from .....models.language.records import is_record_like, record_fields
 from .... import ir
-from ....definitions.compiled import member_name, owners_of
+from ....definitions.compiled import CodeEncoder, member_name, owners_of
 from ....definitions.parts import Renames, rename, split_name
 from ....ir.callgraph import reachable_functions, walk_reachable
 from ....ir.frozen import Frozen
-from ....ir.type_bounds import walk_types
+from ....ir.type_bounds import bounds_of, names_in_bounds, walk_types
 
 SUFFIX = "@base"
 """The end of the name of a copied function."""
@@ -73,6 +73,24 @@ class Transplant:
                 copies[function.name + SUFFIX] = self._node(function).replaced(name=function.name + SUFFIX)
         self._copies |= copies
         return self._copies[name + SUFFIX]
+
+    def require_same_values(self, type_: ir.Type) -> None:
+        """Raise `Undecided` if a class in a type of the base has other values. A copy would list the candidate's."""
+        for part in walk_types([type_]):
+            if isinstance(part, ir.EnumT | ir.RecordT | ir.UnionT) and not self._has_same_values(part):
+                raise Undecided(f"it ranges over {ir.describe(part)}, which has other values")
+
+    def _has_same_values(self, type_: ir.Type) -> bool:
+        bounds = [bound for part in walk_types([type_]) for bound in bounds_of(part)]
+        if not self._constants.keys().isdisjoint(names_in_bounds(bounds)):
+            return False
+        return self._spell(type_, self.old) == self._spell(self.convert(type_), self.new)
+
+    def _spell(self, type_: ir.Type, program: ir.Program) -> list[str]:
+        """Return the form of the values of a type, with the candidate's names."""
+        encoder = CodeEncoder(program, None)
+        words = encoder.finish(encoder.domain(type_)).split()
+        return [self._renames.get(word, word) for word in words] if program is self.old else words
 
     def _match_classes(self) -> dict[type, type]:
         """Return the candidate's class for each one of the base that it has too."""
@@ -215,6 +233,10 @@ class Transplant:
                 return copy.replaced(name=self._parameter(node.name))
             case ir.Domain() | ir.Members() if self._has_other_processes(node.type):
                 raise Undecided(f"it ranges over {ir.describe(node.type)}, which has other clusters")
+            case ir.Domain(type=ir.SeqT(item=ir.EnumT(cls=cls) as item)) if not self._has_same_values(item):
+                return ir.Literal(node.place, copy.type, self.value(tuple(enum_members(cls))))
+            case ir.Domain():
+                self.require_same_values(node.type)
             case ir.Processes():
                 clusters = tuple(map(self._parameter, node.clusters))
                 if not self._known_parameters.issuperset(clusters):

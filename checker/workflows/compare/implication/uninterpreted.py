@@ -3,8 +3,7 @@
 Every other operation is an uninterpreted function of its operands, so nothing is enumerated, and an equality holds at
 all bounds and sizes. That proves most refactorings at once, also where a bag of messages is too large to encode.
 
-Operations that can fail are taken as total. Where neither version fails, they have their true values. A failure of
-the base leaves nothing to match, and a check reports one of the candidate.
+Whether an operation fails is one more such function of its operands. It is safe to take one for partial that is not.
 """
 
 from __future__ import annotations
@@ -18,6 +17,8 @@ from typing import Any
 import z3
 
 from .... import ir
+from ....frontend.expressions.evaluation import may_fail
+from ....ir.callgraph import walk_reachable
 from ....ir.variables import variable_key
 from .transplant import Undecided
 
@@ -29,6 +30,7 @@ ENABLED, ALARM, NETWORK = "$enabled", "$alarm", "$network"
 _RETURNED, _BROKEN, _CONTINUED, _RESULT = "$returned", "$broken", "$continued", "$result"
 
 _VALUE = z3.DeclareSort("value")
+_NO_EXITS = dict.fromkeys((_RETURNED, _BROKEN, _CONTINUED), z3.BoolVal(False))
 _SELF = z3.Const("self", _VALUE)
 _ARITHMETIC = {ir.ArithmeticOp.ADD: operator.add, ir.ArithmeticOp.SUBTRACT: operator.sub}
 _NETWORK_READS = ir.Sent, ir.UnderWay, ir.Heard, ir.HeardWhere
@@ -72,7 +74,8 @@ class _Frame:
 class UninterpretedRun:
     """One version of a step. `state` has its fields and the three other effects, and `assigned` those it may change.
 
-    Its methods raise `Undecided` for code that it does not cover.
+    `fails` is the condition that it raises an error or fails an assertion, whatever its guards say. Its methods raise
+    `Undecided` for code that it does not cover.
     """
 
     def __init__(self, program: ir.Program, symbols: Symbols, fields: Sequence[ir.Field]) -> None:
@@ -80,6 +83,7 @@ class UninterpretedRun:
         self.state = {each.name: z3.Const(f"field {each.name}", sort_of(each.type)) for each in fields}
         self.state |= {ENABLED: z3.BoolVal(True), ALARM: z3.BoolVal(False), NETWORK: z3.Const("network", _VALUE)}
         self.assigned: dict[str, None] = {}
+        self.fails: Term = z3.BoolVal(False)
 
     def run(self, function: ir.Function, arguments: Sequence[Term]) -> None:
         """Run a method of the step's owner."""
@@ -92,7 +96,7 @@ class UninterpretedRun:
     def _inline(self, function: ir.Function, owner: Term, arguments: Sequence[Term], entry: Term) -> Term:
         keys = [variable_key(parameter.name, parameter.type) for parameter in function.parameters]
         given = dict(zip(keys, arguments, strict=True))
-        given |= dict.fromkeys((_RETURNED, _BROKEN, _CONTINUED), z3.BoolVal(False))
+        given |= _NO_EXITS
         given[_RESULT] = self._symbols.apply("no result", sort_of(function.returns))
         frame = _Frame(owner, function.returns, entry, given)
         self._block(frame, function.body)
@@ -105,6 +109,12 @@ class UninterpretedRun:
     def _set(self, f: _Frame, key: str, value: Term, is_active: Term) -> None:
         self.state[key] = z3.If(z3.And(f.entry, is_active), value, self.state[key])
         self.assigned[key] = None
+
+    def _fail_if(self, f: _Frame, condition: Term) -> None:
+        self.fails = z3.Or(self.fails, z3.And(f.entry, f.is_active, condition))
+
+    def _can_fail(self, node: ir.Node) -> bool:
+        return any(map(_is_partial, walk_reachable(self._program, node)))
 
     @contextmanager
     def _under(self, f: _Frame, test: Term) -> Iterator[None]:
@@ -130,6 +140,7 @@ class UninterpretedRun:
                 self._set(f, ENABLED, z3.And(self.state[ENABLED], holds), is_active)
             case ir.Assert(condition=condition):
                 fails = z3.Not(self._value(f, condition))
+                self._fail_if(f, fails)
                 self._set(f, ALARM, z3.Or(self.state[ALARM], z3.And(self.state[ENABLED], fails)), is_active)
             case ir.Send() | ir.Broadcast() | ir.Disconnect():
                 operands = [self._value(f, operand) for operand in _list_operands(statement)]
@@ -157,11 +168,12 @@ class UninterpretedRun:
     def _loop(self, f: _Frame, loop: ir.For, is_active: Term) -> None:
         """Take each result of a loop as a function of the items, of its body, and of all that the body carries on."""
         items, state, assigned, depth = self._value(f, loop.iterable), self.state, self.assigned, self._depth
-        outer = f.locals | dict.fromkeys((_RETURNED, _BROKEN, _CONTINUED), z3.BoolVal(False))
+        outer, failed_before = f.locals | _NO_EXITS, self.fails
 
         def iterate(fields: Sequence[str], names: Sequence[str]) -> tuple[_Frame, list[Term]]:
             inner = _Frame(f.owner, f.returns, z3.BoolVal(True), dict(outer))
             self.state, self.assigned, self._depth = dict(state), {}, depth
+            self.fails = z3.BoolVal(False)
             self.state |= {key: self._make_variable(state[key].sort()) for key in fields}
             inner.locals |= {key: self._make_variable(outer[key].sort()) for key in names}
             variables = [*(self.state[key] for key in fields), *(inner.locals[key] for key in names)]
@@ -177,7 +189,11 @@ class UninterpretedRun:
         results = [*(self.state[key] for key in fields), *(inner.locals[key] for key in names)]
         starts = [*(state[key] for key in fields), *(outer[key] for key in names)]
         operands = [items, *starts, *(z3.Lambda(variables, result) for result in results)]
+        failure, self.fails = z3.Lambda(variables, self.fails), failed_before
         self.state, self.assigned, self._depth = state, assigned, depth
+        if any(map(self._can_fail, loop.body)):
+            kind = "loop fails", ir.plain(loop.iterable.type), loop.is_exhaustive
+            self._fail_if(f, self._symbols.apply(kind, z3.BoolSort(), *operands, failure))
         for position, (key, start) in enumerate(zip([*fields, *names], starts, strict=True)):
             term = self._symbols.apply(("loop", ir.plain(loop.iterable.type), position), start.sort(), *operands)
             if position < len(fields):
@@ -250,11 +266,13 @@ class UninterpretedRun:
                 dual = expr.replaced(quantifier=ir.Quantifier.ALL, body=ir.Not(body.place, ir.Bool(), body))
                 return z3.Not(self._value(f, dual))
         if isinstance(expr, ir.HeardWhere) or hasattr(expr, "generators"):
-            operands = self._list_functions(f, expr)
+            operands, failures = self._list_functions(f, expr)
         else:
-            operands = [self._value(f, operand) for operand in _list_operands(expr)]
+            operands, failures = [self._value(f, operand) for operand in _list_operands(expr)], []
         if isinstance(expr, _NETWORK_READS):
             operands.append(self.state[NETWORK])
+        if failures or _is_partial(expr):
+            self._fail_if(f, self._symbols.apply(("fails", _describe(expr)), z3.BoolSort(), *operands, *failures))
         return self._symbols.apply(_describe(expr), sort_of(expr.type), *operands)
 
     def _logic(self, f: _Frame, is_and: bool, items: Sequence[ir.Expr]) -> Term:
@@ -283,13 +301,20 @@ class UninterpretedRun:
         arguments = [self._as(f, each, own.type) for each, own in zip(call.arguments, callee.parameters, strict=True)]
         return self._inline(callee, owner, arguments, z3.And(f.entry, f.is_active))
 
-    def _list_functions(self, f: _Frame, expr: Any) -> list[Term]:
-        """Return the operands of an expression that binds variables, each as a function of those in its scope."""
-        assigned, depth, variables = self.assigned, self._depth, list[Term]()
-        inner, operands, self.assigned = _Frame(f.owner, f.returns, f.entry, dict(f.locals)), [], {}
+    def _list_functions(self, f: _Frame, expr: Any) -> tuple[list[Term], list[Term]]:
+        """Return the operands of an expression that binds variables, each as a function of those in its scope.
+
+        If it can fail, the second list has the condition that each operand does.
+        """
+        assigned, depth, failed_before = self.assigned, self._depth, self.fails
+        self.assigned, self.fails = {}, z3.BoolVal(False)
+        inner = _Frame(f.owner, f.returns, z3.BoolVal(True), f.locals | _NO_EXITS)
+        variables, operands, failures = list[Term](), list[Term](), list[Term]()
 
         def add(term: Term) -> None:
             operands.append(z3.Lambda(variables, term) if variables else term)
+            failures.append(z3.Lambda(variables, self.fails) if variables else self.fails)
+            self.fails = z3.BoolVal(False)
 
         free = [part for part in (getattr(expr, name, None) for name in ("owner", "default")) if part is not None]
         for part in free:
@@ -297,7 +322,7 @@ class UninterpretedRun:
         for generator in getattr(expr, "generators", ()):
             add(self._value(inner, generator.iterable))
             variables.append(self._bind_item(inner, generator.target))
-            add(z3.And(z3.BoolVal(True), *(self._value(inner, test) for test in generator.conditions)))
+            add(self._logic(inner, True, generator.conditions) if generator.conditions else z3.BoolVal(True))
         if isinstance(expr, ir.HeardWhere):
             variables.append(self._bind_item(inner, expr.target))
         for part in _list_operands(expr):
@@ -305,8 +330,12 @@ class UninterpretedRun:
                 add(self._value(inner, part))
         if self.assigned:
             raise Undecided("a comprehension has effects")
-        self.assigned, self._depth = assigned, depth
-        return operands
+        self.assigned, self._depth, self.fails = assigned, depth, failed_before
+        return operands, failures if self._can_fail(expr) else []
+
+
+def _is_partial(node: ir.Node) -> bool:
+    return may_fail([node]) or isinstance(node, ir.Recast | ir.Nth | ir.MapUpdate)
 
 
 def _list_operands(node: ir.Node) -> list[ir.Expr]:

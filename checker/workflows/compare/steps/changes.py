@@ -2,18 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from .....models.language import Crash
+from .....models.language.fields import StorageClass
 from .....traces.display.model_values import format_bounds, pluralise, show
 from .... import ir
 from ....definitions.declarations import list_fields
 from ....definitions.events import list_events
+from ....definitions.model import Key
 from ....definitions.monitors import list_monitored
-from ....definitions.parts import NO_RENAMES, make_name, split_name
+from ....definitions.parts import MARKS, NO_RENAMES, Definition, Renames, Role, make_name, split_name
 from ....ir.callgraph import fields_written
-from ..definitions import Judged
+from ..definitions import Judged, match_definitions
 from ..digests import CodeDigests
 from ..encoding import encode_value
 from ..implication.answers import Answer, Decision
@@ -50,8 +52,12 @@ def review_steps(
             change = _describe(pair, edit, decision, examples)
             if change.is_step and _changes_only_monitors(pair, edit, decision):
                 change = change._replace(text=f"changed what {edit.title} asserts or records", is_step=False)
+            elif change.is_step and (lines := _find_other_monitors(pair, edit)):
+                # Its own entry keeps the change of the protocol from hiding it, also behind an earlier acceptance.
+                text = f"changed what {edit.title} asserts or records"
+                changes.append(Weakening(text, change.content, lines[1:], is_certain=False, summary=lines[0]))
             changes.append(_with_traces(change, edit, stops))
-        elif edit.old.functions and not (edit.judged_ghosts or edit.has_reported_assertions):
+        elif edit.old.functions and not (edit.judged_ghosts or edit.reported_assertions):
             within = f" up to {format_bounds(decision.within)}" if decision.within else ""
             notes.append(f"edited {edit.title}, proved to do what it did{within}")
     if added := steps.list_added():
@@ -60,11 +66,17 @@ def review_steps(
 
 
 def _without_judged(pair: Pair, edit: StepEdit, judged: Sequence[Judged]) -> StepEdit:
-    own = [each for each in judged if edit.part_name and edit.part_name in each.steps]
-    ghosts = {ghost for each in own for ghost in list_monitored(pair.base.definitions.get(each.key).parts)}
-    is_reported = any(each.key[0] == "assertion" and each.decision.answer is not Answer.PROVED for each in own)
-    renamed = frozenset(pair.renames.get(ghost, ghost) for ghost in ghosts)
-    return edit._replace(judged_ghosts=renamed, has_reported_assertions=is_reported)
+    own = {each.key: each.decision.answer for each in judged if edit.part_name and edit.part_name in each.steps}
+    others = [key for key in pair.base.definitions.keys if key not in own and key[0] != "lemma"]
+    reported = [name for (kind, name), answer in own.items() if kind == "assertion" and answer is not Answer.PROVED]
+    ghosts = _list_ghosts(pair, own) - _list_ghosts(pair, others)
+    return edit._replace(judged_ghosts=ghosts, reported_assertions=frozenset(reported))
+
+
+def _list_ghosts(pair: Pair, keys: Iterable[Key]) -> frozenset[str]:
+    """Return the candidate's names for the ghosts on which some definitions of the base depend."""
+    ghosts = list_monitored(part for key in keys for part in pair.base.definitions.get(key).parts)
+    return frozenset(pair.renames.get(ghost, ghost) for ghost in ghosts)
 
 
 def _decide(pair: Pair, edit: StepEdit, aspect: Aspect) -> Decision:
@@ -112,11 +124,37 @@ def _digest(pair: Pair, edit: StepEdit) -> object:
 
 
 def _changes_only_monitors(pair: Pair, edit: StepEdit, whole: Decision) -> bool:
-    """Return whether a step has the effects that it had, so that the change is one of a property.
-
-    Another value in a ghost does not tell, since a ghost may be the only record of what a fix prevents.
-    """
+    """Return whether a step has the effects that it had, so that the change is one of a property."""
     return whole.answer is Answer.REFUTED and _decide(pair, edit, Aspect.PROTOCOL).answer is Answer.PROVED
+
+
+def _find_other_monitors(pair: Pair, edit: StepEdit) -> tuple[str, ...]:
+    """Return the lines that show other assertions or ghosts in a state where a step has the effects that it had."""
+    if edit.new is None or not edit.is_compiled:
+        return ()
+    old, new = pair.base.definitions, pair.candidate.definitions
+    ghosts = {pair.renames.get(name, name) for name, keeping in old.storage.items() if keeping is StorageClass.GHOST}
+    unread = ghosts - _list_ghosts(pair, old.keys)
+    decision = _decide(pair, edit._replace(judged_ghosts=edit.judged_ghosts | unread), Aspect.MONITORS)
+    if decision.answer is not Answer.UNKNOWN:
+        return decision.lines
+    for old_key, new_key in match_definitions(pair).items():
+        kind, name = old_key
+        is_unreported = kind == "assertion" and name not in edit.reported_assertions
+        if _list_ghosts(pair, [old_key]) <= edit.judged_ghosts and not is_unreported:
+            continue
+        before = _list_surroundings(old.get(old_key), edit, pair.renames)
+        if before and before != _list_surroundings(new.get(new_key), edit, NO_RENAMES):
+            return (f"the code around them has changed, and there is no proof: {decision.lines[0]}",)
+    return ()
+
+
+def _list_surroundings(definition: Definition, edit: StepEdit, renames: Renames) -> set[tuple[str, str, str]]:
+    """Return the forms of a definition's monitors in a step, with their tests, locals and helpers."""
+    parts = [part.renamed(renames) for part in definition.parts if part.role != Role.EFFECT]
+    own = {part.content for part in parts if part.step == edit.part_name and part.subject != MARKS}
+    helpers = {part.content for part in parts if not part.step and part.role == Role.CONTEXT}
+    return own | helpers if own else set()
 
 
 def _find(pair: Pair, edit: StepEdit, aspect: Aspect, whole: Decision, examples: Examples) -> tuple[str, ...]:

@@ -14,7 +14,7 @@ from .....models.semantics.timers.timing import HIDDEN, PREFIX
 from ....definitions.compiled import owners_of, source_name
 from ....definitions.declarations import list_choices
 from ....definitions.interpreted import with_attributes
-from ....definitions.parts import NO_RENAMES, Renames, digest_of, make_name, rename
+from ....definitions.parts import NO_RENAMES, Renames, Role, digest_of, make_name, rename
 from ....ir.callgraph import fields_written
 from ..digests import CodeDigests
 from ..side import Side
@@ -34,7 +34,7 @@ class Aspect(Enum):
     """The part of a step that a question is about: where it runs, what it does there, or both and its monitors.
 
     `SYNC` asks whether it still has as many sync points where it does the same, and `PROTOCOL` whether it does the
-    same apart from its assertions.
+    same apart from its assertions and ghosts. `MONITORS` asks whether those are the same wherever the rest is.
     """
 
     GUARD = auto()
@@ -42,6 +42,7 @@ class Aspect(Enum):
     ALL = auto()
     SYNC = auto()
     PROTOCOL = auto()
+    MONITORS = auto()
 
 
 class StepVersion(NamedTuple):
@@ -79,8 +80,9 @@ class StepEdit(NamedTuple):
     old: StepVersion
     new: StepVersion | None
     judged_ghosts: frozenset[str] = frozenset()
-    """The ghosts whose writes in this step the comparison of a property has covered."""
-    has_reported_assertions: bool = False
+    """The ghosts whose writes in this step have been compared for each definition that depends on them."""
+    reported_assertions: frozenset[str] = frozenset()
+    """The methods whose assertions have an entry of their own."""
 
     @property
     def part_name(self) -> str:
@@ -229,5 +231,6 @@ class _Index:
         if self._digests and (function := self._functions.get((cluster, key))):
             return StepVersion(method, self._digests.of(function), (function,), is_fault=is_fault)
         parts = self._definitions.list_interpreted([getattr(owner, method, None)])
-        digest = digest_of(sorted(part.renamed(with_attributes(self._renames)).content for part in parts))
+        code = [part.renamed(with_attributes(self._renames)) for part in parts if part.role != Role.SETTING]
+        digest = digest_of(sorted(part.content for part in code))
         return StepVersion(method, digest, is_fault=is_fault)
