@@ -7,6 +7,7 @@ from collections.abc import Callable, Mapping
 
 from .body import METER, FunctionBuilder
 from .expressions import binary, check_shift_count, lower_offset, pointer
+from .intrinsics import LANES
 from .locals import is_pointer
 
 DECLARATIONS = f"""\
@@ -130,6 +131,14 @@ def _copy(b: FunctionBuilder, node: ast.Call) -> str:
     return "0"
 
 
+def _differing(b: FunctionBuilder, node: ast.Call) -> str:
+    if len(node.args) != 2:
+        raise b.illegal(node, f"expected 2 arguments, got {len(node.args)}")
+    left, right = (b.emit(f"load <{LANES} x i64>, ptr {pointer(b, argument)}, align {CELL}") for argument in node.args)
+    flags = b.emit(f"icmp ne <{LANES} x i64> {left}, {right}")
+    return b.emit(f"zext i{LANES} {b.emit(f'bitcast <{LANES} x i1> {flags} to i{LANES}')} to i64")
+
+
 def _zero_fill(b: FunctionBuilder, node: ast.Call) -> str:
     address, count = _address(b, node, 1)
     size = binary(b, node, ast.Mult(), count, str(CELL))
@@ -178,6 +187,7 @@ CALLS: Mapping[str, Call] = {
     "cas": _cas,
     "fetch_add": _fetch_add,
     "copy": _copy,
+    "differing": _differing,
     "zero_fill": _zero_fill,
     "invoke": _invoke,
     "pointer": _pointers_only,

@@ -15,6 +15,7 @@ Word: TypeAlias = int
 BITS = 64
 ALL = (1 << BITS) - 1
 HIGHEST = 1 << (BITS - 1)
+LANES = 8
 UNDEFINED = 0x5A5A_5A5A_5A5A_5A5A  # fills fresh cells in Python, to expose uninitialised reads
 
 AnyKernel = TypeVar("AnyKernel", bound=Callable[..., int])
@@ -167,6 +168,11 @@ def copy(dst: Words, src: Words, n: Word) -> Word:
     return 0
 
 
+def differing(p: Words, q: Words) -> Word:
+    """Compare `LANES` cells at once, and return a mask of those that differ."""
+    return sum((p[i] != q[i]) << i for i in range(LANES))
+
+
 def zero_fill(p: Words, i: Word, n: Word) -> Word:
     """Set `n` cells from index `i` to zero. Return 0."""
     for cell in range(i, i + n):
@@ -187,5 +193,5 @@ def _natural(x: int) -> int:
 
 
 _WORDS = (wrap, lshr, ult, mul, popcount, ctz, clz, udiv, urem)
-_MEMORY = (cells, at, prefetch, load, store, cas, fetch_add, copy, zero_fill, pointer, invoke)
+_MEMORY = (cells, at, prefetch, load, store, cas, fetch_add, copy, differing, zero_fill, pointer, invoke)
 INTRINSICS: dict[str, Callable[..., object]] = {f.__name__: f for f in (*_WORDS, *_MEMORY, meter_reading)}

@@ -2,7 +2,7 @@
 
 from .bitsets import BitSet
 from .domains import RepCache, rep_for_domain
-from .envelopes import EnvelopeBlock, EnvelopeCodec, Payload, PayloadField
+from .envelopes import EnvelopeBlock, EnvelopeCodec, Payload
 from .errors import NoLayout
 from .faults import ByzantineLayout, CrashLayout, FaultLayout, PartitionLayout
 from .network import BagLayout, BitStore, ChannelLayout, FifoLayout, NetworkLayout, SetLayout, SlotStore
@@ -31,7 +31,6 @@ __all__ = [
     "Packing",
     "PartitionLayout",
     "Payload",
-    "PayloadField",
     "ProductRep",
     "RecordLayout",
     "RecordPosition",

@@ -1,7 +1,12 @@
 """Integer encodings of envelopes (a message with its sender and receiver).
 
-The *index* is a dense numbering of all envelopes, used by bit sets. The *code* is stored in network slots: it packs the
-sender, receiver, message class and fields into a fixed width, so shifts can extract them.
+The *index* is a dense numbering of all envelopes, used by bit sets. The *code* is stored in network slots. Its *head*
+numbers the sender, receiver and message class, and its *payload* has the fields, as a member of a set would:
+
+    head | payload                       one word, if every message fits beside the head
+    head,  payload,  payload, ...        otherwise
+
+Either way, codes compare word by word as the reference engine orders envelopes.
 """
 
 from __future__ import annotations
@@ -24,23 +29,12 @@ from .broadcasts import broadcast_classes
 from .domains import RepCache
 from .errors import NoLayout
 from .limits import check_size_limits
+from .member_codes import MemberCode, code_of
+from .packed import without_packing
 from .reps import Rep
 
 MAX_CODE_BITS = 62
-"""Maximum width of a code, chosen so that neither `code` nor `code + 1` overflows a signed cell."""
-
-
-@dataclass(frozen=True)
-class PayloadField:
-    """Bit field of an envelope code that stores one message cell as `(cell - lo) << shift`."""
-
-    lo: int
-    bits: int
-    shift: int
-
-    @property
-    def mask(self) -> int:
-        return (1 << self.bits) - 1
+"""Maximum width of a code of one word, chosen so that neither `code` nor `code + 1` overflows a signed cell."""
 
 
 @dataclass(frozen=True)
@@ -51,28 +45,19 @@ class Payload:
     rep: Rep
 
     @cached_property
-    def parts(self) -> tuple[PayloadField, ...]:
-        """The bit field of each cell, most significant first."""
-        result: list[PayloadField] = []
-        shift = 0
-        for lo, hi in reversed(self.rep.cell_ranges()):
-            bits = (hi - lo).bit_length()
-            result.insert(0, PayloadField(lo, bits, shift))
-            shift += bits
-        return tuple(result)
+    def code(self) -> MemberCode:
+        """The positions of the cells in the words."""
+        return code_of(self.rep, None)
 
     @property
     def bits(self) -> int:
         """Total width of the fields."""
-        return sum(part.bits for part in self.parts)
+        return sum(self.code.widths)
 
     def pack(self, cells: Sequence[int]) -> int:
-        """Pack a message's cells into one integer."""
-        return sum((cell - part.lo) << part.shift for part, cell in zip(self.parts, cells, strict=True))
-
-    def unpack(self, payload: int) -> list[int]:
-        """Extract a message's cells from a packed payload."""
-        return [(payload >> part.shift & part.mask) + part.lo for part in self.parts]
+        """Pack the cells of a message that fits into one word."""
+        (word,) = self.code.pack(cells)
+        return word
 
 
 @dataclass(frozen=True)
@@ -109,7 +94,9 @@ class EnvelopeCodec:
         self._refs = system.refs
         self._numbers = {ref: number for number, ref in enumerate(system.refs)}
         self._kinds = {message.cls: kind for kind, message in enumerate(system.shape.messages)}
-        self.messages = tuple(_payload(message, reps) for message in system.shape.messages)
+        packed = tuple(_payload(message, reps) for message in system.shape.messages)
+        # Packed items have spare bits, which must not cost a model the searches that need codes of one word.
+        self.messages = tuple(replace(payload, rep=without_packing(payload.rep)) for payload in packed)
         self.processes = len(system.refs)
         self.kinds = len(self.messages)
         routes = (route for route in find_routes(instance) if route.message.cls in self._kinds)
@@ -119,6 +106,11 @@ class EnvelopeCodec:
         self._broadcasts = self._find_broadcasts(instance) if self.shares_bits else set()
         self.forgers = _forgers(system)
         self.forged_routes = tuple(self._find_forged_routes(system))
+        self._kinds_in_use = {kind for _, _, kind in (*self._routes, *self.forged_routes)}
+        self.is_wide = self.bits > MAX_CODE_BITS
+        """Whether a code has several words."""
+        if self.is_wide:
+            self.messages = packed
 
     def _find_broadcasts(self, instance: Instance) -> set[tuple[int, int]]:
         """Return the pairs of a sender and a class whose receivers all get the same messages."""
@@ -223,48 +215,64 @@ class EnvelopeCodec:
             self._decoded[index] = tuple(self.whole(b.source, b.target, b.kind, cells) for b in self._sharing[block])
         return self._decoded[index]
 
-    @cached_property
-    def payload_bits(self) -> int:
-        """Width of the message fields within a code."""
-        return max((self.messages[kind].bits for _, _, kind in (*self._routes, *self.forged_routes)), default=0)
-
-    @cached_property
+    @property
     def bits(self) -> int:
         """Width of a code."""
         heads = max(self.processes * self.processes * self.kinds - 1, 0)
-        return heads.bit_length() + self.payload_bits
+        return heads.bit_length() + max((self.messages[kind].bits for kind in self._kinds_in_use), default=0)
 
-    def require_codes(self) -> None:
-        """Raise `NoLayout` if codes are too wide for a slot."""
-        if (self.blocks or self.forged_routes) and self.bits > MAX_CODE_BITS:
-            raise NoLayout(
-                f"a message needs {self.bits} bits with its sender and receiver",
-                f"a network slot holds at most {MAX_CODE_BITS} bits",
-            )
+    @cached_property
+    def payload_bits(self) -> int:
+        """Width of the message fields within the first word of a code."""
+        return 0 if self.is_wide else max((self.messages[kind].bits for kind in self._kinds_in_use), default=0)
+
+    @cached_property
+    def highest(self) -> tuple[int, ...]:
+        """The largest value of each word of a code. The first is 0 if the model sends no messages."""
+        first = (self.head(*self._routes[-1]) + 1 << self.payload_bits) - 1 if self._routes else 0
+        if not self.is_wide:
+            return (first,)
+        widths = itertools.zip_longest(*(self.messages[kind].code.widths for kind in self._kinds_in_use), fillvalue=0)
+        return (first, *((1 << max(column)) - 1 for column in widths))
 
     @property
-    def most_code(self) -> int:
-        """Largest possible code, or 0 if the model sends no messages."""
-        ends = [self.head(*route) for route in self._routes[-1:]]
-        return max(((head << self.payload_bits) + (1 << self.payload_bits) - 1 for head in ends), default=0)
+    def words(self) -> int:
+        """The number of words in a code."""
+        return len(self.highest)
+
+    def require_one_word(self, user: str) -> None:
+        """Raise `NoLayout` if codes are too wide for a `user` that keeps each in one word."""
+        if self.is_wide:
+            raise NoLayout(
+                f"a message needs {self.bits} bits with its sender and receiver",
+                f"{user} takes at most {MAX_CODE_BITS} bits",
+            )
 
     def head(self, source: int, target: int, kind: int) -> int:
         """Return the header of a code: the bits above the payload."""
         return (source * self.processes + target) * self.kinds + kind
 
-    def code(self, envelope: Envelope) -> int:
-        """Encode an envelope. Raise `KeyError` if it can be neither sent nor forged."""
+    def pack(self, envelope: Envelope) -> tuple[int, ...]:
+        """Return the words of an envelope's code. Raise `KeyError` if it can be neither sent nor forged."""
         route = self._numbers[envelope.source], self._numbers[envelope.target], self._kinds[type(envelope.message)]
         if route not in self._by_ends and route not in self.forged_routes:
             raise KeyError(route)
         payload = self.messages[route[2]]
-        return self.head(*route) << self.payload_bits | payload.pack(payload.rep.flatten(envelope.message))
+        words = payload.code.pack(payload.rep.flatten(envelope.message))
+        if self.is_wide:
+            return (self.head(*route), *words, *[0] * (self.words - 1 - len(words)))
+        return (self.head(*route) << self.payload_bits | words[0],)
 
-    def envelope(self, code: int) -> Envelope:
+    def code(self, envelope: Envelope) -> int:
+        """Like `pack`, for codes of one word."""
+        (word,) = self.pack(envelope)
+        return word
+
+    def envelope(self, *words: int) -> Envelope:
         """Decode an envelope."""
-        ends, kind = divmod(code >> self.payload_bits, self.kinds)
-        payload = code & (1 << self.payload_bits) - 1
-        return self.whole(*divmod(ends, self.processes), kind, self.messages[kind].unpack(payload))
+        ends, kind = divmod(words[0] >> self.payload_bits, self.kinds)
+        cells = self.messages[kind].code.unpack(words[1:] if self.is_wide else words)
+        return self.whole(*divmod(ends, self.processes), kind, cells)
 
 
 def _forgers(system: System) -> tuple[int, ...]:

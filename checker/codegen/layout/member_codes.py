@@ -1,4 +1,4 @@
-"""The words that hold one member of a sparse set, or one entry of a sparse dict.
+"""The words that hold a member of a sparse set, an entry of a sparse dict, a message or another packed value.
 
     Ask(epoch, offset) | Reply(request, epoch)      tag | epoch | offset
                                                     tag | request.epoch | request.offset | epoch
@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
+from functools import cached_property, lru_cache
 from typing import NamedTuple
 
 from .reps import CELL_BITS, ArrayRep, CellRange, MapRep, OptionalRep, ProductRep, Rep, UnionRep
@@ -45,7 +45,8 @@ class _Position(NamedTuple):
 class _Allocator:
     """Places pieces. Their `shift` counts the bits above them, since the width of a word is known only at the end."""
 
-    def __init__(self) -> None:
+    def __init__(self, word_bits: int) -> None:
+        self._word_bits = word_bits
         self.pieces: list[Piece] = []
         self.position = _Position(0, 0)
         self.widths = [0]
@@ -90,7 +91,7 @@ class _Allocator:
 
     def _place(self, piece: Piece) -> None:
         word, used = self.position
-        if used + piece.bits > CELL_BITS:
+        if used and used + piece.bits > self._word_bits:
             word, used = word + 1, 0
         if word == len(self.widths):
             self.widths.append(0)
@@ -105,8 +106,8 @@ class MemberCode:
     A dict stores the complement of its keys. Its slots descend like those of a set, so its keys ascend.
     """
 
-    def __init__(self, key: Rep, value: Rep | None) -> None:
-        allocator = _Allocator()
+    def __init__(self, key: Rep, value: Rep | None, word_bits: int = CELL_BITS) -> None:
+        allocator = _Allocator(word_bits)
         allocator.add(key, 0)
         last_word, used = allocator.position
         if value is not None:
@@ -155,3 +156,6 @@ class MemberCode:
             elif field:
                 cells[piece.flags[field - 1]] = 1
         return cells
+
+
+code_of = lru_cache(256)(MemberCode)

@@ -86,15 +86,9 @@ class BitStore(EnvelopeStore):
 
 @dataclass(frozen=True)
 class SlotStore(EnvelopeStore):
-    """Length-prefixed sorted array of envelope codes. Unused slots are 0.
-
-    Raises: `NoLayout` if codes are too wide.
-    """
+    """Length-prefixed sorted array of envelope codes. Unused slots are 0."""
 
     slots: int
-
-    def __post_init__(self) -> None:
-        self.envelopes.require_codes()
 
     @property
     def count(self) -> int:
@@ -107,13 +101,13 @@ class SlotStore(EnvelopeStore):
         return self.base + 1
 
     def cell_ranges(self) -> list[CellRange]:
-        return slot_ranges([self.envelopes.most_code], self.slots)
+        return slot_ranges(self.envelopes.highest, self.slots)
 
     def flatten(self, contents: Iterable[Envelope]) -> list[int]:
-        return fill_slots(sorted(map(self.envelopes.code, contents)), self.slots)
+        return _fill_queue(self.envelopes, sorted(map(self.envelopes.pack, contents)), self.slots)
 
     def unflatten(self, cells: Sequence[int]) -> list[Envelope]:
-        return [self.envelopes.envelope(code) for code in cells[1 : 1 + cells[0]]]
+        return _read_queue(self.envelopes, cells)
 
     def __str__(self) -> str:
         return f"{self.slots} slots of {self.envelopes.bits} bits"
@@ -232,36 +226,35 @@ class ChannelLayout:
 
 @dataclass(frozen=True)
 class FifoLayout(NetworkLayout):
-    """Layout of a `Fifo` network, with a count and `slots` slots per channel.
-
-    Raises: `NoLayout` if codes are too wide.
-    """
+    """Layout of a `Fifo` network, with a count and `slots` slots per channel."""
 
     slots: int
 
-    def __post_init__(self) -> None:
-        self.envelopes.require_codes()
+    @property
+    def queue_cells(self) -> int:
+        """Number of cells per channel."""
+        return 1 + self.slots * self.envelopes.words
 
     @cached_property
     def channels(self) -> tuple[ChannelLayout, ...]:
         """Channels that can carry a message, sorted by sender and receiver."""
         ends = self.envelopes.channels
-        return tuple(ChannelLayout(*pair, self.base + number * (1 + self.slots)) for number, pair in enumerate(ends))
+        return tuple(ChannelLayout(*pair, self.base + number * self.queue_cells) for number, pair in enumerate(ends))
 
     def cell_ranges(self) -> list[CellRange]:
-        return slot_ranges([self.envelopes.most_code], self.slots) * len(self.channels)
+        return slot_ranges(self.envelopes.highest, self.slots) * len(self.channels)
 
     def flatten(self, contents: Any) -> list[int]:
-        queues: dict[tuple[int, int], list[int]] = {(c.source, c.target): [] for c in self.channels}
+        queues: dict[tuple[int, int], list[tuple[int, ...]]] = {(c.source, c.target): [] for c in self.channels}
         for queue in contents:
             block, _ = self.envelopes.parts(queue[0])
-            queues[block.source, block.target] = [self.envelopes.code(envelope) for envelope in queue]
-        return [cell for codes in queues.values() for cell in fill_slots(codes, self.slots)]
+            queues[block.source, block.target] = list(map(self.envelopes.pack, queue))
+        return [cell for codes in queues.values() for cell in _fill_queue(self.envelopes, codes, self.slots)]
 
     def unflatten(self, cells: Sequence[int]) -> Any:
-        width = 1 + self.slots
+        width = self.queue_cells
         queues = [cells[at : at + width] for at in range(0, len(cells), width)]
-        return tuple(tuple(map(self.envelopes.envelope, q[1 : 1 + q[0]])) for q in queues if q[0])
+        return tuple(tuple(_read_queue(self.envelopes, queue)) for queue in queues if queue[0])
 
     def __str__(self) -> str:
         return f"{len(self.channels)} queues of {self.slots} slots of {self.envelopes.bits} bits"
@@ -275,33 +268,42 @@ class PooledFifoLayout(NetworkLayout):
 
     @property
     def span(self) -> int:
-        """The number of consecutive codes that belong to one channel."""
+        """The number of consecutive values of a code's first word that belong to one channel."""
         return self.envelopes.kinds << self.envelopes.payload_bits
 
     def cell_ranges(self) -> list[CellRange]:
         return self.pool.cell_ranges()
 
     def flatten(self, contents: Any) -> list[int]:
-        codes = [self.envelopes.code(envelope) for queue in contents for envelope in queue]
-        return fill_slots(sorted(codes, key=lambda code: code // self.span), self.pool.slots)
+        codes = [self.envelopes.pack(envelope) for queue in contents for envelope in queue]
+        return _fill_queue(self.envelopes, sorted(codes, key=lambda code: code[0] // self.span), self.pool.slots)
 
     def unflatten(self, cells: Sequence[int]) -> Any:
-        queues = groupby(cells[1 : 1 + cells[0]], lambda code: code // self.span)
-        return tuple(tuple(map(self.envelopes.envelope, codes)) for _, codes in queues)
+        queues = groupby(_read_queue(self.envelopes, cells), lambda envelope: (envelope.source, envelope.target))
+        return tuple(tuple(queue) for _, queue in queues)
 
     def __str__(self) -> str:
         return f"{len(self.envelopes.channels)} queues in {self.pool}"
 
 
+def _fill_queue(envelopes: EnvelopeCodec, codes: Iterable[Sequence[int]], slots: int) -> list[int]:
+    return fill_slots([word for code in codes for word in code], slots, envelopes.words)
+
+
+def _read_queue(envelopes: EnvelopeCodec, cells: Sequence[int]) -> list[Envelope]:
+    width = envelopes.words
+    return [envelopes.envelope(*cells[at : at + width]) for at in range(1, 1 + cells[0] * width, width)]
+
+
 def choose_store(envelopes: EnvelopeCodec, base: int, slots: int) -> BitStore | SlotStore:
     """Choose a bit set if the envelopes are few or listed, otherwise a slot array. May raise `NoLayout`."""
     if envelopes.listed is not None:
-        envelopes.require_codes()
+        envelopes.require_one_word("the search of an unbounded network")
     most = MAX_BIT_STORE_SIZE + BITS_PER_BROADCAST * sum(block.is_broadcast for block in envelopes.blocks)
     if slots >= WIDE_SLOTS:
         most = max(most, MAX_WIDE_BIT_STORE_SIZE)
     few = envelopes.universe is not None and (envelopes.universe <= most or envelopes.listed is not None)
-    return BitStore(envelopes, base) if few else SlotStore(envelopes, base, slots)
+    return BitStore(envelopes, base) if few and not envelopes.is_wide else SlotStore(envelopes, base, slots)
 
 
 def network_layout(

@@ -55,7 +55,7 @@ class PackedReader(StateReader):
             self._bit_masks.append(sum(1 << bit for bit in bits[first : first + PACKET_BITS]))
 
     def _add_queue(self, count: int, slots: int) -> None:
-        cells = range(count, count + 1 + slots)
+        cells = range(count, count + 1 + slots * self._envelopes.words)
         self._whole_mask |= self._mask(cells)
         self._queues.append([(self._offset(cell), self._packing.places[cell].mask) for cell in cells])
 
@@ -82,16 +82,18 @@ class PackedReader(StateReader):
         return [stored & mask for mask in self._part_masks]
 
     def packets(self, stored: int) -> Sequence[Hashable]:
-        """Return some bits of a message set, or else the code of each message."""
-        packets = [bits for mask in self._bit_masks if (bits := stored & mask)]
+        """Return some bits of a message set, or else the words of each message's code."""
+        width = self._envelopes.words
+        packets: list[Hashable] = [bits for mask in self._bit_masks if (bits := stored & mask)]
         for queue in self._queues:
             count = stored >> queue[0][0] & queue[0][1]
-            packets += [stored >> offset & mask for offset, mask in queue[1 : 1 + count]]
+            words = [stored >> offset & mask for offset, mask in queue[1 : 1 + count * width]]
+            packets += zip(*(words[word::width] for word in range(width)), strict=True)
         return packets
 
-    def messages(self, packet: int) -> Iterable[Envelope]:
-        if self._queues:
-            yield self._envelopes.envelope(packet)
+    def messages(self, packet: int | tuple[int, ...]) -> Iterable[Envelope]:
+        if isinstance(packet, tuple):
+            yield self._envelopes.envelope(*packet)
             return
         while packet:
             bit = packet.bit_length() - 1

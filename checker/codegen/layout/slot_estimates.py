@@ -60,7 +60,7 @@ def estimate_slots(
         return {
             need: slots_for(min(2 * count + SPARE_SLOTS, max(count, GENEROUS_SLOTS))) for need, count in counts.items()
         }
-    return {need: slots_for(count + 1 + count // 4) for need, count in counts.items()}
+    return {need: slots_for(count + max(1 + count // 4, count // 2)) for need, count in counts.items()}
 
 
 def _visit_states(system: System) -> Iterator[State]:

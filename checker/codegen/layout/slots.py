@@ -8,7 +8,7 @@ from functools import cached_property, lru_cache
 from typing import Any
 
 from ....models.semantics.domains import Domain, SparseMap, present_entries
-from .member_codes import MemberCode
+from .member_codes import MemberCode, code_of
 from .reps import CellRange, Rep
 
 MAX_REMEMBERED = 8192
@@ -59,7 +59,7 @@ class SlotRep(Rep):
     @cached_property
     def code(self) -> MemberCode:
         """The words of a slot."""
-        return _code_of(self.key, self.value)
+        return code_of(self.key, self.value)
 
     @cached_property
     def cells(self) -> int:
@@ -110,9 +110,6 @@ class SlotRep(Rep):
             return key if self.value is None else (key, self.value.unflatten(cells[self.key.cells :]))
 
         return lru_cache(MAX_REMEMBERED)(unpack)
-
-
-_code_of = lru_cache(256)(MemberCode)
 
 
 def find_slots(rep: Rep) -> Iterator[SlotRep]:

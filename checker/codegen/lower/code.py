@@ -23,6 +23,7 @@ from .steps.isolated import isolate
 from .steps.moves import MoveBuilder
 from .steps.network import network_kernels
 from .steps.step import StepBuilder
+from .table_packing import has_many_slots, table_kernels
 from .unbounded import unbounded_kernels
 
 _TOO_DEEP = "its branches are nested too deeply"
@@ -61,13 +62,14 @@ def lower_model(
     packing = Packing(layout)
     context = Context(program, system, layout, compact=walks, prunes_overflow=prunes_overflow)
     context.packs_parts = walks or (brief and bool(layout.envelopes.blocks))
+    context.packs_by_table = has_many_slots(layout, packs_parts=context.packs_parts)
     asked = collect_properties(program, evaluator)
     if walks:
         asked = replace(asked, witnesses=())
     try:
         given = context, packing, len(asked.on_steps)
         steps = MoveBuilder(*given) if walks else StepBuilder(*given, labelled=graph_kernels is not None, brief=brief)
-        packs = Parts(context, packing).text() if context.packs_parts else packing.text()
+        packs = _pack_kernels(context, packing)
         lines = [packs, *network_kernels(context), *property_kernels(context, packing, asked), *steps.text()]
         if graph_kernels:
             lines += graph_kernels(context)
@@ -109,3 +111,9 @@ def lower_model(
         tuple(context.sites),
         isolation=isolation,
     )
+
+
+def _pack_kernels(context: Context, packing: Packing) -> str:
+    if context.packs_by_table:
+        return "\n".join(table_kernels(context, packing))
+    return Parts(context, packing).text() if context.packs_parts else packing.text()

@@ -16,7 +16,7 @@ from .kernel.cells import Cell, call, eq, sub
 from .kernel.context import Context
 from .kernel.frame import InlineFrame
 from .methods.kernels import new_frame, new_kernel, render_kernel
-from .operations.messages import decode_endpoints, decode_kind, decode_message
+from .operations.codes import decode_endpoints, decode_kind, decode_message
 from .status import DISABLED, DONE, FALLBACK
 from .steps.actions import MAX_SYNC_POINTS, StepKernel, lower_handler, lower_process_action, lower_restart
 from .steps.crashes import emit_backup, emit_crash, has_backup
@@ -80,10 +80,10 @@ class _LocalMoves:
         for kind, payload in enumerate(context.layout.envelopes.messages):
             handled = next((handler for handler in process.handlers if handler.message.cls is payload.cls), None)
             if handled is not None:
-                with writer.nest(f"if {decode_kind(context, 'code')} == {kind}:"):
-                    source, _ = decode_endpoints(self._f, "code")
+                with writer.nest(f"if {decode_kind(context, ['code'])} == {kind}:"):
+                    source, _ = decode_endpoints(self._f, ["code"])
                     lower = partial(lower_handler, context, cluster=cluster, handled=handled, kind=kind)
-                    arguments = source.cell, *decode_message(self._f, "code", kind).cells, 0, 0
+                    arguments = source.cell, *decode_message(self._f, ["code"], kind).cells, 0, 0
                     self._step(process, cluster, handled.function, f"on{kind}_{cluster}", lower, arguments)
         writer.emit(f"return {DISABLED}")
 

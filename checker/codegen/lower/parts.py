@@ -9,8 +9,9 @@ from itertools import pairwise
 
 from ..layout.network import FifoLayout, NetworkLayout, PooledFifoLayout
 from ..layout.pack import WORD_BITS, Packing, to_word
+from .kernel.cells import urem
 from .kernel.context import Context
-from .unpacking import unpack_changes
+from .table_packing import unpack_changes
 
 MAX_PROCESS_PARTS = 59
 """The number of processes above which they all form one part, so that a mask fits into a word."""
@@ -80,8 +81,9 @@ class Parts:
         return self._context.table([place.word * WORD_BITS + place.shift if place.bits else 0 for place in places])
 
     def _unpack_queues(self) -> Iterator[str]:
-        base, positions = self._rolled.start, self._positions()
-        count, code = self._packing.places[base : base + 2]
+        base, positions, words = self._rolled.start, self._positions(), self._context.layout.envelopes.words
+        count, *code = self._packing.places[base : base + 1 + words]
+        mask = self._context.lookup([word.mask for word in code], urem("(i - first - 1)", words))
         yield f"    zero_fill(u, {base}, {len(self._rolled)})"
         yield f"    for queue in range({len(self._rolled) // self._queue_cells}):"
         yield f"        first = queue * {self._queue_cells}"
@@ -89,9 +91,9 @@ class Parts:
         yield f"        count = lshr(s[bit >> 6], bit & 63) & {count.mask}"
         yield "        if count:"
         yield f"            u[{base} + first] = count"
-        yield "            for i in range(first + 1, first + 1 + count):"
+        yield f"            for i in range(first + 1, first + 1 + count * {words}):"
         yield f"                bit = {positions}[i]"
-        yield f"                u[{base} + i] = lshr(s[bit >> 6], bit & 63) & {code.mask}"
+        yield f"                u[{base} + i] = lshr(s[bit >> 6], bit & 63) & {mask}"
 
     def _repack(self, cells: range) -> Iterator[str]:
         """Generate code that replaces the bits of some cells, and keeps the others in their words."""
@@ -116,11 +118,11 @@ class Parts:
                 yield f"s[{word}] &= {bits}"
         for first, count in consecutive_runs(word for word, bits in kept.items() if not bits):
             yield f"zero_fill(s, {first}, {count})"
-        base = self._rolled.start
+        base, words = self._rolled.start, self._context.layout.envelopes.words
         yield f"for queue in range({len(self._rolled) // self._queue_cells}):"
         yield f"    first = queue * {self._queue_cells}"
         yield f"    if u[{base} + first]:"
-        yield f"        for i in range(first, first + 1 + u[{base} + first]):"
+        yield f"        for i in range(first, first + 1 + u[{base} + first] * {words}):"
         yield f"            bit = {self._positions()}[i]"
         yield f"            s[bit >> 6] |= u[{base} + i] << (bit & 63)"
 
@@ -128,7 +130,7 @@ class Parts:
 def _count_queue_cells(network: NetworkLayout) -> int:
     """Return the cells of one queue, which are its length and then its slots, or 0 if there are no queues."""
     if isinstance(network, FifoLayout):
-        return 1 + network.slots
+        return network.queue_cells
     if isinstance(network, PooledFifoLayout):
         return network.cells
     return 0

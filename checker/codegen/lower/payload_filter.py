@@ -9,10 +9,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ..layout.network import SetLayout, SlotStore
-from .kernel.cells import Cell, bit_or_all, shift_left, sub
+from .kernel.cells import Cell
 from .kernel.context import Context
 from .kernel.frame import InlineFrame
 from .kernel.values import Flat
+from .operations.codes import load_code, payload_words
+from .operations.words import pack_member
 
 _INDEX_BITS = 12
 _CELLS = 2**_INDEX_BITS // 64
@@ -33,7 +35,7 @@ def fill_filter(context: Context) -> Iterator[str]:
     network = context.layout.network
     assert isinstance(network, SetLayout)
     assert isinstance(network.posted, SlotStore)
-    payload = f"m[{network.posted.first} + i] & {(1 << network.envelopes.payload_bits) - 1}"
+    payload = payload_words(context, load_code(context, network.posted.first, "i"))[0]
     yield f"    for i in range({_CELLS}):"
     yield f"        m[{context.payload_filter} + i] = 0"
     yield f"    for i in range(m[{network.posted.count}]):"
@@ -46,11 +48,11 @@ def may_be_stored(f: InlineFrame, kind: int, message: Flat) -> Cell:
     context = f.context
     if not context.payload_filter:
         return 1
-    parts = zip(context.layout.envelopes.messages[kind].parts, message.cells, strict=True)
-    payload = bit_or_all(shift_left(sub(cell, part.lo), part.shift) for part, cell in parts if part.bits)
+    payload = pack_member(context.layout.envelopes.messages[kind].code, message.cells)[0]
     index = f.writer.variable(_hash(payload))
     return f"(lshr(m[{context.payload_filter} + ({index} >> 6)], {index} & 63) & 1)"
 
 
 def _hash(payload: Cell) -> str:
+    """Build the position in the filter for the first word of a payload."""
     return f"lshr(mul({payload}, {_SPREAD}), {64 - _INDEX_BITS})"

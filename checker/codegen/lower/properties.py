@@ -35,6 +35,9 @@ from .status import CUT, DISK_FAULT, DONE, FAILED, FALLBACK, TRUE
 MAX_UNROLLED_CHARACTERS = 500
 """Length of source up to which a property's loops are unrolled. Longer ones would dominate the time to compile."""
 
+MIN_COPIED_CELLS = 64
+"""The size of a state from which a copy of its cells is faster than unpacking it twice."""
+
 MIN_MEMO_CHARACTERS = 500
 """Length of source from which a property costs more than testing whether it can be skipped."""
 
@@ -94,12 +97,12 @@ def property_kernels(context: Context, packing: Packing, result: LoweredProperti
         yield from (line for predicate in predicates for line in predicate.lines)
         groups = [(n, predicate.cells) for n, predicate in enumerate(predicates) if predicate.cells is not None]
         if groups:
-            yield from change_kernel(packing, name, groups)
+            yield from change_kernel(context, packing, name, groups)
     if context.compact:
         declared = zip((*result.on_states, *result.on_steps), (*invariants, *laws), strict=True)
         read = [(0, predicate.cells or ()) for p, predicate in declared if p.name not in result.rules]
         messages = [NETWORK, *(("", name) for name in find_actors(context.program).mailboxes)]
-        yield from change_kernel(packing, "is_visible", [*read, (0, field_cells(context.layout, messages))])
+        yield from change_kernel(context, packing, "is_visible", [*read, (0, field_cells(context.layout, messages))])
     for n, p in enumerate(result.witnesses):
         yield from _predicate_kernel(context, f"witness{n}", p.witness or "", (0,)).lines
     bounds = [context.cut(name) - CUT for name in context.system.shape.constraints]
@@ -157,7 +160,7 @@ def _ready(context: Context, recall: Sequence[str]) -> Iterator[str]:
     yield from ("def recall_laws(s: Words, m: Words) -> Word:", *recall, "    return 0", "", "")
     yield "def ready(s: Words, m: Words) -> Word:"
     yield "    unpack(s, m)"
-    if context.compact:
+    if context.compact or context.layout.cells >= MIN_COPIED_CELLS:
         yield f"    copy(at(m, {context.after}), m, {context.layout.cells})"
     else:  # A copy would issue wide loads right after narrow stores, defeating store forwarding.
         yield f"    unpack(s, at(m, {context.after}))"

@@ -14,8 +14,8 @@ from .kernel.frame import InlineFrame
 from .kernel.probes import Probes
 from .kernel.values import Flat
 from .methods.hearing import Query, condition, exact_message, forged
+from .operations.codes import decode_kind, decode_message
 from .operations.compare import equal
-from .operations.messages import decode_kind, decode_message
 
 
 def reserve_notes(context: Context) -> int:
@@ -43,8 +43,8 @@ def _answer(notes: int, f: InlineFrame, e: Query) -> Cell:
         kind, column = f.context.message_number(heard_class(e).cls), writer.fresh("i")
         with writer.nest(f"for {column} in range({select(valid, f'm[{notes + table_steps.CANDIDATES}]', 0)}):"):
             code = writer.variable(f"m[{notes + table_steps.CANDIDATES + 1} + {column}]")
-            with writer.nest(f"if {eq(decode_kind(f.context, code), kind)}:"):
-                candidate = decode_message(f, code, kind)
+            with writer.nest(f"if {eq(decode_kind(f.context, [code]), kind)}:"):
+                candidate = decode_message(f, [code], kind)
                 matches = _matches(f, e, message, candidate)
                 with writer.nest(f"if {matches}:"):
                     writer.emit(f"m[{notes + table_steps.MATCHED} + ({column} >> 6)] |= 1 << ({column} & 63)")

@@ -15,6 +15,7 @@ from ....models.semantics import State, System
 from ... import ir
 from ...codegen.dialect import MachineCode
 from ...codegen.interfaces.packed_steps import FAILURE, KIND, FallbackRequired
+from ...codegen.layout.ceiling import CeilingSystem
 from ...codegen.layout.network import WIDE_SLOTS
 from ...codegen.layout.room import only_slots
 from ...codegen.lower.errors import NotNative
@@ -174,7 +175,8 @@ def _model_code(program: ir.Program, problem: Problem, options: Options, slots: 
         return lower_model(program, system, evaluator, symmetry, slots, reduction, options.hash_seed, None, **variant)
 
     if reduction and reduction.envelopes:  # The code lists the messages of these bounds.
-        return lower(problem.system)
+        room = only_slots(options.room)
+        return lower(CeilingSystem(problem.system, room, {}, ()) if room else problem.system)
     recipe = (
         "model",
         [declared.name for declared in evaluator.properties],

@@ -18,7 +18,7 @@ from quorate.checker.codegen.dialect import (
     kernel,
     source_of,
 )
-from quorate.checker.codegen.dialect.intrinsics import at, cells, copy, fetch_add, lshr, popcount, wrap
+from quorate.checker.codegen.dialect.intrinsics import LANES, at, cells, copy, fetch_add, lshr, popcount, wrap
 
 LOWEST, HIGHEST = -(1 << 63), (1 << 63) - 1
 STEP = 3
@@ -359,6 +359,17 @@ def test_pointers_may_overlap() -> None:
     text = "def f(p: Words, q: Words) -> Word:\n    p[0] = 1\n    q[0] = 2\n    return p[0]"
     array = (ctypes.c_int64 * 1)()
     assert compile_module(text, {}, {}, ["f"], optimise="full").function("f", 2)(array, array) == 2
+
+
+@pytest.mark.parametrize("optimise", ["quick", "full"])
+def test_differing_has_a_bit_for_each_cell(optimise):
+    text = "def f(p: Words, q: Words) -> Word:\n    return differing(p, q)"
+    compare = compile_module(text, {}, {}, ["f"], optimise=optimise).function("f", 2)
+    row = ctypes.c_int64 * (LANES + 1)
+    for cell in range(LANES + 1):
+        changed = row()
+        changed[cell] = LOWEST
+        assert compare(row(), changed) == (1 << cell if cell < LANES else 0)
 
 
 COUNTING = """

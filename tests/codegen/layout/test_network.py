@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from itertools import product
 from typing import Annotated, Any
 
 import pytest
@@ -167,7 +168,7 @@ def test_envelope_indices_and_codes_follow_delivery_order(protocol: Protocol) ->
     codes = [envelopes.code(envelope) for envelope in everything]
     assert [envelopes.envelope(code) for code in codes] == everything
     assert codes == sorted(set(codes))
-    assert max(codes) <= envelopes.most_code < 1 << envelopes.bits
+    assert max(codes) <= envelopes.highest[0] < 1 << envelopes.bits
     assert sorted(everything, key=layout.system.key) == everything
 
 
@@ -176,7 +177,7 @@ def test_envelope_code_packs_header_and_fields() -> None:
     code = envelopes.code(Envelope(C1, C0, Tell(C1, 2)))
     kind = [m.cls for m in envelopes.messages].index(Tell)
     assert code >> envelopes.payload_bits == envelopes.head(1, 0, kind) == (1 * 4 + 0) * 4 + kind
-    flag, who, level = envelopes.messages[kind].parts
+    flag, who, level = envelopes.messages[kind].code.pieces
     assert [(p.lo, p.bits, p.shift) for p in (flag, who, level)] == [(0, 1, 3), (0, 1, 2), (0, 2, 0)]
     assert [code >> p.shift & p.mask for p in (flag, who, level)] == [1, 1, 2]
 
@@ -267,7 +268,7 @@ class Crowd:
 
 @message
 class Table:
-    """Too wide for a slot."""
+    """Wider than a word."""
 
     all: Map[Ref[Member], Annotated[int, Range(0, 10**9)]]
 
@@ -324,9 +325,14 @@ class Scribes(Crowds):
     scribes: Cluster[Scribe] = cluster(2)
 
 
-def test_message_wider_than_a_slot_is_rejected() -> None:
-    with pytest.raises(NoLayout, match=r"(?s)message.* \d+ bits.* 62 bits"):
-        _ = layout_of(Scribes()).cell_ranges()
+def test_a_wide_message_takes_several_words_which_keep_the_order_of_envelopes() -> None:
+    layout = layout_of(Scribes())
+    envelopes, refs = layout.envelopes, layout.system.refs
+    tables = (Table(Map(dict(zip(refs, values, strict=True)))) for values in product((0, 10**9), repeat=len(refs)))
+    sent = [Envelope(refs[3], refs[4], message) for message in (Crowd(frozenset(refs[:2])), *tables)]
+    assert envelopes.words == 4
+    assert [envelopes.envelope(*envelopes.pack(envelope)) for envelope in sent] == sent
+    assert sorted(sent, key=envelopes.pack) == sorted(sent, key=layout.system.key)
 
 
 class Faulty(Talk):

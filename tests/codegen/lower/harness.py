@@ -306,6 +306,8 @@ def random_domain_value(domain: d.Domain, rng: Random) -> Any:
             return tuple(random_domain_value(item, rng) for item in items)
         case d.RecordDomain(cls=cls, items=items):
             return cls(*(random_domain_value(item, rng) for item in items))
+        case d.UnionDomain(items=items):
+            return random_domain_value(rng.choice(items), rng)
         case d.SequenceDomain(item=item, most=most):
             return tuple(random_domain_value(item, rng) for _ in range(rng.randint(0, most)))
         case d.SetDomain(item=item):

@@ -132,8 +132,9 @@ def test_handler_moves_a_large_value() -> None:
     assert not check_lowering(Desk()).asked
 
 
-def test_code_grows_by_less_than_two_lines_per_cell() -> None:
-    short, long = (LoweringHarness(Post(channel=channel)).code for channel in (6, 12))
+@pytest.mark.parametrize("channels", [(3, 6), (12, 24)], ids=["cells", "packed"])
+def test_code_grows_by_less_than_two_lines_per_cell(channels) -> None:
+    short, long = (LoweringHarness(Post(channel=channel)).code for channel in channels)
     added = long.packing.layout.cells - short.packing.layout.cells
     # Each cell needs one line in `unpack`, and ideally no others.
     assert long.text.count("\n") - short.text.count("\n") < 2 * added

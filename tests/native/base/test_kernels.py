@@ -11,11 +11,20 @@ from quorate.checker.codegen.dialect import Words, collect_globals, compile_modu
 from quorate.checker.engines.native.base import kernels as kernels
 from quorate.checker.engines.native.base.cells import FIRST, SHARED
 from quorate.checker.engines.native.base.fingerprint_table import FingerprintTable
-from quorate.checker.engines.native.base.kernels import contains, fingerprint, insert, is_near_slot, mix, rehash
+from quorate.checker.engines.native.base.kernels import (
+    contains,
+    fingerprint,
+    hash_word,
+    insert,
+    is_near_slot,
+    mix,
+    quick_fingerprint,
+    rehash,
+)
 from quorate.checker.engines.native.base.memory import AllocationSizes, MemoryLimitExceeded, RegionAllocator, signed
 from quorate.checker.engines.native.base.threads import ThreadPool
 
-KERNELS = (mix, fingerprint, insert, contains, rehash)
+KERNELS = (mix, hash_word, fingerprint, insert, contains, rehash)
 SLOTS = 64
 
 
@@ -48,6 +57,13 @@ def test_top_bit_differences_do_not_collide(monkeypatch: pytest.MonkeyPatch) -> 
 
 def _state(*words: int) -> Words:
     return Words([signed(word) for word in words])
+
+
+def test_wide_states_with_two_words_set_have_distinct_fingerprints(monkeypatch) -> None:
+    monkeypatch.setattr(kernels, "WORDS", 19)
+    pairs = [(one, other) for one in range(19) for other in range(19) if one != other]
+    states = ([{one: 1, other: -(2**63)}.get(word, 0) for word in range(19)] for one, other in pairs)
+    assert len({quick_fingerprint(Words(state)) for state in states}) == len(pairs)
 
 
 def test_fingerprint_is_never_zero() -> None:

@@ -7,11 +7,11 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Literal, overload
 
-TermKind = Literal["plain", "load", "mask", "not", "divide", "guarded"]
+TermKind = Literal["plain", "load", "mask", "not", "select", "divide", "guarded"]
 """Expression category, used for simplification and to decide whether speculative evaluation is safe.
 
-The operands of "load" are a pointer and an index; those of "mask" are a cell and a constant. A "divide" or "guarded"
-expression is evaluated only after its enclosing conditions hold.
+The operands of "load" are a pointer and an index; those of "mask" are a cell and a constant. The test of a "select" is
+its second operand. A "divide" or "guarded" expression is evaluated only after its enclosing conditions hold.
 """
 
 
@@ -40,7 +40,7 @@ class Term:
         """Whether the expression is safe and cheap to evaluate speculatively."""
         if self.kind == "load":
             return isinstance(self.parts[1], int)
-        return self.kind in ("plain", "mask", "not") and all(map(can_speculate, self.parts))
+        return self.kind in ("plain", "mask", "not", "select") and all(map(can_speculate, self.parts))
 
     @cached_property
     def divisions(self) -> int:
@@ -319,7 +319,16 @@ def select(test: Cell, then: Cell, other: Cell) -> Cell:
         return then
     if (then, other) == (1, 0):
         return test
-    return Term(f"({then} if {test} else {other})", "plain", (then, test, other))
+    return Term(f"({then} if {test} else {other})", "select", (then, test, other))
+
+
+def assuming(test: Cell, cell: Cell) -> Cell:
+    """Simplify a cell where a test is known to hold, as the field of a record is after a test of its class."""
+    if cell == test:
+        return 1
+    if isinstance(cell, Term) and cell.kind == "select" and cell.parts[1] == test:
+        return unchanging(cell.parts[0]) if isinstance(cell, Unchanging) else cell.parts[0]
+    return cell
 
 
 def maximum(a: Cell, b: Cell) -> Cell:

@@ -52,6 +52,8 @@ class Context:
         self.compact = compact
         self.packs_parts = False
         """Whether all steps share an epilogue, which compiles much sooner than one for each write set."""
+        self.packs_by_table = False
+        """Whether the state has too many slots for a line of code each, and gets the kernels of `table_packing`."""
         self.prunes_overflow = prunes_overflow
         self.program, self.cuts = with_cut_steps(program) if system.shape.syncs else (program, ())
         self.system = system
@@ -120,7 +122,7 @@ class Context:
 
     def message_rep(self, cls: type) -> Any:
         """Return the representation of a message in the outbox."""
-        return self.reps.work(self.system.shape.resolver.record(cls))
+        return self.reps.pad(self.layout.envelopes.messages[self.message_number(cls)].rep)
 
     def message_number(self, cls: type) -> int:
         """Return the number of a message class in envelope order."""

@@ -72,7 +72,7 @@ def materialise_map(f: InlineFrame, value: Value, type_: ir.Type) -> Flat:
     rep = rep_of(f.context, type_) if isinstance(type_, ir.DictT) else f.context.reps.of_type(type_)
     if rep is None:
         raise unsized_type_error(f.context, type_, "this map", f.place)
-    return materialise(f, value, rep)
+    return materialise(f, value, widen(rep))
 
 
 def _map_update(f: InlineFrame, e: ir.MapUpdate) -> Value:

@@ -41,7 +41,7 @@ from ..kernel.values import (
     make_int,
     widen,
 )
-from ..operations.access import at_memory
+from ..operations.access import read_memory
 from ..operations.bits import make_singleton
 from ..operations.branches import merge_branches
 from ..operations.coerce import materialise
@@ -79,8 +79,9 @@ def _field(f: InlineFrame, owner: str, name: str, record: Cell) -> Flat:
     changing = f.kernel.writes and owner == f.kernel.owner
     if isinstance(rep, PaddedArrayRep) and not changing:
         rep = ArrayRep(rep.item, rep.most - rep.spare)
-    value = at_memory(rep, "m", add(record, offset))
-    return Flat(widen(rep), value.cells, value.at) if changing and name in f.kernel.written else value
+    if changing and name in f.kernel.written:
+        rep = widen(rep)
+    return read_memory(f, rep, add(record, offset))
 
 
 def process_pointer(

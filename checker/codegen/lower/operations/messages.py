@@ -1,4 +1,4 @@
-"""Generated code for encoding envelopes and iterating over sent and in-flight messages."""
+"""Generated code for iterating over sent and in-flight messages, and for their indices in bit sets."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from .... import ir
 from ...layout.bitsets import make_bit_set
 from ...layout.envelopes import EnvelopeBlock, EnvelopeCodec
 from ...layout.network import BitStore, FifoLayout, PooledFifoLayout, SlotStore
-from ...layout.reps import CELL_BITS, Scalar, enumerate_values
+from ...layout.reps import CELL_BITS, enumerate_values
 from ..kernel.cells import (
     Cell,
     add,
@@ -32,6 +32,7 @@ from ..kernel.context import Context
 from ..kernel.frame import InlineFrame
 from ..kernel.values import Aggregate, Flat, LazySet, Value
 from .bits import index_of
+from .codes import Code, decode_endpoints, decode_kind, decode_message, encode_envelope, is_same_code, load_code
 from .coerce import materialise
 from .loops import Body, emit_break_if
 from .types import zero_value
@@ -91,7 +92,7 @@ def _visit(f: InlineFrame, state: Cell, store: Store, kind: int, body: Body, sto
             _visit_slots(f, state, store, kind, body, stop)
         case BitStore() if store.envelopes.shares_bits:
             blocks = [block for block in store.envelopes.blocks if block.kind == kind]
-            visit_blocks(f, state, store, blocks, lambda code, _: body(_decode_envelope(f, code, kind)), stop)
+            visit_blocks(f, state, store, blocks, lambda code, _: body(_decode_envelope(f, [code], kind)), stop)
         case BitStore():
             _visit_bits(f, state, store, kind, body, stop)
         case FifoLayout():
@@ -108,12 +109,13 @@ def visit_messages(f: InlineFrame, state: Cell, store: Store, kind: int, body: B
 def _visit_slots(
     f: InlineFrame, state: Cell, store: SlotStore, kind: int, body: Callable[[Value], None], stop: str
 ) -> None:
-    position, last = f.writer.fresh("i"), f.writer.variable(-1)
+    position, last = f.writer.fresh("i"), [f.writer.variable(-1) for _ in range(store.envelopes.words)]
     with f.writer.nest(f"for {position} in range(m[{add(state, store.count)}]):"):
-        code = f.writer.let(load("m", add(add(state, store.first), position)))
+        code = _read_code(f, add(state, store.first), position)
         # Duplicates are adjacent.
-        with f.writer.nest(f"if {code} != {last} and {eq(decode_kind(f.context, code), kind)}:"):
-            f.writer.set(last, code)
+        with f.writer.nest(f"if not {is_same_code(code, last)} and {eq(decode_kind(f.context, code), kind)}:"):
+            for name, word in zip(last, code, strict=True):
+                f.writer.set(name, word)
             body(_decode_envelope(f, code, kind))
         emit_break_if(f, stop)
 
@@ -121,9 +123,9 @@ def _visit_slots(
 def _visit_queues(f: InlineFrame, state: Cell, store: FifoLayout, kind: int, body: Body, stop: str, skip: int) -> None:
     number, position = f.writer.fresh("q"), f.writer.fresh("i")
     with f.writer.nest(f"for {number} in range({len(store.channels)}):"):
-        queue = f.writer.variable(add(multiply(number, 1 + store.slots), add(state, store.base)))
+        queue = f.writer.variable(add(multiply(number, store.queue_cells), add(state, store.base)))
         with f.writer.nest(f"for {position} in range({min(skip, store.slots)}, m[{queue}]):"):
-            code = f.writer.let(load("m", add(add(queue, 1), position)))
+            code = _read_code(f, add(queue, 1), position)
             known = _occurs_earlier(f, queue, min(skip, store.slots), position, code)
             with f.writer.nest(f"if {known} == 0 and {eq(decode_kind(f.context, code), kind)}:"):
                 body(_decode_envelope(f, code, kind))
@@ -137,10 +139,10 @@ def _visit_pool(
     pool, position = f.writer.variable(add(state, store.base)), f.writer.fresh("i")
     first, last = f.writer.variable(0), f.writer.variable(-1)
     with f.writer.nest(f"for {position} in range(m[{pool}]):"):
-        code = f.writer.let(load("m", add(add(pool, 1), position)))
-        with f.writer.nest(f"if {code} > {last}:"):
+        code = _read_code(f, add(pool, 1), position)
+        with f.writer.nest(f"if {code[0]} > {last}:"):
             f.writer.set(first, add(position, skip))
-            f.writer.set(last, last_of_channel(store, code))
+            f.writer.set(last, last_of_channel(store, code[0]))
         with f.writer.nest(f"if {position} >= {first} and {eq(decode_kind(f.context, code), kind)}:"):
             known = _occurs_earlier(f, pool, first, position, code)
             with f.writer.nest(f"if {known} == 0:"):
@@ -148,17 +150,21 @@ def _visit_pool(
         emit_break_if(f, stop)
 
 
+def _read_code(f: InlineFrame, first: Cell, position: Cell) -> Code:
+    return [f.writer.let(word) for word in load_code(f.context, first, position)]
+
+
 def last_of_channel(network: PooledFifoLayout, code: Cell) -> Cell:
-    """Build the highest code with the same sender and receiver."""
+    """Build the highest first word of a code with the same sender and receiver as this one."""
     return add(multiply(udiv(code, network.span), network.span), network.span - 1)
 
 
-def _occurs_earlier(f: InlineFrame, queue: str, first: Cell, position: str, code: Cell) -> str:
+def _occurs_earlier(f: InlineFrame, queue: str, first: Cell, position: str, code: Code) -> str:
     """Emit a test that the same message occurs earlier in the queue, from index `first`."""
     known, earlier = f.writer.variable(0), f.writer.fresh("j")
     with (
         f.writer.nest(f"for {earlier} in range({first}, {position}):"),
-        f.writer.nest(f"if m[{queue} + 1 + {earlier}] == {code}:"),
+        f.writer.nest(f"if {is_same_code(load_code(f.context, add(queue, 1), earlier), code)}:"),
     ):
         f.writer.set(known, 1)
     return known
@@ -185,7 +191,7 @@ def _visit_bits(
             with f.writer.nest(f"while {left} != 0 and not {stop}:" if stop else f"while {left} != 0:"):
                 position = f.writer.variable(add(call("ctz", left), multiply(number, CELL_BITS)))
                 f.writer.set(left, bit_and(left, sub(left, 1)))
-                body(_decode_envelope(f, f.writer.let(load(code_table(f.context), position)), kind))
+                body(_decode_envelope(f, [f.writer.let(load(code_table(f.context), position))], kind))
 
 
 def visit_blocks(
@@ -242,7 +248,7 @@ def _indices_of(envelopes: EnvelopeCodec, kind: int) -> Iterator[int]:
                 yield from range(block.offset, block.offset + block.size)
 
 
-def _decode_envelope(f: InlineFrame, code: Cell, kind: int) -> Value:
+def _decode_envelope(f: InlineFrame, code: Code, kind: int) -> Value:
     source, target = decode_endpoints(f, code)
     return Aggregate((source, target, decode_message(f, code, kind)), ("sender", "to", "message"))
 
@@ -253,52 +259,11 @@ def code_table(context: Context) -> str:
     return context.table([envelopes.code(envelopes.at(position)) for position in range(envelopes.universe or 0)])
 
 
-def decode_kind(context: Context, code: Cell) -> Cell:
-    """Extract the message class number from a code."""
-    envelopes = context.layout.envelopes
-    return urem(shift_right(code, envelopes.payload_bits), envelopes.kinds)
-
-
-def decode_endpoints(f: InlineFrame, code: Cell) -> tuple[Flat, Flat]:
-    """Extract the sender and receiver from a code."""
-    envelopes = f.context.layout.envelopes
-    ends = f.writer.let(udiv(shift_right(code, envelopes.payload_bits), envelopes.kinds))
-    rep = Scalar(0, envelopes.processes - 1, "identity", f.context.system.refs)
-    source, target = udiv(ends, envelopes.processes), urem(ends, envelopes.processes)
-    return Flat(rep, (f.writer.let(source),)), Flat(rep, (f.writer.let(target),))
-
-
-def decode_message(f: InlineFrame, code: Cell, kind: int) -> Flat:
-    """Extract the message fields from a code."""
-    payload = f.context.layout.envelopes.messages[kind]
-    cells = [_field(code, p.lo, p.bits, p.shift, p.mask) for p in payload.parts]
-    return Flat(payload.rep, tuple(f.writer.let(cell) for cell in cells))
-
-
-def _field(code: Cell, lo: int, bits: int, shift: int, mask: int) -> Cell:
-    return add(bit_and(shift_right(code, shift), mask), lo) if bits else lo
-
-
-def encode_envelope(f: InlineFrame, sender: Cell, to: Cell, kind: int, message: Flat) -> Cell:
-    """Build the code of an envelope. The message must be within its domain."""
-    envelopes = f.context.layout.envelopes
-    payload = envelopes.messages[kind]
-    kept = materialise(f, message, payload.rep)
-    code = multiply(
-        add(multiply(add(multiply(sender, envelopes.processes), to), envelopes.kinds), kind),
-        1 << envelopes.payload_bits,
-    )
-    for part, cell in zip(payload.parts, kept.cells, strict=True):
-        if part.bits:
-            code = add(code, multiply(add(cell, -part.lo), 1 << part.shift))
-    return code
-
-
 def envelope_index(f: InlineFrame, sender: Cell, to: Cell, kind: int, message: Flat) -> Cell:
     """Build the index of an envelope, or -1 if it is unlisted. The message must be within its domain."""
     envelopes = f.context.layout.envelopes
     if envelopes.listed is not None:
-        return call("listed", encode_envelope(f, sender, to, kind, message))
+        return call("listed", *encode_envelope(f, sender, to, kind, message))
     kept = materialise(f, message, envelopes.messages[kind].rep)
     count = envelopes.processes
     offsets = [0] * (count * count)

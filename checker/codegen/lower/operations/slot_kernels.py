@@ -9,6 +9,7 @@ from collections.abc import Iterator, Sequence
 
 from ...layout.member_codes import MemberCode
 from ..kernel.context import Context
+from .words import is_less
 
 
 def find_kernel(context: Context, code: MemberCode) -> str:
@@ -26,12 +27,12 @@ def find_kernel(context: Context, code: MemberCode) -> str:
         yield "    while left > 1:"
         yield "        half = left >> 1"
         yield f"        i = (low + half) * {code.words}"
-        yield f"        low += half * (1 - {_is_less(stored, keys)})"
+        yield f"        low += half * (1 - {is_less(stored, keys)})"
         yield "        left -= half"
         yield f"    i = low * {code.words}"
         yield f"    if {' & '.join(f'({word} == {key})' for word, key in zip(stored, keys, strict=True))}:"
         yield "        return low"
-        yield f"    return ~(low + 1 - {_is_less(stored, keys)})"
+        yield f"    return ~(low + 1 - {is_less(stored, keys)})"
 
     return context.helper("find", (code.widths, code.key_masks), generate)
 
@@ -86,7 +87,7 @@ def insert_kernel(context: Context, code: MemberCode) -> str:
         earlier = [f"p[i - {width - 1 - word}]" for word in range(width)]
         yield f"def {name}(p: Words, {_declare(words)}) -> Word:"
         yield f"    i = p[0] * {width}"
-        yield f"    while i > 0 and {_is_less(earlier, words)}:"
+        yield f"    while i > 0 and {is_less(earlier, words)}:"
         yield from (f"        p[i + {at}] = {word}" for at, word in enumerate(earlier, 1))
         yield f"        i -= {width}"
         yield from (f"    p[i + {at}] = {word}" for at, word in enumerate(words, 1))
@@ -121,10 +122,3 @@ def _key_word(code: MemberCode, word: int) -> str:
     """Return the bits of a key in a word of the slot that follows cell `i`."""
     mask = code.key_masks[word]
     return f"p[i + {1 + word}]" if mask == (1 << code.widths[word]) - 1 else f"(p[i + {1 + word}] & {mask})"
-
-
-def _is_less(ours: Sequence[str], theirs: Sequence[str]) -> str:
-    """Compare words lexicographically, without a branch: each outweighs all that follow it."""
-    if len(ours) == 1:
-        return f"({ours[0]} < {theirs[0]})"
-    return f"({ours[0]} - {_is_less(ours[1:], theirs[1:])} < {theirs[0]})"

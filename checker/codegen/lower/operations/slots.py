@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import replace
 
 from ...layout.reps import OptionalRep, Rep, Unit
 from ...layout.slots import SlotRep
+from ..errors import NotNative
 from ..kernel.cells import Cell, add, bit_or, call, compare, logical_and, maximum, multiply, select
 from ..kernel.frame import InlineFrame
 from ..kernel.values import ConstValue, Flat, LazyEntries, UniformMap, Value
@@ -19,7 +20,6 @@ from .members import (
     in_memory,
     new_slots,
     pack_key,
-    pack_member,
     pointer_to,
     read_slot,
     slot_rep,
@@ -28,9 +28,19 @@ from .members import (
 )
 from .slot_kernels import drop_kernel, find_kernel, put_kernel, same_cells_kernel
 from .types import infer_rep, unsized_error
+from .words import pack_member
 
 Convert = Callable[[InlineFrame, Value, Rep], Flat]
 """`materialise`, which converts the parts of a member, and itself needs this module for whole collections."""
+
+
+def convert_to_fit(f: InlineFrame, value: Value, rep: Rep, convert: Convert) -> tuple[Cell, Flat]:
+    """Convert a value that is about to be packed, and build a test that it has words."""
+    have = None
+    with f.detached_block(), suppress(NotNative):  # A display of a map gets its representation only from `rep`.
+        have = None if isinstance(value, LazyEntries) else infer_rep(f, value)
+    converted = convert(f, value, rep)
+    return fits(have, rep, converted.cells), converted
 
 
 class Slots:
@@ -50,11 +60,7 @@ class Slots:
         self.full_status: int | None = None
 
     def _fit(self, value: Value, rep: Rep) -> tuple[Cell, Flat]:
-        """Convert a key or a value, and build a test that it has words."""
-        with self._f.detached_block():
-            have = None if isinstance(value, LazyEntries | UniformMap) else infer_rep(self._f, value)
-        converted = self._convert(self._f, value, rep)
-        return fits(have, rep, converted.cells), converted
+        return convert_to_fit(self._f, value, rep, self._convert)
 
     def _key_words(self, key: Flat) -> list[Cell]:
         return complemented(self.rep.code, pack_key(self._f, self.rep, key)[: len(self.rep.code.key_masks)])

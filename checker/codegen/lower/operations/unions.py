@@ -10,7 +10,7 @@ from ..kernel.cells import Cell, logical_not, logical_or
 from ..kernel.frame import InlineFrame
 from ..kernel.values import Flat, Value, join_reps
 from ..status import FAILED
-from .access import split, unwrap
+from .access import split, unwrap, unwrap_present
 from .coerce import materialise
 from .types import infer_rep, unsized_error, zero_value
 
@@ -42,6 +42,9 @@ def is_one_of(result: ByClass, classes: Iterable[type]) -> Cell:
 def recast(f: InlineFrame, value: Value, from_: ir.Type, to: ir.Type) -> Flat:
     """Cast a record or None to another type. The step fails if that type excludes the record's class."""
     result, wanted = split_by_class(f, value, from_), {record.cls: record for record in ir.variants(to)}
+    if isinstance(from_, ir.UnionT) and isinstance(to, ir.RecordT) and to.cls in result:
+        f.writer.stop_unless(is_one_of(result, [to.cls]), FAILED)
+        return unwrap_present(result[to.cls])
     f.writer.stop_unless(logical_not(is_one_of(result, (cls for cls in result if cls not in wanted))), FAILED)
     whole = _optional([result.get(cls) or _absent(f, record) for cls, record in reversed(wanted.items())])
     return whole if isinstance(to, ir.OptionalT) else unwrap(whole)

@@ -19,17 +19,11 @@ from ..errors import NotNative
 from ..kernel.cells import Cell, add, bit_and, bit_or, call, eq, load, multiply, sub
 from ..kernel.context import Context
 from ..methods.kernels import new_frame, new_kernel
-from ..operations.messages import (
-    code_table,
-    decode_endpoints,
-    decode_kind,
-    decode_message,
-    each_cell,
-    last_of_channel,
-    visit_blocks,
-)
+from ..operations.codes import Code, decode_endpoints, decode_kind, decode_message, is_same_code, load_code, name_code
+from ..operations.messages import code_table, each_cell, last_of_channel, visit_blocks
 from ..status import DONE
 from .actions import FORGED, StepKernel, lower_handler
+from .draws import identify_arguments
 from .faults import FaultSteps, ProcessStep
 
 MAX_FORGED = 2**16
@@ -74,7 +68,7 @@ class NetworkSteps(FaultSteps):
         if isinstance(network, FifoLayout):
             for channel, ends in enumerate(network.channels):
                 with writer.nest(f"if m[{ends.count}] != 0:"):
-                    self._delivery(f"m[{ends.first}]", str(channel))
+                    self._delivery(load_code(self._context, ends.first), str(channel))
             return 2 * len(network.channels)
         if isinstance(network, PooledFifoLayout):
             self._heads(network)
@@ -85,7 +79,7 @@ class NetworkSteps(FaultSteps):
             return 2 * network.posted.slots
         if network.envelopes.shares_bits:
             blocks = self._handled_blocks()
-            visit_blocks(self._f, 0, network.posted, blocks, lambda code, at: self._delivery(str(code), str(at)))
+            visit_blocks(self._f, 0, network.posted, blocks, lambda code, at: self._delivery([code], str(at)))
             return sum(block.size for block in blocks)
         self._bits(network.posted)
         return network.posted.universe
@@ -95,22 +89,30 @@ class NetworkSteps(FaultSteps):
         return [block for block in envelopes.blocks if (block.kind, refs[block.target].cluster) in self.handlers]
 
     def _slots(self, store: SlotStore) -> None:
-        writer = self._f.writer
-        writer.emit("last = -1")
-        with writer.nest(f"for k in range(m[{store.count}]):"):
-            writer.emit(f"code = m[{add('k', store.first)}]")
-            with writer.nest("if code != last:"):
-                writer.emit("last = code")
-                self._delivery("code", "k")
+        with self._each_distinct(store) as (position, code):
+            self._delivery(code, position)
+
+    @contextmanager
+    def _each_distinct(self, store: SlotStore) -> Iterator[tuple[str, Code]]:
+        """Open a loop over the first copy of each code in some slots. Yield its position and its words."""
+        writer, position = self._f.writer, self._f.writer.fresh("k")
+        last = [writer.variable(-1) for _ in range(store.envelopes.words)]
+        with writer.nest(f"for {position} in range(m[{store.count}]):"):
+            code = load_code(self._context, store.first, position)
+            with writer.nest(f"if not {is_same_code(code, last)}:"):
+                for name, word in zip(last, code, strict=True):
+                    writer.set(name, word)
+                yield position, last
 
     def _heads(self, network: PooledFifoLayout) -> None:
         writer = self._f.writer
         writer.emit("last = -1")
         with writer.nest(f"for k in range(m[{network.pool.count}]):"):
-            writer.emit(f"code = m[{add('k', network.pool.first)}]")
+            head, *payload = load_code(self._context, network.pool.first, "k")
+            writer.emit(f"code = {head}")
             with writer.nest("if code > last:"):
                 writer.emit(f"last = {last_of_channel(network, 'code')}")
-                self._delivery("code", "k")
+                self._delivery(["code", *payload], "k")
 
     def _bits(self, store: BitStore) -> None:
         writer = self._f.writer
@@ -120,13 +122,13 @@ class NetworkSteps(FaultSteps):
             with writer.nest(f"while {left} != 0:"):
                 position = writer.variable(add(call("ctz", left), multiply(number, CELL_BITS)))
                 writer.set(left, bit_and(left, sub(left, 1)))
-                self._delivery(f"{table}[{position}]", position)
+                self._delivery([load(table, position)], position)
 
-    def _delivery(self, code: str, at: str) -> None:
+    def _delivery(self, code: Code, at: str) -> None:
         self._call_deliver(code, at)
 
-    def _call_deliver(self, code: Cell, at: Cell) -> None:
-        self._f.writer.emit(f"n = deliver(s, m, out, tags, n, {code}, {at})")
+    def _call_deliver(self, code: Code, at: Cell) -> None:
+        self._f.writer.emit(f"n = {call('deliver', 's', 'm', 'out', 'tags', 'n', *code, at)}")
         self._return_if_deferred()
 
     def _forged_routes(self) -> list[tuple[int, int, int]]:
@@ -159,7 +161,7 @@ class NetworkSteps(FaultSteps):
         """Emit the delivery of each message of the forged route with this index."""
         context, writer, routes = self._context, self._f.writer, self._forged_routes()
         envelopes, kinds = context.layout.envelopes, [kind for _, _, kind in routes]
-        envelopes.require_codes()
+        envelopes.require_one_word("a Byzantine fault")
         payloads = {kind: forged_payloads(context, kind) for kind in dict.fromkeys(kinds)}
         starts = dict(zip(payloads, accumulate(map(len, payloads.values()), initial=0), strict=False))
         head = writer.let(context.lookup([envelopes.head(*ends) << envelopes.payload_bits for ends in routes], route))
@@ -171,7 +173,7 @@ class NetworkSteps(FaultSteps):
 
         row = self._forged_candidates(route, max(map(len, payloads.values())), count, code_at)
         with self._each_choice(count, row) as index:
-            self._call_deliver(code_at(index), FORGED)
+            self._call_deliver([code_at(index)], FORGED)
         counts = [
             sum(len(payloads[kind]) for source, _, kind in routes if source == forger) for forger in envelopes.forgers
         ]
@@ -190,12 +192,12 @@ class NetworkSteps(FaultSteps):
             yield index
 
     def _deliver(self) -> list[str]:
-        """Generate `deliver(s, m, out, tags, n, code, at)`, which delivers one message."""
+        """Generate `deliver(s, m, out, tags, n, code..., at)`, which delivers one message."""
         outer, self._f = self._f, new_frame(new_kernel(self._context, writes=True), "deliver")
-        writer = self._f.writer
-        source, target = decode_endpoints(self._f, "code")
+        writer, code = self._f.writer, name_code(self._context, "code")
+        source, target = decode_endpoints(self._f, code)
         self._return_if_blocked(str(source.cell), str(target.cell))
-        kind = writer.let(decode_kind(self._context, "code"))
+        kind = writer.let(decode_kind(self._context, code))
         for number, payload in enumerate(self._context.layout.envelopes.messages):
             for cluster in self._context.layout.clusters:
                 handled = [h for h in self._class(cluster).handlers if h.message.cls is payload.cls]
@@ -203,8 +205,8 @@ class NetworkSteps(FaultSteps):
                     self._emit_handler_calls(number, cluster, handled[0], str(kind), str(source.cell), str(target.cell))
         writer.emit("return n")
         kernel, self._f = self._f, outer
-        given = "s: Words, m: Words, out: Words, tags: Words, n: Word, code: Word, at: Word"
-        head = f"def deliver({given}) -> Word:"
+        given = ", ".join(f"{name}: Word" for name in ("n", *code, "at"))
+        head = f"def deliver(s: Words, m: Words, out: Words, tags: Words, {given}) -> Word:"
         return [*kernel.writer.text(head), "", ""]
 
     def _return_if_blocked(self, source: str, target: str) -> None:
@@ -233,19 +235,22 @@ class NetworkSteps(FaultSteps):
         step = ProcessStep(cluster, handled.function, f"on{number}_{cluster}", lower)
         self._kernel(step)
         self.handlers[number, cluster] = step.name, title, handled.keeps
-        fields = decode_message(self._f, "code", number).cells
-        for me in self._context.numbers[cluster]:
-            with self._f.writer.nest(f"if {kind} == {number} and {target} == {me}:"):
-                self._take(step, me, (source, *fields, "at", 0), title, "code", is_forged=eq("at", FORGED))
-                if not handled.keeps:
-                    self._duplicate(step, me, (source, *fields, "at", 1), f"{title}{DUPLICATE}")
+        code = name_code(self._context, "code")
+        with self._f.writer.nest(f"if {kind} == {number}:"):
+            fields = decode_message(self._f, code, number).cells
+            label = identify_arguments(self._f, code) if self._sites and len(code) > 1 else code[0]
+            for me in self._context.numbers[cluster]:
+                with self._f.writer.nest(f"if {target} == {me}:"):
+                    self._take(step, me, (source, *fields, "at", 0), title, label, is_forged=eq("at", FORGED))
+                    if not handled.keeps:
+                        self._duplicate(step, me, (source, *fields, "at", 1), f"{title}{DUPLICATE}", label)
 
-    def _duplicate(self, step: ProcessStep, me: int, given: tuple[Cell, ...], title: str) -> None:
+    def _duplicate(self, step: ProcessStep, me: int, given: tuple[Cell, ...], title: str, label: Cell) -> None:
         network = self._context.layout.network
         if isinstance(network, BagLayout) and network.duplicates and self._is_included(title):
             is_stored = f" and at != {FORGED}" if network.envelopes.forged_routes else ""
             with self._f.writer.nest(f"if m[{network.left}] != 0{is_stored}:"):
-                self._take(step, me, given, title, "code")
+                self._take(step, me, given, title, label)
 
     def _can_lose(self) -> bool:
         loses = getattr(self._context.program.network, "loses", False)
@@ -260,22 +265,18 @@ class NetworkSteps(FaultSteps):
                 self._lost_from_queue(channel.count, network.slots)
 
     def _lost_from_bag(self, store: SlotStore) -> None:
-        writer = self._f.writer
-        writer.emit("lost = -1")
-        code = f"m[{add('j', store.first)}]"
-        with writer.nest(f"for j in range(m[{store.count}]):"), writer.nest(f"if {code} != lost:"):
-            writer.emit(f"lost = {code}")
-            writer.emit("take(m, j)")
+        with self._each_distinct(store) as (position, _):
+            self._f.writer.emit(f"take(m, {position})")
             self._outcome(str(DONE), self._title("lose"), self._network)
         self.most += store.slots
 
     def _lost_from_queue(self, count: int, slots: int) -> None:
         """Emit the loss of each suffix of a queue, shortest first."""
-        writer, after = self._f.writer, self._context.after
+        writer, after, words = self._f.writer, self._context.after, self._context.layout.envelopes.words
         keep = writer.variable(load("m", count))
         with writer.nest(f"while {keep} > 0:"):
             writer.set(keep, 1, "-")
-            with writer.nest(f"for j in range({keep}, {slots}):"):
+            with writer.nest(f"for j in range({multiply(keep, words)}, {slots * words}):"):
                 writer.emit(f"m[{count + after + 1} + j] = 0")
             writer.emit(f"m[{count + after}] = {keep}")
             self._outcome(str(DONE), self._title("lose"), self._network)

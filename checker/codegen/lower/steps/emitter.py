@@ -39,7 +39,7 @@ class StepEmitter:
         self.history = lower_history(context) if context.program.histories else None
         assumed = lower_assumptions(context) if context.program.assumptions else None
         self.endings = [kernel for kernel in (self.history, assumed) if kernel]
-        builder = SharedEpilogue if context.packs_parts else EpilogueBuilder
+        builder = SharedEpilogue if context.packs_parts or context.packs_by_table else EpilogueBuilder
         self._outcomes = builder(context, packing, self.endings, step_invariants > 0)
         self._kernels: dict[str, StepKernel] = {kernel.name: kernel for kernel in self.endings}
         self.titles: list[str] = []

@@ -41,7 +41,7 @@ from ..effects import disconnects
 from ..kernel.cells import Cell, call, sub
 from ..kernel.context import Context
 from ..methods.kernels import new_frame, new_kernel
-from ..operations.messages import decode_endpoints, decode_kind, decode_message
+from ..operations.codes import decode_endpoints, decode_kind, decode_message
 from ..properties import LoweredProperties, disk_faults
 from ..status import CUT, DISABLED, DISK_FAULT, DONE, FAILED, FALLBACK
 from .actions import MAX_SYNC_POINTS
@@ -68,6 +68,7 @@ def isolate(
         or not 0 < len(layout.envelopes.channels) <= MAX_CHANNELS
         or len(context.system.refs) > MAX_PROCESSES
         or layout.sent is not None
+        or layout.envelopes.is_wide
         or any(context.system.listed_steps.values())
         or context.system.shape.draws
         or layout.envelopes.forgers
@@ -287,14 +288,14 @@ class _Moves:
     def _deliveries(self, cluster: str) -> None:
         writer, titles = self._f.writer, self._steps.titles
         with writer.nest("if move < 0:"):
-            source, _ = decode_endpoints(self._f, "code")
-            kind = writer.let(decode_kind(self._context, "code"))
+            source, _ = decode_endpoints(self._f, ["code"])
+            kind = writer.let(decode_kind(self._context, ["code"]))
             for (number, owner), (name, title, keeps) in self._steps.handlers.items():
                 if owner == cluster:
                     again = f"{title}{DUPLICATE_SUFFIX}"
                     only_once = f" and move == {DELIVERY}" if keeps or again not in titles else ""
                     with writer.nest(f"if {kind} == {number}{only_once}:"):
-                        fields = decode_message(self._f, "code", number).cells
+                        fields = decode_message(self._f, ["code"], number).cells
                         # The network is empty, so the handler is told to leave its message there.
                         self._step(name, (source.cell, *fields, 0, 1), (title, title if only_once else again), keeps)
             writer.emit(f"return {DISABLED}")

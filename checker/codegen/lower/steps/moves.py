@@ -41,13 +41,14 @@ from ..actors import process_actor
 from ..changes import change_kernel
 from ..digests import FIELD_BITS, digest_kernel
 from ..errors import NotNative
-from ..kernel.cells import Cell, add, call, multiply, sub, udiv, urem
+from ..kernel.cells import Cell, add, call, load, multiply, sub, udiv, urem
 from ..kernel.context import Context
-from ..operations.messages import block_codes, code_table, decode_endpoints, decode_kind, decode_message
+from ..operations.codes import Code, decode_endpoints, decode_kind, decode_message, load_code
+from ..operations.messages import block_codes, code_table
 from ..parts import ALL_PARTS
 from ..payload_filter import reserve_filter
 from ..signals import signal_kernels
-from ..unpacking import reserve_held_state
+from ..table_packing import reserve_held_state
 from .candidates import (
     MAX_ALTERNATIVES,
     MIN_ALTERNATIVES,
@@ -55,6 +56,7 @@ from .candidates import (
     lower_candidate,
 )
 from .crashes import declaration
+from .draws import identify_arguments
 from .emitter import argument_rows
 from .protocol_moves import ProtocolMoves
 from .step import argument_tuples
@@ -140,9 +142,9 @@ class MoveBuilder(ProtocolMoves):
         fields = self.actors.fields
         copies = ((field, copy) for field in fields for copy in zip(field.actors, field.starts, strict=True))
         sections = [(actor, range(first, first + field.rep.cells)) for field, (actor, first) in copies if actor]
-        yield from change_kernel(self._packing, "changed_sections", sections)
+        yield from change_kernel(self._context, self._packing, "changed_sections", sections)
         groups = [(number % FIELD_BITS, field.cells) for number, field in enumerate(fields)]
-        yield from change_kernel(self._packing, "changed_fields", groups)
+        yield from change_kernel(self._context, self._packing, "changed_fields", groups)
         yield digest_kernel(self._context, self._packing, fields)
         yield from signal_kernels(self.actors, self._packing)
 
@@ -231,7 +233,7 @@ class MoveBuilder(ProtocolMoves):
                     context, name, handled.function, cluster, [payload.rep], takes_sender=handled.takes_sender
                 )
                 with writer.nest(f"if {kind} == {number} and {context.is_in(cluster, me)}:"):
-                    fields = decode_message(self._f, code, number).cells
+                    fields = decode_message(self._f, [code], number).cells
                     writer.set(result, call(name, "m", record, me, source, *fields))
             return result
 
@@ -288,13 +290,13 @@ class MoveBuilder(ProtocolMoves):
         if isinstance(store, BitStore):
             table = block_codes(context, self._handled_blocks()) if store.envelopes.shares_bits else code_table(context)
         elif isinstance(store, SlotStore):
-            cells = [*range(store.first, store.first + store.slots)]
+            cells = [*range(store.first, store.base + store.cells, store.envelopes.words)]
         elif isinstance(store, FifoLayout):
             cells = [channel.first for channel in store.channels]
         count = len(context.tables[table]) if table else len(cells)
         with self._moves(count) as at:
-            code = f"{table}[{at}]" if table and count else f"m[{context.lookup(cells, at)}]"
-            self._f.writer.emit(f"n = deliver(s, m, out, tags, n, {code}, {at})")
+            code = [load(table, at)] if table and count else load_code(context, context.lookup(cells, at))
+            self._call_deliver(code, at)
 
     def _forged_moves(self) -> None:
         """Emit a move per forged route. A Byzantine process never sleeps, so the receiver counts as the sender."""
@@ -315,7 +317,7 @@ class MoveBuilder(ProtocolMoves):
         yield
         self._f = outer
 
-    def _delivery(self, code: str, at: str) -> None:
+    def _delivery(self, code: Code, at: str) -> None:
         context, writer = self._context, self._f.writer
         titles = [
             self._handler_title(ref.cluster, payload.cls)
@@ -329,7 +331,8 @@ class MoveBuilder(ProtocolMoves):
             actors = [process_actor(number) for number in range(len(context.system.refs))]
             sender = context.lookup([actor << SENDER_AT for actor in actors], source.cell)
             receiver = context.lookup([actor << ACTOR_AT for actor in actors], target.cell)
-            name = writer.variable(f"(lshr(mul({code}, {_SPREAD}), {64 - NAME_BITS}) or 1) << {NAME_AT}")
+            digest = identify_arguments(self._f, code) if len(code) > 1 else f"mul({code[0]}, {_SPREAD})"
+            name = writer.variable(f"(lshr({digest}, {64 - NAME_BITS}) or 1) << {NAME_AT}")
             self._offer(add(add(add(title, sender), receiver), name), add(at, self._next))
 
     def _handler_title(self, cluster: str, message: type) -> int:

@@ -18,8 +18,10 @@ from ..kernel.values import Flat
 from ..methods.kernels import new_frame, new_kernel, render_kernel
 from ..operations.access import at_memory
 from ..operations.bits import test_bit
+from ..operations.codes import Code, encode_envelope, is_same_code, load_code
 from ..operations.domains import check
-from ..operations.messages import capacity, encode_envelope, envelope_index
+from ..operations.messages import capacity, envelope_index
+from ..operations.words import is_less
 from ..status import DONE, FAILED, FALLBACK
 
 
@@ -54,7 +56,7 @@ def outbox_kernels(context: Context, sent: int) -> Iterator[str]:
     kernel = new_kernel(context, writes=True)
     f = new_frame(kernel, "post")
     for to, kind, message in each_outbox_message(f):
-        code = encode_envelope(f, "sender", to, kind, message)
+        (code,) = encode_envelope(f, "sender", to, kind, message)
         f.writer.emit(f"m[{sent}] += 1")
         f.writer.emit(f"m[{sent} + m[{sent}]] = {code}")
     yield from render_kernel(kernel, "post", ("sender",))
@@ -130,13 +132,15 @@ def _drop_unsent(context: Context) -> Iterator[str]:
     is_fifo = isinstance(context.program.network, Fifo)
     kernel = new_kernel(context, writes=True)
     f = new_frame(kernel, "outbox_key")
-    # A key is negative and ordered like the codes. For a message outside its domain it is a status instead.
+    # A key is a word of the code, made negative. For a message outside its domain it is a status instead.
     if context.layout.envelopes.blocks and not is_fifo:
         for kind in _each_kind(f, "entry"):
             message = _outbox_message(f, "entry", kind)
             check(f, context.system.shape.messages[kind], message)
-            f.writer.emit(f"return {encode_envelope(f, 0, 0, kind, message)} | -1 << 63")
-    yield from render_kernel(kernel, "outbox_key", ("entry",))
+            for number, word in enumerate(encode_envelope(f, 0, 0, kind, message)):
+                with f.writer.nest(f"if word == {number}:"):
+                    f.writer.emit(f"return {word} | -1 << 63")
+    yield from render_kernel(kernel, "outbox_key", ("entry", "word"))
     yield from f"""def drop_unsent(m: Words, first: Word, unsent: Word) -> Word:
     count = m[{context.outbox}] - first
     if unsent == 0 or unsent >> count:
@@ -145,12 +149,16 @@ def _drop_unsent(context: Context) -> Iterator[str]:
     dropped = 0
     for i in range(count):
         own = start + i * {context.envelope_cells}
-        key = outbox_key(m, own)
         place = 0
         is_after_gap = 0
         for j in range(count):
             other = start + j * {context.envelope_cells}
-            other_key = outbox_key(m, other)
+            key = 0
+            other_key = 0
+            for word in range({context.layout.envelopes.words}):
+                if key == other_key:
+                    key = outbox_key(m, own, word)
+                    other_key = outbox_key(m, other, word)
             if m[other] != m[own]:
                 place += m[other] < m[own]
             elif key == other_key or (key >= 0 and other_key >= 0):
@@ -192,9 +200,9 @@ def _send(f: InlineFrame, sender: str, to: str, kind: int, message: Flat) -> Non
     elif isinstance(network, FifoLayout):
         _enqueue(f, network, sender, to, kind, message)
     elif isinstance(network, PooledFifoLayout):
-        code = f.writer.let(encode_envelope(f, sender, to, kind, message))
-        following = add(_channel(f, sender, to), 1)
-        _insert(f, network.pool, code, _slot_for(f, network.pool, f.writer.let(multiply(following, network.span))))
+        code = _encode(f, sender, to, kind, message)
+        following = f.writer.let(multiply(add(_channel(f, sender, to), 1), network.span))
+        _insert(f, network.pool, code, _slot_for(f, network.pool, [following]))
     elif isinstance(network, SetLayout):
         _add_to_set(f, network.posted, sender, to, kind, message)
 
@@ -211,28 +219,40 @@ def _add_to_set(f: InlineFrame, store: BitStore | SlotStore, sender: str, to: st
         elif not isinstance(position, int):
             f.writer.emit(f"m[{base} + udiv({position}, {CELL_BITS})] |= 1 << urem({position}, {CELL_BITS})")
         return
-    code = f.writer.let(encode_envelope(f, sender, to, kind, message))
+    code = _encode(f, sender, to, kind, message)
     where = _slot_for(f, store, code)
-    with f.writer.nest(
-        f"if not ({where} < m[{store.count + f.context.after}] and {_slot(f, store, where)} == {code}):"
-    ):
+    with f.writer.nest(f"if not ({_holds(f, store, where, code)}):"):
         _insert(f, store, code, where)
 
 
-def _slot(f: InlineFrame, store: SlotStore, where: Cell) -> str:
-    return f"m[{add(where, store.first + f.context.after)}]"
+def _encode(f: InlineFrame, sender: str, to: str, kind: int, message: Flat) -> Code:
+    return [f.writer.let(word) for word in encode_envelope(f, sender, to, kind, message)]
 
 
-def _slot_for(f: InlineFrame, store: SlotStore, code: Cell) -> str:
-    """Emit a search for the first slot whose code is at least `code`."""
+def _slot(f: InlineFrame, store: SlotStore, where: Cell) -> Code:
+    return load_code(f.context, store.first + f.context.after, where)
+
+
+def _store(f: InlineFrame, slot: Code, code: Code) -> None:
+    for cell, word in zip(slot, code, strict=True):
+        f.writer.emit(f"{cell} = {word}")
+
+
+def _holds(f: InlineFrame, store: SlotStore, where: Cell, code: Code) -> str:
+    """Return a test that a slot is in use, and has this code."""
+    return f"{where} < m[{store.count + f.context.after}] and {is_same_code(_slot(f, store, where), code)}"
+
+
+def _slot_for(f: InlineFrame, store: SlotStore, code: Code) -> str:
+    """Emit a search for the first slot whose code is at least `code`, which may have only a first word."""
     where = f.writer.variable(0)
     count = f"m[{store.count + f.context.after}]"
-    with f.writer.nest(f"while {where} < {count} and {_slot(f, store, where)} < {code}:"):
+    with f.writer.nest(f"while {where} < {count} and {is_less(_slot(f, store, where)[: len(code)], code)}:"):
         f.writer.set(where, 1, "+")
     return where
 
 
-def _insert(f: InlineFrame, store: SlotStore, code: Cell, where: str, is_bag: bool = False) -> None:
+def _insert(f: InlineFrame, store: SlotStore, code: Code, where: str, is_bag: bool = False) -> None:
     """Emit an insertion at slot `where`, shifting later codes up."""
     count = f.writer.variable(load("m", store.count + f.context.after))
     limit = capacity(f.context) if is_bag else None
@@ -243,9 +263,9 @@ def _insert(f: InlineFrame, store: SlotStore, code: Cell, where: str, is_bag: bo
     _require_room(f, count, store.slots, limit)
     position = f.writer.variable(count)
     with f.writer.nest(f"while {where} < {position}:"):
-        f.writer.emit(f"{_slot(f, store, position)} = {_slot(f, store, add(position, -1))}")
+        _store(f, _slot(f, store, position), _slot(f, store, add(position, -1)))
         f.writer.emit(f"{position} = {position} - 1")
-    f.writer.emit(f"{_slot(f, store, where)} = {code}")
+    _store(f, _slot(f, store, where), code)
     f.writer.emit(f"m[{store.count + f.context.after}] = {count} + 1")
 
 
@@ -260,26 +280,25 @@ def _require_room(f: InlineFrame, count: Cell, slots: int, limit: tuple[Cell, st
 def _add_to_bag(f: InlineFrame, bag: BagLayout, sender: str, to: str, kind: int, message: Flat) -> None:
     network, store = f.context.program.network, bag.posted
     assert isinstance(network, Bag)
-    code = f.writer.let(encode_envelope(f, sender, to, kind, message))
+    code = _encode(f, sender, to, kind, message)
     where = _slot_for(f, store, code)
     if network.copies is None:
         _insert(f, store, code, where, is_bag=True)
         return
     most = f.context.limit(network.copies, f.context.system.shape.resolver.count(network.copies, 1)[0])
     copies = f.writer.variable(0)
-    present = f"{add(where, copies)} < m[{store.count + f.context.after}]"
-    with f.writer.nest(f"while {present} and {_slot(f, store, add(where, copies))} == {code}:"):
+    with f.writer.nest(f"while {_holds(f, store, add(where, copies), code)}:"):
         f.writer.set(copies, 1, "+")
     with f.writer.nest(f"if {copies} < {most}:"):
         _insert(f, store, code, where, is_bag=True)
 
 
 def _enqueue(f: InlineFrame, queues: FifoLayout, sender: str, to: str, kind: int, message: Flat) -> None:
-    code = f.writer.let(encode_envelope(f, sender, to, kind, message))
+    code = _encode(f, sender, to, kind, message)
     base = f.writer.variable(_queue(f, queues, sender, to))
     held = f.writer.variable(load("m", base))
     _require_room(f, held, queues.slots, capacity(f.context))
-    f.writer.emit(f"m[{base} + 1 + {held}] = {code}")
+    _store(f, load_code(f.context, add(base, 1), held), code)
     f.writer.emit(f"m[{base}] = {held} + 1")
 
 
@@ -299,8 +318,8 @@ def _channel(f: InlineFrame, sender: Cell, to: Cell) -> Cell:
 def _remove_from_pool(f: InlineFrame, network: PooledFifoLayout, channel: Cell, keyword: str) -> None:
     """Emit the removal of a channel's oldest message with the keyword `if`, or of all its messages with `while`."""
     first, count = f.writer.variable(multiply(channel, network.span)), network.pool.count + f.context.after
-    where = _slot_for(f, network.pool, first)
-    has_message = f"{where} < m[{count}] and {_slot(f, network.pool, where)} < {first} + {network.span}"
+    where = _slot_for(f, network.pool, [first])
+    has_message = f"{where} < m[{count}] and {_slot(f, network.pool, where)[0]} < {first} + {network.span}"
     with f.writer.nest(f"{keyword} {has_message}:"):
         _shift(f, str(count), where)
 
@@ -314,7 +333,7 @@ def _disconnect(context: Context) -> list[str]:
             _remove_from_pool(f, network, _channel(f, *ends), "while")
             continue
         base = f.writer.variable(_queue(f, network, *ends))
-        with f.writer.nest(f"if {base} != 0:"), f.writer.nest(f"for i in range({1 + network.slots}):"):
+        with f.writer.nest(f"if {base} != 0:"), f.writer.nest(f"for i in range({network.queue_cells}):"):
             f.writer.emit(f"m[{base} + i] = 0")
     f.writer.stop_unless(0, DONE)
     return render_kernel(kernel, "disconnect", ("me", "peer"))
@@ -334,7 +353,8 @@ def _take(context: Context) -> list[str]:
             f.writer.stop_unless(compare(load("m", queue), "!=", 0), DONE)
         _shift(f, queue, "0")
     elif isinstance(network, PooledFifoLayout):  # The handler may have moved the message, by emptying a queue.
-        _remove_from_pool(f, network, udiv(load("m", add("at", network.pool.first)), network.span), "if")
+        head = load_code(context, network.pool.first, "at")[0]
+        _remove_from_pool(f, network, udiv(head, network.span), "if")
     f.writer.stop_unless(0, DONE)
     return render_kernel(kernel, "take", ("at",))
 
@@ -343,8 +363,8 @@ def _shift(f: InlineFrame, base: str, at: str) -> None:
     """Emit the removal of a slot, shifting later codes down and zeroing the last."""
     last = f.writer.variable(sub(load("m", base), 1))
     with f.writer.nest(f"for i in range({at}, {last}):"):
-        f.writer.emit(f"m[{base} + 1 + i] = m[{base} + 2 + i]")
-    f.writer.emit(f"m[{base} + 1 + {last}] = 0")
+        _store(f, load_code(f.context, add(base, 1), "i"), load_code(f.context, add(base, 1), add("i", 1)))
+    _store(f, load_code(f.context, add(base, 1), last), [0] * f.context.layout.envelopes.words)
     f.writer.emit(f"m[{base}] = {last}")
 
 

@@ -14,7 +14,7 @@ from ..status import CUT, DONE, FAILED, FALLBACK
 from .actions import StepKernel
 
 MIN_OUTLINED_WORDS = 8
-"""Minimum number of words for which common packing code is outlined into its own kernel."""
+"""Minimum number of words for which common packing code is outlined into its own kernel, or a copy made."""
 
 _PARAMETERS = "s: Words, m: Words, out: Words, tags: Words, n: Word, st: Word, title: Word, crash: Word"
 
@@ -106,9 +106,12 @@ class EpilogueBuilder:
         for word in touched:
             yield f"w{word} = wrap({self._packing.changed_word_text(word, changed, 's', 'm', self._context.after)})"
         yield f"o = n * {self._packing.words}"
-        for word in range(self._packing.words):
-            if word not in packed:
-                yield f"out[o + {word}] = w{word}" if word in touched else f"out[o + {word}] = s[{word}]"
+        kept = sorted({*range(self._packing.words)} - {*touched, *packed})
+        if len(kept) >= MIN_OUTLINED_WORDS:
+            yield f"copy(at(out, o), s, {self._packing.words})"
+        else:
+            yield from (f"out[o + {word}] = s[{word}]" for word in kept)
+        yield from (f"out[o + {word}] = w{word}" for word in touched)
         for name in together:
             yield f"{name}_same = {name}(at(m, {self._context.after}), s, at(out, o))"
         same = (
@@ -159,11 +162,14 @@ class SharedEpilogue(EpilogueBuilder):
 
     def _pack(self, changed: frozenset[int]) -> Iterator[str]:
         words = self._packing.words
-        differences = " | ".join(f"new[{word}] ^ s[{word}]" for word in range(words))
         yield f"o = n * {words}"
         yield "new = at(out, o)"
         yield f"copy(new, s, {words})"
-        yield f"repack(at(m, {self._context.after}), new, parts)"
+        if self._context.packs_by_table:
+            differences = f"pack_changes(at(m, {self._context.after}), m, new)"
+        else:
+            yield f"repack(at(m, {self._context.after}), new, parts)"
+            differences = " | ".join(f"new[{word}] ^ s[{word}]" for word in range(words))
         yield f"same = 0 if {differences} else {packed_steps.SAME}"
 
     def _roll_back(self, changed: frozenset[int]) -> Iterator[str]:

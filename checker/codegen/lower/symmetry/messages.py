@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Sequence
-from functools import reduce
+from collections.abc import Iterable, Iterator, Sequence
+from functools import partial, reduce
 
 from ....core.symmetry.permutations import StatePermutation
 from ...layout.envelopes import EnvelopeBlock
@@ -12,12 +12,15 @@ from ...layout.network import BagLayout, BitStore, FifoLayout, SetLayout, SlotSt
 from ...layout.pack import WORD_BITS
 from ...layout.reps import CELL_BITS
 from ..errors import NotNative
-from ..kernel.cells import Cell, add, bit_and, call, load, multiply, shift_left, shift_right, udiv, urem
+from ..kernel.cells import Cell, add, call, load, multiply, shift_right, udiv, urem
 from ..kernel.writer import Writer
 from ..operations.bits import index_of
+from ..operations.codes import decode_kind, load_code
 from ..operations.messages import code_table
+from ..operations.words import is_less, unpack_member
 from .permutation import OrbitPermutation, PermutedIndex, Summand, add_indices
-from .values import CellAddress, each_bit, group_by_shift, permute, permute_set, set_bit
+from .slots import MemberImage
+from .values import CellAddress, each_bit, group_by_shift, permute_array, permute_set, set_bit
 
 U, V = CellAddress("u", 0), CellAddress("v", 0)
 
@@ -29,15 +32,18 @@ MAX_RANK = 2**25
 
 
 def envelope_kernel(perm: OrbitPermutation, name: str) -> Iterator[str]:
-    """Generate `name(c, p)`, which applies the permutation `p` to the envelope code `c`."""
+    """Generate `name(c, p)`, which applies the permutation `p` to the first word `c` of an envelope code.
+
+    For wide codes, also generate `name_payload(u, v, p)`, which writes the images of the other words of `u` to `v`.
+    """
     envelopes = perm.context.layout.envelopes
     w = Writer()
     w.emit(f"h = c >> {envelopes.payload_bits}")
     w.emit(f"kind = {urem('h', envelopes.kinds)}")
-    for kind, payload in enumerate(envelopes.messages):
-        if perm.names(payload.rep):
-            with w.nest(f"if kind == {kind}:"):
-                _permute_payload(w, perm, kind)
+    if envelopes.is_wide:
+        yield from _payload_kernel(perm, f"{name}_payload")
+    else:
+        _permute_payload(w, perm, ["c"])
     if perm.cluster:
         w.emit(f"ends = {udiv('h', envelopes.kinds)}")
         source, target = udiv("ends", envelopes.processes), urem("ends", envelopes.processes)
@@ -49,6 +55,23 @@ def envelope_kernel(perm: OrbitPermutation, name: str) -> Iterator[str]:
     yield from w.text(f"def {name}(c: Word, p: Words) -> Word:")
 
 
+def _payload_kernel(perm: OrbitPermutation, name: str) -> Iterable[str]:
+    w = Writer()
+    code = [w.variable(word) for word in load_code(perm.context, 0, pointer="u")]
+    w.emit(f"kind = {decode_kind(perm.context, code)}")
+    _permute_payload(w, perm, code[1:])
+    for number, word in enumerate(code[1:], 1):
+        w.emit(f"v[{number}] = {word}")
+    return w.text(f"def {name}(u: Words, v: Words, p: Words) -> Word:")
+
+
+def _permute_code(w: Writer, perm: OrbitPermutation, kernel: str, old: CellAddress, new: CellAddress) -> None:
+    """Emit the image of the code at one address into another."""
+    w.emit(f"{new[0]} = {kernel}({old[0]}, p)")
+    if perm.context.layout.envelopes.is_wide:
+        w.emit(f"{kernel}_payload({old}, {new}, p)")
+
+
 def _permute_endpoint(w: Writer, perm: OrbitPermutation, number: Cell) -> Cell:
     """Build the image of a process number. Processes outside the orbit are unchanged."""
     if not perm.cluster:
@@ -56,19 +79,13 @@ def _permute_endpoint(w: Writer, perm: OrbitPermutation, number: Cell) -> Cell:
     return perm.renamed(w.let(number), 0, perm.context.layout.envelopes.processes - 1)
 
 
-def _permute_payload(w: Writer, perm: OrbitPermutation, kind: int) -> None:
-    payload = perm.context.layout.envelopes.messages[kind]
-    old, new = CellAddress(w.fresh("a"), 0), CellAddress(w.fresh("b"), 0)
-    for address in (old, new):
-        w.emit(f"{address.pointer} = cells({payload.rep.cells})")
-        for cell, p in enumerate(payload.parts):
-            w.emit(f"{address[cell]} = {add(bit_and(shift_right('c', p.shift), p.mask), p.lo)}")
-    permute(w, perm, payload.rep, old, new)
-    fields: Cell = 0
-    for cell, p in enumerate(payload.parts):
-        if p.bits:
-            fields = add(fields, shift_left(add(new[cell], -p.lo), p.shift))
-    w.emit(f"c = {fields}")
+def _permute_payload(w: Writer, perm: OrbitPermutation, words: Sequence[str]) -> None:
+    """Emit the image of the fields in some variables, for a message of the class in the variable `kind`."""
+    for kind, payload in enumerate(perm.context.layout.envelopes.messages):
+        if perm.names(payload.rep) and payload.code.words <= len(words):  # Nobody sends a wider class.
+            with w.nest(f"if kind == {kind}:"):
+                own = words[: payload.code.words]
+                MemberImage(w, perm, payload.code, own, partial(permute_array, perm)).of(payload.rep, 0, ())
 
 
 def permute_network(w: Writer, perm: OrbitPermutation, code: str) -> None:
@@ -83,22 +100,29 @@ def permute_network(w: Writer, perm: OrbitPermutation, code: str) -> None:
 def permute_store(w: Writer, perm: OrbitPermutation, store: BitStore | SlotStore, code: str) -> None:
     """Permute the envelopes in a bit set or slot array."""
     if isinstance(store, SlotStore):
-        _permute_slots(w, store, code)
+        _permute_slots(w, perm, store, code)
     else:
         _permute_bits(w, perm, store, code)
 
 
-def _permute_slots(w: Writer, store: SlotStore, code: str) -> None:
+def _permute_slots(w: Writer, perm: OrbitPermutation, store: SlotStore, code: str) -> None:
     """Permute each code and restore the order by insertion sort."""
-    number, new, at = w.fresh("i"), w.fresh("e"), w.fresh("j")
-    first = store.first
+    number, at = w.fresh("i"), w.fresh("j")
+
+    def slot(position: Cell) -> list[Cell]:
+        return load_code(perm.context, store.first, position, "v")
+
     with w.nest(f"for {number} in range({U[store.count]}):"):
-        w.emit(f"{new} = {code}({U[add(number, first)]}, p)")
+        first = add(multiply(number, store.envelopes.words), store.first)
+        _permute_code(w, perm, code, U.moved(first), V.moved(first))
+        new = [w.variable(word) for word in slot(number)]
         w.emit(f"{at} = {number}")
-        with w.nest(f"while {at} > 0 and {V[add(at, first - 1)]} > {new}:"):
-            w.emit(f"{V[add(at, first)]} = {V[add(at, first - 1)]}")
+        with w.nest(f"while {at} > 0 and {is_less(new, slot(add(at, -1)))}:"):
+            for cell, word in zip(slot(at), slot(add(at, -1)), strict=True):
+                w.emit(f"{cell} = {word}")
             w.emit(f"{at} -= 1")
-        w.emit(f"{V[add(at, first)]} = {new}")
+        for cell, name in zip(slot(at), new, strict=True):
+            w.emit(f"{cell} = {name}")
 
 
 def _permute_bits(w: Writer, perm: OrbitPermutation, store: BitStore, code: str) -> None:
@@ -253,7 +277,7 @@ def _code_to_index(w: Writer, perm: OrbitPermutation, code: str) -> str:
     position = w.fresh("e")
     w.emit(f"{position} = {perm.context.lookup(offsets, head)}")
     for kind, payload in enumerate(envelopes.messages):
-        cells = [add(bit_and(shift_right(code, p.shift), p.mask), p.lo) for p in payload.parts]
+        cells = unpack_member(payload.code, [code] * payload.code.words)
         with w.nest(f"if {urem(head, envelopes.kinds)} == {kind}:"):
             w.emit(f"{position} += {index_of(payload.rep, cells)[1]}")
     return position
@@ -274,5 +298,6 @@ def _permute_queues(w: Writer, perm: OrbitPermutation, queues: FifoLayout, code:
             target = _permute_endpoint(w, perm, lookup([receiver for _, receiver in channels], queue))
             new = w.let(lookup(bases, w.let(add(multiply(source, count), target))))
             w.emit(f"{V[new]} = {U[old]}")
-            with w.nest(f"for {number} in range(1, 1 + {U[old]}):"):
-                w.emit(f"{V[add(new, number)]} = {code}({U[add(old, number)]}, p)")
+            with w.nest(f"for {number} in range({U[old]}):"):
+                slot = add(multiply(number, queues.envelopes.words), 1)
+                _permute_code(w, perm, code, U.moved(add(old, slot)), V.moved(add(new, slot)))

@@ -66,17 +66,19 @@ def _compare_network(w: Writer, context: Context) -> None:
     match context.layout.network:
         case SetLayout(posted=store) | BagLayout(posted=store):
             _compare_stores(w, store)
-        case FifoLayout(slots=slots, channels=channels):
+        case FifoLayout() as network:
             queue = w.fresh("i")
-            with w.nest(f"for {queue} in range({len(channels)}):"):
-                _compare_queues(w, w.variable(f"{context.layout.network.base} + {queue} * {1 + slots}"))
+            with w.nest(f"for {queue} in range({len(network.channels)}):"):
+                _compare_queues(
+                    w, w.variable(f"{network.base} + {queue} * {network.queue_cells}"), network.envelopes.words
+                )
 
 
 def _compare_stores(w: Writer, store: BitStore | SlotStore) -> None:
     """Compare equal-sized message sets. The smaller one has the least envelope of their symmetric difference."""
     if isinstance(store, SlotStore):
         if store.slots:
-            _compare_cells(w, store.first, store.slots)
+            _compare_cells(w, store.first, store.cells - 1)
     else:
         for cell in range(store.cells):
             _compare_bits(w, store.base + cell)
@@ -101,10 +103,10 @@ def _compare_sides(w: Writer, cell: int) -> None:
         w.emit(f"return (a[{cell}] & -{low}) == 0")
 
 
-def _compare_queues(w: Writer, base: str) -> None:
+def _compare_queues(w: Writer, base: str, words: int) -> None:
     """Compare queues message by message. If one is a prefix of the other, the longer one is smaller."""
     position = w.fresh("i")
     shorter = w.variable(f"a[{base}] if a[{base}] < b[{base}] else b[{base}]")
-    with w.nest(f"for {position} in range({base} + 1, {base} + 1 + {shorter}):"):
+    with w.nest(f"for {position} in range({base} + 1, {base} + 1 + {shorter} * {words}):"):
         _return_if_different(w, position)
     _return_if_different(w, base, f"a[{base}] > b[{base}]")

@@ -46,25 +46,29 @@ class NeedsRoom(Exception):
 
 
 class Attempt(NamedTuple):
-    """The options and the number of message slots for one run, and whether it may ask for more room."""
+    """The options and the number of message slots for one run, and whether it may ask for more room.
+
+    A sharded search does not repeat its levels when it gets more slots, so its runs share their `fallbacks`.
+    """
 
     options: Options
     slots: int
     may_restart: bool
+    fallbacks: Counter[FallbackSite] | None = None
 
     def with_room(self, room: Mapping[str, int]) -> Attempt:
         """Return the next attempt."""
         may_restart = self.may_restart and sum(without_slots(room).values()) < MAX_LEVELS
-        return Attempt(replace(self.options, room=room), self.slots, may_restart)
+        return self._replace(options=replace(self.options, room=room), may_restart=may_restart)
 
 
 def with_enough_room(options: Options, run: Callable[[Attempt], T], slots: int = SLOTS) -> T:
     """Call `run` until it raises neither `SlotOverflow` nor `NeedsRoom`, with more slots or room each time.
 
     If the roomier model has no machine code, return to the previous one. A sharded search only gets more slots,
-    which its checkpoints record.
+    which its checkpoints record, and goes on from the levels that it has.
     """
-    attempt, earlier = Attempt(options, slots, not options.sharded), None
+    attempt, earlier = Attempt(options, slots, not options.sharded, Counter() if options.sharded else None), None
     while True:
         room = attempt.options.room
         note_room(without_slots(room))
@@ -97,8 +101,8 @@ class FallbackLog:
     def __init__(self, sites: Sequence[FallbackSite], attempt: Attempt) -> None:
         self._sites = (_UNKNOWN, *sites)
         self._attempt = attempt
-        self._counts: Counter[FallbackSite] = Counter()
-        self._unavoidable: set[FallbackSite] = set()
+        self._counts = Counter[FallbackSite]() if attempt.fallbacks is None else attempt.fallbacks
+        self._unavoidable = set(self._counts)
         self.generated: Callable[[], int] = int
 
     def record(self, number: int, fails: bool = False) -> None:
@@ -109,9 +113,9 @@ class FallbackLog:
         if fails and not self._attempt.options.go_on:
             return  # The search ends here, and only the reference engine can describe the error.
         site, room = self._sites[number], self._attempt.options.room
-        self._counts[site] += 1
         if site.needs and is_for_slots(site.needs[0]):  # The reference engine's successor may have no encoding.
             raise SlotOverflow(site.slots, site.needs[0])
+        self._counts[site] += 1
         levels = {need: room.get(need, 0) + 1 for need in site.needs if room.get(need, 0) < MAX_LEVEL}
         if not levels or not self._attempt.may_restart:
             self._unavoidable.add(site)

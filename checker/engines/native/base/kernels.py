@@ -16,17 +16,43 @@ def mix(h: Word) -> Word:
 
 
 @kernel
-def fingerprint(s: Words) -> Word:
-    """Return a nonzero 64-bit hash of a state.
+def hash_word(h: Word, word: Word) -> Word:
+    """Add a word to a hash.
 
-    Each word needs two multiplications. A difference in the top bit passes through one unchanged, so after the shift
-    two bits of the next word could cancel it in any state.
+    It needs two multiplications. A difference in the top bit passes through one unchanged, so after the shift two bits
+    of the next word could cancel it in any state.
     """
+    h = mul(h ^ word, HASH_ONE)
+    h = mul(h ^ lshr(h, 32), HASH_TWO)
+    return h ^ lshr(h, 29)
+
+
+@kernel
+def fingerprint(s: Words) -> Word:
+    """Return a nonzero 64-bit hash of a state. Checkpoints depend on it."""
     h = HASH_START
     for i in range(WORDS):
-        h = mul(h ^ s[i], HASH_ONE)
-        h = mul(h ^ lshr(h, 32), HASH_TWO)
-        h = h ^ lshr(h, 29)
+        h = hash_word(h, s[i])
+    return h if h != 0 else 1
+
+
+@kernel
+def quick_fingerprint(s: Words) -> Word:
+    """The same for a table in memory. A wide state goes through four hashes, whose multiplications overlap."""
+    if WORDS < 16:
+        return fingerprint(s)
+    a = HASH_START
+    b = HASH_START
+    c = HASH_START
+    d = HASH_START
+    for i in range(WORDS >> 2):
+        a = hash_word(a, s[4 * i])
+        b = hash_word(b, s[4 * i + 1])
+        c = hash_word(c, s[4 * i + 2])
+        d = hash_word(d, s[4 * i + 3])
+    for i in range(WORDS & ~3, WORDS):
+        a = hash_word(a, s[i])
+    h = hash_word(hash_word(hash_word(hash_word(HASH_START, a), b), c), d)
     return h if h != 0 else 1
 
 

@@ -80,7 +80,7 @@ from ..base.cells import (
     VERDICT,
     WORDS,
 )
-from ..base.kernels import contains, fingerprint, insert, is_near_slot, record_witnesses, reserve
+from ..base.kernels import contains, insert, is_near_slot, quick_fingerprint, record_witnesses, reserve
 from .cells import (
     BATCH_CANDIDATES,
     BATCH_ENDS,
@@ -175,7 +175,7 @@ def hash_entries(worker: Words, table: Words, mask: Word) -> Word:
         j = worker[HASHED + i]
         s = at(worker, STATES + j * WORDS)
         canon(s, at(worker, SCRATCH))
-        f = fingerprint(s)
+        f = quick_fingerprint(s)
         prefetch(table, f & mask)
         worker[FINGERPRINTS + j] = f
     worker[HASHED + count] = -1
@@ -437,7 +437,7 @@ def insert_initial(shared: Words, worker: Words, table: Words) -> Word:
     """Canonicalise and insert the initial state in entry 0. Return 1 if it is new."""
     s = at(worker, STATES)
     canon(s, at(worker, SCRATCH))
-    new = insert(table, shared[MASK], fingerprint(s))
+    new = insert(table, shared[MASK], quick_fingerprint(s))
     fetch_add(shared, OCCUPIED, new)
     return new
 

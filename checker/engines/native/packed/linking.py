@@ -2,12 +2,33 @@
 
 from __future__ import annotations
 
-from ..base.kernels import contains, fingerprint, insert, is_near_slot, mix, rehash, reserve
+from ..base.kernels import (
+    contains,
+    fingerprint,
+    hash_word,
+    insert,
+    is_near_slot,
+    mix,
+    quick_fingerprint,
+    rehash,
+    reserve,
+)
 from ..base.linker import SearchKernels
 from . import cells, kernels
 
 PACKED_KERNELS = SearchKernels(
-    kernels=(mix, fingerprint, insert, contains, is_near_slot, rehash, reserve, *kernels.KERNELS),
+    kernels=(
+        mix,
+        hash_word,
+        fingerprint,
+        quick_fingerprint,
+        insert,
+        contains,
+        is_near_slot,
+        rehash,
+        reserve,
+        *kernels.KERNELS,
+    ),
     entry_points={
         "expand": kernels.expand,
         "admit": kernels.admit,

@@ -7,13 +7,24 @@ compiles only the model's part.
 from __future__ import annotations
 
 from ....codegen.interfaces import packed_steps as model
-from ..base.kernels import differ, fingerprint, insert, mix, rehash, reserve
+from ..base.kernels import differ, fingerprint, hash_word, insert, mix, quick_fingerprint, rehash, reserve
 from ..base.linker import SearchKernels
 from . import cells
 from .kernels import exhaustion, walking
 
 WALK_KERNELS = SearchKernels(
-    kernels=(mix, fingerprint, insert, rehash, reserve, differ, *walking.KERNELS, *exhaustion.KERNELS),
+    kernels=(
+        mix,
+        hash_word,
+        fingerprint,
+        quick_fingerprint,
+        insert,
+        rehash,
+        reserve,
+        differ,
+        *walking.KERNELS,
+        *exhaustion.KERNELS,
+    ),
     entry_points={"walk": walking.walk, "exhaust": exhaustion.exhaust, "rehash": rehash},
     layouts=(cells,),
     model_calls=(

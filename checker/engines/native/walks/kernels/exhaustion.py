@@ -17,7 +17,7 @@ from .....codegen.interfaces.packed_steps import (
     step,
 )
 from ...base.cells import COUNTS, ENTRY, SCRATCH, STARTS, STATES, TAGS, WORDS
-from ...base.kernels import differ, fingerprint, insert
+from ...base.kernels import differ, insert, quick_fingerprint
 from ..cells import PRUNING, STATE_GUIDES, STATE_GUIDES_BROKEN, STEP_GUIDES, STEP_GUIDES_BROKEN
 from .walking import is_violating, without_guides
 
@@ -76,7 +76,7 @@ def note_step(worker: Words, archive: Words, tag: Word, verdict: Word) -> Word:
 @kernel
 def enqueue_new(s: Words, parent: Word, queue: Words, count: Word, table: Words, mask: Word) -> Word:
     """Append a state to `count` others, unless it is among them or they fill half the table. Return the new count."""
-    if 2 * count > mask or insert(table, mask, fingerprint(s)) == 0:
+    if 2 * count > mask or insert(table, mask, quick_fingerprint(s)) == 0:
         return count
     queue[count * (WORDS + 1)] = parent
     copy(at(queue, count * (WORDS + 1) + 1), s, WORDS)

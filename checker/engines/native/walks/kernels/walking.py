@@ -97,7 +97,7 @@ from ...base.cells import (
     WALK_BATCH,
     WORDS,
 )
-from ...base.kernels import differ, fingerprint, insert, mix, reserve
+from ...base.kernels import differ, insert, mix, quick_fingerprint, reserve
 from ..cells import (
     ATTEMPTS,
     CEILING,
@@ -420,7 +420,7 @@ def extend(worker: Words, s: Words, path: Words, table: Words, mask: Word) -> Wo
     if worker[LENGTH] > worker[LONGEST]:
         worker[LONGEST] = worker[LENGTH]
     count_state(worker, table, mask)
-    worker[UNCOUNTED] = fingerprint(s)
+    worker[UNCOUNTED] = quick_fingerprint(s)
     prefetch(table, worker[UNCOUNTED] & mask)
     if worker[DISTINCT] + 1 >= worker[STATE_LIMIT]:
         count_state(worker, table, mask)
