@@ -10,7 +10,7 @@ import pytest
 from quorate.checker.engines.distributed import manifest
 from quorate.checker.strategies.checkpoints import identity as checkpoint_identity
 from quorate.checker.strategies.checkpoints import sharded
-from quorate.checker.strategies.checkpoints.upgrade import MIGRATION_WARNING
+from quorate.checker.strategies.checkpoints.upgrade import LAYOUT_WARNING, MIGRATION_WARNING
 
 from .record import CHECKPOINTS, DEPTH, HERE, run
 
@@ -21,7 +21,10 @@ STORED = [(each.parent.name, each.name.partition("-")[2]) for each in sorted(HER
 def restore(release, name):
     """Copy a stored checkpoint, and return the result that its own release reached from it."""
     shutil.copytree(HERE / "releases" / release / f"checkpoint-{name}", "saved")
-    return json.loads(Path("saved/expected.json").read_text())
+    expected = json.loads(Path("saved/expected.json").read_text())
+    if (release, name) == ("4b5b9c30", "parcels"):  # That release started again when the set outgrew its slots.
+        expected["resumed_depth"] = DEPTH
+    return expected
 
 
 def resume(name, options=""):
@@ -122,10 +125,23 @@ def test_format_1_with_other_options_is_refused(options, work):
     assert_refused("lock", options)
 
 
-def test_another_encoding_is_refused(work, monkeypatch):
-    restore(FORMAT_2, "lock")
+def test_another_encoding_is_computed_again(work, monkeypatch):
+    expected = restore(FORMAT_2, "lock")
+    before = stored_files(Path("saved"))
     monkeypatch.setattr(checkpoint_identity, "ENCODING_VERSION", -1)
-    assert_refused("lock")
+    assert LAYOUT_WARNING in resume("lock", "--max-depth 2")["warnings"]
+    assert before.items() <= stored_files(Path("saved")).items()
+    assert (expected | {"resumed_depth": 2}).items() <= resume("lock").items()
+
+
+@pytest.mark.parametrize("name", ["parcels", "raft-any"])
+def test_a_checkpoint_of_a_release_with_another_layout_is_kept(name, work, monkeypatch):
+    expected = restore("4b5b9c30", name)
+    before = stored_files(Path("saved"))
+    monkeypatch.setattr(checkpoint_identity, "ENCODING_VERSION", -1)
+    assert expected.items() <= resume(name).items()
+    [archive] = Path("saved").glob("earlier-*")
+    assert stored_files(archive) == before
 
 
 def test_a_later_format_is_refused(work):

@@ -3,15 +3,14 @@
 from __future__ import annotations
 
 import errno
-import itertools
 import os
-from collections.abc import Callable, Container
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 import pytest
 
-from quorate.checker import Limits, Result, Scale, Verdict, check
+from quorate.checker import Limits, Scale, Verdict, check
 from quorate.checker.core import StopReason
 from quorate.checker.core.results import report
 from quorate.checker.engines.distributed import Checkpoints, LocalShardGroup, Shard, ShardLost, checkpoints, search
@@ -26,31 +25,9 @@ from ..support.network_readers import Ring
 from ..support.sharded_models import LARGER
 from ..tiers import thin
 from ..zoo.agreement import comparable_fields, summarise_check
-from .helpers import shrink_budget, spilled
+from .helpers import COMMIT, contents, fail, resume, shrink_budget, spilled
 
-COMMIT = TwoPhaseCommit(managers=5)
 WRONG = model("mutant:two-phase-commit-by-majority")
-
-
-def resume(folder: Path, protocol: Protocol = COMMIT, shards: int = 1, **options: Any) -> Result:
-    return check(protocol, scale=Scale(folder, resume=True, shards=shards), exactly=True, **options)
-
-
-def fail(patch: pytest.MonkeyPatch, owner: object, name: str, calls: Container[int], error: BaseException) -> None:
-    """Raise `error` after the calls whose indices are in `calls`."""
-    real, counter = getattr(owner, name), itertools.count()
-
-    def failing(*given: Any) -> Any:
-        result = real(*given)
-        if next(counter) in calls:
-            raise error
-        return result
-
-    patch.setattr(owner, name, failing)
-
-
-def contents(folder: Path) -> dict[str, bytes]:
-    return {file.name: file.read_bytes() for file in folder.iterdir() if file.suffix in (".json", ".states")}
 
 
 @pytest.fixture

@@ -1,6 +1,7 @@
 """Sharded breadth-first search, with checkpoints, spilling to disk and Ray clusters.
 
 One journal is frontier, checkpoint and path. Levels are completed, so results do not depend on the number of shards.
+If a state needs more slots, the shards keep their journals, get new code and convert them.
 """
 
 from .checkpoints import Checkpoints
@@ -9,3 +10,4 @@ from .group import LocalShardGroup, ShardGroup, ShardGroupFactory, ShardLost
 from .linking import SHARD_KERNELS
 from .messages import ShardConfig, ShardStatus
 from .shard import Shard
+from .store import LevelStore

@@ -9,6 +9,7 @@ import socket
 import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import ExitStack, closing, contextmanager, suppress
+from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple
 
@@ -47,9 +48,11 @@ class Checkpoints:
     `bounded` is as in `Manifest`, `depth` is the depth of the last checkpoint, and `layout` identifies the state
     layout.
 
-    An untrusted checkpoint is `unverified`: its levels are computed again. It stays on disk until the search catches
-    up, and `verified_depth` is then its depth. If the model should mean the same, the levels must have the same sizes,
-    and the old files are then deleted. Otherwise they move to the subfolder `archive`, as the cause may be an edit.
+    A checkpoint that is untrusted or has another layout is `recomputed`: its levels are computed again. So are levels
+    that cannot be converted to more slots. Either kind is `unverified`, and stays on disk, until the search catches up.
+    `verified_depth` is then the depth of the former. If the model should mean the same, the levels must have the same
+    sizes, and the old files are then deleted. Otherwise they move to the subfolder `archive`, as the cause may be an
+    edit.
     """
 
     def __init__(self, folder: Path, identity: Mapping[str, str], release: str) -> None:
@@ -57,13 +60,13 @@ class Checkpoints:
         self.bounded = self.layout = ""
         self.depth = self.verified_depth = 0
         self.unverified: Manifest | None = None
-        self.is_recomputed = False
+        self.recomputed: Manifest | None = None
         self.archive: Path | None = None
         self._identity = identity
         self._release = release
         self._stored: Manifest | None = None
         self._may_be_outdated = False
-        self._has_asked_for_room = False
+        self._asked_room: Mapping[str, int] | None = None
         self._due = 0.0
 
     @classmethod
@@ -92,22 +95,34 @@ class Checkpoints:
         identity, trusted, self._may_be_outdated = upgrade(stored)
         manifest.require_same(self.folder, identity, self._identity)
         self.bounded, self.depth = stored.bounded, stored.ledger.depth
-        if trusted:
+        migration = self._find_migration(stored)
+        if trusted and (migration is None or stored.schema == manifest.SCHEMA_1):
             self._stored = stored
             return
-        self._recompute(stored)
+        self.unverified, self._stored = stored, migration
+        if self._may_be_outdated or not trusted:
+            self._recompute(stored)
         if self.archive:  # the other release's reason for a fallback may be gone
-            self.bounded = self._stored.bounded if self._stored else ""
+            self.bounded = migration.bounded if migration else ""
+
+    def _find_migration(self, stored: Manifest) -> Manifest | None:
+        """Return the levels that an interrupted run has computed again, if they belong to this search."""
+        if not (self.folder / MIGRATION).exists():
+            return None
+        migration = manifest.read(self.folder / MIGRATION)
+        has_caught_up = bool(migration.ledger.files & stored.ledger.files)  # It was killed before it deleted this file.
+        is_ours = migration.asked == self._identity and migration.release == self._release
+        return migration if is_ours and not has_caught_up else None
 
     def _recompute(self, stored: Manifest) -> None:
-        """Set a checkpoint aside, and continue an interrupted migration of it if there is one."""
-        self.unverified, self.is_recomputed, self._stored = stored, True, None
+        self.unverified = self.recomputed = stored
         if self._may_be_outdated:
             self.archive = self.folder / f"earlier-{manifest.digest([stored.asked, stored.ledger.as_data()])[:8]}"
-        if (self.folder / MIGRATION).exists():
-            migration = manifest.read(self.folder / MIGRATION)
-            if migration.asked == self._identity and migration.release == self._release:
-                self._stored = migration
+
+    @property
+    def _pending_archive(self) -> Path | None:
+        """The folder for the unverified checkpoint, if that need not have the levels of this search."""
+        return self.archive if self.unverified is self.recomputed else None
 
     def begin(self, fresh: SearchHistory, initial: Rows) -> SearchHistory:
         """Return the history to continue from: the stored one for the first search, otherwise `fresh`.
@@ -115,57 +130,89 @@ class Checkpoints:
         Raises: `SlotOverflow` if the stored search had more message slots, and `NeedsRoom` if its collections had other
         ones; `ModelError`; `ResourceExhausted`.
         """
-        ledger = self._stored.ledger if self._stored else fresh
-        if ledger.slots > fresh.slots:
-            raise SlotOverflow(fresh.slots)
-        # Before 0.8.0 all collections were dense, so a history without room asks for that.
-        if fresh.room != ledger.room and not self._has_asked_for_room:
-            self._has_asked_for_room = True
-            raise NeedsRoom(ledger.room or {ALL_DENSE: 1})
-        if self._stored and self._stored.schema == manifest.SCHEMA_1:
-            self._adopt(ledger, fresh.code, initial)
-        if ledger.code != fresh.code or ledger.slots != fresh.slots:
-            if not (self._stored and self._may_be_outdated):
-                raise manifest.mismatch_error(self.folder, "its state layout or its initial states differ")
-            if self.unverified:
-                self._stored = None
-            else:
-                self._recompute(self._stored)
-            return self.begin(fresh, initial)
-        with translate_io_errors(self.folder):
-            if self.unverified and not self.archive and bool(self.unverified.bounded) != bool(self.bounded):
-                self.unverified = None  # This search replaces one that turned out to need a bound on messages.
-            self._tidy(ledger)
-            (self.folder / RESERVE).write_bytes(bytes(RESERVED_BYTES))
-        self._stored, self.depth = None, ledger.depth
+        ledger = self._take_stored(self._stored, fresh, initial) if self._stored else fresh
+        if self.unverified and not self._pending_archive and bool(self.unverified.bounded) != bool(self.bounded):
+            self.unverified = None  # This search replaces one that turned out to need a bound on messages.
+        self.tidy(ledger)
+        self._reserve()
+        self.depth = ledger.depth
         return ledger
 
-    def _adopt(self, ledger: SearchHistory, code: str, initial: Rows) -> None:
-        """Set `code` on a trusted format 1 history if its initial states match."""
-        reader = journal.Journal(self.folder, initial.shape[1], durable=False)
-        with closing(reader.file):
-            first = [
-                rows for level in ledger.levels[:1] for segment in level.segments for rows in reader.states(segment)
-            ]
-            if {row.tobytes() for rows in first for row in rows} == {row.tobytes() for row in initial}:
-                ledger.code = code
+    def _take_stored(self, stored: Manifest, fresh: SearchHistory, initial: Rows) -> SearchHistory:
+        """Return the stored history if this code can read it, and otherwise `fresh`."""
+        ledger = stored.ledger
+        if ledger.slots > fresh.slots:
+            raise SlotOverflow(fresh.slots)
+        if self._asked_room is None and (fresh.room != ledger.room or stored.schema == manifest.SCHEMA_1):
+            # Before 0.8.0 all collections were dense, so a history without room asks for that. Format 1 always does,
+            # since its initial states would not show that a value is now packed.
+            self._asked_room = ledger.room or {ALL_DENSE: 1}
+            raise NeedsRoom(self._asked_room)
+        self._stored = None
+        is_same = (
+            self._starts_with(ledger, initial) if stored.schema == manifest.SCHEMA_1 else ledger.code == fresh.code
+        )
+        if is_same and ledger.slots == fresh.slots:
+            return replace(fresh, levels=ledger.levels, shards_before=ledger.shards_before)
+        if ledger.layout == fresh.layout and not is_same and not self._may_be_outdated:
+            raise manifest.mismatch_error(self.folder, "its initial states differ")
+        if not self.unverified:
+            self._recompute(stored)
+        if self._asked_room and not ledger.room:  # Dense collections were only for reading it.
+            raise NeedsRoom({})
+        return fresh
 
-    def _tidy(self, ledger: SearchHistory) -> None:
-        """Delete unfinished levels and abandoned searches."""
-        old = {segment.file for segment in self.unverified.ledger.segments} if self.unverified else set()
+    def _starts_with(self, ledger: SearchHistory, initial: Rows) -> bool:
+        """Return whether a history has these initial states. Format 1 has nothing else to identify its layout."""
+        reader = journal.Journal(self.folder, initial.shape[1], durable=False)
+        segments = [segment for level in ledger.levels[:1] for segment in level.segments]
+        with closing(reader.file), suppress(ModelError):  # States of another width look damaged.
+            first = {row.tobytes() for segment in segments for rows in reader.states(segment) for row in rows}
+            return first == {row.tobytes() for row in initial}
+        return False
+
+    def _reserve(self) -> None:
+        with translate_io_errors(self.folder):
+            (self.folder / RESERVE).write_bytes(bytes(RESERVED_BYTES))
+
+    def grow(self, old: SearchHistory, new: SearchHistory) -> None:
+        """Go on with more slots. `new` has the `old` levels, converted, or none if they must be computed again.
+
+        Raises: `ResourceExhausted`.
+        """
+        if old.levels and not new.levels and not self.unverified:
+            self.unverified = Manifest(self._identity, self.bounded, old)
+        else:
+            self.save(new, last=True)
+            with translate_io_errors(self.folder):
+                if not new.levels:
+                    (self.folder / MIGRATION).unlink(missing_ok=True)
+                earlier = [] if self.unverified else list_own_manifests(self.folder)[:-1]
+                for path in (*earlier, *self._journals_of(old)):
+                    path.unlink()
+        self._reserve()
+
+    def _journals_of(self, ledger: SearchHistory) -> list[Path]:
+        files = ledger.files
+        return [path for path in list_journals(self.folder) if path.name in files]
+
+    def tidy(self, ledger: SearchHistory) -> None:
+        """Delete unfinished levels and abandoned searches. No shard may write later. Raises: `ResourceExhausted`."""
+        old = self.unverified.ledger.files if self.unverified else set()
         ends = {segment.file: segment.end for segment in ledger.segments}
-        if not (self.unverified and ledger.levels):
-            (self.folder / MIGRATION).unlink(missing_ok=True)
-        if not ledger.levels and not self.unverified:
-            for path in list_own_manifests(self.folder):
-                path.unlink()
-        for path in list_journals(self.folder):
-            if path.name in old:
-                continue
-            if path.name not in ends:
-                path.unlink()
-            elif path.stat().st_size > ends[path.name] and not path.is_symlink():
-                os.truncate(path, ends[path.name])
+        with translate_io_errors(self.folder):
+            if not (self.unverified and ledger.levels):
+                (self.folder / MIGRATION).unlink(missing_ok=True)
+            if not ledger.levels and not self.unverified:
+                for path in list_own_manifests(self.folder):
+                    path.unlink()
+            for path in list_journals(self.folder):
+                if path.name in old:
+                    continue
+                if path.name not in ends:
+                    path.unlink()
+                elif path.stat().st_size > ends[path.name] and not path.is_symlink():
+                    os.truncate(path, ends[path.name])
 
     def save(self, ledger: SearchHistory, *, last: bool = False) -> None:
         """Write a checkpoint if one is due or this is the `last`. Raises `ResourceExhausted` and `ModelError`."""
@@ -183,23 +230,25 @@ class Checkpoints:
 
     def _verify(self, old: SearchHistory, current: Manifest) -> None:
         """Compare the newest level with the unverified checkpoint, and replace that checkpoint after its last level."""
-        depth = len(current.ledger.levels)
+        depth, archive = len(current.ledger.levels), self._pending_archive
         then, now = old.levels[depth - 1], current.ledger.levels[-1]
         # A level with a violation may be incomplete.
-        if not self.archive and then.frontier != now.frontier and not (then.tally.suspect or now.tally.suspect):
-            self._tidy(SearchHistory("", 0))
+        if not archive and then.frontier != now.frontier and not (then.tally.suspect or now.tally.suspect):
+            self.tidy(SearchHistory("", 0))
             why = f"it has {then.frontier:,} states at depth {depth}, and this model has {now.frontier:,}"
             raise manifest.mismatch_error(self.folder, why)
-        if depth == len(old.levels) or (self.archive and not now.frontier):
-            journals = {self.folder / segment.file for segment in old.segments} & set(list_journals(self.folder))
-            if self.archive:
-                self._move_to(self.archive, journals)
+        if depth == len(old.levels) or (archive and not now.frontier):
+            journals = self._journals_of(old)
+            if archive:
+                self._move_to(archive, journals)
             manifest.write(self.folder, current)
-            self.unverified, self.verified_depth = None, min(old.depth, current.ledger.depth)
+            if self.unverified is self.recomputed:
+                self.verified_depth = min(old.depth, current.ledger.depth)
+            self.unverified = None
             for path in (*list_own_manifests(self.folder)[:-1], *journals, self.folder / MIGRATION):
                 path.unlink(missing_ok=True)
 
-    def _move_to(self, archive: Path, journals: set[Path]) -> None:
+    def _move_to(self, archive: Path, journals: list[Path]) -> None:
         """Move the unverified checkpoint. Its newest manifest goes last, so that a killed run repeats the rest."""
         archive.mkdir(exist_ok=True)
         for path in (*journals, *list_own_manifests(self.folder)):

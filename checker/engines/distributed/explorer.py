@@ -2,20 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import closing, suppress
-from dataclasses import dataclass, field
-from pathlib import Path
+from dataclasses import dataclass
 
-from ....models.language import ModelError
-from ...codegen.interfaces.packed_steps import PortableCode
 from ...core import (
     Finding,
     Findings,
     LimitExceeded,
     NotReducible,
     Options,
-    Statistics,
     StopSearch,
     Usage,
     run_until_stopped,
@@ -26,54 +22,50 @@ from ..native.base.collisions import collision_probability
 from ..native.base.memory import RegionAllocator
 from ..native.base.model import NativeModel
 from ..native.base.selfcheck import SelfCheck
-from .checkpoints import Checkpoints
-from .group import ShardGroup, ShardGroupFactory, ShardLost
+from .group import ShardGroup, ShardLost
 from .history import SearchHistory
 from .manifest import digest
-from .messages import ResourceExhausted, ShardConfig
+from .messages import ResourceExhausted
 from .oracle import ReferenceOracle
 from .search import ShardedSearch
+from .store import LevelStore
 
 MAX_LOSSES = 3
 """Number of shard losses without progress at which the search stops."""
 
 
 class ShardedExplorer:
-    """Exhaustive search whose result is independent of shards, threads and interruptions."""
+    """Exhaustive search whose result is independent of shards, threads and interruptions.
 
-    def __init__(
-        self,
-        model: NativeModel,
-        options: Options,
-        make_group: ShardGroupFactory,
-        checkpoints: Checkpoints | None,
-        disk: Path | None,
-    ) -> None:
-        folders = checkpoints.folder.absolute() if checkpoints else None, disk.absolute() if disk else None
-        config = ShardConfig(PortableCode.of(model.code), *folders, options.limits.memory, options.workers)
-        self.statistics = Statistics()
-        self._driver = _Driver(model, options, make_group, config, checkpoints, self.statistics)
+    It goes on from the levels in `store`. `earlier` has the findings in them, if code with fewer slots computed them.
+    """
+
+    def __init__(self, model: NativeModel, options: Options, store: LevelStore, earlier: Sequence[Finding]) -> None:
+        self.statistics = store.statistics
+        self._earlier = earlier
+        self._driver = _Driver(model, options, store)
 
     @property
     def findings(self) -> list[Finding]:
         """Findings in the reference engine's order, followed by any violation that has no trace yet."""
-        findings, seen = self._driver.oracle.findings.found, self._driver.seen
-        if seen and all(finding.name != seen.name for finding in findings):
-            return [*findings, seen]
+        findings = list(self._driver.oracle.findings.found)
+        for other in (*self._earlier, self._driver.seen):
+            if other and all(finding.name != other.name for finding in findings):
+                findings.append(other)
         return findings
 
     @property
     def usage(self) -> Usage:
         """Resource usage of the shards, and the fingerprint collision probability."""
-        driver, shards = self._driver, self.statistics.shards
+        store, shards = self._driver.store, self.statistics.shards
         return Usage(
             threads=sum(shard.threads for shard in shards) or 1,
             memory={"table": sum(shard.memory for shard in shards)} if shards else {},
-            collisions=collision_probability(driver.model, self.statistics, driver.ledger.fewest_shards),
+            collisions=collision_probability(self._driver.model, self.statistics, store.ledger.fewest_shards),
             shards=shards,
-            recovered=len(driver.lost_at),
-            resumed=max(driver.resumed, driver.checkpoints.verified_depth) if driver.checkpoints else 0,
-            checkpoint=driver.checkpoints.depth if driver.checkpoints else 0,
+            recovered=len(store.lost_at),
+            resumed=max(store.resumed, store.checkpoints.verified_depth) if store.checkpoints else 0,
+            checkpoint=store.checkpoints.depth if store.checkpoints else 0,
         )
 
     def run(self) -> Stop:
@@ -95,34 +87,25 @@ class ShardedExplorer:
 
 @dataclass
 class _Driver:
-    """The search task that the main thread supervises. `lost_at` lists the depths at which shards were lost."""
+    """The search task that the main thread supervises."""
 
     model: NativeModel
     options: Options
-    make_group: ShardGroupFactory
-    config: ShardConfig
-    checkpoints: Checkpoints | None
-    statistics: Statistics
+    store: LevelStore
     seen: Finding | None = None
-    resumed: int = 0
-    lost_at: list[int] = field(default_factory=list)
-    _cancellation: BaseException | None = None
 
     def __post_init__(self) -> None:
         self.memory = RegionAllocator(None)
         findings = Findings(go_on=self.options.go_on, known_assertion=self.options.known_assertion)
         self.oracle = ReferenceOracle(self.model, self.options, findings, self.memory)
-        self.ledger = SearchHistory("", self.model.slots, room=self.model.room)
 
     def begin(self, poll: Callable[[], None]) -> None:
         """Load the checkpoint and check the initial states."""
         self._initial = self.oracle.successors(None, poll)
-        if self.checkpoints:
-            self.ledger.code = digest([self.checkpoints.layout, sorted(set(self._initial.fingerprints))])
-            self.ledger = self.checkpoints.begin(self.ledger, self._initial.states)
-        if self.ledger.levels:
-            self.resumed = self.ledger.depth
-            self.statistics.started -= self.ledger.levels[-1].elapsed
+        layout = self.store.checkpoints.layout if self.store.checkpoints else ""
+        code = digest([layout, sorted(set(self._initial.fingerprints))])
+        fresh = SearchHistory(code, self.model.slots, room=self.model.room, layout=layout)
+        self.store.begin(self.model, fresh, self._initial.states)
         for finding in self.oracle.findings_after(None):
             self.oracle.findings.report(finding, tuple)
 
@@ -133,43 +116,27 @@ class _Driver:
                 self._recover(lost)
         finally:
             with suppress(ResourceExhausted):  # the result reports the last checkpoint that was written
-                self._save(last=True)
+                self.store.save(last=True)
 
     def stop(self, why: BaseException) -> None:
         """Cancel the search from another thread."""
-        self._cancellation = why
+        self.store.cancellation = why
 
     def count(self) -> None:
         """Do nothing: statistics are updated after each round."""
 
-    def _poll(self) -> None:
-        if self._cancellation is not None:
-            raise self._cancellation
-
-    def _save(self, *, last: bool = False) -> None:
-        if self.checkpoints:
-            self.checkpoints.save(self.ledger, last=last)
-
     def _attempt(self) -> ShardLost | None:
-        self.statistics.doing = "replacing a lost shard" if self.lost_at else "starting shards"
         try:
-            with closing(self._start_group()) as group:
+            with self.store.shards(self.oracle, self.options) as group:
                 self._search(group)
         except ShardLost as lost:
             return lost
         return None
 
-    def _start_group(self) -> ShardGroup:
-        try:
-            return self.make_group(self.config, self.model.program, self._poll)
-        except ModelError as error:
-            if not self.lost_at:
-                raise
-            raise LimitExceeded(Stop(f"a shard was lost, and {error.what}", StopReason.WORKER_LOST)) from error
-
     def _search(self, group: ShardGroup) -> None:
-        means = self.oracle, SelfCheck(self.model, self.memory), self._initial, self.options.limits, self.statistics
-        search = ShardedSearch(group, self.ledger, *means, self._poll, self._save)
+        store = self.store
+        means = self.oracle, SelfCheck(self.model, self.memory), self._initial, self.options.limits, store.statistics
+        search = ShardedSearch(group, store.ledger, *means, store.poll, store.save)
         try:
             search.run()
         except StopSearch:
@@ -183,10 +150,11 @@ class _Driver:
 
     def _recover(self, lost: ShardLost) -> None:
         """Prepare a retry, from scratch if there are no checkpoints. Raises: `LimitExceeded` after repeated losses."""
-        depth = len(self.ledger.levels)
-        if sum(earlier >= depth for earlier in self.lost_at) + 1 >= MAX_LOSSES:
+        store = self.store
+        depth = len(store.ledger.levels)
+        if sum(earlier >= depth for earlier in store.lost_at) + 1 >= MAX_LOSSES:
             why = f"a shard was lost {MAX_LOSSES} times without progress: {lost}"
             raise LimitExceeded(Stop(why, StopReason.WORKER_LOST))
-        self.lost_at.append(depth)
-        if not self.checkpoints:
-            self.ledger.levels.clear()
+        store.lost_at.append(depth)
+        if not store.checkpoints:
+            store.ledger.levels.clear()

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import ExitStack, closing
 from dataclasses import replace
-from typing import Concatenate, ParamSpec, Protocol, TypeVar
+from typing import Any, Concatenate, ParamSpec, Protocol, TypeVar
 
 from ..native.base.linker import NativeProgram
 from .messages import ShardConfig, ShardStatus
@@ -29,6 +29,12 @@ class ShardGroup(Protocol):
     def exchange(self, given: Rows) -> list[ShardStatus]:
         """Run one round: expand states, then deliver the successors and `given` to their owners."""
 
+    def shuffle(self, send: Callable[[Shard], list[Any]], receive: Callable[..., T]) -> list[T]:
+        """Call `send` on every shard, which returns an item for each. Then call `receive` with each shard's items."""
+
+    def reload(self, config: ShardConfig, program: NativeProgram) -> None:
+        """Give released shards other code, as `Shard.reload` does."""
+
     def close(self) -> None:
         """Release the shards."""
 
@@ -41,7 +47,7 @@ class LocalShardGroup:
     """Shards that run sequentially in this process."""
 
     def __init__(self, shards: int, config: ShardConfig, program: NativeProgram, poll: Callable[[], None]) -> None:
-        shares = (replace(config, number=n, shards=shards, neighbours=shards) for n in range(shards))
+        shares = _shares(config, shards)
         with ExitStack() as held:
             self._shards = [held.enter_context(closing(Shard(share, program, poll))) for share in shares]
             self._held = held.pop_all()
@@ -53,5 +59,17 @@ class LocalShardGroup:
         sent = [shard.expand(given[:0] if number else given) for number, shard in enumerate(self._shards)]
         return [shard.absorb(*buckets) for shard, *buckets in zip(self._shards, *sent, strict=True)]
 
+    def shuffle(self, send: Callable[[Shard], list[Any]], receive: Callable[..., T]) -> list[T]:
+        sent = list(map(send, self._shards))
+        return [receive(shard, *items) for shard, *items in zip(self._shards, *sent, strict=True)]
+
+    def reload(self, config: ShardConfig, program: NativeProgram) -> None:
+        for shard, share in zip(self._shards, _shares(config, len(self._shards)), strict=True):
+            shard.reload(share, program)
+
     def close(self) -> None:
         self._held.close()
+
+
+def _shares(config: ShardConfig, shards: int) -> list[ShardConfig]:
+    return [replace(config, number=number, shards=shards, neighbours=shards) for number in range(shards)]

@@ -10,6 +10,8 @@ from typing import Any, NamedTuple
 from .journal import Segment
 from .messages import LevelSummary, UnconfirmedViolation
 
+_OPTIONAL = ("room", "layout", "shards_before")
+
 
 class CompletedLevel(NamedTuple):
     """A level's journal segments, its counts, and the elapsed search time in seconds."""
@@ -28,13 +30,16 @@ class CompletedLevel(NamedTuple):
 class SearchHistory:
     """The levels of a search with `slots` message slots. `code` hashes the state layout and initial states.
 
-    `room` has the slots of its sparse collections.
+    `room` has the slots of its sparse collections. `layout` hashes the layout alone, and is empty before 0.9.0. If the
+    levels were converted from fewer slots, `shards_before` is the smallest number of shards that computed any of them.
     """
 
     code: str
     slots: int
     levels: list[CompletedLevel] = field(default_factory=list)
     room: Mapping[str, int] = field(default_factory=dict)
+    layout: str = ""
+    shards_before: int = 0
 
     @property
     def depth(self) -> int:
@@ -47,21 +52,27 @@ class SearchHistory:
         return [segment for level in self.levels for segment in level.segments]
 
     @property
+    def files(self) -> set[str]:
+        """Names of the journals."""
+        return {segment.file for segment in self.segments}
+
+    @property
     def fewest_shards(self) -> int:
         """Smallest number of shards used for any level."""
-        return min((segment.shards for segment in self.segments), default=1)
+        counts = {self.shards_before, *(segment.shards for segment in self.segments)}
+        return min(counts - {0}, default=1)
 
     def as_data(self) -> dict[str, Any]:
         """Convert to JSON-compatible data. Field names are part of the checkpoint format."""
         levels = [level._asdict() | {"tally": vars(level.tally)} for level in self.levels]
-        return {"code": self.code, "slots": self.slots, "levels": levels} | ({"room": self.room} if self.room else {})
+        optional = {name: getattr(self, name) for name in _OPTIONAL if getattr(self, name)}
+        return {"code": self.code, "slots": self.slots, "levels": levels, **optional}
 
     @classmethod
     def of_data(cls, data: dict[str, Any]) -> SearchHistory:
         """Parse the output of `as_data`."""
-        return cls(
-            data["code"], data["slots"], [_parse_level(**level) for level in data["levels"]], data.get("room", {})
-        )
+        optional = {name: data[name] for name in _OPTIONAL if name in data}
+        return cls(data["code"], data["slots"], [_parse_level(**level) for level in data["levels"]], **optional)
 
 
 def _parse_level(segments: list[list[Any]], tally: dict[str, Any], elapsed: float) -> CompletedLevel:

@@ -77,20 +77,23 @@ class Journal:
         """Yield the states to expand. Raises: `ModelError` if the segment is damaged."""
         return (states[:within] for states, within in self.chunks(segment) if within)
 
-    def chunks(self, segment: Segment) -> Iterator[tuple[Rows, int]]:
-        """Yield the chunks as they were appended. Raises: `ModelError` if the segment is damaged."""
+    def chunks(self, segment: Segment, words: int = 0) -> Iterator[tuple[Rows, int]]:
+        """Yield the chunks as they were appended. Give the `words` of their states if they have another layout.
+
+        Raises: `ModelError` if the segment is damaged.
+        """
         path = self.file.folder / segment.file
         try:
             with open(path if segment.file else os.dup(self.file.handle), "rb", buffering=0) as file:
-                yield from self._read(file.fileno(), segment)
+                yield from self._read(file.fileno(), segment, words or self._words)
         except OSError as error:
             raise damage_error(path, f"it cannot be read: {error.strerror}") from error
 
-    def _read(self, handle: int, segment: Segment) -> Iterator[tuple[Rows, int]]:
+    def _read(self, handle: int, segment: Segment, words: int) -> Iterator[tuple[Rows, int]]:
         offset, path = segment.start, self.file.folder / segment.file
         while offset < segment.end:
             count, within, checksum = _HEAD.unpack(os.pread(handle, _HEAD.size, offset).ljust(_HEAD.size, b"\0"))
-            states, size = allocate_rows(count, self._words), count * self._words * CELL
+            states, size = allocate_rows(count, words), count * words * CELL
             is_whole = count and os.preadv(handle, [states.data], offset + _HEAD.size) == size
             if not is_whole or checksum != _checksum(segment.file, offset, within, states):
                 raise damage_error(path, f"the chunk at byte {offset:,} is truncated or corrupt")

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from ..native.base.kernels import fingerprint, insert, mix, record_witnesses, rehash
+from ..native.base.kernels import fingerprint, hash_word, insert, mix, record_witnesses, rehash
 from ..native.base.linker import SearchKernels
 from .kernels import duplicates, expansion, message_sets
 
 SHARD_KERNELS = SearchKernels(
     kernels=(
-        *(mix, fingerprint, insert, rehash, message_sets.rehash_ctrl, record_witnesses),
+        *(mix, hash_word, fingerprint, insert, rehash, message_sets.rehash_ctrl, record_witnesses),
         *(message_sets.has_more, message_sets.lock, message_sets.replace_subsets, message_sets.allocate),
         *(message_sets.has_same_ctrl, message_sets.permute_messages),
         *(expansion.expand_to_outbox, expansion.dispatch, expansion.normalise, expansion.generate_entries),

@@ -69,6 +69,12 @@ class ReferenceOracle:
         """Return the fingerprint that a shard computes for a state."""
         return call(self.model.program.fingerprint, np.array(words, np.int64))
 
+    def is_canonical(self, state: Rows) -> bool:
+        """Return whether a state is its own representative, apart from the messages of an unbounded network."""
+        image, end = state.copy(), self.model.code.messages_at
+        call(self.model.program.normalise, self._scratch, image)
+        return np.array_equal(image[:end], state[:end])
+
     def successors(self, words: list[int] | None, poll: Callable[[], None] = lambda: None) -> PackedSuccessors:
         """Return a state's successors, or the initial states for None. Raises: `SlotOverflow`, `FallbackRequired`."""
         before, cells, actions, cut = self._saturated(words), array("q"), Counter[str](), Counter[str]()

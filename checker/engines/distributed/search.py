@@ -48,6 +48,7 @@ class ShardedSearch:
         Raises: `LimitExceeded`, `StopSearch`, `SelfCheckFailed`, `NotReducible`, `SlotOverflow`, shard errors.
         """
         self.statistics.depth, self.statistics.levels = 0, []
+        self._count(LevelSummary())
         for depth, level in enumerate(self._levels()):
             self._take(level, depth)
             if not level.frontier:

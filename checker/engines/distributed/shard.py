@@ -2,6 +2,8 @@
 
 Each level consists of `begin`, rounds of `expand` and `absorb` until no state is waiting, and `finish`. On an unbounded
 network, a large level is split into bands by message count, each with its own rounds.
+
+A level is converted to more slots by `begin_conversion`, rounds of `send_converted` and `store_converted`, and `seal`.
 """
 
 from __future__ import annotations
@@ -24,6 +26,7 @@ from .journal import Journal, Segment
 from .messages import LevelSummary, SearchGoals, ShardConfig, ShardStatus
 from .rows import Rows, align_rows, by_owner, group_batches, pieces
 from .visited import VisitedSet
+from .widening import LevelConversion, Parcel, Widening, pick_samples
 from .worker import BatchQueue, ShardWorker
 
 ROUND_SECONDS = 0.5
@@ -43,12 +46,22 @@ class Shard:
     """
 
     def __init__(self, config: ShardConfig, program: NativeProgram, poll: Callable[[], None] = lambda: None) -> None:
-        self._config, self._program, self._poll = config, program, poll
+        self._poll = poll
+        self._outgrown: Journal | None = None
+        self._load(config, program)
+
+    def _load(self, config: ShardConfig, program: NativeProgram) -> None:
+        self._config, self._program = config, program
         self._budget = budget_of(config)
         self._parents = BatchQueue((), 0)
         self._states = self._sent = self._restored = 0
         with ExitStack() as held:
             self._acquire(held)
+            self._journal = Journal(
+                config.checkpoint or config.disk, config.code.words, durable=bool(config.checkpoint)
+            )
+            # Stage new states in a scratch file if the rest of the level may still subsume them.
+            self._new = self._staged or self._journal
             self._held = held.pop_all()
 
     def _acquire(self, held: ExitStack) -> None:
@@ -56,10 +69,7 @@ class Shard:
         self._pool = held.enter_context(ThreadPool(given.threads))
         self._workers = [ShardWorker(program, given.code, memory, self._budget.outbox) for _ in range(given.threads)]
         self._visited = held.enter_context(closing(VisitedSet(given, program, self._pool, self._budget, self._poll)))
-        self._journal = Journal(given.checkpoint or given.disk, given.code.words, durable=bool(given.checkpoint))
-        held.callback(self._journal.file.close)
-        # Stage new states in a scratch file if the rest of the level may still subsume them.
-        self._new = self._scratch(held) if is_unbounded(given.code) else self._journal
+        self._staged = self._scratch(held) if is_unbounded(given.code) else None
         self._band = self._scratch(held)
 
     def _scratch(self, held: ExitStack) -> Journal:
@@ -70,10 +80,56 @@ class Shard:
 
     def close(self) -> None:
         """Release all resources. A durable journal stays on disk."""
+        self.release()
+        self.drop_outgrown()
+        self._journal.file.close()
+
+    def release(self) -> None:
+        """Release all but the journal. Only `reload` or `close` may follow."""
         self._held.close()
+        self._workers = []
+
+    def reload(self, config: ShardConfig, program: NativeProgram) -> None:
+        """Start again with code that has more slots. The old journal stays readable until `drop_outgrown`."""
+        self._outgrown = self._journal
+        self._load(config, program)
+
+    def drop_outgrown(self) -> None:
+        """Close the journal of the previous code."""
+        if self._outgrown:
+            self._outgrown.file.close()
+        self._outgrown = None
+
+    def sample_outgrown(self, segments: Sequence[Segment], words: int) -> list[list[int]]:
+        """Return a sample of this shard's states in an earlier layout of `words` words."""
+        return list(pick_samples((states for states, _ in self._read_outgrown(segments, words)), words))
+
+    def begin_conversion(self, segments: Sequence[Segment], widening: Widening) -> None:
+        """Prepare to convert this shard's part of a level."""
+        chunks = self._read_outgrown(segments, widening.old_words)
+        self._conversion = LevelConversion(chunks, widening, self._program, self._config.shards, self._budget)
+
+    def send_converted(self) -> list[Parcel]:
+        """Convert more states, and return them by owner."""
+        return self._conversion.send()
+
+    def store_converted(self, *parcels: Parcel) -> bool:
+        """Journal converted states. Return whether this shard has sent its whole part."""
+        return self._conversion.store(self._journal, parcels)
+
+    def _read_outgrown(self, segments: Sequence[Segment], words: int) -> Iterator[tuple[Rows, int]]:
+        reader = self._outgrown or self._journal  # A shard that replaces a lost one reads the checkpoint.
+        for segment in self._assigned(segments):
+            for chunk in reader.chunks(segment, words):
+                self._poll()
+                yield chunk
+
+    def _assigned(self, segments: Sequence[Segment]) -> list[Segment]:
+        return [segment for segment in segments if segment.shard % self._config.shards == self._config.number]
 
     def restore(self, segments: Sequence[Segment]) -> None:
         """Load this shard's states from segments written by any number of shards."""
+        self._restored = -self._journal.file.size  # Converted levels are in this journal, and count only once.
         own = chain.from_iterable(self._own(segment, self._journal.states(segment)) for segment in segments)
         for bundle in group_batches(own, min(_BUNDLE, self._budget.batch)):
             self._poll()
@@ -89,7 +145,7 @@ class Shard:
 
     def begin(self, segments: Sequence[Segment], goals: SearchGoals) -> list[list[int]]:
         """Prepare to expand this shard's part of a level. Return one sample state, if there is any."""
-        mine = [segment for segment in segments if segment.shard % self._config.shards == self._config.number]
+        mine = self._assigned(segments)
         batches = chain.from_iterable(map(self._journal.frontier, mine))
         self._parents = BatchQueue(pieces(batches, _PARENTS), sum(segment.frontier for segment in mine))
         for worker in self._workers:
@@ -125,7 +181,11 @@ class Shard:
             # Which states were new depends on arrival order; the set of maximal states does not.
             self._states -= self._write_largest(self._within(self._new), self._journal)
             self._new.clear()
-        return self._journal.seal(self._config.number, self._config.shards), self._status()
+        return self.seal(), self._status()
+
+    def seal(self) -> Segment:
+        """Return the segment with the states since the last one."""
+        return self._journal.seal(self._config.number, self._config.shards)
 
     def samples(self) -> list[CoverageSample]:
         """Return the coverage samples of the threads that have new ones."""

@@ -4,9 +4,13 @@ from __future__ import annotations
 
 import hashlib
 import sys
+from collections.abc import Iterator
 from typing import Any
 
 from ....models.language import Byzantine, LostDisk, Process, RestoredDisk
+from ...codegen.layout.packed import PackedRep
+from ...codegen.layout.reps import Rep, UnionRep
+from ...codegen.layout.slots import SlotRep
 from ...core import Options, Problem
 from ...engines.native.base.model import NativeModel
 from ...ir import Program, RefT, Type, parts
@@ -78,11 +82,36 @@ def layout_identity(program: Program, model: NativeModel) -> str:
     """Return a digest of the position of each cell and the numbering of messages in a packed state."""
     code: Any = model.code  # The engine's view of the code hides its packing.
     envelopes = code.packing.layout.envelopes
+    fields = [rep for record in code.packing.layout.records.values() for _, rep in record.fields.values()]
     # The fields are named, because stored checkpoints must still match when a class gains one.
     positions = [
         *((place.word, place.shift, place.bits, place.lo) for place in code.packing.places),
         *((block.source, block.target, block.kind, block.offset, block.size) for block in envelopes.blocks),
+        # The places of its slots decide the code of any other message.
+        *(
+            (piece.cell, piece.word, piece.shift)
+            for payload in envelopes.messages
+            if _has_union_or_slots(payload.rep)
+            for piece in payload.code.pieces
+        ),
+        *(
+            (piece.cell, piece.word, piece.shift)
+            for rep in (*fields, *(payload.rep for payload in envelopes.messages))
+            for packed in _find_packed(rep)
+            for piece in packed.code.pieces
+        ),
     ]
     return value_digest(
         program, (ENCODING_VERSION, sys.byteorder, code.words, code.messages_at, positions, envelopes.listed)
     )
+
+
+def _find_packed(rep: Rep) -> Iterator[PackedRep]:
+    if isinstance(rep, PackedRep):
+        yield rep
+    for part in rep.parts:
+        yield from _find_packed(part)
+
+
+def _has_union_or_slots(rep: Rep) -> bool:
+    return isinstance(rep, UnionRep | SlotRep) or any(map(_has_union_or_slots, rep.parts))

@@ -3,25 +3,33 @@
 from __future__ import annotations
 
 import tempfile
-from contextlib import AbstractContextManager, nullcontext
+from contextlib import AbstractContextManager, closing, nullcontext
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
 from ....models.language import ModelError
 from ....models.language.diagnostics import Code, Diagnostic
-from ...core import Options, Scale, SearchResult
-from ...engines.distributed import SHARD_KERNELS, Checkpoints, LocalShardGroup, ShardedExplorer, ShardGroupFactory
+from ...core import FinishedRun, Options, Scale, SearchResult, Stop
+from ...engines.distributed import (
+    SHARD_KERNELS,
+    Checkpoints,
+    LevelStore,
+    LocalShardGroup,
+    ShardedExplorer,
+    ShardGroupFactory,
+)
 from ...engines.distributed.checkpoints import unusable_folder_error
 from ...engines.distributed.cluster.connection import Placement, require_reachable
 from ...engines.distributed.cluster.proxy import RayProxy
+from ...engines.distributed.manifest import SCHEMA_1
 from ...engines.native.base.model import NativeModel
 from ..exhaustive import Engine, make_reference_explorer, run_on_engine
 from ..network_levels import check_unbounded_with_fallback
 from ..problem import CompiledProblem
 from ..unbounded_network import has_messages
 from .identity import installed_release, layout_identity, search_identity
-from .upgrade import MIGRATION_WARNING, UPGRADE_WARNING, judge_stored
+from .upgrade import LAYOUT_WARNING, MIGRATION_WARNING, UPGRADE_WARNING, judge_stored
 
 
 def explore_sharded(
@@ -37,22 +45,37 @@ def explore_sharded(
     with _open_checkpoints(scale, original, options, any_messages) as checkpoints:
 
         def run(compiled: CompiledProblem, options: Options, bounded: str = "") -> SearchResult:
-            def native(model: NativeModel, options: Options) -> ShardedExplorer:
-                own = None if options.is_auxiliary else checkpoints
-                if own:
-                    own.bounded = bounded
-                    own.layout = layout_identity(compiled.program, model)
-                return ShardedExplorer(model, options, factory, own, disk)
-
-            result = run_on_engine(
-                "native", compiled, options, make_reference_explorer, native, kernels=SHARD_KERNELS
-            ).result()
+            own = None if options.is_auxiliary else checkpoints
+            if own:
+                own.bounded = bounded
+            with closing(LevelStore(factory, own, disk)) as store:
+                finished = _search(compiled, options, store)
+            result = finished.result()
             return replace(result, warnings=(*result.warnings, *_migration_warnings(checkpoints)))
 
         fallback_reason = checkpoints.bounded if checkpoints else ""
         if any_messages:
             return check_unbounded_with_fallback(original, run, options, fallback_reason)
         return run(original, options)
+
+
+def _search(compiled: CompiledProblem, options: Options, store: LevelStore) -> FinishedRun:
+    """Run one search, with new code and a new explorer each time that it outgrows its slots."""
+    latest: ShardedExplorer | None = None
+
+    def native(model: NativeModel, options: Options) -> ShardedExplorer:
+        nonlocal latest
+        if store.checkpoints:
+            store.checkpoints.layout = layout_identity(compiled.program, model)
+        latest = ShardedExplorer(model, options, store, latest.findings if latest else ())
+        return latest
+
+    finished = run_on_engine("native", compiled, options, make_reference_explorer, native, kernels=SHARD_KERNELS)
+    if latest is None or finished.statistics is store.statistics or not store.ledger.levels:
+        return finished
+    # It was stopped while the new code was compiled, and still has its levels.
+    stop = Stop(finished.ended.removesuffix(" before the first state"), finished.ended.reason)
+    return replace(finished, statistics=store.statistics, findings=latest.findings, ended=stop, usage=latest.usage)
 
 
 def _prepare_disk(scale: Scale) -> Path | None:
@@ -82,9 +105,12 @@ def _open_checkpoints(
 
 
 def _migration_warnings(checkpoints: Checkpoints | None) -> tuple[Diagnostic, ...]:
-    if checkpoints is None or not checkpoints.is_recomputed:
+    if checkpoints is None or checkpoints.recomputed is None:
         return ()
-    text = UPGRADE_WARNING.format(folder=checkpoints.archive) if checkpoints.archive else MIGRATION_WARNING
+    if checkpoints.archive:
+        text = UPGRADE_WARNING.format(folder=checkpoints.archive)
+    else:
+        text = MIGRATION_WARNING if checkpoints.recomputed.schema == SCHEMA_1 else LAYOUT_WARNING
     return (Diagnostic(text, Code.RECOMPUTED_CHECKPOINT),)
 
 

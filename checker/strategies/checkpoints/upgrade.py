@@ -2,7 +2,7 @@
 
 Suppose that the model's digest differs from the stored one. If this release wrote the checkpoint, the user has edited
 the model, and it is refused. If another release did, the upgrade may be the cause, so the levels are computed again.
-Stored states are used only if nothing differs.
+Stored states are used only if nothing differs. Another layout alone is never refused.
 """
 
 from __future__ import annotations
@@ -25,6 +25,10 @@ TRUST_VARIABLE = "QUORATE_TRUST_CHECKPOINT"
 MIGRATION_WARNING = (
     "the checkpoint has format 1, which does not identify this model exactly, so its levels are computed again once;"
     f" if the model is unchanged, {TRUST_VARIABLE}=1 skips that where possible"
+)
+LAYOUT_WARNING = (
+    "the checkpoint has another state layout, so its levels are computed again once;"
+    " its files are kept until the search has caught up"
 )
 UPGRADE_WARNING = (
     "another release of quorate wrote the checkpoint, and the upgrade or an edit may have changed the model's meaning,"

@@ -10,7 +10,7 @@ from .....models.language import ModelError
 from ....codegen.dialect import Build, Cache, CompilerProcess, MachineCode, default_folder, engine_key
 from ....codegen.interfaces.packed_steps import CodeText
 from ....runtime.resources import available_memory
-from ...native.base.linker import load_program, program_source
+from ...native.base.linker import NativeProgram, load_program, program_source
 from .. import Shard, ShardConfig
 from ..checkpoints import lock_holder
 from ..linking import SHARD_KERNELS
@@ -34,6 +34,12 @@ def compile_shard(code: CodeText, cached: bool, poll: Callable[[], None] = lambd
     return ShardCode(machine.object, engine_key(), cached)
 
 
+def _load(config: ShardConfig, code: ShardCode) -> NativeProgram:
+    if code.key != engine_key():
+        code = compile_shard(config.code, code.cached)
+    return load_program(MachineCode(code.object), config.code, SHARD_KERNELS)
+
+
 class ShardActor:
     """Actor that runs one shard call at a time and answers `ping` concurrently."""
 
@@ -46,17 +52,19 @@ class ShardActor:
                 because="when a machine is lost, the others have to read what it wrote",
                 instead="use a folder that is mounted at the same path on every machine",
             )
-        if code.key != engine_key():
-            code = compile_shard(config.code, code.cached)
-        self._shard = Shard(config, load_program(MachineCode(code.object), config.code, SHARD_KERNELS))
+        self._shard = Shard(config, _load(config, code))
+
+    def reload(self, config: ShardConfig, code: ShardCode) -> None:
+        """Give the shard other code."""
+        self._shard.reload(config, _load(config, code))
 
     def call(self, method: Callable[..., Any], *given: Any, **named: Any) -> Any:
         """Call a method of the shard."""
         return method(self._shard, *given, **named)
 
-    def expand(self, given: Any) -> Any:
-        """Call `Shard.expand`, unwrapping a single bucket as Ray requires for `num_returns=1`."""
-        buckets = self._shard.expand(given)
+    def send(self, method: Callable[..., list[Any]], *given: Any) -> Any:
+        """Call a method that returns a bucket for each shard. Ray requires a single one to be unwrapped."""
+        buckets = method(self._shard, *given)
         return buckets if len(buckets) > 1 else buckets[0]
 
     def ping(self) -> None:

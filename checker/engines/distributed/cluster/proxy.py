@@ -14,6 +14,7 @@ from multiprocessing.connection import Connection, Pipe
 from operator import methodcaller
 from typing import Any, Concatenate, ParamSpec, TypeVar, cast
 
+from ....codegen.interfaces.packed_steps import FallbackRequired
 from ....runtime.supervisor import SpawnedWorker
 from ...native.base.linker import NativeProgram
 from .. import Shard, ShardConfig, ShardLost, ShardStatus
@@ -47,6 +48,12 @@ class RayProxy:
 
     def exchange(self, given: Rows) -> list[ShardStatus]:
         return cast(list[ShardStatus], self._ask(methodcaller("exchange", given)))
+
+    def shuffle(self, send: Callable[[Shard], list[Any]], receive: Callable[..., T]) -> list[T]:
+        return cast(list[T], self._ask(methodcaller("shuffle", send, receive)))
+
+    def reload(self, config: ShardConfig, program: NativeProgram) -> None:
+        self._ask(methodcaller("reload", config))
 
     def _ask(self, order: object) -> object:
         try:
@@ -88,4 +95,7 @@ def _serve_requests(line: Connection[Any, Any], placement: Placement, config: Sh
         group = RayShardGroup(placement, config, poll)
         line.send(None)
         while True:
-            line.send(line.recv()(group))
+            try:
+                line.send(line.recv()(group))
+            except FallbackRequired as unsure:  # more slots may help, so the shards keep their states
+                line.send(unsure)
