@@ -43,7 +43,8 @@ def draw_programs(seed_value):
 def choose_engines(number):
     """Return the engines for the n-th program. The expensive ones take turns."""
     native = "machine code" if number % 20 == 2 else "ceiling" if number % 4 == 3 else "native"
-    return native, "z3 unbounded" if number % 4 == 1 else "z3", *(["sparse"] if number % 8 == 0 else [])
+    layouts = {0: ["sparse"], 4: ["packed"]}.get(number % 8, [])
+    return native, "z3 unbounded" if number % 4 == 1 else "z3", *layouts
 
 
 def compare_with_timeout(source, folder, engines):

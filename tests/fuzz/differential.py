@@ -28,10 +28,11 @@ from quorate.models.semantics.steps import INTERRUPTED
 
 from ..codegen.lower.harness import LoweringHarness, RoomyHarness, load, random_domain_value
 from ..programs import compile_once
+from ..support.packed import all_packed
 from ..support.sparse import all_sparse
 from ..symbolic.successors import enumerate_models
 
-ENGINES = ("native", "machine code", "ceiling", "sparse", "z3", "z3 unbounded")
+ENGINES = ("native", "machine code", "ceiling", "sparse", "packed", "z3", "z3 unbounded")
 STATES = 8
 SYMBOLIC_STATES = 4
 SOLVER_RESOURCES = 200_000
@@ -76,7 +77,7 @@ def compare(source, folder, engines=("native", "z3")):
     sample = program and result.run("reference", Sample, module.Model(), program, result.counts)
     for engine in engines if sample else ():
         checks = {"z3": sample.check_z3, "z3 unbounded": sample.check_unbounded}
-        checks |= {"ceiling": sample.check_ceiling, "sparse": sample.check_sparse}
+        checks |= {"ceiling": sample.check_ceiling, "sparse": sample.check_sparse, "packed": sample.check_packed}
         result.run(engine, checks.get(engine, sample.check_native), engine)
     del sys.modules[module.__name__]
     Path(module.__file__).unlink()
@@ -150,10 +151,19 @@ class Sample:
     def check_sparse(self, engine):
         """Store every set and dict in slots, at the bounds of the model and below a ceiling."""
         with all_sparse(estimates=False):
-            own = Sample(self.protocol, self.program, Counter())
-            own.counts = self.counts
-            own._check_kernels(engine, RoomyHarness(self.protocol))
-            own.check_ceiling(engine)
+            self._check_layout(engine)
+
+    def check_packed(self, engine):
+        """The same with every union and every record in a sequence packed, also with wide messages."""
+        for is_wide in (False, True):
+            with all_packed(is_wide=is_wide):
+                self._check_layout(engine)
+
+    def _check_layout(self, engine):
+        own = Sample(self.protocol, self.program, Counter())
+        own.counts = self.counts
+        own._check_kernels(engine, RoomyHarness(self.protocol))
+        own.check_ceiling(engine)
 
     def _check_kernels(self, engine, native):
         for state, steps in self.steps.items():

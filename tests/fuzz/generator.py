@@ -528,6 +528,23 @@ class Generator(EverydayRules, IdiomRules):
         model += self.faults()
         if self.chance(0.25):
             model.append(suite("@invariant\ndef holds(self) -> bool", self.invariant()))
+        return self.module()
+
+    def property_program(self):
+        """Return the source of a module whose `Model` has an invariant, and a step that costs nothing to compile."""
+        self.hears = self.syncs = False
+        model = self.members_of["Model"]
+        model += ["nodes: Cluster[Node] = cluster(2)", "top: int = 3", "length: int = 3"]
+        self.members_of["Node"].append(suite("@action\ndef step(self) -> None", self.observe("True", BOOL)))
+        if self.chance(0.5):
+            body = [self.invariant()]
+        else:
+            test = self.generate(Scope("node", effects=False, assigns=False), BOOL)
+            body = [suite("for node in self.nodes", suite(f"if {test}", "return False")), "return True"]
+        model.append(suite("@invariant\ndef holds(self) -> bool", *body))
+        return self.module()
+
+    def module(self):
         self.override_builtins()
         bases = {"Value": "Symbol, size=2", **BASES, "Model": "Protocol"}
         classes = [suite(f"class {name}({base})", *self.members_of[name]) for name, base in bases.items()]

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 
 from quorate.checker.codegen.dialect.intrinsics import Words
 from quorate.checker.codegen.interfaces.packed_steps import FIXED_MOVES, LUCK_AT, MOVE_AT, MOVE_NUMBER
-from quorate.checker.codegen.lower import unpacking
+from quorate.checker.codegen.lower import table_packing
 from quorate.checker.codegen.lower.operations import access
 
 from ..codegen.lower.harness import LoweringHarness, load
@@ -56,7 +56,7 @@ def compare(folder, seed, length):
     with pytest.MonkeyPatch.context() as patch:
         if seed % 2:  # Treat every state and map as a large one.
             patch.setattr(access, "MAX_SCALAR_CELLS", 1)
-            patch.setattr(unpacking, "MIN_CELLS", 0)
+            patch.setattr(table_packing, "MIN_CELLS", 0)
         search, walks = LoweringHarness(protocol), LastingHarness(protocol, walks=True)
     compared = 0
     for number, state in enumerate(walks.walk(random, length)):

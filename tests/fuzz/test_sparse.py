@@ -17,7 +17,7 @@ from .verdicts.modes import MODES
 
 COLLECTION_FIELD = re.compile(r"^    \w+: .*(set|dict)\[", re.MULTILINE)
 
-VERDICT_MODES = [mode for mode in MODES if mode.startswith("sparse")]
+VERDICT_MODES = [mode for mode in MODES if mode.startswith("sparse") and mode != "sparse-stored"]
 
 
 def draw_steps(seed, number):
@@ -47,6 +47,17 @@ def test_verdicts_match_the_oracle(first_seed, number, tmp_path):
     assert counts["sparse: holds"] + counts["sparse: violated"] >= number / 2, counts
 
 
+@thin("117-1")
+@pytest.mark.parametrize(("first_seed", "number"), [(117, 1), (100, 20)])
+def test_stored_searches_grow(first_seed, number, tmp_path):
+    counts = Counter()
+    for seed in range(first_seed, first_seed + number):
+        result = comparison.compare(generate(seed), seed, ["sparse-stored"], tmp_path)
+        assert not result.failures, seed
+        counts += result.counts
+    assert sum(runs for name, runs in counts.items() if "conversion" in name) >= number / 4, counts
+
+
 @thin("0-25")
 @pytest.mark.parametrize(("first_seed", "number"), [(0, 25), (100, 400)])
 def test_drawn_arguments_give_the_steps_of_all_values(first_seed, number, tmp_path):
@@ -64,6 +75,6 @@ def test_a_lost_error_before_the_guard_is_noticed(monkeypatch, tmp_path):
 
 @pytest.mark.slow
 def test_slots_in_the_wrong_order_are_noticed(monkeypatch, tmp_path):
-    is_less = slot_kernels._is_less
-    monkeypatch.setattr(slot_kernels, "_is_less", lambda ours, theirs: is_less(theirs, ours))
+    is_less = slot_kernels.is_less
+    monkeypatch.setattr(slot_kernels, "is_less", lambda ours, theirs: is_less(theirs, ours))
     assert any(differential.compare(source, tmp_path, ["sparse"]).failures for source in draw_steps(1, 60))

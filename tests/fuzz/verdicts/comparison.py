@@ -123,13 +123,17 @@ def _describe(error):
     return f"{type(error).__name__} in {module}.{function}", "\n".join(text.splitlines()[-24:])
 
 
+LAYOUTS = "sparse", "packed", "wide"
+
+
 def choose_modes(seed):
     """Return the modes for a seed. Machine code takes longer to compile than all the others take to run."""
     native = [mode for mode in MODES if mode.startswith("native")]
-    sparse = [mode for mode in MODES if mode.startswith("sparse")]
-    costly = "native", "sparse", "command", "starved", "limits", "edits", "paths", "recovery-listed", *RECOVERY_MODES
+    layouts = [mode for mode in MODES if mode.startswith(LAYOUTS)]
+    costly = "native", *LAYOUTS, "command", "starved", "limits", "edits", "paths", "recovery-listed", *RECOVERY_MODES
     cheap = [mode for mode in MODES if not mode.startswith((*costly, "options"))]
-    return [*cheap, *VARIANTS, *[*native, "starved", *sparse, "edits", "paths", "options"][seed % 24 :][:1]]
+    turns = [*native, "starved", *layouts, "edits", "paths", "options"]
+    return [*cheap, *VARIANTS, turns[(seed - 24) % len(turns)]]
 
 
 def choose_recovery_modes(seed):

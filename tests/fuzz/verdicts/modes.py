@@ -40,16 +40,19 @@ from quorate.traces import Replay
 
 from ...native.interned.forcing import tuned
 from ...reduction.sampling import poor_samples
+from ...support.packed import all_packed
 from ...support.sparse import all_sparse
 from ..differential import MismatchError
 from .claims import modes as claims
 from .command import command
 from .edits import edited_steps, iterate_states
+from .growth import stored_growth
 from .limits import modes as limit_modes
 from .options import with_options
 from .oracle.search import MAX_STATES
 from .oracle.system import ERROR, marked
 from .paths import compare_paths
+from .property_edits import edited_properties
 from .recovery.claims import confirm_goals
 from .shrinking import shrink_automatic
 from .work import brief_goal_checks
@@ -88,6 +91,19 @@ def sparse(mode, case, bounds):
     """Run a mode with every set and dict in slots. For half of the models those have to grow."""
     with all_sparse(estimates=len(case.source) % 2 == 0):
         return mode(case, bounds)
+
+
+def packed(mode, case, bounds, is_wide=False):
+    """Run a mode with every union and every record in a sequence packed."""
+    with all_packed(is_wide=is_wide):
+        return mode(case, bounds)
+
+
+wide = partial(packed, is_wide=True)
+
+
+def _has_records(case):
+    return "@record" in case.source
 
 
 def _has_collections(case):
@@ -423,6 +439,12 @@ def _has_groups(case):
     return max(case.sizes.values(), default=0) > 1 or "values" in case.numbers
 
 
+def edited_code(case, bounds):
+    """Judge the gate's proofs about edits of properties and of steps. The outcome is that of the steps."""
+    edited_properties(case, bounds)
+    return edited_steps(case, bounds)
+
+
 MODES = {
     "exactly": (exactly, _always),
     "symmetry": (symmetry, _has_groups),
@@ -467,7 +489,14 @@ MODES = {
     "sparse-ceiling": (partial(sparse, ceiling), lambda case: _has_collections(case) and bool(case.numbers)),
     "sparse-recovery": (partial(sparse, native_recovery), lambda case: _has_collections(case) and _has_goals(case)),
     "sparse-walks": (partial(sparse, walks), _has_collections),
-    "edits": (edited_steps, _always),
+    "packed": (partial(packed, partial(exactly, engine="native")), _has_records),
+    "packed-recovery": (partial(packed, native_recovery), lambda case: _has_records(case) and _has_goals(case)),
+    "wide": (partial(wide, partial(exactly, engine="native")), _has_messages),
+    "wide-symmetry": (partial(wide, same_orbits), lambda case: _has_messages(case) and _has_groups(case)),
+    "wide-unbounded": (partial(wide, partial(unbounded, engine="native")), _has_messages),
+    "wide-walks": (partial(wide, walks), _has_messages),
+    "sparse-stored": (stored_growth, lambda case: _has_collections(case) or _has_messages(case)),
+    "edits": (edited_code, _always),
     "paths": (compare_paths, _always),
     **limit_modes.MODES,
     "options": (with_options, lambda case: _stays_small(case) and _has_bug(case)),
