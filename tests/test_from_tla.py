@@ -37,7 +37,7 @@ def test_table_rows_have_documented_results(tmp_path: Path, monkeypatch: pytest.
     monkeypatch.chdir(tmp_path)
     *_, sheet = blocks(PAGE, "python")
     steps = [make_action(number, code, expected) for number, (_, code, expected) in enumerate(read_rows())]
-    assert len(steps) == 35
+    assert len(steps) == 37
     Path("sheet.py").write_text(f"{IMPORTS}\n{sheet}    fresh: bool = shared(True)\n{''.join(steps)}")
     status, output = run("check", "sheet.py", "--exactly", "--format", "json")
     assert status == 0, output

@@ -83,7 +83,7 @@ def raft_with_any_messages(distinct: int, reduced: int, **parameters: int) -> Pr
 def published(
     model: str, original: Original, full: ProblemSize, quick: ProblemSize | None, name: str | None = None
 ) -> PeerCase:
-    """Return the case of a published specification. Each is published with symmetry."""
+    """Return the case of a published specification. Both tools run it with symmetry."""
     return PeerCase(f"published/{name or model}", model, full, quick, symmetry=True, original=original)
 
 
@@ -129,6 +129,32 @@ ZEN = Original(
         "first_versions": "InitialVersionLimit",
         "messages": "MessageLimit",
     },
+)
+ZAB = Original(
+    "zookeeper/zookeeper-specifications/protocol-spec/Zab.tla",
+    "ZabBounded",
+    {
+        "servers": "Server",
+        "epochs": "EpochLimit",
+        "transactions": "TransactionLimit",
+        "timeouts": "TimeoutLimit",
+        "restarts": "RestartLimit",
+    },
+)
+REDIS = Original(
+    "SandTable/systems/WRaft-series/RedisRaft/specs/RedisRaft.tla",
+    "RedisBounded",
+    {
+        "servers": "Servers",
+        "commands": "Commands",
+        "elections": "ElectionLimit",
+        "requests": "RequestLimit",
+        "heartbeats": "HeartbeatLimit",
+        "partitions": "PartitionLimit",
+        "messages": "MessageLimit",
+        "sends": "SendLimit",
+    },
+    needs_community_modules=True,
 )
 
 ONE_ELECTION = size(1_759, servers=3, values=1, elections=1)
@@ -214,5 +240,21 @@ CASES = (
         ZEN,
         full=size(351_379, nodes=2, values=2, terms=2, versions=2, first_versions=0, messages=10),
         quick=size(3_517, nodes=2, values=2, terms=1, versions=1, first_versions=0, messages=15),
+    ),
+    published(
+        "zk_broadcast",
+        ZAB,
+        full=size(525_251, servers=3, epochs=3, transactions=2, timeouts=1, restarts=1),
+        quick=size(1_906, servers=2, epochs=2, transactions=2, timeouts=1, restarts=1),
+    ),
+    published(
+        "redis_raft",
+        REDIS,
+        full=size(
+            93_502, servers=3, commands=2, elections=2, requests=1, heartbeats=0, partitions=0, messages=3, sends=30
+        ),
+        quick=size(
+            24_563, servers=3, commands=2, elections=2, requests=1, heartbeats=1, partitions=1, messages=2, sends=30
+        ),
     ),
 )
