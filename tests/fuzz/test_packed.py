@@ -21,10 +21,13 @@ from .queue_models import draw_model
 from .verdicts import comparison
 from .verdicts.models.generator import generate
 from .verdicts.modes import MODES
+from .verdicts.quorums import generator as quorum_models
+from .verdicts.quorums.system import InboxCase
 
 PACKED_FIELD = re.compile(r"^    \w+: .*(Entry|Vote|Ballot|Batch|tuple\[tuple)", re.MULTILINE)
 
 VERDICT_MODES = [mode for mode in MODES if mode.startswith(("packed", "wide"))]
+WIDE_MODES = [mode for mode in MODES if mode.startswith("wide")]
 
 STATES = 6
 
@@ -78,7 +81,19 @@ def test_verdicts_match_the_oracle(first_seed, number, tmp_path):
         result = comparison.compare(source, seed, VERDICT_MODES, tmp_path)
         assert not result.failures, source
         counts += result.counts
-    assert counts["wide: holds"] + counts["wide: violated"] >= number / 2, counts
+    for mode in ("wide", "wide-unbounded", "wide-stored"):
+        assert counts[f"{mode}: holds"] + counts[f"{mode}: violated"] >= number / 2, counts
+
+
+@thin("0-2")
+@pytest.mark.parametrize(("first_seed", "number"), [(0, 2), (100, 20)])
+def test_wide_messages_are_heard_and_forged_as_in_explicit_inboxes(first_seed, number, tmp_path):
+    counts = Counter()
+    for seed in range(first_seed, first_seed + number):
+        result = comparison.compare(quorum_models.generate(seed), seed, WIDE_MODES, tmp_path, InboxCase)
+        assert not result.failures, f"seed {seed}"
+        counts += result.counts
+    assert counts["wide-unbounded: holds"] + counts["wide-unbounded: violated"] >= number / 2, counts
 
 
 @pytest.mark.slow

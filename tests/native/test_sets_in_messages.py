@@ -278,7 +278,7 @@ def test_envelope_indices_and_codes_follow_delivery_order(model: str) -> None:
     envelopes = canon.layout.envelopes
     everything = [envelopes.at(place) for place in range(envelopes.universe or 0)]
     assert len(everything) > 5
-    assert everything == sorted(everything, key=canon.system.key) == sorted(everything, key=envelopes.code)
+    assert everything == sorted(everything, key=canon.system.key) == sorted(everything, key=envelopes.pack)
 
 
 @every_network

@@ -279,7 +279,7 @@ def correct_actors(s: Words) -> Word:
     raise NotImplementedError
 
 
-def local_move(m: Words, me: Word, move: Word, code: Word) -> Word:
+def local_move(m: Words, me: Word, move: Word, code: Words) -> Word:
     """Run an action or crash of process `me` in isolation, or for move -1 deliver `code`. Return a status."""
     raise NotImplementedError
 

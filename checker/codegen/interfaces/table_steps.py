@@ -37,8 +37,7 @@ ANSWERS = FORGERS + 1
 MATCHED = ANSWERS + MAX_QUERIES
 """Output: a bit for each of the CANDIDATES that answers the wanted query. The caller clears them."""
 CANDIDATES = MATCHED + MAX_COLUMNS // 64
-"""Input: a count, and the envelope codes of all messages that the process can get."""
-HEARING_CELLS = CANDIDATES + 1 + MAX_COLUMNS
+"""Input: a count, and the envelope codes of all messages that the process can get. There are at most MAX_COLUMNS."""
 
 AFTER_DISK_FAULT = 3
 """The kind of step for `after_step` that loses or restores a disk. It is also a crash."""

@@ -27,7 +27,6 @@ from ...ir.instance import Instance
 from ...ir.routes import find_routes
 from .broadcasts import broadcast_classes
 from .domains import RepCache
-from .errors import NoLayout
 from .limits import check_size_limits
 from .member_codes import MemberCode, code_of
 from .packed import without_packing
@@ -240,14 +239,6 @@ class EnvelopeCodec:
         """The number of words in a code."""
         return len(self.highest)
 
-    def require_one_word(self, user: str) -> None:
-        """Raise `NoLayout` if codes are too wide for a `user` that keeps each in one word."""
-        if self.is_wide:
-            raise NoLayout(
-                f"a message needs {self.bits} bits with its sender and receiver",
-                f"{user} takes at most {MAX_CODE_BITS} bits",
-            )
-
     def head(self, source: int, target: int, kind: int) -> int:
         """Return the header of a code: the bits above the payload."""
         return (source * self.processes + target) * self.kinds + kind
@@ -257,16 +248,15 @@ class EnvelopeCodec:
         route = self._numbers[envelope.source], self._numbers[envelope.target], self._kinds[type(envelope.message)]
         if route not in self._by_ends and route not in self.forged_routes:
             raise KeyError(route)
-        payload = self.messages[route[2]]
-        words = payload.code.pack(payload.rep.flatten(envelope.message))
-        if self.is_wide:
-            return (self.head(*route), *words, *[0] * (self.words - 1 - len(words)))
-        return (self.head(*route) << self.payload_bits | words[0],)
+        return self.with_head(self.head(*route), envelope.message)
 
-    def code(self, envelope: Envelope) -> int:
-        """Like `pack`, for codes of one word."""
-        (word,) = self.pack(envelope)
-        return word
+    def with_head(self, head: int, message: object) -> tuple[int, ...]:
+        """Return the words of the code of a message with this head."""
+        payload = self.messages[self._kinds[type(message)]]
+        words = payload.code.pack(payload.rep.flatten(message))
+        if self.is_wide:
+            return (head, *words, *[0] * (self.words - 1 - len(words)))
+        return (head << self.payload_bits | words[0],)
 
     def envelope(self, *words: int) -> Envelope:
         """Decode an envelope."""

@@ -296,13 +296,13 @@ def _read_queue(envelopes: EnvelopeCodec, cells: Sequence[int]) -> list[Envelope
 
 
 def choose_store(envelopes: EnvelopeCodec, base: int, slots: int) -> BitStore | SlotStore:
-    """Choose a bit set if the envelopes are few or listed, otherwise a slot array. May raise `NoLayout`."""
+    """Choose a bit set if the envelopes are few or listed, otherwise a slot array."""
     if envelopes.listed is not None:
-        envelopes.require_one_word("the search of an unbounded network")
+        return BitStore(envelopes, base)
     most = MAX_BIT_STORE_SIZE + BITS_PER_BROADCAST * sum(block.is_broadcast for block in envelopes.blocks)
     if slots >= WIDE_SLOTS:
         most = max(most, MAX_WIDE_BIT_STORE_SIZE)
-    few = envelopes.universe is not None and (envelopes.universe <= most or envelopes.listed is not None)
+    few = envelopes.universe is not None and envelopes.universe <= most
     return BitStore(envelopes, base) if few and not envelopes.is_wide else SlotStore(envelopes, base, slots)
 
 

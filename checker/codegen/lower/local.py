@@ -15,8 +15,8 @@ from ..layout.faults import CrashLayout
 from .kernel.cells import Cell, call, eq, sub
 from .kernel.context import Context
 from .kernel.frame import InlineFrame
-from .methods.kernels import new_frame, new_kernel, render_kernel
-from .operations.codes import decode_endpoints, decode_kind, decode_message
+from .methods.kernels import new_frame, new_kernel
+from .operations.codes import decode_endpoints, decode_kind, decode_message, read_code
 from .status import DISABLED, DONE, FALLBACK
 from .steps.actions import MAX_SYNC_POINTS, StepKernel, lower_handler, lower_process_action, lower_restart
 from .steps.crashes import emit_backup, emit_crash, has_backup
@@ -47,7 +47,7 @@ class _LocalMoves:
     def text(self) -> Iterator[str]:
         for kernel in self._kernels:
             yield from kernel.lines
-        yield from render_kernel(self._f.kernel, "local_move", ("me", "move", "code"))
+        yield from self._f.writer.text("def local_move(m: Words, me: Word, move: Word, code: Words) -> Word:")
 
     def _call(self, kernel: StepKernel, *arguments: Cell) -> None:
         if kernel not in self._kernels:
@@ -77,13 +77,14 @@ class _LocalMoves:
 
     def _deliveries(self, cluster: str, process: ir.ProcessClass) -> None:
         context, writer = self._context, self._f.writer
+        code = read_code(self._f, 0, pointer="code")
         for kind, payload in enumerate(context.layout.envelopes.messages):
             handled = next((handler for handler in process.handlers if handler.message.cls is payload.cls), None)
             if handled is not None:
-                with writer.nest(f"if {decode_kind(context, ['code'])} == {kind}:"):
-                    source, _ = decode_endpoints(self._f, ["code"])
+                with writer.nest(f"if {decode_kind(context, code)} == {kind}:"):
+                    source, _ = decode_endpoints(self._f, code)
                     lower = partial(lower_handler, context, cluster=cluster, handled=handled, kind=kind)
-                    arguments = source.cell, *decode_message(self._f, ["code"], kind).cells, 0, 0
+                    arguments = source.cell, *decode_message(self._f, code, kind).cells, 0, 0
                     self._step(process, cluster, handled.function, f"on{kind}_{cluster}", lower, arguments)
         writer.emit(f"return {DISABLED}")
 

@@ -14,16 +14,15 @@ from .kernel.frame import InlineFrame
 from .kernel.probes import Probes
 from .kernel.values import Flat
 from .methods.hearing import Query, condition, exact_message, forged
-from .operations.codes import decode_kind, decode_message
+from .operations.codes import decode_kind, decode_message, read_code
 from .operations.compare import equal
 
 
 def reserve_notes(context: Context) -> int:
     """Make room for the notes, and have `heard` use them. Return their address. No step may have been lowered yet."""
     notes = context.sync_points - table_steps.POINTS
-    context.probes = Probes(
-        notes + (table_steps.HEARING_CELLS if context.system.shape.hears else table_steps.NOTE_CELLS)
-    )
+    hearing_cells = table_steps.CANDIDATES + 1 + table_steps.MAX_COLUMNS * context.layout.envelopes.words
+    context.probes = Probes(notes + (hearing_cells if context.system.shape.hears else table_steps.NOTE_CELLS))
     context.hearing = partial(_answer, notes)
     context.faulty_cell = sum(1 << number for number in context.layout.envelopes.forgers)
     return notes
@@ -42,9 +41,9 @@ def _answer(notes: int, f: InlineFrame, e: Query) -> Cell:
         writer.emit(f"m[{notes + table_steps.FORGERS}] = {forgers}")
         kind, column = f.context.message_number(heard_class(e).cls), writer.fresh("i")
         with writer.nest(f"for {column} in range({select(valid, f'm[{notes + table_steps.CANDIDATES}]', 0)}):"):
-            code = writer.variable(f"m[{notes + table_steps.CANDIDATES + 1} + {column}]")
-            with writer.nest(f"if {eq(decode_kind(f.context, [code]), kind)}:"):
-                candidate = decode_message(f, [code], kind)
+            code = read_code(f, notes + table_steps.CANDIDATES + 1, column)
+            with writer.nest(f"if {eq(decode_kind(f.context, code), kind)}:"):
+                candidate = decode_message(f, code, kind)
                 matches = _matches(f, e, message, candidate)
                 with writer.nest(f"if {matches}:"):
                     writer.emit(f"m[{notes + table_steps.MATCHED} + ({column} >> 6)] |= 1 << ({column} & 63)")

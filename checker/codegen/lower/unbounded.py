@@ -1,6 +1,6 @@
 """Kernels for searching with an unbounded network.
 
-- `listed(c)` maps an envelope code to its index.
+- `listed(code...)` maps an envelope code to its index.
 - `spare(s)` removes dead messages, which can no longer have an effect.
 - `still(s, m)` tests whether a stuttering step can be ignored.
 - `receive(s, m, out, tags, spot)` delivers one message. A model with quorum guards has none, since they need all.
@@ -14,7 +14,9 @@ from ...core import Reduction
 from ..dialect.intrinsics import lshr, mul, wrap
 from ..layout.pack import Packing
 from ..layout.reps import CELL_BITS
+from .kernel.cells import call
 from .kernel.context import Context
+from .operations.codes import load_code
 from .operations.messages import code_table
 from .status import DONE
 from .steps.actions import StepKernel
@@ -47,24 +49,32 @@ def unbounded_kernels(
 
 
 class _StaticHashTable:
-    """Constant open-addressing hash table from ints to ints. Missing keys map to -1."""
+    """Constant open-addressing hash table from keys of some `words` to ints. Missing keys map to -1."""
 
-    def __init__(self, pairs: Sequence[tuple[int, int]]) -> None:
+    def __init__(self, pairs: Sequence[tuple[Sequence[int], int]], words: int = 1) -> None:
         bits = max(1, (4 * len(pairs)).bit_length())
         self.shift, self.mask = 64 - bits, (1 << bits) - 1
-        self.keys, self.values = [0] * (1 << bits), [-1] * (1 << bits)
+        self.keys: list[Sequence[int]] = [(0,) * words] * (1 << bits)
+        self.values = [-1] * (1 << bits)
         for key, value in pairs:
-            slot = lshr(mul(key, HASH_MULTIPLIER), self.shift)
+            digest = 0
+            for word in key:
+                digest = mul(digest ^ lshr(digest, 32) ^ word, HASH_MULTIPLIER)
+            slot = lshr(digest, self.shift)
             while self.values[slot] != -1:
                 slot = slot + 1 & self.mask
             self.keys[slot], self.values[slot] = key, value
 
     def text(self, context: Context, name: str) -> Iterator[str]:
-        """Generate the lookup kernel `name(k)`."""
-        keys, values = context.table(self.keys), context.table(self.values)
-        yield f"def {name}(k: Word) -> Word:"
-        yield f"    i = lshr(mul(k, {HASH_MULTIPLIER}), {self.shift})"
-        yield f"    while {values}[i] != -1 and {keys}[i] != k:"
+        """Generate the lookup kernel `name`, which takes the words of a key."""
+        columns = {f"k{n}": context.table(column) for n, column in enumerate(zip(*self.keys, strict=True))}
+        values, differs = context.table(self.values), " or ".join(f"{keys}[i] != {k}" for k, keys in columns.items())
+        yield f"def {name}({', '.join(f'{k}: Word' for k in columns)}) -> Word:"
+        yield "    digest = 0"
+        for k in columns:
+            yield f"    digest = mul(digest ^ lshr(digest, 32) ^ {k}, {HASH_MULTIPLIER})"
+        yield f"    i = lshr(digest, {self.shift})"
+        yield f"    while {values}[i] != -1 and ({differs}):"
         yield f"        i = (i + 1) & {self.mask}"
         yield f"    return {values}[i]"
         yield from ("", "")
@@ -72,8 +82,8 @@ class _StaticHashTable:
 
 def _listed(context: Context) -> Iterator[str]:
     envelopes = context.layout.envelopes
-    pairs = [(envelopes.code(one), position) for position, one in enumerate(envelopes.listed or ())]
-    yield from _StaticHashTable(pairs).text(context, "listed")
+    pairs = [(envelopes.pack(one), position) for position, one in enumerate(envelopes.listed or ())]
+    yield from _StaticHashTable(pairs, envelopes.words).text(context, "listed")
 
 
 def _dead_message_kernels(context: Context, packing: Packing, reduction: Reduction, factor: int) -> Iterator[str]:
@@ -84,7 +94,7 @@ def _dead_message_kernels(context: Context, packing: Packing, reduction: Reducti
         if masks:
             rows = {mask: row for row, mask in enumerate(masks)}
             keys = [
-                (process_lookup_key(packing.record(number, fields), factor), rows[mask])
+                ([process_lookup_key(packing.record(number, fields), factor)], rows[mask])
                 for fields, mask in dead.items()
                 if mask
             ]
@@ -144,5 +154,7 @@ def _receive(context: Context) -> Iterator[str]:
     """Generate `receive`, which delivers any listed message."""
     yield "def receive(s: Words, m: Words, out: Words, tags: Words, spot: Word) -> Word:"
     yield f"    m[{context.probes.spot}] = spot + 1"
-    yield f"    return deliver(s, m, out, tags, 0, {code_table(context)}[spot - (spot >> 6)], spot)"
+    yield "    position = spot - (spot >> 6)"
+    code = load_code(context, 0, "position", code_table(context))
+    yield f"    return {call('deliver', 's', 'm', 'out', 'tags', 0, *code, 'spot')}"
     yield from ("", "")

@@ -165,7 +165,7 @@ def test_envelope_indices_and_codes_follow_delivery_order(protocol: Protocol) ->
     assert envelopes.universe
     everything = [envelopes.at(place) for place in range(envelopes.universe)]
     assert [envelopes.place(envelope) for envelope in everything] == list(range(envelopes.universe))
-    codes = [envelopes.code(envelope) for envelope in everything]
+    codes = [code for envelope in everything for code in envelopes.pack(envelope)]
     assert [envelopes.envelope(code) for code in codes] == everything
     assert codes == sorted(set(codes))
     assert max(codes) <= envelopes.highest[0] < 1 << envelopes.bits
@@ -174,7 +174,7 @@ def test_envelope_indices_and_codes_follow_delivery_order(protocol: Protocol) ->
 
 def test_envelope_code_packs_header_and_fields() -> None:
     envelopes = layout_of(Talk()).envelopes
-    code = envelopes.code(Envelope(C1, C0, Tell(C1, 2)))
+    (code,) = envelopes.pack(Envelope(C1, C0, Tell(C1, 2)))
     kind = [m.cls for m in envelopes.messages].index(Tell)
     assert code >> envelopes.payload_bits == envelopes.head(1, 0, kind) == (1 * 4 + 0) * 4 + kind
     flag, who, level = envelopes.messages[kind].code.pieces
@@ -204,8 +204,8 @@ def test_large_message_set_uses_sorted_slots() -> None:
     assert isinstance(network.posted, SlotStore)
     assert (network.cells, network.posted.count, network.posted.first) == (5, network.base, network.base + 1)
     cells = network.flatten((NOTE, TELL, ASK))
-    code = network.envelopes.code
-    assert cells == [3, code(TELL), code(ASK), code(NOTE), 0]
+    code = network.envelopes.pack
+    assert cells == [3, *code(TELL), *code(ASK), *code(NOTE), 0]
     assert network.unflatten(cells) == (TELL, ASK, NOTE)
     with pytest.raises(SlotOverflow) as caught:
         network.flatten([Envelope(C0, S0, Ask(n)) for n in range(5)])
@@ -217,9 +217,9 @@ def test_bag_stores_copies_and_duplication_budget() -> None:
     network = layout.network
     assert isinstance(network, BagLayout)
     assert (network.left, network.posted.count, network.posted.slots) == (network.base, network.base + 1, 3)
-    code = network.envelopes.code
+    code = network.envelopes.pack
     cells = network.flatten((1, (ASK, ASK)))
-    assert cells == [1, 2, code(ASK), code(ASK), 0]
+    assert cells == [1, 2, *code(ASK), *code(ASK), 0]
     assert network.unflatten(cells) == (1, (ASK, ASK))
     assert [hi for _, hi in network.cell_ranges()[:2]] == [1, 3]
 
@@ -238,9 +238,9 @@ def test_queues_preserve_send_order() -> None:
     assert [c.base - network.base for c in network.channels] == [4 * n for n in range(len(pairs))]
     held = ((LATER, TELL), (ASK,), (NOTE, NOTE, NOTE))
     cells = network.flatten(held)
-    code = network.envelopes.code
+    code = network.envelopes.pack
     first = network.channels[pairs.index((0, 1))]
-    assert cells[first.count - network.base :][:4] == [2, code(LATER), code(TELL), 0]
+    assert cells[first.count - network.base :][:4] == [2, *code(LATER), *code(TELL), 0]
     assert network.unflatten(cells) == held
     assert network.flatten(((TELL, LATER), (ASK,), (NOTE, NOTE, NOTE))) != cells
 
@@ -306,7 +306,7 @@ def test_sets_in_messages_are_delivered_in_the_order_of_their_bits() -> None:
         [0, 1, 2],
     ]
     assert sorted(one, key=layout.system.key) == one
-    assert [layout.envelopes.envelope(layout.envelopes.code(e)) for e in one] == one
+    assert [layout.envelopes.envelope(*layout.envelopes.pack(e)) for e in one] == one
 
 
 class Scribe(Member):

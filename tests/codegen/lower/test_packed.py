@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from quorate.checker import check
+from quorate.checker import Scale, check
 from quorate.checker.codegen.layout.packed import has_packed_parts
 from quorate.models.language import ModelError
 
@@ -205,3 +205,15 @@ def test_a_message_of_several_words_is_searched_natively(most, verdict, tmp_path
     assert native.verdict == reference.verdict == verdict
     assert not native.fallbacks
     assert native.distinct_states == reference.distinct_states
+
+
+@pytest.mark.parametrize(("most", "verdict"), [(6, "holds"), (5, "violated")])
+@pytest.mark.parametrize("is_stored", [False, True])
+def test_any_messages_of_several_words_are_searched_natively(most, verdict, is_stored, tmp_path):
+    protocol = load(tmp_path, HEAD + RECORDS + WIDE.replace("Bag(capacity=2)", "MessageSet()")).Drawn(most=most)
+    options = {"exactly": True, "any_messages": True, "symmetry": True}
+    scale = Scale(disk=tmp_path / "states") if is_stored else None
+    native = check(protocol, engine="native", scale=scale, **options)
+    assert (native.verdict, native.any_messages) == (verdict, True)
+    assert not native.fallbacks
+    assert check(protocol, engine="reference", **options).verdict == verdict

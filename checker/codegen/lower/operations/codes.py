@@ -22,9 +22,14 @@ def name_code(context: Context, name: str) -> list[str]:
 
 
 def load_code(context: Context, first: Cell, position: Cell = 0, pointer: str = "m") -> list[Cell]:
-    """Build the loads of the code at a position among the slots that begin at an address."""
+    """Build the loads of the code at a position among those that begin at an address, in memory or a table."""
     words = context.layout.envelopes.words
     return [load(pointer, add(multiply(position, words), add(first, word))) for word in range(words)]
+
+
+def read_code(f: InlineFrame, first: Cell, position: Cell = 0, pointer: str = "m") -> Code:
+    """Emit those loads."""
+    return [f.writer.let(word) for word in load_code(f.context, first, position, pointer)]
 
 
 def is_same_code(one: Code, other: Code) -> Cell:

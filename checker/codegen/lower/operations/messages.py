@@ -32,7 +32,16 @@ from ..kernel.context import Context
 from ..kernel.frame import InlineFrame
 from ..kernel.values import Aggregate, Flat, LazySet, Value
 from .bits import index_of
-from .codes import Code, decode_endpoints, decode_kind, decode_message, encode_envelope, is_same_code, load_code
+from .codes import (
+    Code,
+    decode_endpoints,
+    decode_kind,
+    decode_message,
+    encode_envelope,
+    is_same_code,
+    load_code,
+    read_code,
+)
 from .coerce import materialise
 from .loops import Body, emit_break_if
 from .types import zero_value
@@ -111,7 +120,7 @@ def _visit_slots(
 ) -> None:
     position, last = f.writer.fresh("i"), [f.writer.variable(-1) for _ in range(store.envelopes.words)]
     with f.writer.nest(f"for {position} in range(m[{add(state, store.count)}]):"):
-        code = _read_code(f, add(state, store.first), position)
+        code = read_code(f, add(state, store.first), position)
         # Duplicates are adjacent.
         with f.writer.nest(f"if not {is_same_code(code, last)} and {eq(decode_kind(f.context, code), kind)}:"):
             for name, word in zip(last, code, strict=True):
@@ -125,7 +134,7 @@ def _visit_queues(f: InlineFrame, state: Cell, store: FifoLayout, kind: int, bod
     with f.writer.nest(f"for {number} in range({len(store.channels)}):"):
         queue = f.writer.variable(add(multiply(number, store.queue_cells), add(state, store.base)))
         with f.writer.nest(f"for {position} in range({min(skip, store.slots)}, m[{queue}]):"):
-            code = _read_code(f, add(queue, 1), position)
+            code = read_code(f, add(queue, 1), position)
             known = _occurs_earlier(f, queue, min(skip, store.slots), position, code)
             with f.writer.nest(f"if {known} == 0 and {eq(decode_kind(f.context, code), kind)}:"):
                 body(_decode_envelope(f, code, kind))
@@ -139,7 +148,7 @@ def _visit_pool(
     pool, position = f.writer.variable(add(state, store.base)), f.writer.fresh("i")
     first, last = f.writer.variable(0), f.writer.variable(-1)
     with f.writer.nest(f"for {position} in range(m[{pool}]):"):
-        code = _read_code(f, add(pool, 1), position)
+        code = read_code(f, add(pool, 1), position)
         with f.writer.nest(f"if {code[0]} > {last}:"):
             f.writer.set(first, add(position, skip))
             f.writer.set(last, last_of_channel(store, code[0]))
@@ -148,10 +157,6 @@ def _visit_pool(
             with f.writer.nest(f"if {known} == 0:"):
                 body(_decode_envelope(f, code, kind))
         emit_break_if(f, stop)
-
-
-def _read_code(f: InlineFrame, first: Cell, position: Cell) -> Code:
-    return [f.writer.let(word) for word in load_code(f.context, first, position)]
 
 
 def last_of_channel(network: PooledFifoLayout, code: Cell) -> Cell:
@@ -191,7 +196,7 @@ def _visit_bits(
             with f.writer.nest(f"while {left} != 0 and not {stop}:" if stop else f"while {left} != 0:"):
                 position = f.writer.variable(add(call("ctz", left), multiply(number, CELL_BITS)))
                 f.writer.set(left, bit_and(left, sub(left, 1)))
-                body(_decode_envelope(f, [f.writer.let(load(code_table(f.context), position))], kind))
+                body(_decode_envelope(f, read_code(f, 0, position, code_table(f.context)), kind))
 
 
 def visit_blocks(
@@ -254,9 +259,10 @@ def _decode_envelope(f: InlineFrame, code: Code, kind: int) -> Value:
 
 
 def code_table(context: Context) -> str:
-    """Return the name of the table that maps envelope indices to codes."""
+    """Return the name of the table with the words of each envelope's code, in index order."""
     envelopes = context.layout.envelopes
-    return context.table([envelopes.code(envelopes.at(position)) for position in range(envelopes.universe or 0)])
+    codes = (envelopes.pack(envelopes.at(position)) for position in range(envelopes.universe or 0))
+    return context.table([word for code in codes for word in code])
 
 
 def envelope_index(f: InlineFrame, sender: Cell, to: Cell, kind: int, message: Flat) -> Cell:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
-from itertools import accumulate
+from itertools import accumulate, chain
 
 from .....models.semantics.steps import DUPLICATE
 from .... import ir
@@ -30,13 +30,13 @@ MAX_FORGED = 2**16
 """Maximum number of messages of one class that can be forged. Each is tried in every state."""
 
 
-def forged_payloads(context: Context, kind: int) -> list[int]:
-    """Return the fields of each well-typed message of a class as the low bits of a code, in reference-engine order."""
-    domain, payload = context.system.shape.messages[kind], context.layout.envelopes.messages[kind]
+def forged_payloads(context: Context, kind: int) -> list[tuple[int, ...]]:
+    """Return the code of each well-typed message of a class with the head 0, in reference-engine order."""
+    domain, envelopes = context.system.shape.messages[kind], context.layout.envelopes
     if domain.cardinality > MAX_FORGED:
-        what = f"a Byzantine process can forge more than {MAX_FORGED:,} messages of the class {payload.cls.__name__}"
+        what = f"a Byzantine process can forge more than {MAX_FORGED:,} messages of the class {domain.cls.__name__}"
         raise NotNative(what, context.program.place)
-    return [payload.pack(payload.rep.flatten(message)) for message in sorted(domain.values(), key=domain.code)]
+    return [envelopes.with_head(0, message) for message in sorted(domain.values(), key=domain.code)]
 
 
 class NetworkSteps(FaultSteps):
@@ -122,7 +122,7 @@ class NetworkSteps(FaultSteps):
             with writer.nest(f"while {left} != 0:"):
                 position = writer.variable(add(call("ctz", left), multiply(number, CELL_BITS)))
                 writer.set(left, bit_and(left, sub(left, 1)))
-                self._delivery([load(table, position)], position)
+                self._delivery(load_code(self._context, 0, position, table), position)
 
     def _delivery(self, code: Code, at: str) -> None:
         self._call_deliver(code, at)
@@ -161,26 +161,27 @@ class NetworkSteps(FaultSteps):
         """Emit the delivery of each message of the forged route with this index."""
         context, writer, routes = self._context, self._f.writer, self._forged_routes()
         envelopes, kinds = context.layout.envelopes, [kind for _, _, kind in routes]
-        envelopes.require_one_word("a Byzantine fault")
         payloads = {kind: forged_payloads(context, kind) for kind in dict.fromkeys(kinds)}
         starts = dict(zip(payloads, accumulate(map(len, payloads.values()), initial=0), strict=False))
         head = writer.let(context.lookup([envelopes.head(*ends) << envelopes.payload_bits for ends in routes], route))
         first = writer.let(context.lookup([starts[kind] for kind in kinds], route))
         count = writer.let(context.lookup([len(payloads[kind]) for kind in kinds], route))
 
-        def code_at(index: Cell) -> Cell:
-            return bit_or(head, context.lookup([code for own in payloads.values() for code in own], add(first, index)))
+        def code_at(index: Cell) -> Code:
+            columns = zip(*chain(*payloads.values()), strict=True)
+            word, *others = (context.lookup(column, add(first, index)) for column in columns)
+            return [bit_or(head, word), *others]
 
         row = self._forged_candidates(route, max(map(len, payloads.values())), count, code_at)
         with self._each_choice(count, row) as index:
-            self._call_deliver([code_at(index)], FORGED)
+            self._call_deliver(code_at(index), FORGED)
         counts = [
             sum(len(payloads[kind]) for source, _, kind in routes if source == forger) for forger in envelopes.forgers
         ]
         liars = sum(getattr(fault, "at_most", 0) for fault in context.layout.faults)
         self.most += sum(sorted(counts, reverse=True)[:liars]) * self._delivery_entries
 
-    def _forged_candidates(self, route: Cell, most: int, count: Cell, code_at: Callable[[Cell], Cell]) -> Cell:
+    def _forged_candidates(self, route: Cell, most: int, count: Cell, code_at: Callable[[Cell], Code]) -> Cell:
         """Build the row of the messages of a forged route that are worth trying, or 0 for all."""
         return 0
 

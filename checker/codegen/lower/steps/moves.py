@@ -41,7 +41,7 @@ from ..actors import process_actor
 from ..changes import change_kernel
 from ..digests import FIELD_BITS, digest_kernel
 from ..errors import NotNative
-from ..kernel.cells import Cell, add, call, load, multiply, sub, udiv, urem
+from ..kernel.cells import Cell, add, call, multiply, sub, udiv, urem
 from ..kernel.context import Context
 from ..operations.codes import Code, decode_endpoints, decode_kind, decode_message, load_code
 from ..operations.messages import block_codes, code_table
@@ -214,7 +214,7 @@ class MoveBuilder(ProtocolMoves):
 
         return self._candidates(len(choices), own[0], context.layout.stride(cluster), status)
 
-    def _forged_candidates(self, route: Cell, most: int, count: Cell, code_at: Callable[[Cell], Cell]) -> Cell:
+    def _forged_candidates(self, route: Cell, most: int, count: Cell, code_at: Callable[[Cell], Code]) -> Cell:
         context, writer, routes = self._context, self._f.writer, self._forged_routes()
         if not self._turns or most < MIN_ALTERNATIVES:
             return 0
@@ -223,7 +223,7 @@ class MoveBuilder(ProtocolMoves):
         record = writer.let(context.lookup([context.after + base for base in layout.process_base], me))
 
         def status(index: str) -> Cell:
-            code, result = writer.let(code_at(index)), writer.variable(0)
+            code, result = list(map(writer.let, code_at(index))), writer.variable(0)
             for number, cluster in dict.fromkeys((kind, refs[target].cluster) for _, target, kind in routes):
                 payload, name = layout.envelopes.messages[number], f"may{number}_{cluster}"
                 handled = next(
@@ -233,7 +233,7 @@ class MoveBuilder(ProtocolMoves):
                     context, name, handled.function, cluster, [payload.rep], takes_sender=handled.takes_sender
                 )
                 with writer.nest(f"if {kind} == {number} and {context.is_in(cluster, me)}:"):
-                    fields = decode_message(self._f, [code], number).cells
+                    fields = decode_message(self._f, code, number).cells
                     writer.set(result, call(name, "m", record, me, source, *fields))
             return result
 
@@ -293,10 +293,12 @@ class MoveBuilder(ProtocolMoves):
             cells = [*range(store.first, store.base + store.cells, store.envelopes.words)]
         elif isinstance(store, FifoLayout):
             cells = [channel.first for channel in store.channels]
-        count = len(context.tables[table]) if table else len(cells)
+        count = len(context.tables[table]) // context.layout.envelopes.words if table else len(cells)
         with self._moves(count) as at:
-            code = [load(table, at)] if table and count else load_code(context, context.lookup(cells, at))
-            self._call_deliver(code, at)
+            if table and count:
+                self._call_deliver(load_code(context, 0, at, table), at)
+            else:
+                self._call_deliver(load_code(context, context.lookup(cells, at)), at)
 
     def _forged_moves(self) -> None:
         """Emit a move per forged route. A Byzantine process never sleeps, so the receiver counts as the sender."""

@@ -56,9 +56,8 @@ def outbox_kernels(context: Context, sent: int) -> Iterator[str]:
     kernel = new_kernel(context, writes=True)
     f = new_frame(kernel, "post")
     for to, kind, message in each_outbox_message(f):
-        (code,) = encode_envelope(f, "sender", to, kind, message)
+        _store(f, load_code(context, sent + 1, load("m", sent)), encode_envelope(f, "sender", to, kind, message))
         f.writer.emit(f"m[{sent}] += 1")
-        f.writer.emit(f"m[{sent} + m[{sent}]] = {code}")
     yield from render_kernel(kernel, "post", ("sender",))
     yield from receipt_stubs()
 

@@ -65,8 +65,8 @@ def _payload_kernel(perm: OrbitPermutation, name: str) -> Iterable[str]:
     return w.text(f"def {name}(u: Words, v: Words, p: Words) -> Word:")
 
 
-def _permute_code(w: Writer, perm: OrbitPermutation, kernel: str, old: CellAddress, new: CellAddress) -> None:
-    """Emit the image of the code at one address into another."""
+def permute_code(w: Writer, perm: OrbitPermutation, kernel: str, old: CellAddress, new: CellAddress) -> None:
+    """Emit the image of the code at one address into another, which may be the same."""
     w.emit(f"{new[0]} = {kernel}({old[0]}, p)")
     if perm.context.layout.envelopes.is_wide:
         w.emit(f"{kernel}_payload({old}, {new}, p)")
@@ -114,7 +114,7 @@ def _permute_slots(w: Writer, perm: OrbitPermutation, store: SlotStore, code: st
 
     with w.nest(f"for {number} in range({U[store.count]}):"):
         first = add(multiply(number, store.envelopes.words), store.first)
-        _permute_code(w, perm, code, U.moved(first), V.moved(first))
+        permute_code(w, perm, code, U.moved(first), V.moved(first))
         new = [w.variable(word) for word in slot(number)]
         w.emit(f"{at} = {number}")
         with w.nest(f"while {at} > 0 and {is_less(new, slot(add(at, -1)))}:"):
@@ -300,4 +300,4 @@ def _permute_queues(w: Writer, perm: OrbitPermutation, queues: FifoLayout, code:
             w.emit(f"{V[new]} = {U[old]}")
             with w.nest(f"for {number} in range({U[old]}):"):
                 slot = add(multiply(number, queues.envelopes.words), 1)
-                _permute_code(w, perm, code, U.moved(add(old, slot)), V.moved(add(new, slot)))
+                permute_code(w, perm, code, U.moved(add(old, slot)), V.moved(add(new, slot)))

@@ -15,7 +15,7 @@ from ..kernel.context import Context
 from ..kernel.writer import Writer
 from . import _sort
 from .image import _permute_faults
-from .messages import envelope_kernel
+from .messages import envelope_kernel, permute_code
 from .permutation import OrbitPermutation
 from .values import CellAddress, permute
 
@@ -45,9 +45,10 @@ def part_kernels(context: Context, symmetry: Symmetry) -> Iterator[str]:
     w = Writer()
     for perm in loose:
         yield from envelope_kernel(perm, f"rename_code{perm.number}")
-        w.emit(f"code = rename_code{perm.number}(code, at(g, {offsets[perm]}))")
-    w.emit("return code")
-    yield from w.text("def rename_code(code: Word, g: Words) -> Word:")
+        select(w, perm)
+        permute_code(w, perm, f"rename_code{perm.number}", CellAddress("code", 0), CellAddress("code", 0))
+    w.emit("return 0")
+    yield from w.text("def rename_code(code: Words, g: Words) -> Word:")
 
 
 Emitter = Callable[[Writer, OrbitPermutation], None]

@@ -169,7 +169,7 @@ class _Analysis:
         """List the messages, find the local states, and complete the rows of the processes."""
         header = self._arena.cells
         for envelope in forgeable_messages(self._system, possible_liars(self._system)):
-            self._add_letter(self._tables.linked.layout.envelopes.code(envelope))
+            self._add_letter(self._code_of(envelope))
         self._find_local_states()
         implied = {first: self._add_implied(first) for first in self._tables.analysed if header[cells.HEARS]}
         for process, (first, _) in enumerate(self._tables.group.spans):
@@ -179,6 +179,13 @@ class _Analysis:
         if not self._tables.sampling.seeds:  # Otherwise the first sample has been compared, with the same code.
             check_random_moves(self._tables, self._caller, self._worker, self._stride)
             check_untaken_moves(self._tables, self._caller, self._worker, self._taken)
+
+    def _code_of(self, envelope: Envelope) -> int:
+        """Return the code that an envelope has in the tables."""
+        offset, worker = self._arena.cells[cells.CODE_AT], self._worker
+        worker.write(offset, self._tables.linked.layout.envelopes.pack(envelope))
+        self._caller.call("shorten_codes", worker.address, worker.address + offset * worker.cells.itemsize, 1)
+        return worker.cells[offset]
 
     def _add_letter(self, code: int) -> None:
         self._caller.call("add_letter", self._worker.address, code)
@@ -261,18 +268,18 @@ class _Listing(_Analysis):
     """Lists every well-typed message that has a route, in place of exploring the processes."""
 
     def _find_local_states(self) -> None:
-        layout, refs = self._tables.linked.layout, self._system.refs
-        for source, target, kind in routes_of(layout):
-            domain, codec = self._system.shape.resolver.record(kind), layout.envelopes
+        header, refs = self._arena.cells, self._system.refs
+        for source, target, kind in routes_of(self._tables.linked.layout):
+            domain = self._system.shape.resolver.record(kind)
             if domain.cardinality > cells.MAX_COLUMNS:
                 raise _too_many_messages(target, kind)
             is_overheard = is_signed(kind) and kind in self._tables.heard
             for message in domain.values():
-                self._add_letter(code := codec.code(Envelope(source, target, message)))
+                self._add_letter(code := self._code_of(Envelope(source, target, message)))
                 if not is_overheard:
                     continue
                 for number in range(len(refs)):
-                    offset = (number - self._system.number(target)) * codec.kinds << codec.payload_bits
+                    offset = (number - self._system.number(target)) * header[cells.KINDS] << header[cells.PAYLOAD_BITS]
                     self._add_letter(~(code + offset))
 
 
@@ -297,7 +304,8 @@ def _describe_model(arena: Arena, tables: LocalTables) -> None:
             cells.FAULT_TABLE: arena.add(chain(*_fault_rows(tables), *_fault_rows(tables, restores=True))),
             cells.HAS_PARTITIONS: any(row[cells.IS_PARTITION] and row[cells.TIMES] for row in _fault_rows(tables)),
             cells.KINDS: layout.envelopes.kinds,
-            cells.PAYLOAD_BITS: layout.envelopes.payload_bits,
+            cells.PAYLOAD_BITS: cells.ADDRESS_BITS if layout.envelopes.words > 1 else layout.envelopes.payload_bits,
+            cells.CODE_WORDS: layout.envelopes.words,
             cells.GROUP: len(group),
             cells.GROUP_TABLE: arena.add(chain(*permutations)),
             cells.GROUP_CELLS: len(permutations[0]),

@@ -28,6 +28,14 @@ def payload(memory: Cells, value: int) -> list[int]:
     return memory[first : first + (memory[value + cells.TAG] >> cells.SIZE_AT)].tolist()
 
 
+def code_words(memory: Cells, code: int) -> tuple[int, ...]:
+    """Return the model's form of an envelope code in the tables."""
+    if memory[cells.CODE_WORDS] == 1:
+        return (code,)
+    head, address = divmod(code, 1 << cells.ADDRESS_BITS)
+    return (head, *payload(memory, address))
+
+
 def linked_list(memory: Cells, first: int, link: int) -> Iterator[int]:
     """Yield the addresses of a list whose items have their successor at the offset `link`."""
     while first:
@@ -79,7 +87,7 @@ class Arena:
         self.set({getattr(cells, name): value for name, value in shape.header.items()})
         rows = [process_row(header, process) for process in range(shape.processes)]
         own, columns = (max(header[row + cell] for row in rows) for cell in (cells.OWN_MOVES, cells.COLUMNS))
-        scratch = linked.code.addresses["network"] + 1
+        scratch, words = linked.code.addresses["network"] + 1, header[cells.CODE_WORDS]
         echoes_and_implied = header[cells.HEARS] * shape.processes * (MAX_SENT + columns)
         sizes = {
             cells.STACK_AT: 2 + max(header[cells.GROUP], 2 * shape.processes * (own + columns)),
@@ -90,8 +98,9 @@ class Arena:
             cells.ESSENTIAL_AT: header[cells.SET_WORDS] + header[cells.SEEN_WORDS],
             cells.COVERED_AT: linked.layout.cells + 1 + MAX_SENT,
             cells.GATHERED_AT: cells.GATHERED_CELLS * (1 + own + cells.MAX_TODO * columns),
-            cells.SCRATCH_AT: scratch + header[cells.OBSERVED_COUNT],
-            cells.LOCAL_SCRATCH_AT: scratch + MAX_SENT,
+            cells.CODE_AT: words,
+            cells.SCRATCH_AT: scratch + header[cells.OBSERVED_COUNT] * words,
+            cells.LOCAL_SCRATCH_AT: scratch + MAX_SENT * words,
         }
         *offsets, size = accumulate(sizes.values(), initial=header[cells.STACK_AT])
         self.set(dict(zip(sizes, offsets, strict=True)))

@@ -44,6 +44,8 @@ SECOND_COPY = 7
 PROCESSES, PROCESS_TABLE, SHARED_CELLS, SHARED_BASE, FAULTS, FAULT_TABLE, HAS_PARTITIONS = range(32, 39)
 KINDS, PAYLOAD_BITS = 39, 40
 """The number of message classes, and the width of the fields in an envelope code."""
+CODE_WORDS, CODE_AT = 126, 127
+"""The number of words in a code of the model, and room for one. `kernels.codes` has the form of those in the tables."""
 GROUP, GROUP_TABLE, GROUP_CELLS, GENERATORS, IMAGE_SLOTS = range(41, 46)
 """The number of permutations, their rows and the width of one, a list of swaps, and the size of a cache of images."""
 AFTER, OUTBOX, SENT, PROBES, PROBES_END, NETWORK = range(46, 52)
@@ -131,7 +133,8 @@ HASH, TAG, PAYLOAD = range(3)
 SIZE_AT = 24
 """The bit offset of the number of cells in a tag."""
 SHARED_TAG, LETTER_TAG, MOVE_TAG, VIEW_TAG, PATTERN_TAG, CLASSES_TAG = range(6)
-QUERY_TAG, TALLY_TAG, CUT_TAG, DEMAND_TAG, VISIT_TAG, PROJECTION_TAG, SUCCESSION_TAG, LOCAL_TAG = range(6, 14)
+QUERY_TAG, TALLY_TAG, CUT_TAG, DEMAND_TAG, VISIT_TAG, PROJECTION_TAG, SUCCESSION_TAG = range(6, 13)
+PAYLOAD_TAG, LOCAL_TAG = 13, 14
 """A local state has LOCAL_TAG plus the number of its process."""
 
 # What is known about a local state.

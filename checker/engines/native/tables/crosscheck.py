@@ -21,7 +21,7 @@ from ....core.reduction.dead_messages import uses_consumed
 from ....runtime.meter import STEP_SECONDS, charge
 from ..base.memory import Region
 from . import cells
-from .arena import Caller, Cells, process_row
+from .arena import Caller, Cells, code_words, process_row
 from .local_tables import LocalTables, first_of_class
 from .model import TableModel
 from .moves import Move
@@ -61,11 +61,12 @@ def check_move(
     chosen, done = tables.run(memory, local, move, code, worker)
     _require_equal(f"the status of {chosen.step.title}", tables.status(done), status, fields)
     if isinstance(done, Effect):
-        (after, values), (sent, (count, *codes)) = tables.results(memory, done, process)
+        values, codes = tables.results(done, process)
+        after, sent = (memory[cells.LOCAL_SCRATCH_AT] + memory[cell] for cell in (cells.AFTER, cells.SENT))
         _require_equal(f"the effect of {chosen.step.title}", values, worker.read(after, len(values)), fields)
-        found, *others = worker.read(sent, 1 + count)
+        found = [code_words(memory, short) for short in worker.read(sent + 1, worker.cells[sent])]
         # The engines may loop over a set in different orders.
-        _require_equal(f"what {chosen.step.title} sends", (count, sorted(codes)), (found, sorted(others)), fields)
+        _require_equal(f"what {chosen.step.title} sends", sorted(codes), sorted(found), fields)
 
 
 def check_random_moves(tables: LocalTables, caller: Caller, worker: Region, stride: int = 1) -> None:

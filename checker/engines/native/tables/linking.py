@@ -17,7 +17,7 @@ from . import cells
 from .shape import Shape
 
 _ANALYSIS = {"start_locally": 4, "explore_locally": 4, "run_locally": 5, "analyse_graphs": 3}
-_ANALYSIS |= {"add_letter": 3, "predict_queries": 3}
+_ANALYSIS |= {"add_letter": 3, "predict_queries": 3, "shorten_codes": 4}
 _SEARCH = {"enter": 2, "next_rank": 1, "queued": 2, "sweep": 3, "visit_items": 4, "retire": 4}
 """The number of arguments of each kernel that Python calls."""
 
@@ -28,6 +28,7 @@ _NOT_INLINED = {
     *("load_state", "judge", "conclude", "send_stacked", "refill", "evaluate", "expand", "merge", "route_letters"),
     *("run_model", "run_cut", "run_to_query", "record_move", "effect_of", "grow_guard", "add_demand", "intern_query"),
     *("keep_essential", "passes_guard", "deliver", "sample", "projection_of", "is_predicted_move", "note_path"),
+    "shorten_codes",
 }
 """These are exported, which keeps them from being inlined. Copies of them would multiply the time to compile."""
 
@@ -80,6 +81,7 @@ def kernel_source(shape: Shape | None = None, features: frozenset[str] = frozens
         analysis,
         antichains,
         closure,
+        codes,
         demands,
         expansion,
         guards,
@@ -94,6 +96,7 @@ def kernel_source(shape: Shape | None = None, features: frozenset[str] = frozens
 
     modules = (
         interning,
+        codes,
         images,
         local_moves,
         closure,

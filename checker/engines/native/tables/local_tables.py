@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
+from itertools import chain
 from typing import Any
 
 from .....models.language import Ref
@@ -25,7 +26,7 @@ from ....core.reduction.local_moves import IsolatedProcess, fullest_inboxes
 from ..base.cancellation import until_cancelled
 from ..base.memory import Region
 from . import cells
-from .arena import Cells, linked_list, payload, process_row
+from .arena import Cells, code_words, linked_list, payload, process_row
 from .group import Group
 from .linking import Linked
 from .moves import Move
@@ -67,10 +68,11 @@ class LocalTables:
     def letters(self) -> dict[int, Envelope]:
         """Every message that can be sent or forged, and every echo, by the address of its letter."""
         listed = linked_list(self.content, self.content[cells.FIRST_LETTER], cells.NEXT_LETTER)
-        return {letter: self._envelope(self.content[letter + cells.PAYLOAD]) for letter in until_cancelled(listed)}
+        return {letter: self.decode(self.content[letter + cells.PAYLOAD]) for letter in until_cancelled(listed)}
 
-    def _envelope(self, code: int) -> Envelope:
-        envelope: Envelope = self.linked.layout.envelopes.envelope(max(code, ~code))
+    def decode(self, code: int) -> Envelope:
+        """Return the envelope that a code in the tables, or its echo, stands for."""
+        envelope: Envelope = self.linked.layout.envelopes.envelope(*code_words(self.content, max(code, ~code)))
         return envelope
 
     def is_echo(self, letter: int) -> bool:
@@ -141,7 +143,7 @@ class LocalTables:
         """Return a move, given the arguments of `run_locally`."""
         if move >= 0:
             return self._by_number[process][move]
-        step = self.system.moves.delivery_step(process, self._envelope(code))
+        step = self.system.moves.delivery_step(process, self.decode(code))
         return Move(move, step if code >= 0 else step._replace(name=""))
 
     def run(self, memory: Cells, local: int, move: int, code: int, worker: Region | None = None) -> tuple[Move, Done]:
@@ -169,11 +171,11 @@ class LocalTables:
             return LOCAL_DISABLED
         return LOCAL_FAILED if isinstance(done, StepFailed) else LOCAL_DONE
 
-    def results(self, memory: Cells, done: Effect, process: int) -> Iterator[tuple[int, list[int]]]:
-        """Yield the offsets in a worker's region at which a move leaves its effects, and the cells there."""
-        layout, scratch = self.linked.layout, memory[cells.LOCAL_SCRATCH_AT]
-        yield scratch + memory[cells.AFTER], layout.records[self.system.refs[process].cluster].flatten(done.fields)
-        yield scratch + memory[cells.SENT], [len(done.sent), *map(layout.envelopes.code, done.sent)]
+    def results(self, done: Effect, process: int) -> tuple[list[int], list[tuple[int, ...]]]:
+        """Return the cells of the fields after a move, and the model's codes of what it has sent."""
+        layout = self.linked.layout
+        values = layout.records[self.system.refs[process].cluster].flatten(done.fields)
+        return values, list(map(layout.envelopes.pack, done.sent))
 
     def decide(self, memory: Cells, worker: Region, local: int, move: int, code: int) -> int:
         """Run a move that overflowed in machine code, and hand over its effects. Raises: `FallbackRequired`."""
@@ -189,8 +191,10 @@ class LocalTables:
         if isinstance(done, Effect):
             if len(done.sent) > MAX_SENT:
                 raise FallbackRequired(f"{chosen.step.title} sends more than {MAX_SENT} messages")
-            for offset, values in self.results(memory, done, process):
-                worker.write(offset, values)
+            values, codes = self.results(done, process)
+            scratch = memory[cells.LOCAL_SCRATCH_AT]
+            worker.write(scratch + memory[cells.AFTER], values)
+            worker.write(scratch + memory[cells.SENT], [len(codes), *chain(*codes)])
         return self.status(done)
 
     def dead_messages(self, masks: Mapping[Envelope, int]) -> tuple[Mapping[Locals, int], ...]:

@@ -60,9 +60,9 @@ class TableModel(Problem):
 
     def observed(self, memory: Cells, words: Sequence[int]) -> set[Envelope]:
         """Return the union of observed messages that follows a message set."""
-        union, codec = words[memory[cells.SET_WORDS] :], self.linked.layout.envelopes
+        union = words[memory[cells.SET_WORDS] :]
         bits = (bit for bit in range(memory[cells.OBSERVED_COUNT]) if union[bit >> 6] >> (bit & 63) & 1)
-        return {codec.envelope(memory[memory[cells.OBSERVED] + bit]) for bit in bits}
+        return {self.tables.decode(memory[memory[cells.OBSERVED] + bit]) for bit in bits}
 
     def envelope(self, process: int, column: int) -> Envelope:
         """Return a message to a process."""

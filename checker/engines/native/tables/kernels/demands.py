@@ -51,6 +51,7 @@ from ..cells import (
 )
 from .analysis import join_segments
 from .closure import code_at, move_at
+from .codes import widen_codes
 from .images import image_of, permutation_at, rename_letter
 from .interning import allocate, clear, halt, intern, plain_code, process_at, process_of
 from .local_moves import notes_at, run_model, took_new_branch
@@ -70,6 +71,7 @@ def run_to_query(a: Words, w: Words, local: Word, move: Word, code: Word, depth:
     notes[CANDIDATES] = a[process + COLUMNS]
     for m in range(a[process + COLUMNS]):
         notes[CANDIDATES + 1 + m] = plain_code(a, a[a[process + INBOX] + m])
+    widen_codes(a, at(notes, CANDIDATES + 1), notes[CANDIDATES])
     clear(at(notes, MATCHED), column_words(a, process))
     notes[WANTED] = depth + 1
     status = run_model(a, w, local, move, code)

@@ -120,6 +120,7 @@ from ..cells import (
     VIEW,
     WITNESS,
 )
+from .codes import widen_codes
 from .guards import passes_guard
 from .images import canonicalise
 from .interning import ask, differ, fault_at, intern_shared, process_at, report_new_parts
@@ -220,7 +221,7 @@ def list_observed(a: Words, w: Words, messages: Words) -> Word:
                     codes[count] = a[letter + PAYLOAD]
                 left &= left - 1
     codes[0] = count
-    return 0
+    return widen_codes(a, at(codes, 1), count)
 
 
 @kernel

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from .....codegen.dialect.intrinsics import Word, Words, at, copy, invoke, kernel, load, lshr, mul, store
 from ..cells import (
+    CODE_AT,
     COLUMN,
     COLUMNS,
     FRAME,
@@ -41,6 +42,7 @@ from ..cells import (
     TARGETS,
     UNFORESEEN,
 )
+from .codes import shorten_codes, widen_codes
 from .interning import (
     SPREAD,
     allocate,
@@ -65,7 +67,12 @@ def rename_letter(a: Words, w: Words, letter: Word, r: Word) -> Word:
     """Return the image of a letter."""
     own_form = at(a, permutation_at(a, r) + TARGETS + 2 * a[PROCESSES])
     echo = a[letter + PAYLOAD] >> 63
-    return intern_letter(a, w, invoke(a[RENAME_CODE], a[letter + PAYLOAD] ^ echo, own_form) ^ echo)
+    code = at(w, a[CODE_AT])
+    code[0] = a[letter + PAYLOAD] ^ echo
+    widen_codes(a, code, 1)
+    invoke(a[RENAME_CODE], code, own_form)
+    shorten_codes(a, w, code, 1)
+    return intern_letter(a, w, code[0] ^ echo)
 
 
 @kernel

@@ -7,6 +7,8 @@ from .....codegen.interfaces.packed_steps import LOCAL_DISABLED, LOCAL_DISABLED_
 from .....codegen.interfaces.table_steps import CRASH, POINT, POINT_MASK, SENDS_AT
 from ..cells import (
     AFTER,
+    CODE_AT,
+    CODE_WORDS,
     COVERED_AT,
     DECIDE,
     FIRST_PROBE,
@@ -27,6 +29,7 @@ from ..cells import (
     SIZE_AT,
     TAG,
 )
+from .codes import shorten_codes, widen_codes
 from .interning import ask, differ, process_of
 
 
@@ -37,13 +40,27 @@ def notes_at(a: Words) -> Word:
 
 
 @kernel
+def shorten_sent(a: Words, w: Words, status: Word) -> Word:
+    """Convert the codes that a move with this status has sent to those of the tables, and return the status."""
+    sent = at(w, a[LOCAL_SCRATCH_AT] + a[SENT])
+    if status == LOCAL_DONE and a[CODE_WORDS] > 1:
+        shorten_codes(a, w, at(sent, 1), sent[0])
+    return status
+
+
+@kernel
 def run_model(a: Words, w: Words, local: Word, move: Word, code: Word) -> Word:
     """Run a move, or for -1 deliver `code`, and return the status that the model's code gives."""
     m = at(w, a[LOCAL_SCRATCH_AT])
     copy(at(m, a[AFTER]), at(a, local + PAYLOAD), a[local + TAG] >> SIZE_AT)
     m[a[OUTBOX]] = 0
     m[a[SENT]] = 0
-    status = invoke(a[LOCAL_MOVE], m, process_of(a, local), move, code) if code >= 0 else LOCAL_DISABLED
+    if code < 0:
+        return LOCAL_DISABLED
+    delivered = at(w, a[CODE_AT])
+    delivered[0] = code
+    widen_codes(a, delivered, move < 0)
+    status = shorten_sent(a, w, invoke(a[LOCAL_MOVE], m, process_of(a, local), move, delivered))
     return LOCAL_DISABLED if status == LOCAL_DISABLED_LATE else status
 
 
@@ -51,7 +68,7 @@ def run_model(a: Words, w: Words, local: Word, move: Word, code: Word) -> Word:
 def run_locally(a: Words, w: Words, local: Word, move: Word, code: Word) -> Word:
     """Run a move as if everyone had been heard, and return the status. The driver decides one that overflows."""
     status = run_model(a, w, local, move, code)
-    return ask(a, w, DECIDE, local, move, code) if status == LOCAL_UNSURE else status
+    return shorten_sent(a, w, ask(a, w, DECIDE, local, move, code)) if status == LOCAL_UNSURE else status
 
 
 @kernel
