@@ -29,11 +29,18 @@ class OutOfDomainError(Exception):
     """
 
     def __init__(self, value: object, domain: Domain) -> None:
-        super().__init__(f"{value!r} is not {domain}")
+        super().__init__(value, domain)
         self.value = value
         self.domain = domain
         self.where = "a value"
         self.field = ""
+
+    def __str__(self) -> str:
+        # Not formatted in advance: `contains` discards most of these errors, and a value can be a whole state.
+        return f"{self.value!r} is not {self.domain}"
+
+    def __repr__(self) -> str:
+        return f"{type(self).__name__}({str(self)!r})"
 
     @property
     def limit(self) -> str:

@@ -13,10 +13,11 @@ from __future__ import annotations
 
 import itertools
 import math
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import fields as dataclass_fields
 from dataclasses import is_dataclass
+from functools import cache, partial
 from random import Random
 from typing import Any
 
@@ -38,6 +39,7 @@ RANDOM_VALUES, SAMPLED_CALLS = 8, 64
 """The random values of each drawn parameter in a sample, and the most combinations of arguments in it."""
 
 Arguments = tuple[Any, ...]
+Sampler = Callable[[Domain], Sequence[Any]]
 
 
 class DrawCheck:
@@ -72,15 +74,16 @@ class DrawCheck:
         if not drawing or (process, fields) in self._checked:
             return
         self._checked.add((process, fields))
+        sample = cache(partial(self._sample, fields))  # Most actions draw from the same type.
         for action in drawing:
             if not self._system.takes(Step(Kind.ACTION, action.name, process).title):
                 continue
             drawn = set(draw_arguments(action.parameters, action.draws, declared, fields))
-            for arguments in until_cancelled(self._choose_arguments(action, fields)):
+            for arguments in until_cancelled(self._choose_arguments(action, sample)):
                 if arguments not in drawn:
                     self._require_disabled(state, Step(Kind.ACTION, action.name, process, arguments))
 
-    def _choose_arguments(self, action: MethodShape, fields: Locals) -> Iterable[Arguments]:
+    def _choose_arguments(self, action: MethodShape, sample: Sampler) -> Iterable[Arguments]:
         """Return every combination of arguments if the allowance covers them, and otherwise a sample."""
         count = action.arguments.cardinality
         if count <= SAMPLED_CALLS:
@@ -89,14 +92,14 @@ class DrawCheck:
             self._allowance -= count
             return action.arguments.values()
         candidates = [
-            self._sample(parameter.domain, fields) if parameter.name in action.draws else parameter.domain.listed
+            sample(parameter.domain) if parameter.name in action.draws else parameter.domain.listed
             for parameter in action.parameters
         ]
         if math.prod(map(len, candidates)) <= SAMPLED_CALLS:
             return itertools.product(*candidates)
         return [tuple(map(self._random.choice, candidates)) for _ in range(SAMPLED_CALLS)]
 
-    def _sample(self, domain: Domain, fields: Locals) -> Sequence[Any]:
+    def _sample(self, fields: Locals, domain: Domain) -> Sequence[Any]:
         values = list(_list_parts(fields))
         for _ in range(RANDOM_VALUES):
             with suppress(IndexError):  # a part of the type has no values
