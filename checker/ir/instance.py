@@ -14,7 +14,12 @@ from . import types as t
 from .fits import parts
 from .program import ProcessClass, Program
 
-UNBOUNDED_INTEGERS = d.IntDomain(-(2**63), 2**63 - 1, None)
+
+class _UnboundedIntegers(d.IntDomain):
+    """A class of its own, so that it differs from a signed 64-bit range that a model declares."""
+
+
+UNBOUNDED_INTEGERS = _UnboundedIntegers(-(2**63), 2**63 - 1, None)
 """The domain of intermediate integers with no known bounds."""
 
 

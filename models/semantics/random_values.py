@@ -40,8 +40,8 @@ def draw_value(domain: d.Domain, random: Random) -> object:
             return domain.store({key: draw_value(item, random) for key in _draw_members(index, random)})
         case d.MapDomain(keys=keys, item=item):
             return Map({key: draw_value(item, random) for key in keys})
-        case d.IntDomain(lo=lo, hi=hi):
-            return random.choice(range(lo, random.choice((hi, min(hi, lo + 2))) + 1))
+        case d.IntDomain(lo=lo, hi=hi) if lo <= hi:
+            return random.randint(lo, random.choice((hi, min(hi, lo + 2))))
     return random.choice(list(domain.values()))
 
 
