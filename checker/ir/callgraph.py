@@ -5,13 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...models.semantics.traversal import BreadthFirst
-from .expressions import Call, Expr, ReadField
+from .expressions import Call, Expr, Heard, HeardWhere, ReadField, Sent, UnderWay
 from .fits import parts
 from .frozen import Node
 from .program import Function, Program
 from .statements import ToField
 from .unions import variants
 from .walk import walk
+
+NETWORK_READS = Sent, UnderWay, Heard, HeardWhere
 
 
 def entry_points(program: Program) -> Iterator[str]:

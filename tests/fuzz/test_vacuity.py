@@ -3,6 +3,8 @@
 Each model is assembled from a kind of field, a form of property and a step, so the right answer is known.
 """
 
+from itertools import product
+from random import Random
 from textwrap import dedent, indent
 from typing import NamedTuple
 
@@ -247,3 +249,40 @@ def test_only_a_line_that_never_runs_gets_a_warning(tmp_path_factory, field, dec
     if step is STEPS[1]:  # in the others, a whole step is never taken, which has its own warning
         assert len(warnings) == 1, dead
         assert warnings[0].startswith(f"is_safe may be vacuous: no run got to `{field.event}`"), dead
+
+
+EDITED = """\
+from __future__ import annotations
+from typing import Annotated
+from quorate.models.language import *
+
+Level = Annotated[int, Range({lowest}, 40)]
+
+class Model(Protocol):
+    first: Level = shared(40)
+    second: Level = shared(40)
+    third: Level = shared(40)
+
+    @action
+    def lower(self) -> None:
+        self.first, self.second, self.third = {stored}, {stored}, {stored}
+
+    def forbidden(self) -> tuple[int, int, int]:
+        return ({first}, 17, 23)
+
+    @invariant
+    def is_safe(self) -> bool:
+        return (self.first, self.second, self.third) != self.forbidden()
+"""
+
+
+def test_an_edit_gets_no_stale_answer_on_whether_a_property_can_fail(tmp_path, monkeypatch):
+    monkeypatch.setenv("QUORATE_CACHE_DIR", str(tmp_path / "cache"))
+    edits = list(product((4, 6, 8), (5, 7), (38, 39)))
+    Random(0).shuffle(edits)
+    for lowest, first, stored in edits:
+        source = EDITED.format(lowest=lowest, first=first, stored=stored)
+        is_tautology = any("cannot fail in any state" in warning for warning in warnings_of(source, tmp_path))
+        assert is_tautology == (first < lowest), source
+    # One for each type and property, whatever the step stores.
+    assert len(list((tmp_path / "cache").glob("*-tautology.*"))) == 6

@@ -87,6 +87,7 @@ def test_a_tautology_is_found_on_a_network_without_a_capacity(tmp_path):
 
 def test_a_tautology_that_the_solver_does_not_decide_is_reported(tmp_path, monkeypatch):
     monkeypatch.setattr(tautologies, "ENCODING_SECONDS", -1)
+    monkeypatch.setattr(tautologies, "default_folder", lambda: None)
     assert list_warnings(tmp_path, TAUTOLOGY) == ["vacuous-property:is_sound/undecided"]
 
 

@@ -11,7 +11,7 @@ import z3
 
 from .....models.language import Bag, Fifo, ModelError, Ref
 from .... import ir
-from ....ir.callgraph import fields_written, walk_reachable
+from ....ir.callgraph import NETWORK_READS, fields_written, walk_reachable
 from .. import networks
 from ..code.collections import normalize_set
 from ..code.frame import Effects, SymbolicFrame
@@ -27,8 +27,6 @@ from ..formulas.widening import widen_value
 from ..networks.history import arbitrary_history, empty_history
 from . import faults
 from .symbolic_state import Fields, SymbolicState
-
-NETWORK_READS = ir.Sent, ir.UnderWay, ir.Heard, ir.HeardWhere
 
 
 def default_state(context: EncodingContext) -> SymbolicState:

@@ -18,7 +18,7 @@ import z3
 
 from .... import ir
 from ....frontend.expressions.evaluation import may_fail
-from ....ir.callgraph import walk_reachable
+from ....ir.callgraph import NETWORK_READS, walk_reachable
 from ....ir.variables import variable_key
 from .transplant import Undecided
 
@@ -33,7 +33,6 @@ _VALUE = z3.DeclareSort("value")
 _NO_EXITS = dict.fromkeys((_RETURNED, _BROKEN, _CONTINUED), z3.BoolVal(False))
 _SELF = z3.Const("self", _VALUE)
 _ARITHMETIC = {ir.ArithmeticOp.ADD: operator.add, ir.ArithmeticOp.SUBTRACT: operator.sub}
-_NETWORK_READS = ir.Sent, ir.UnderWay, ir.Heard, ir.HeardWhere
 
 
 class Symbols:
@@ -269,7 +268,7 @@ class UninterpretedRun:
             operands, failures = self._list_functions(f, expr)
         else:
             operands, failures = [self._value(f, operand) for operand in _list_operands(expr)], []
-        if isinstance(expr, _NETWORK_READS):
+        if isinstance(expr, NETWORK_READS):
             operands.append(self.state[NETWORK])
         if failures or _is_partial(expr):
             self._fail_if(f, self._symbols.apply(("fails", _describe(expr)), z3.BoolSort(), *operands, *failures))
