@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-import itertools
 from collections.abc import Collection, Iterator, Sequence
 from typing import Any
 
 from ..language import Protocol, Ref
 from ..language.decorators import Disabled
-from .domains import MAX_VALUES, Domain, NamedDomain, OptionalDomain, UnionDomain
+from .domains import MAX_VALUES, Domain, NamedDomain, OptionalDomain, UnionDomain, combinations
 from .draws import draw_arguments
 from .shape import MethodShape, Shape
 from .state import Locals
@@ -20,30 +19,9 @@ SAMPLE_SIZE = 10_000
 A proof represents initial states symbolically and samples only a few, so it works beyond the input limit.
 """
 
-MAX_CACHED_VALUES = 1000
-"""The size of the largest domain that is held in memory during enumeration."""
-
-
-def combinations(domains: Sequence[Domain]) -> Iterator[tuple[Any, ...]]:
-    """Yield the Cartesian product of the domains lazily, with the last varying fastest."""
-    small = list(itertools.takewhile(_is_small, domains))
-    firsts = itertools.product(*(tuple(domain.values()) for domain in small))
-    if len(small) == len(domains):
-        yield from firsts
-        return
-    large, *others = domains[len(small) :]
-    for first in firsts:
-        for value in large.values():
-            for rest in combinations(others):
-                yield (*first, value, *rest)
-
-
-def _is_small(domain: Domain) -> bool:
-    return domain.cardinality <= MAX_CACHED_VALUES
-
 
 def _has_enumerable_parts(domain: Domain) -> bool:
-    """Return whether a domain can be sampled. Listing even one value may hold all values of its parts in memory."""
+    """Return whether a domain can be sampled. Listing even one set holds all possible members in memory."""
     if isinstance(domain, OptionalDomain | UnionDomain):
         return all(map(_has_enumerable_parts, domain.parts))
     return all(part.cardinality <= MAX_VALUES for part in domain.parts)

@@ -23,7 +23,7 @@ from ..language.temporal import (
     fairness_settings,
     temporal_declarations,
 )
-from .choices import combinations
+from .domains import combinations
 from .properties import evaluate_predicate, properties
 from .shape import MethodShape, hints_of, parameters_of
 from .state import State

@@ -4,13 +4,21 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Iterator
-from typing import Annotated
+from typing import Annotated, NamedTuple
 
 import pytest
 
-from quorate.models.language import Protocol, Range, action, require, shared
-from quorate.models.semantics import Cut, System, choices
-from quorate.models.semantics.domains import IntDomain
+from quorate.models.language import Map, Protocol, Range, action, require, shared
+from quorate.models.semantics import Cut, System
+from quorate.models.semantics.domains import (
+    IntDomain,
+    MapDomain,
+    RecordDomain,
+    SequenceDomain,
+    TupleDomain,
+    base,
+    combinations,
+)
 
 N = Annotated[int, Range(0, "top")]
 
@@ -62,21 +70,37 @@ class Counted(IntDomain):
 
     def values(self) -> Iterator[int]:
         for value in super().values():
-            assert value < 10 * choices.MAX_CACHED_VALUES, "the domain was enumerated eagerly"
+            assert value < 10 * base.MAX_CACHED_VALUES, "the domain was enumerated eagerly"
             yield value
 
 
 def test_large_domain_is_enumerated_lazily() -> None:
     few, many = IntDomain(0, 1, None), Counted(0, 10**9, None)
     for domains in ([many], [few, many, few], [many, many]):
-        found = choices.combinations(domains)
+        found = combinations(domains)
         assert next(found) == (0,) * len(domains)
         assert next(found) == (*[0] * (len(domains) - 1), 1)
 
 
+class Append(NamedTuple):
+    term: int
+    entries: tuple[int, ...]
+
+
+def test_large_part_of_a_value_is_enumerated_lazily() -> None:
+    few, many = IntDomain(0, 1, None), Counted(0, 10**9, None)
+    second_values = [
+        (TupleDomain((many, few)), (0, 1)),
+        (RecordDomain(Append, (few, SequenceDomain(many, 3, None))), Append(0, (0,))),
+        (MapDomain(IntDomain(0, 4999, None), many), Map({key: int(key == 4999) for key in range(5000)})),
+    ]
+    for domain, second in second_values:
+        assert list(itertools.islice(domain.values(), 1, 2)) == [second]
+
+
 @pytest.mark.parametrize("most", [1, 2, 3, 100])
 def test_choices_come_in_the_order_of_their_domains(monkeypatch: pytest.MonkeyPatch, most: int) -> None:
-    monkeypatch.setattr(choices, "MAX_CACHED_VALUES", most)
+    monkeypatch.setattr(base, "MAX_CACHED_VALUES", most)
     domains = [IntDomain(0, n, None) for n in (2, 1, 3, 0)]
-    assert list(choices.combinations(domains)) == list(itertools.product(range(3), range(2), range(4), range(1)))
-    assert list(choices.combinations([])) == [()]
+    assert list(combinations(domains)) == list(itertools.product(range(3), range(2), range(4), range(1)))
+    assert list(combinations([])) == [()]

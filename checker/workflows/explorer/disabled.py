@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 from ....models.language import Byzantine
 from ....models.language.arithmetic import names_in
 from ....models.semantics import Envelope, Kind, State, Step, System
-from ....models.semantics.choices import combinations
+from ....models.semantics.domains import combinations
 from ....models.semantics.shape import MethodShape
 from ....traces import Reason
 from ....traces.display.encoded_values import format_envelope

@@ -1,6 +1,6 @@
 """The finite domains of fields, arguments and messages for fixed parameters."""
 
-from .base import MAX_VALUES, Domain, NamedDomain, OutOfDomainError, Renaming, require_enumerable
+from .base import MAX_VALUES, Domain, NamedDomain, OutOfDomainError, Renaming, combinations, require_enumerable
 from .composites import OptionalDomain, RecordDomain, TupleDomain, UnionDomain
 from .containers import DictDomain, ListDomain, MapDomain, MutableSetDomain, SequenceDomain, SetDomain
 from .scalars import BoolDomain, EnumDomain, IdentityDomain, IntDomain, NoneDomain, SymbolDomain
@@ -29,6 +29,7 @@ __all__ = [
     "SymbolDomain",
     "TupleDomain",
     "UnionDomain",
+    "combinations",
     "present_entries",
     "require_enumerable",
 ]

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import itertools
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
@@ -13,6 +14,8 @@ from ...language.arithmetic import names_in
 
 MAX_VALUES = 10_000_000
 """The most values of a domain that are ever listed."""
+MAX_CACHED_VALUES = 1000
+"""The size of the largest domain that is held in memory during enumeration."""
 MAX_REMEMBERED = 8192
 
 Renaming = Mapping[Any, Any]
@@ -175,6 +178,19 @@ def require_enumerable(domain: Domain, subject: str, advice: str = "") -> Domain
         what = f"{subject} exceed the limit of {MAX_VALUES:,} possible values"
         raise ModelError("input-limit", what, instead=f"lower the parameters that bound their types{advice}")
     return domain
+
+
+def combinations(domains: Sequence[Domain]) -> Iterator[tuple[Any, ...]]:
+    """Yield the Cartesian product of the domains lazily, with the last varying fastest.
+
+    `itertools.product` lists every factor before its first result, so it only gets the small ones.
+    """
+    if all(domain.cardinality <= MAX_CACHED_VALUES for domain in domains):
+        return itertools.product(*(domain.values() for domain in domains))
+    if len(domains) == 1:
+        return ((value,) for value in domains[0].values())
+    middle = len(domains) // 2  # a map can have more keys than the stack has frames
+    return (first + rest for first in combinations(domains[:middle]) for rest in combinations(domains[middle:]))
 
 
 def first_exceeded(checks: Iterator[str | None]) -> str | None:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import itertools
 from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cached_property
@@ -10,7 +9,7 @@ from math import prod
 from typing import Any
 
 from ...language.records import record_fields
-from .base import Domain, OutOfDomainError, Renaming, first_exceeded
+from .base import Domain, OutOfDomainError, Renaming, combinations, first_exceeded
 
 
 @dataclass(frozen=True)
@@ -61,7 +60,7 @@ class TupleDomain(Domain):
         return first_exceeded(d.check(v) for d, v in zip(self.items, value, strict=True))
 
     def values(self) -> Iterator[Any]:
-        return itertools.product(*(d.values() for d in self.items))
+        return combinations(self.items)
 
     def _count(self) -> int:
         return prod(item.cardinality for item in self.items)
@@ -109,7 +108,7 @@ class RecordDomain(Domain):
         return first_exceeded(d.check(v) for d, v in zip(self.items, self._parts_of(value), strict=True))
 
     def values(self) -> Iterator[Any]:
-        for items in itertools.product(*(d.values() for d in self.items)):
+        for items in combinations(self.items):
             yield self.cls(*items)
 
     def _count(self) -> int:

@@ -10,7 +10,7 @@ from typing import Any
 
 from ...language import Map
 from ...language.values import MapDefault
-from .base import MAX_VALUES, Domain, OutOfDomainError, Renaming, first_exceeded, require_enumerable
+from .base import MAX_VALUES, Domain, OutOfDomainError, Renaming, combinations, first_exceeded, require_enumerable
 from .composites import OptionalDomain, TupleDomain
 from .scalars import NoneDomain
 from .sparse_map import SparseMap, present_entries
@@ -41,7 +41,7 @@ class SequenceDomain(Domain):
 
     def values(self) -> Iterator[Any]:
         for length in range(self.most + 1):
-            yield from itertools.product(*[tuple(self.item.values())] * length)
+            yield from combinations([self.item] * length)
 
     def _count(self) -> int:
         items = self.item.cardinality
@@ -138,7 +138,7 @@ class MapDomain(Domain):
         return first_exceeded(self.item.check(value[k]) for k in self.keys)
 
     def values(self) -> Iterator[Any]:
-        for items in itertools.product(*[tuple(self.item.values())] * len(self.keys)):
+        for items in combinations([self.item] * len(self.keys)):
             yield Map(dict(zip(self.keys, items, strict=True)))
 
     def _count(self) -> int:

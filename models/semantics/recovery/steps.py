@@ -9,7 +9,8 @@ from ...language import ModelError, Ref
 from ...language.decorators import CostRole, has_cost_role
 from ...language.errors import place_of
 from ...language.recovery import RecoveryGoal, RecoveryRole, recovery_roles, retransmissions_of
-from ..choices import combinations, draw_steps, list_all_steps
+from ..choices import draw_steps, list_all_steps
+from ..domains import combinations
 from ..shape import MethodShape, ProcessShape, Shape, parameters_of
 from ..state import Locals
 from ..steps import Kind, Step

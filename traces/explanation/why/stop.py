@@ -110,9 +110,9 @@ def _find_innermost(
         node
         for node in scope.source.nodes()
         if isinstance(node, ast.expr | ast.stmt)
-        and wanted(node)
-        and (node.lineno, node.col_offset) <= (line, column)
         and line <= (node.end_lineno or 0)
+        and (node.lineno, node.col_offset) <= (line, column)
+        and wanted(node)
     ]
     if not around:
         raise Unexplained("the line has no such statement")
