@@ -286,3 +286,46 @@ def test_an_edit_gets_no_stale_answer_on_whether_a_property_can_fail(tmp_path, m
         assert is_tautology == (first < lowest), source
     # One for each type and property, whatever the step stores.
     assert len(list((tmp_path / "cache").glob("*-tautology.*"))) == 6
+
+
+QUEUED = """\
+from __future__ import annotations
+from quorate.models.language import *
+
+@message
+class Ping:
+    is_first: bool
+
+class Node(Process):
+    has_sent: bool = durable(False)
+
+    @action
+    def send_ping(self) -> None:
+        require(not self.has_sent)
+        self.has_sent = True
+        self.broadcast(Ping(True))
+
+    @receive
+    def on_ping(self, m: Ping) -> None:
+        pass
+
+class Model(Protocol):
+    nodes: Cluster[Node] = cluster(2)
+    network = Fifo(capacity=1)
+
+    @invariant
+    def other(self) -> bool:
+        return all(each.message.is_first for each in self.under_way(Ping{skip}))
+
+    @invariant
+    def safe(self) -> bool:
+        pings = self.under_way(Ping)
+        return all(a.message == b.message or a.sender != b.sender or a.to != b.to for a in pings for b in pings)
+"""
+
+
+def test_another_property_can_change_the_answer_for_one_that_reads_the_network(tmp_path, monkeypatch):
+    monkeypatch.setenv("QUORATE_CACHE_DIR", str(tmp_path / "cache"))
+    for skip in (", skip=1", "", ", skip=1"):
+        warnings = warnings_of(QUEUED.format(skip=skip), tmp_path)
+        assert any("safe is vacuous" in warning for warning in warnings) == bool(skip)
