@@ -42,7 +42,12 @@ def walk_domain(domain: d.Domain) -> Iterator[d.Domain]:
 
 def list_stored_classes(shape: Shape) -> list[type]:
     """Return the classes of the records, messages, enums and symbols that fields can hold."""
-    domains = [field.domain for _, field, _ in list_fields(shape)]
+    return list_classes(field.domain for _, field, _ in list_fields(shape))
+
+
+def list_classes(roots: Iterable[d.Domain]) -> list[type]:
+    """Return the classes that occur in the values of some domains."""
+    domains = list(roots)
     for domain in domains:  # grows while it is read
         domains += domain.parts
     return list(

@@ -99,7 +99,7 @@ def has_assertion(function: FunctionType) -> bool:
 
 
 class SourceEncoder(ValueEncoder):
-    """Builder of the form of one Python function. It collects the `callees` and `attributes` that this may use."""
+    """Builder of the form of one Python function. It collects the `callees`, `attributes` and `classes` it may use."""
 
     def __init__(self, function: FunctionType, members: Members) -> None:
         super().__init__()
@@ -112,6 +112,7 @@ class SourceEncoder(ValueEncoder):
         self._types: list[object] = []
         self.callees: list[FunctionType] = []
         self.attributes: list[str] = []
+        self.classes: list[type] = []
 
     def form(self) -> str:
         """Return the form of the function's parameters and body."""
@@ -124,6 +125,11 @@ class SourceEncoder(ValueEncoder):
                 definitions.append([code.co_code.hex(), constants, names])
         return self.finish(definitions, [self._object(default) for default in defaults])
 
+    def value(self, value: object) -> object:
+        """Return the data for a constant, and note its class."""
+        self.classes.append(type(value))
+        return super().value(value)
+
     def list_types(self) -> Iterator[str]:
         """Yield the form of each type whose values the function may list. Its own form has only their names."""
         for hint in self._types:
@@ -135,6 +141,15 @@ class SourceEncoder(ValueEncoder):
         is_class = is_record_like(value) or (isinstance(value, type) and issubclass(value, Enum))
         if is_class or get_origin(value) or is_alias(value) or isinstance(value, NewType):
             self._types.append(value)
+            self._note_classes(value)
+
+    def _note_classes(self, hint: Any) -> None:
+        with suppress(ModelError, NameError, TypeError):  # code may mention a type that is no domain
+            hint = expand_aliases(hint)
+        if isinstance(hint, type):
+            self.classes.append(hint)
+        for argument in get_args(hint):
+            self._note_classes(argument)
 
     def _node(self, node: object) -> object:
         match node:

@@ -25,6 +25,7 @@ from ..frontend import compile_model
 from .compiled import ValueEncoder
 from .declarations import list_choices, list_declarations, list_fields, list_stored_classes
 from .interpreted import STEP_ROLES, Members, SourceEncoder, function_name, has_assertion, is_in_language
+from .meanings import list_meanings
 from .monitors import CompiledCode, constant_part
 from .parts import MARKS, Definition, Part, Role, make_form, make_name, most_names_first, split_name
 
@@ -201,6 +202,9 @@ class Definitions:
             callees = encoder.callees if self.compiled else [*encoder.callees, *self._list_writers(attributes)]
             functions += [callee for callee in dict.fromkeys(callees) if callee not in functions[count:]]
         yield from parts
+        if not self._is_stored:
+            classes = [cls for function in functions for cls in self._encode(function)[1].classes]
+            yield from list_meanings(self.shape, attributes, classes)
         for name, value in self.shape.protocol.parameters.items():
             if name in attributes:
                 role = self.compiled.role_of(make_name("parameter", name)) if self.compiled else Role.OWN

@@ -119,6 +119,11 @@ class Part(NamedTuple):
         is_digest = len(self.subject.partition(" ")[0]) == DIGEST_DIGITS
         return self.subject == MARKS or (self.role == Role.OWN and is_digest and not self.test)
 
+    @property
+    def is_meaning(self) -> bool:
+        """Whether it stands for the declaration of a class or parameter that uncompiled code reaches."""
+        return self.role == Role.SETTING and self.subject == make_form("meaning", *list_names(self.subject))
+
     def renamed(self, renames: Renames) -> Part:
         """Return the part with new names."""
         forms = (" ".join(renames.get(word, word) for word in form.split()) for form in self.content)
@@ -246,6 +251,7 @@ def list_causes(parts: Sequence[Part]) -> list[str]:
     least = 1 if all(part.test for part in code) else 2
     names = [name for subject, count in helpers.items() if count >= least for name in list_names(subject)[:1]]
     spelled = [split_name(name)[1][-1] for name in names]
+    spelled += [split_name(name)[1][0] for part in parts if part.is_meaning for name in list_names(part.subject)]
     causes = {as_written(name) for name in spelled if not name.endswith(PLUMBING) and not name.startswith(HIDDEN)}
     for part in parts:
         kind, path = split_name(part.step.partition(" ")[0])

@@ -116,6 +116,15 @@ def test_a_rename_passes(quorate, election, changes):
     expect(quorate(*GATE, "--only-kept"), 0, "no weakening")
 
 
+def test_a_property_includes_the_rule_of_a_derived_parameter(quorate, election):
+    edit(
+        "    terms: int = 1\n", '    terms: int = 1\n    most: int = derived("terms")\n', "<= 1 for", "<= self.most for"
+    )
+    commit()
+    edit('derived("terms")', 'derived("terms * terms")')
+    expect(quorate(*ACCEPT), 1, "changed property one_leader (through most)")
+
+
 def test_a_guard_of_an_input_is_a_changed_step(quorate, election):
     edit("require(not self.leader)", "require(self.term == 0)")
     expect(quorate(*ACCEPT), 0, "accepted: changed the step nodes.timeout")

@@ -75,6 +75,8 @@ class Judged(NamedTuple):
     decision: Decision
     steps: frozenset[str] = frozenset()
     """The steps in which its ghost writes or assertions have changed."""
+    is_edited: bool = True
+    """False if only a declaration that it can reach has changed."""
 
 
 def judge_definitions(pair: Pair) -> Iterator[Judged]:
@@ -109,10 +111,11 @@ def _decide(pair: Pair, old_key: Key, new_key: Key, changed: Sequence[Part]) -> 
 
 def _explain(key: Key, weakening: Weakening, decision: Decision, parts: Sequence[Part] = ()) -> Judged:
     steps = frozenset(part.step for part in parts)
+    is_edited = not parts or not all(part.is_meaning for part in parts)
     if decision.answer is Answer.UNKNOWN:
         details = (f"whether it says less is not known: {decision.lines[0]}",)
-        return Judged(key, weakening._replace(details=details, is_certain=False), decision, steps)
-    return Judged(key, weakening._replace(details=decision.lines), decision, steps)
+        return Judged(key, weakening._replace(details=details, is_certain=False), decision, steps, is_edited)
+    return Judged(key, weakening._replace(details=decision.lines), decision, steps, is_edited)
 
 
 def _judge_new_steps(pair: Pair) -> Iterator[Judged]:

@@ -36,9 +36,10 @@ class Review(NamedTuple):
     def remarks(self) -> list[str]:
         """A sentence for each change that needs no acceptance."""
         proofs = []
-        for _, weakening, decision, _ in self.proved:
-            within = f" up to {format_bounds(decision.within)}" if decision.within else ""
-            proofs.append(f"{weakening.text}, proved to say no less{within}")
+        for judged in self.proved:
+            if judged.is_edited:
+                within = f" up to {format_bounds(judged.decision.within)}" if judged.decision.within else ""
+                proofs.append(f"{judged.weakening.text}, proved to say no less{within}")
         return [*proofs, *self.notes]
 
 
@@ -47,7 +48,8 @@ def review_change(pair: Pair, lockstep: Lockstep | None = None, stops: Stops = N
     judged = list(judge_definitions(pair))
     proved = tuple(each for each in judged if each.decision.answer is Answer.PROVED)
     found = [each.weakening for each in judged if each.decision.answer is not Answer.PROVED]
-    found += [*list_changed_meanings(pair), *list_weaker_claims(pair), *list_new_waivers(pair)]
+    found += list_changed_meanings(pair, with_goals=any(each.key[0] == "recovery goal" for each in proved))
+    found += [*list_weaker_claims(pair), *list_new_waivers(pair)]
     initial = list(list_lost_initial_states(pair))
     found += [*initial, *list_narrower_premises(pair)]
     steps = review_steps(pair, Examples(pair, lockstep), stops, judged, with_initial=not initial)

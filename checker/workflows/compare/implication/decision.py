@@ -8,13 +8,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import AbstractContextManager, suppress
-from functools import cached_property, partial, reduce
+from functools import cached_property, partial
 from typing import NamedTuple
 
-from .....models.language import Crash, ModelError
+from .....models.language import ModelError
 from .....models.language.errors import as_written
 from .....models.language.fields import StorageClass
-from .....models.language.protocol import with_never
 from .....models.language.recovery import recovery_goals
 from .....models.language.temporal import temporal_declarations
 from .....models.semantics.client_history import PREFIX as HISTORY_PREFIX
@@ -24,11 +23,10 @@ from ....definitions.compiled import function_form, source_name
 from ....definitions.model import Definitions, Key
 from ....definitions.monitors import CompiledCode, list_monitored
 from ....definitions.parts import NO_RENAMES, Part, Renames, Role, list_changes, split_name
-from ....frontend import compile_model
 from ....ir.callgraph import direct_callees, walk_reachable
 from ....ir.cuts import with_cut_steps
-from ....strategies.vacuity.expressions import NeverWitnessed
 from ..digests import CodeDigests
+from ..goals import compile_goal
 from .instances import Instances, Refuted
 from .monitor_queries import Monitors, has_lost_assertions, prove_monitors
 from .queries import FieldKey, Flags, Relation, StepPair, as_key, compare_results, compare_steps, find_erasure
@@ -142,7 +140,7 @@ class Decider:
             return _find_compiled(self._old_code, old_key), _find_compiled(self._new_code, new_key)
         (old, old_rules), (new, new_rules) = _compile_goal(self._old, old_key[1]), _compile_goal(self._new, new_key[1])
         if self._list_changes(old_rules, new_rules):
-            raise Undecided("its rule for timers or for forwarding has changed, and is not compiled")
+            raise Undecided("its rule for timers or for forwarding, or a type that this reads, has changed")
         return old, new
 
     def _list_changes(self, old_parts: Sequence[Part], new_parts: Sequence[Part]) -> list[Part]:
@@ -274,23 +272,12 @@ def _compile_goal(subject: Subject, name: str) -> tuple[_Predicates, list[Part]]
     """Return a goal and its precondition as compiled predicates, and the parts of its other functions."""
     protocol = subject.definitions.shape.protocol
     goal = next(goal for goal in recovery_goals(type(protocol)) if goal.name == name)
-    functions = [function for function in (goal.method, goal.when) if function is not None]
-    nevers = []
-    for number, function in enumerate(functions):
-        if getattr(type(protocol), function.__name__, None) is function:
-            nevers.append(NeverWitnessed(f"not self.{function.__name__}()"))
-        else:
-            nevers.append(NeverWitnessed(f"not part{number}(self)", ((f"part{number}", function),)))
     with subject.activate():
         rules = list(subject.definitions.list_interpreted([goal.resets_timer, goal.forwarded]))
         try:
-            program = compile_model(reduce(with_never, dict.fromkeys(nevers), type(protocol)))
+            return _Predicates(*compile_goal(protocol, goal)), rules
         except ModelError as error:
             raise Undecided(f"it cannot be compiled: {error.what}") from error
-    # Recovery chooses processes that stay down, whichever faults the model declares.
-    program = program.replaced(faults=(*program.faults, Crash(stays_down=True)))
-    by_name = {declared.name: declared.function for declared in program.properties}
-    return _Predicates(CompiledCode(program, protocol.parameters), [by_name[str(never)] for never in nevers]), rules
 
 
 def _list_domains(function: ir.Function) -> list[ir.Type]:
