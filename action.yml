@@ -16,7 +16,7 @@ inputs:
     default: ""
   python-version:
     description: The Python version for quorate and the models
-    default: "3.12"
+    default: "3.15"
 runs:
   using: composite
   steps:

@@ -8,7 +8,7 @@ workflow:
     - when: always
 
 quorate:
-  image: python:3.12
+  image: python:3.15
   variables:
     QUORATE: ./third_party/quorate # pip requirement: a copy of quorate, a wheel or a git+https URL
     QUORATE_ARGUMENTS: "" # extra arguments for `quorate ci`, such as --keep-going

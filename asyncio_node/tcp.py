@@ -9,7 +9,6 @@ from __future__ import annotations
 import asyncio
 import errno
 import socket
-import sys
 from contextvars import Context, copy_context
 from typing import Any, NamedTuple
 
@@ -149,12 +148,8 @@ class Stream(Unbuffered, asyncio.Transport):
         if is_client:
             self._send({"type": "connect"})
         if server is not None:
-            server._attach(*self._as_client_of_server())
+            server._attach(self)
         self._loop.call_soon(self._announce, context=self._context)
-
-    def _as_client_of_server(self) -> tuple[Stream, ...]:
-        """Return the arguments by which `asyncio.Server` counts its connections."""
-        return (self,) if sys.version_info >= (3, 13) else ()
 
     def _announce(self) -> None:
         self._tcp.is_accepting = self._server is not None
@@ -298,7 +293,7 @@ class Stream(Unbuffered, asyncio.Transport):
             self._protocol.connection_lost(error)
         finally:
             if self._server is not None:
-                self._server._detach(*self._as_client_of_server())
+                self._server._detach(self)
 
     def close(self) -> None:
         self._close(None)

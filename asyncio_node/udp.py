@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 import errno
 import socket
-import sys
 from contextvars import copy_context
 from typing import Any
 
@@ -15,9 +14,6 @@ from .wire import Json, Wire, describe_data, read_data
 
 MAX_BYTES = 65_507
 """The most that one datagram of IPv4 carries."""
-
-SENDS_EMPTY = sys.version_info >= (3, 13)
-"""Whether asyncio sends a datagram without data."""
 
 
 class Udp:
@@ -66,7 +62,7 @@ class Datagrams(Unbuffered, asyncio.DatagramTransport):
         require_bytes(data)
         if self._remote and addr not in (None, self._remote):
             raise ValueError(f"Invalid address: must be None or {self._remote}")
-        if self.is_closing() or not (data or SENDS_EMPTY):
+        if self.is_closing():
             return
         address: Any = addr or self._remote
         host, port = address[:2]

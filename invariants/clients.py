@@ -8,22 +8,10 @@ so this module does not import `annotations` from `__future__`.
 
 import inspect
 from functools import cache
-from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Generic, Literal
+from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Literal
 
 from ..models.language import ModelError, Place, Process, Range, ghost
 from ..models.language.aliases import gives_way, keep_inherited
-
-if TYPE_CHECKING:
-    from typing_extensions import TypeVar
-
-    Key = TypeVar("Key", default=None)
-else:
-    from typing import TypeVar
-
-    Key = TypeVar("Key")
-
-Value = TypeVar("Value")
-Object = TypeVar("Object")
 
 Kind = Literal["read", "write"]
 Ending = Literal["answered", "failed", "timed out"]
@@ -76,7 +64,7 @@ class Recorded(Process):
         self._recorded_ending = ending
 
 
-class RecordedClient(Recorded, Generic[Value, Key]):
+class RecordedClient[Value, Key = None](Recorded):
     """A process whose reads and writes are recorded: `class Client(RecordedClient[Value, Key])`.
 
     `Value` is the type of the written values. Leave out `Key` if there is only one register. The protocol must derive
@@ -124,7 +112,7 @@ class RecordedClient(Recorded, Generic[Value, Key]):
         self._recorded_result = value
 
 
-class ClientOf(Recorded, Generic[Object]):
+class ClientOf[Object](Recorded):
     """A process whose operations on a sequential object are recorded: `class Client(ClientOf[Register])`.
 
     The object is a plain class. Each of its public methods takes one request record, and returns the answer.

@@ -8,18 +8,15 @@ import ast
 from dataclasses import replace
 from functools import cache, partial
 from types import FunctionType
-from typing import TYPE_CHECKING, Annotated, Any, Generic, TypeVar
+from typing import TYPE_CHECKING, Annotated, Any
 
 from ..models.language import AtMost, ModelError, Protocol, Range, Ref, ghost, history, only, record
 from ..models.language.decorators import MethodRole, methods_with_role
 from ..models.language.errors import place_of, place_of_attribute
-from ..models.language.parsing import parse_python
 from ..models.language.protocol import ProcessesOf, cluster_classes
 from ..models.language.rewriting import rewrite
 from ..models.language.sources import nested_code
 from .clients import ClientOf, Count, Recorded, RecordedClient, declaration_error, optional
-
-Client = TypeVar("Client", bound=Recorded)
 
 PRELOADED = -1
 """The time of the operations that `@initial` has completed."""
@@ -29,7 +26,7 @@ MAX_PRELOADS = 4
 Moment = Annotated[int, Range(PRELOADED, "2 * operations")]
 
 
-class ClientHistory(Protocol, Generic[Client]):
+class ClientHistory[Client: Recorded](Protocol):
     """A protocol that records the operations of its clients: `class Store(ClientHistory[Client])`.
 
     All clients together invoke at most `operations`. The ghost field `past` has them, in the order of invocation.
@@ -187,7 +184,7 @@ def _insert_recording(recording: set[str], definition: ast.FunctionDef) -> bool:
                 return self.generic_visit(node)
             if not any(isinstance(part, ast.Attribute) and part.attr in recording for part in ast.walk(node)):
                 return node
-            (call,) = parse_python(f"{definition.args.args[0].arg}._record_preloads()").body
+            (call,) = ast.parse(f"{definition.args.args[0].arg}._record_preloads()").body
             for part in ast.walk(call):
                 ast.copy_location(part, node)
             return [node, call]

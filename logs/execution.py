@@ -156,7 +156,7 @@ class ProcessExecutor:
 
     def _check_fields(self, before: Locals, after: Locals) -> Locals:
         """Return the checked new fields, with the old object for whatever is unchanged."""
-        changed = list(compress(count(), map(is_not, before, after)))
+        changed = list(compress(count(), map(is_not, before, after, strict=False)))
         # Comparing tuples of different lengths would go through their items.
         if all(not _has_new_length(before[i], after[i]) and before[i] == after[i] for i in changed):
             return before

@@ -30,7 +30,7 @@ _GZIP_MAGIC = b"\x1f\x8b"
 Chunks = Iterator[bytes | None]
 
 
-def read_lines(name: str, is_live: Callable[[], bool] = lambda: False) -> Generator[str | None, None, None]:
+def read_lines(name: str, is_live: Callable[[], bool] = lambda: False) -> Generator[str | None]:
     """Yield the lines of a log with their terminators, and None when a live log has no complete line yet.
 
     Once `is_live` returns False, the log ends after the data written so far. A pipe also ends when it is closed.

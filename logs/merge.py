@@ -5,7 +5,7 @@ from __future__ import annotations
 import typing
 from collections.abc import Iterator, Sequence
 from dataclasses import fields
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from ..models.language import ModelError, Ref
 from ..models.language.excuses import ExcusingModel
@@ -24,10 +24,7 @@ class EventSource(typing.Protocol):
     def __iter__(self) -> Iterator[Observation | None]: ...
 
 
-L = TypeVar("L", bound=EventSource)
-
-
-class LogMerger(Generic[L]):
+class LogMerger[L: EventSource]:
     """Yields events with their logs so that sends precede deliveries, and None while it waits for a live log.
 
     The caller validates each event before requesting the next. `guessed` becomes true if a delivery is scheduled
@@ -171,7 +168,7 @@ class LogMerger(Generic[L]):
         return sender is not None
 
 
-class _Cursor(Generic[L]):
+class _Cursor[L: EventSource]:
     """A log with one event of lookahead."""
 
     def __init__(self, log: L) -> None:

@@ -111,7 +111,7 @@ class ProcessValidator:
                 for call in self.calls(state, event):
                     try:
                         transitions.append(self.extend(prefix, call, number, record_coverage=True))
-                    except (Disabled, AssertionError, OutOfDomainError):
+                    except Disabled, AssertionError, OutOfDomainError:
                         continue
                     except SearchLimitError:
                         raise

@@ -5,7 +5,7 @@ from __future__ import annotations
 import itertools
 import re
 from collections.abc import Iterable, Mapping
-from typing import Any, TypeVar
+from typing import Any
 
 from ..models.language import Crash, ModelError, Ref
 from ..models.language.errors import suggest_names
@@ -16,8 +16,6 @@ from ..traces.stored.values import get_record_fields
 
 MAX_CHOICES = 64
 """Largest domain that is enumerated for an argument, or a field of a forged message, that the log omits."""
-
-T = TypeVar("T")
 
 
 class ProcessSignature:
@@ -90,7 +88,7 @@ class ProcessSignature:
             instead=f'log it: {event}{{"{parameter.name}": ...}})',
         )
 
-    def _lookup(self, kind: str, name: str, known: dict[str, T]) -> T:
+    def _lookup[T](self, kind: str, name: str, known: dict[str, T]) -> T:
         if name in known:
             return known[name]
         raise ModelError(

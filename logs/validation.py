@@ -198,7 +198,7 @@ class _Validation:
     def _validate_event(self, event: Observation, position: Position) -> bool:
         try:
             return self._validator.validate(event, position)
-        except (SearchLimitError, MemoryError):
+        except SearchLimitError, MemoryError:
             raise
         except ModelError as error:
             raise locate(error, position) from error

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Generic, NamedTuple, TypeVar, cast
+from typing import NamedTuple, cast
 
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, rule
@@ -12,8 +12,6 @@ from ..models.language import Protocol
 from ..models.semantics import Outcome, State, Step, System, Tried
 from ..traces.display.encoded_values import format_encoded_step
 from ..traces.stored.evidence import encode_step_in, find_evidence
-
-P = TypeVar("P", bound=Protocol)
 
 
 class _DrawnStep(NamedTuple):
@@ -29,7 +27,7 @@ class _DrawnStep(NamedTuple):
         return format_encoded_step(encode_step_in(self.system, self.before, self.step, evidence))
 
 
-class ModelMachine(RuleBasedStateMachine, Generic[P]):
+class ModelMachine[P: Protocol](RuleBasedStateMachine):
     """A state machine that takes random steps of `protocol`. Override `follow` to apply them to an implementation.
 
     `model` is a view of the current state, with the fields that properties see. The next step updates it in place, so

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ..models.language.phases import Phase
 from ..models.language.protocol import source_class, substituted_processes
@@ -157,9 +157,6 @@ class TraceData:
         """The formatted `watched` values after each step. Raises: `ModelError` for an invalid expression."""
         watch = WatchList(self.system, self.watched)
         return [watch.evaluate(moment.state) for moment in self.moments]
-
-
-AnyTrace = TypeVar("AnyTrace", bound=TraceData)
 
 
 def encode_moment(

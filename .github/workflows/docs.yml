@@ -12,7 +12,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.12"
+          python-version-file: .python-version
       - run: python -m pip install '.[docs]'
       - run: python -m sphinx --fail-on-warning --keep-going -c docs . build/site
       - uses: actions/upload-pages-artifact@v5

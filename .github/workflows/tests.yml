@@ -12,7 +12,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.12"
+          python-version-file: .python-version
       - run: .ci/run
   macos: # Apple silicon, which is the only Mac for which llvmlite has wheels
     runs-on: macos-latest
@@ -20,7 +20,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.12"
+          python-version-file: .python-version
       - run: python -m pip install --only-binary llvmlite,z3-solver '.[test]'
       - run: pytest -n auto @tests/quick.txt
       - name: Forked workers run the native engine and Z3, which CPython calls unsafe on macOS

@@ -74,7 +74,7 @@ class Subcommand(click.Command):
             except click.exceptions.Exit as verdict:
                 if verdict.exit_code:
                     raise
-            except (click.ClickException, SystemExit):
+            except click.ClickException, SystemExit:
                 raise
             except BaseException as failure:
                 from .failures import report_failure  # Deferred: it imports most of the package.

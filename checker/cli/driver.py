@@ -9,7 +9,7 @@ from contextlib import nullcontext
 from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
-from typing import Generic, Literal, TypeVar
+from typing import Literal
 
 import click
 
@@ -32,17 +32,13 @@ from .failures import ExitStatus, classify_failure
 from .progress import ProgressMeter, Style, show_progress
 from .reporting import ReportTarget, reject_annotations_in_json, report_error, report_result, reproduction_command
 
-M = TypeVar("M")
-M_co = TypeVar("M_co", covariant=True)
-R = TypeVar("R")
-
 NO_LIMITS = Limits()
 
 
-class Loadable(typing.Protocol[M_co]):
+class Loadable[M](typing.Protocol):
     """A model named on the command line. `str()` returns its display name."""
 
-    def protocol(self) -> M_co:
+    def protocol(self) -> M:
         """Load the model. Raises: `ModelError`."""
         ...
 
@@ -70,7 +66,7 @@ class OutputOptions:
 
 
 @dataclass(frozen=True)
-class ResultRenderer(Generic[R]):
+class ResultRenderer[R]:
     """The functions that turn one kind of result into text, JSON, files and an exit status."""
 
     named: Callable[[R, str], R]
@@ -113,7 +109,7 @@ def run(
     run_and_report(spec, engine, report, CHECK_RENDERER, limits)
 
 
-def run_and_report(
+def run_and_report[M, R](
     spec: Loadable[M],
     engine: Callable[[M, ProgressMeter], R],
     report: OutputOptions,
@@ -144,7 +140,7 @@ def run_and_report(
     raise click.exceptions.Exit(_status(result, report, renderer))
 
 
-def _run_engine(
+def _run_engine[M, R](
     spec: Loadable[M],
     engine: Callable[[M, ProgressMeter], R],
     report: OutputOptions,
@@ -166,7 +162,7 @@ def _run_engine(
                 raise
 
 
-def _print(result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> None:
+def _print[R](result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> None:
     if not report.is_text:
         print_stdout(renderer.as_json(result))
     elif report.quiet:
@@ -178,7 +174,7 @@ def _print(result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> Non
             print_stderr(f"{warning.label}: {warning.named}")
 
 
-def _save(result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> None:
+def _save[R](result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> None:
     if report.output:
         with keep_verdict():
             write(report.output, f"{_format(result, report.style, renderer)}\n")
@@ -190,11 +186,11 @@ def _save(result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> None
             print_stdout(fit_terminal(f"\n{line}"))
 
 
-def _format(result: R, style: str, renderer: ResultRenderer[R]) -> str:
+def _format[R](result: R, style: str, renderer: ResultRenderer[R]) -> str:
     return renderer.as_json(result) if style == "json" else click.unstyle(renderer.report(result))
 
 
-def _status(result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> ExitStatus:
+def _status[R](result: R, report: OutputOptions, renderer: ResultRenderer[R]) -> ExitStatus:
     if select_warnings(renderer.warnings(result), Code.INTERNAL_ERROR):
         return ExitStatus.INTERNAL_ERROR
     status = renderer.status(result)

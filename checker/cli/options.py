@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from functools import wraps
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, cast
 
 import click
 
@@ -17,10 +17,8 @@ from .reporting import parse_report_targets
 if TYPE_CHECKING:
     from ...models.language.external import Implementation
 
-F = TypeVar("F", bound=Callable[..., Any])
 
-
-def compose(*decorators: Callable[[F], F]) -> Callable[[F], F]:
+def compose[F: Callable[..., Any]](*decorators: Callable[[F], F]) -> Callable[[F], F]:
     """Combine decorators, keeping their order in the help text."""
 
     def decorate(function: F) -> F:
@@ -90,7 +88,7 @@ node = click.option(
 )
 
 
-def model(function: F) -> F:
+def model[F: Callable[..., Any]](function: F) -> F:
     """Add MODEL, `--with`, `--size` and `-p`, and pass them as one model specification."""
 
     @wraps(function)
@@ -129,7 +127,7 @@ def _parse_names(context: click.Context, option: click.Parameter, given: tuple[s
     return tuple(names)
 
 
-def names(option: str, help_text: str, argument: str = "") -> Callable[[F], F]:
+def names[F: Callable[..., Any]](option: str, help_text: str, argument: str = "") -> Callable[[F], F]:
     """Return an option that accepts several names, repeated or comma-separated."""
     words = (option, argument) if argument else (option,)
     return click.option(*words, metavar="NAME[,NAME]...", multiple=True, callback=_parse_names, help=help_text)

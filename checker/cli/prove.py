@@ -134,7 +134,7 @@ def command(
     def search_or_report_stop(protocol: Protocol, progress: ProgressMeter) -> ProofReport:
         try:
             return search(protocol, progress)
-        except (KeyboardInterrupt, MemoryError, LimitExceeded):
+        except KeyboardInterrupt, MemoryError, LimitExceeded:
             # Unlike a check, a proof may stop without a result. The reports of an earlier pass must not outlive it.
             progress.close()
             report_result(Proof.stopped(str(spec), protocol.parameters, invariants), output.reports)

@@ -18,18 +18,17 @@ from ..pipeline.request import OPTIONS, CheckRequest
 from ..runtime.cache import is_caching_on_disk
 from . import options
 from .help import TopicOption
-from .options import F
 from .quantities import as_bytes, as_seconds
 
 
-def flag(field: str, *other_names: str, **changes: Any) -> Callable[[F], F]:
+def flag[F: Callable[..., Any]](field: str, *other_names: str, **changes: Any) -> Callable[[F], F]:
     """Return the option for a field of a request. `changes` are arguments of `click.option`, such as another `help`."""
     option = OPTIONS[field]
     settings = _click_settings(option.value, getattr(CheckRequest, field)) | {"help": option.help} | changes
     return click.option(option.flag, *other_names, field, cls=TopicOption, topic=option.topic, **settings)
 
 
-def flags(*fields: str) -> Callable[[F], F]:
+def flags[F: Callable[..., Any]](*fields: str) -> Callable[[F], F]:
     """Return the options for several fields of a request."""
     return options.compose(*(flag(field) for field in fields))
 
@@ -58,7 +57,7 @@ def _click_settings(value: Value, default: object) -> dict[str, Any]:
             assert_never(value)
 
 
-def collect_request(function: F) -> F:
+def collect_request[F: Callable[..., Any]](function: F) -> F:
     """Add `--node`, and collect the search options into one argument, `request`. Apply it below `options.model`."""
 
     @wraps(function)

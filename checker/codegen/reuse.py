@@ -6,7 +6,7 @@ import pickle
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from functools import partial
-from typing import Any, Generic, NamedTuple, TypeVar, cast
+from typing import Any, NamedTuple, cast
 
 from ...models.semantics import System
 from ...models.semantics.retransmissions import takes_retransmissions
@@ -25,13 +25,11 @@ from .lower.errors import NotNative
 from .lower.packed_code import Code
 from .tiering import SharedCache
 
-T = TypeVar("T")
-
-_Made = tuple[T, Mapping[str, int]]
+type _Made[T] = tuple[T, Mapping[str, int]]
 """Generated code, and the levels of its `Room`."""
 
 
-class Lowered(NamedTuple, Generic[T]):
+class Lowered[T](NamedTuple):
     """Generated `code`, the `system` whose layout it has, and the `tables` that must be added to its own."""
 
     code: T
@@ -39,7 +37,7 @@ class Lowered(NamedTuple, Generic[T]):
     tables: Mapping[str, tuple[int, ...]]
 
 
-def lowered(
+def lowered[T](
     program: ir.Program,
     system: System,
     options: Options,
@@ -119,7 +117,7 @@ def shared_code(
     return replace(code, tables={**code.tables, **bounds})
 
 
-def _try(lower: Callable[[System], T], system: System) -> T | None:
+def _try[T](lower: Callable[[System], T], system: System) -> T | None:
     """Return None if the ceiling exceeds a size limit, or the code needs a parameter as a constant.
 
     That is so for a parameter that is no int, that sets the keys of a `Map` or `dict`, the lower end of a range or the
@@ -127,5 +125,5 @@ def _try(lower: Callable[[System], T], system: System) -> T | None:
     """
     try:
         return lower(system)
-    except (NotNative, NoLayout):
+    except NotNative, NoLayout:
         return None

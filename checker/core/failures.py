@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import copy
-from typing import TypeVar
 
 from ...models.language import ModelError, Place, Ref
 from ...models.semantics import OutOfDomainError
@@ -12,8 +11,6 @@ from ...models.semantics.locate import locate_assignment, locate_method
 from ...models.semantics.mutable import MISPLACED_NONE
 from ...traces import Trace
 from .source_files import locate_exception
-
-E = TypeVar("E", bound=ModelError)
 
 
 class ModelFailed(ModelError):
@@ -50,7 +47,7 @@ class ModelFailed(ModelError):
         return self.found
 
 
-def amend(error: E, *, suffix: str = "", because: str = "", instead: str = "") -> E:
+def amend[E: ModelError](error: E, *, suffix: str = "", because: str = "", instead: str = "") -> E:
     """Return a copy of an error with a `suffix` to its text, or with another cause and advice."""
     amended = copy.copy(error)
     amended.what += suffix

@@ -295,5 +295,5 @@ def _find_definitions(function: FunctionType) -> list[ast.FunctionDef | ast.Lamb
     code = function.__code__
     try:
         return find_nodes(code, read_tree(code.co_filename))
-    except (OSError, SyntaxError, ValueError):
+    except OSError, SyntaxError, ValueError:
         return []

@@ -3,11 +3,8 @@
 from __future__ import annotations
 
 import ast
-from typing import TypeVar
 
 from .. import ir
-
-A = TypeVar("A", bound=ast.AST)
 
 _CHECK = "check$"
 
@@ -93,7 +90,7 @@ class Fail(ast.Pass):
     """A generated statement that fails, where Python raises an exception."""
 
 
-def at(node: A, source: ast.AST) -> A:
+def at[A: ast.AST](node: A, source: ast.AST) -> A:
     """Give generated syntax the location of the source that it replaces."""
     return ast.fix_missing_locations(ast.copy_location(node, source))
 

@@ -11,7 +11,7 @@ NEVER_LOST = "never lost"
 """The mark of a constant that stands for `has_lost_writes`, or its negation, in a protocol that does not record it."""
 
 
-def erase(node: ir.N, origins: Origins) -> ir.N | ir.Expr:
+def erase[N: ir.Node](node: N, origins: Origins) -> N | ir.Expr:
     """Pass None in place of each class, and drop the tests that `NEVER_LOST` marks.
 
     The result is the same as for code without those tests, so they do not change the digest of a protocol.

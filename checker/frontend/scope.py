@@ -6,7 +6,7 @@ import ast
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from types import FunctionType
-from typing import NamedTuple, Protocol, TypeVar
+from typing import NamedTuple, Protocol
 
 from ...models.language import ModelError, Place
 from .. import ir
@@ -23,7 +23,6 @@ Lower = Callable[["LocalScope", ast.expr, ir.Type | None], ir.Expr]
 """A translator from Python expressions to the IR. The result need not have the hinted type."""
 
 LowerBlock = Callable[["LocalScope", Sequence[ast.stmt]], tuple[ir.Stmt, ...]]
-N = TypeVar("N", bound=ir.Node)
 
 
 @dataclass(frozen=True)
@@ -196,7 +195,7 @@ class LocalScope:
         """Record which Python object a value represents, for the alias analysis. See `Origins`."""
         return self.compiler.origins.mark(value, origin)
 
-    def explain(self, node: N, meaning: Meaning) -> N:
+    def explain[N: ir.Node](self, node: N, meaning: Meaning) -> N:
         """Record which Python operation a node stands for, for the alias analysis."""
         return self.compiler.origins.explain(node, meaning)
 

@@ -35,7 +35,9 @@ def safe_proposals(own: Subjects, proposal: ir.RecordT) -> Iterator[Template]:
         loop = grammar.loop(term("range({0})", ir.SeqT(key.term.type), key.term), "")
         earlier, voter = loop.variable, Subjects(grammar, voters)
         values = (earlier if other == key else other.term for other in sent.keys)
-        repeats = was_sent(grammar, Pattern(proposal, tuple(map(Match, proposal.names, values)))).as_atom()
+        repeats = was_sent(
+            grammar, Pattern(proposal, tuple(map(Match, proposal.names, values, strict=False)))
+        ).as_atom()
         for field in voter.fields(Term(VOTER, voters.process), sent.slots):
             if voter.is_ordered(key.site, key.term.type, field):
                 is_open = (field.term, " <= ", earlier)

@@ -65,7 +65,7 @@ class Sampler:
         view = self.system.filled_view(state)
         context = state.faults, state.shared if self.system.shape.timing else ()  # `outlasts` reads shared fields
         keys = ((ref, fields, context) for ref, fields in zip(self.system.refs, state.processes, strict=True))
-        processes = list(map(self._processes.setdefault, keys, view.processes))
+        processes = list(map(self._processes.setdefault, keys, view.processes, strict=False))
         for name in self.system.shape.classes:
             setattr(view.protocol, name, Cluster([process for process in processes if process.id.cluster == name]))
         return view

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from typing import Any, TypeVar
+from typing import Any
 
 import z3
 
@@ -27,8 +27,6 @@ from ..engines.symbolic.system.symbolic_state import Fields, SymbolicState
 from ..engines.symbolic.system.transitions import Transition
 from ..engines.symbolic.system.unrolling import merge_states
 from .unbounded import UnboundedSolver
-
-K = TypeVar("K")
 
 CONFLICTS = 1_000
 """The budget of a query. One that needs more is usually unsatisfiable."""
@@ -247,7 +245,7 @@ def _merge_changes(
     Merging only what the move assigns keeps the formulas, and the lists of messages, several times smaller.
     """
 
-    def changed(old: Mapping[K, Value], new: Mapping[K, Value]) -> dict[K, Value]:
+    def changed[K](old: Mapping[K, Value], new: Mapping[K, Value]) -> dict[K, Value]:
         return {key: value for key, value in new.items() if value is not old.get(key)}
 
     def fields(known: Fields, old: Fields, new: Fields) -> Fields:

@@ -120,7 +120,7 @@ class Table:
         spend(Cost.TABLE_CELL * len(keys) + Cost.EVALUATION * len(rows))
         function = self.names.function(term)
         try:
-            results = list(map(function, *arguments))
+            results = list(map(function, *arguments, strict=False))
         except Exception:
             results = [attempt(function, row) for row in zip(*arguments, strict=True)]
         codes, values = _encode(results)

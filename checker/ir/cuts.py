@@ -101,7 +101,7 @@ class _CutBuilder:
             run,
             ir.Require(place, ir.Logic(place, ir.Bool(), ir.LogicOp.OR, reached)),
             ir.Interrupt(place),
-            *map(_store, self._durable, on_disk),
+            *map(_store, self._durable, on_disk, strict=False),
             *(_store(field, field.default) for field in volatile),
         ]
         if restart:
@@ -131,7 +131,7 @@ class _CutBuilder:
     def _with_twins(self) -> ir.Program:
         return self._program.replaced(functions={**self._program.functions, **self.functions})
 
-    def _silenced(self, node: ir.N, sending: frozenset[str]) -> ir.N | ir.Stmt:
+    def _silenced[N: ir.Node](self, node: N, sending: frozenset[str]) -> N | ir.Stmt:
         """Return a node that leaves the network alone, also in its callees."""
         node = ir.map_children(node, lambda child: self._silenced(child, sending))
         if isinstance(node, ir.Send | ir.Broadcast | ir.Disconnect):
@@ -231,7 +231,7 @@ class _CutBuilder:
                 left, *on_disk = self._carried
                 fewer = ir.Arithmetic(place, ir.Int(), ir.ArithmeticOp.SUBTRACT, _read(left), _number(place, 1))
                 yield from (_assign(left, fewer), self._leave_if_cut(place, twin), stmt)
-                yield from map(_assign, on_disk, map(self._field, self._durable))
+                yield from map(_assign, on_disk, map(self._field, self._durable), strict=False)
             case ir.Perform(call=call) if not isinstance(call, ir.Call) or self._process.epilogue in call.functions:
                 pass
             case ir.If(then=then, other=other):
@@ -246,7 +246,7 @@ class _CutBuilder:
             case _:
                 yield stmt
 
-    def _operands(self, node: ir.N, twin: ir.Function, before: list[ir.Stmt]) -> ir.N:
+    def _operands[N: ir.Node](self, node: N, twin: ir.Function, before: list[ir.Stmt]) -> N:
         """Move the calls with sync points out of a node's operands, along with all that is evaluated earlier."""
         pending = sum(isinstance(operand, ir.Expr) and self._syncs(operand) for operand in ir.children(node))
 
@@ -289,7 +289,7 @@ class _CutBuilder:
         arguments = (*expr.arguments, *map(_read, self._carried))
         statement, outcome = self._keep(ir.Call(place, callee.returns, (callee.name,), self._self, arguments))
         items = _items(outcome)
-        before += [statement, *map(_assign, self._carried, items), self._leave_if_cut(place, twin)]
+        before += [statement, *map(_assign, self._carried, items, strict=False), self._leave_if_cut(place, twin)]
         if not _has_result(original.returns):
             return self._self if ir.owner_classes(expr.type) else ir.Literal(place, expr.type, None)
         return _widened(_items(ir.Unwrap(place, ir.parts(items[-1].type)[0], items[-1]))[0], expr.type)

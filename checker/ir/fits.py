@@ -40,7 +40,7 @@ def fits(actual: Type, wanted: Type) -> bool:
         case RefT(cls=a), RefT(cls=b):
             return issubclass(a, b) or issubclass(b, a)
         case TupleT(items=a), TupleT(items=b):
-            return len(a) == len(b) and all(map(fits, a, b))
+            return len(a) == len(b) and all(map(fits, a, b, strict=True))
         case TupleT(items=a), SeqT(item=b):
             return all(fits(x, b) for x in a)
         case (SeqT(item=a), SeqT(item=b)) | (SetT(item=a), SetT(item=b)) | (BagT(item=a), BagT(item=b)):

@@ -67,7 +67,9 @@ def admits(wanted: Type, actual: Type) -> bool:
         case SeqT(item=a), TupleT(items=items):
             return all(admits(a, b) for b in items)
         case (SetT(), SetT()) | (SeqT(), SeqT()) | (TupleT(), TupleT()) | (MapT(), MapT()):
-            return len(parts(wanted)) == len(parts(actual)) and all(map(admits, parts(wanted), parts(actual)))
+            return len(parts(wanted)) == len(parts(actual)) and all(
+                map(admits, parts(wanted), parts(actual), strict=True)
+            )
     return False
 
 
@@ -104,7 +106,7 @@ def _unite_pair(a: Type, b: Type) -> Type | None:
             item = unite(x, y)
             return item and OptionalT(item)
         case TupleT(items=xs), TupleT(items=ys) if len(xs) == len(ys):
-            items = tuple(filter(None, map(unite, xs, ys)))
+            items = tuple(filter(None, map(unite, xs, ys, strict=False)))
             return TupleT(items) if len(items) == len(xs) else None
         case DictT(), DictT() if not admits(a, b):
             key, item = unite(a.key, b.key), unite(a.item, b.item)

@@ -163,7 +163,7 @@ RULES: tuple[NodeRule, ...] = (
     NodeRule(
         "a map is updated by entries of its type",
         ir.MapUpdate,
-        lambda e: e.type == e.value.type and all(map(fits, ir.parts(e.entries.type), ir.parts(e.type))),
+        lambda e: e.type == e.value.type and all(map(fits, ir.parts(e.entries.type), ir.parts(e.type), strict=False)),
     ),
     NodeRule("only a collection has members", ir.Contains, lambda e: _is(e.collection, *_COLLECTIONS)),
     NodeRule("count takes a sequence and returns an int", ir.Count, lambda e: _is(e, ir.Int) and _is(e.value, ir.SeqT)),

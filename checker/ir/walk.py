@@ -5,11 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from functools import cache
 from operator import is_not
-from typing import Any, TypeVar
+from typing import Any
 
 from .frozen import Node
-
-N = TypeVar("N", bound=Node)
 
 
 def children(node: Node) -> list[Node]:
@@ -61,7 +59,7 @@ def _descendants(root: Node) -> list[Node]:
     return found[1:]
 
 
-def map_children(node: N, change: Callable[[Any], Node]) -> N:
+def map_children[N: Node](node: N, change: Callable[[Any], Node]) -> N:
     """Return a node with each direct child replaced, in field order. If none changes, the node itself is returned."""
     changed: dict[str, object] = {}
     for name in _parts(node.__match_args__):
@@ -71,6 +69,6 @@ def map_children(node: N, change: Callable[[Any], Node]) -> N:
                 changed[name] = new
         elif type(old) is tuple:
             items = tuple(change(item) if isinstance(item, Node) else item for item in old)
-            if any(map(is_not, items, old)):
+            if any(map(is_not, items, old, strict=False)):
                 changed[name] = items
     return node.replaced(**changed) if changed else node

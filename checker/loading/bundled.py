@@ -8,7 +8,6 @@ import pkgutil
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from types import ModuleType
-from typing import TypeVar
 
 from ... import models
 from ...models import classic
@@ -16,8 +15,6 @@ from ...models.language import Protocol
 from ...models.language.external import is_external
 from ...models.language.inheritance import most_derived
 from ...models.language.proofs import is_proof_class
-
-T = TypeVar("T")
 
 REFINEMENTS = "refinements"
 """The family of the protocols with a refinement mapping. Its members leave their short names to the originals."""
@@ -79,7 +76,7 @@ def with_processes(name: str) -> str:
     return {"two_phase_commit": "two_phase_sites"}.get(canonical(name), name)
 
 
-def defined_subclasses(module: ModuleType, kind: type[T]) -> dict[str, type[T]]:
+def defined_subclasses[T](module: ModuleType, kind: type[T]) -> dict[str, type[T]]:
     """Return the public subclasses of `kind` that a module defines, by name and in definition order.
 
     Proof classes count only in a module without a model, and then only the most derived ones.

@@ -235,8 +235,6 @@ def _convert_import_errors(what: str) -> Iterator[None]:
     except SyntaxError as error:
         raise ModelError("syntax", error.msg, place=_syntax_error_location(error)) from error
     except (Exception, SystemExit) as error:
-        if isinstance(error, ValueError) and "cannot contain null bytes" in str(error):  # before Python 3.11.4
-            raise ModelError("syntax", f"{what}: {error}") from error
         raise _import_error(what, error) from error
 
 

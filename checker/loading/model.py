@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from types import ModuleType
-from typing import TYPE_CHECKING, Any, Generic, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from ...models.language import ModelError, Process, Protocol
 from ...models.language.errors import suggest_names
@@ -23,8 +23,6 @@ from .suggestions import did_you_mean
 
 if TYPE_CHECKING:
     from ...models.language.external import Implementation
-
-T = TypeVar("T")
 
 
 @dataclass(frozen=True)
@@ -94,7 +92,7 @@ class ModelSpec:
 
 
 @dataclass(frozen=True)
-class ClassKind(Generic[T]):
+class ClassKind[T]:
     """A base class to search modules for, with the nouns to use in error messages."""
 
     cls: type[T]
@@ -174,7 +172,7 @@ def _import_named(name: str, kind: ClassKind[Any]) -> tuple[ModuleType, str, str
     return import_module(where), where, class_name
 
 
-def _select_class(module: ModuleType, where: str, class_name: str, kind: ClassKind[T]) -> type[T]:
+def _select_class[T](module: ModuleType, where: str, class_name: str, kind: ClassKind[T]) -> type[T]:
     own = bundled.defined_subclasses(module, kind.cls)
     if class_name:
         return _find_class(module, where, class_name, kind)
@@ -200,7 +198,7 @@ def _without_specifications(classes: dict[str, Any]) -> dict[str, Any]:
     return {name: cls for name, cls in classes.items() if cls not in parts or refinements_of(cls)}
 
 
-def _find_class(module: ModuleType, where: str, class_name: str, kind: ClassKind[T]) -> type[T]:
+def _find_class[T](module: ModuleType, where: str, class_name: str, kind: ClassKind[T]) -> type[T]:
     attribute = getattr(module, class_name, None)
     if isinstance(attribute, type) and issubclass(attribute, kind.cls) and attribute is not kind.cls:
         return attribute

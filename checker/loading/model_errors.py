@@ -35,7 +35,7 @@ def convert_model_errors() -> Iterator[None]:
     """Re-raise exceptions from model code as `ModelError`, and let internal errors propagate."""
     try:
         yield
-    except (ModelError, MemoryError, SelfCheckFailed):
+    except ModelError, MemoryError, SelfCheckFailed:
         raise
     except Exception as error:
         model_error = as_model_error(error)

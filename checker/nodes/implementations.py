@@ -8,7 +8,7 @@ import shlex
 import traceback
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, ClassVar, TypeVar, cast
+from typing import Any, ClassVar, cast
 
 from ...models.language import ModelError, Protocol
 from ...models.language.external import Connection, Implementation, NodeOverride, NodePanicked, is_external
@@ -16,8 +16,6 @@ from ...models.language.protocol import with_extension
 from ...models.semantics.node_protocol import describe_request
 from .lifetime import check_time
 from .program import ProgramConnection, with_log
-
-P = TypeVar("P", bound=Protocol)
 
 NodeFunction = Callable[[list[dict[str, Any]]], Mapping[str, Any]]
 """A function from a node's input history to its last reply."""
@@ -115,7 +113,9 @@ class _FunctionConnection(Connection):
         pass
 
 
-def with_node(model: type[P], node: Implementation | NodeFunction | str | os.PathLike[str] | Sequence[str]) -> type[P]:
+def with_node[P: Protocol](
+    model: type[P], node: Implementation | NodeFunction | str | os.PathLike[str] | Sequence[str]
+) -> type[P]:
     """Return a subclass whose external processes run a command or a function: `with_node(ExternalRaft, "./node")`.
 
     Raises: `ModelError` if the protocol has no external process, or as `Executable`.

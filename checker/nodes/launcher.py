@@ -77,7 +77,7 @@ def _kill_all(*_: object) -> None:
 def _kill(pid: int) -> bool:
     try:
         os.kill(pid, signal.SIGKILL)
-    except (PermissionError, ProcessLookupError):  # it runs as another user, or has been reaped
+    except PermissionError, ProcessLookupError:  # it runs as another user, or has been reaped
         return False
     return True
 

@@ -308,7 +308,7 @@ def _actions(result: Result) -> str:
     idle = click.style("never taken" if result.exhaustive else "not taken so far", fg="yellow")
     lines = [f"  {name:{width}}  {times:12,}" for name, times in result.actions.items()]
     marks = ["" if times else f"  {idle}" for times in result.actions.values()]
-    return "\n".join(["actions", *map(str.__add__, lines, marks)]) if lines else ""
+    return "\n".join(["actions", *map(str.__add__, lines, marks, strict=False)]) if lines else ""
 
 
 def format_counterexample(violation: Violation, render: Callable[[Trace], str] = export_brief) -> str:

@@ -35,7 +35,7 @@ def terminal_width(*, stderr: bool = False) -> int:
         return int(columns)
     try:
         return os.get_terminal_size(stream.fileno()).columns if stream else 0
-    except (OSError, ValueError):  # not a terminal, or closed
+    except OSError, ValueError:  # not a terminal, or closed
         return 0
 
 

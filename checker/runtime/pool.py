@@ -8,22 +8,19 @@ import time
 from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
 from contextlib import ExitStack, suppress
 from multiprocessing.connection import Pipe, wait
-from typing import Any, Generic, Self, TypeVar
+from typing import Any, Self
 
 from .pulse import Pulse
 from .resources import is_address_space_limited
 from .serialisation import serialise
 from .supervisor import ForkedWorker, WorkerLost
 
-T = TypeVar("T")
-R = TypeVar("R")
-
 HEARTBEAT_SECONDS = 0.1
 
 _INDEX_BYTES = 8
 
 
-def run_forked(
+def run_forked[T](
     work: Callable[[], Iterable[T]],
     heartbeat: Callable[[], None] = lambda: None,
     seconds: float | None = None,
@@ -49,7 +46,7 @@ def run_forked(
                     running.remove(worker)
 
 
-def map_unordered(function: Callable[[T], R], items: Sequence[T], workers: int) -> Generator[R]:
+def map_unordered[T, R](function: Callable[[T], R], items: Sequence[T], workers: int) -> Generator[R]:
     """Apply `function` to the items in parallel. Raises: as `run_forked`."""
     # The workers pass the next index through a pipe. A shared counter would need a lock in a writable /dev/shm.
     take, put = os.pipe()
@@ -70,7 +67,7 @@ def map_unordered(function: Callable[[T], R], items: Sequence[T], workers: int) 
         os.close(put)
 
 
-def ready_workers(workers: Sequence[ForkedWorker[T]]) -> list[ForkedWorker[T]]:
+def ready_workers[T](workers: Sequence[ForkedWorker[T]]) -> list[ForkedWorker[T]]:
     """Return the workers that have an item or have ended, waiting for one heartbeat at most."""
     readable = wait([worker.connection for worker in workers], HEARTBEAT_SECONDS)
     return [worker for worker in workers if worker.connection in readable]
@@ -128,7 +125,7 @@ class ReusableWorker(ForkedWorker[Any]):
         self._jobs.close()
 
 
-class WorkerPool(Generic[T]):
+class WorkerPool[T]:
     """Numbered slots that each run one job in a fresh worker. Leaving the `with` block stops all workers."""
 
     def __init__(self, slots: int) -> None:

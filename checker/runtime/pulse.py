@@ -8,9 +8,6 @@ import time
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
-from typing import TypeVar
-
-Key = TypeVar("Key")
 
 LONGEST_LOOK = 1.0
 """The most seconds that count between two looks at a worker. After a longer gap, it probably could not run either."""
@@ -106,7 +103,7 @@ def note_tracing(news: str | None) -> None:
         pulse._tracing[0] = news is not None
 
 
-def pass_on_tracing(pulses: Mapping[Key, Pulse]) -> list[Key]:
+def pass_on_tracing[Key](pulses: Mapping[Key, Pulse]) -> list[Key]:
     """Show in this process that its workers are finding traces, and return the keys of those that are."""
     tracing = {key: news for key, pulse in pulses.items() if (news := pulse.tracing) is not None}
     note_tracing(max(tracing.values(), key=bool, default=None))

@@ -9,11 +9,8 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from enum import StrEnum
-from typing import TypeVar
 
 from .deadline import Deadline
-
-T = TypeVar("T")
 
 
 class StopReason(StrEnum):
@@ -143,9 +140,9 @@ def run_until_stopped(work: Callable[[], object]) -> Stop:
     return COMPLETED
 
 
-def despite_stop(work: Callable[[], T]) -> T:
+def despite_stop[T](work: Callable[[], T]) -> T:
     """Run `work`, and once more if a limit or an interrupt ends it. The watchdog waits before it repeats those."""
     try:
         return work()
-    except (LimitExceeded, KeyboardInterrupt):
+    except LimitExceeded, KeyboardInterrupt:
         return work()

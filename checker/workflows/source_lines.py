@@ -8,8 +8,6 @@ import tokenize
 from collections import Counter
 from collections.abc import Sequence
 
-from ...models.language.parsing import parse_python
-
 
 class SourceLines:
     """The lines of a file, counted from 0. New ones get its encoding and its most common line ending."""
@@ -34,7 +32,7 @@ class SourceLines:
 
     def parse(self) -> ast.Module:
         """Return the syntax tree."""
-        return parse_python(io.StringIO(self.content.decode(self._declared), newline=None).read())
+        return ast.parse(io.StringIO(self.content.decode(self._declared), newline=None).read())
 
     def describe_encoding_gap(self, text: str) -> str:
         """Name a character of a text that the file's encoding lacks, or return an empty string."""

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from functools import cache
 from types import NoneType
-from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Generic, Literal, TypeVar
+from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Literal
 
 from ...invariants import ClientHistory, ClientOf, linearizable
 from ...invariants.clients import declaration_error, optional
@@ -34,12 +34,10 @@ from ..language.external import Milestone
 from ..language.specifications.objects import read_object
 from .election import Peer
 
-Object = TypeVar("Object")
-
 EXAMPLE = "write class Counters(Service[Counter]), where Counter is a plain class with a method for each request"
 
 
-class Service(Protocol, Generic[Object]):
+class Service[Object](Protocol):
     """Real nodes whose operations behave like those of a sequential object: `class Counters(Service[Counter])`.
 
     Attributes:

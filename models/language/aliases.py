@@ -9,7 +9,6 @@ from functools import wraps
 from types import FunctionType
 from typing import Any
 
-from .decorators import F
 from .origins import is_bundled
 from .sources import nested_code
 
@@ -69,7 +68,7 @@ def field_name(cls: type, name: str) -> str:
     return aliases[0].new if aliases and len(aliases) == len(definitions) else name
 
 
-def gives_way(method: F) -> F:
+def gives_way[F: Callable[..., Any]](method: F) -> F:
     """Mark a method that a released base class has gained. Its subclasses may already use the name in another way."""
     vars(method)[_GIVES_WAY] = True
     return method

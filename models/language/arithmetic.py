@@ -10,7 +10,6 @@ from typing import Any
 
 from .domains import Bound
 from .errors import ModelError, suggest_names
-from .parsing import parse_python
 
 MAX_LENGTH = 500
 """The longest expression, in characters. This also bounds its nesting."""
@@ -26,7 +25,7 @@ _OPERATORS: dict[type[ast.operator], Callable[[int, int], int]] = {
 
 @lru_cache(1024)
 def _parse(text: str) -> ast.Expression:
-    return parse_python(text, mode="eval")
+    return ast.parse(text, mode="eval")
 
 
 def names_in(bound: Bound) -> list[str]:

@@ -7,6 +7,7 @@ bypass the cache (`source_imports`); those that were imported before are verifie
 
 from __future__ import annotations
 
+import ast
 import marshal
 import os
 import struct
@@ -21,7 +22,6 @@ from types import ModuleType
 from typing import Any, NoReturn
 
 from .errors import ModelError
-from .parsing import parse_python
 
 MAX_SOURCE_BYTES = 4 * 2**20
 
@@ -119,12 +119,12 @@ def _stale_cache(spec: ModuleSpec) -> Path | None:
             if magic != MAGIC_NUMBER or not (suspect or flags == _UNCHECKED_HASH):
                 return None
             cached, content = marshal.loads(file.read()), source.read_bytes()
-    except (OSError, EOFError, ValueError, struct.error):
+    except OSError, EOFError, ValueError, struct.error:
         return None
     with suppress(SyntaxError, ValueError), warnings.catch_warnings(action="ignore"):
         tree = None
         if pytest:
-            tree = parse_python(decode_source(content), str(source))
+            tree = ast.parse(decode_source(content), str(source))
             pytest.rewrite_asserts(tree, content, str(source), loader.config)
         if compile(tree or content, source, "exec", dont_inherit=True) == cached:
             return None

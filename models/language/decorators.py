@@ -5,14 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextvars import ContextVar
 from enum import Enum
-from typing import Any, TypeVar, overload
+from typing import Any, overload
 
 from .errors import ModelError, place_of
 from .memo import once_per_check
 from .needs import Need, declare_need
-
-F = TypeVar("F", bound=Callable[..., Any])
-T = TypeVar("T")
 
 
 class MethodRole(Enum):
@@ -60,7 +57,7 @@ _RULE = "__quorate_rule__"
 _KEEPS = "__quorate_keeps__"
 
 
-def _set_role(method: F, mark: MethodRole) -> F:
+def _set_role[F: Callable[..., Any]](method: F, mark: MethodRole) -> F:
     earlier = method_role(method)
     if earlier and earlier is not mark and {earlier, mark} != {MethodRole.LEMMA, MethodRole.INVARIANT}:
         raise make_conflict_error(method, f"@{mark.name.lower()}", f"@{earlier.name.lower()}")
@@ -68,7 +65,7 @@ def _set_role(method: F, mark: MethodRole) -> F:
     return method
 
 
-def make_conflict_error(method: F, outer: str, inner: str) -> ModelError:
+def make_conflict_error[F: Callable[..., Any]](method: F, outer: str, inner: str) -> ModelError:
     """Return the error for two decorators of which a method could keep only one."""
     return ModelError(
         "two-roles",
@@ -79,7 +76,7 @@ def make_conflict_error(method: F, outer: str, inner: str) -> ModelError:
     )
 
 
-def action(method: F) -> F:
+def action[F: Callable[..., Any]](method: F) -> F:
     """Declare a step that a process or the protocol can take spontaneously.
 
     The checker tries every combination of arguments. Use `require` for the guard.
@@ -88,10 +85,10 @@ def action(method: F) -> F:
 
 
 @overload
-def receive(method: F, /) -> F: ...
+def receive[F: Callable[..., Any]](method: F, /) -> F: ...
 @overload
-def receive(*, keeps: bool) -> Callable[[F], F]: ...
-def receive(method: F | None = None, /, *, keeps: bool = False) -> F | Callable[[F], F]:
+def receive[F: Callable[..., Any]](*, keeps: bool) -> Callable[[F], F]: ...
+def receive[F: Callable[..., Any]](method: F | None = None, /, *, keeps: bool = False) -> F | Callable[[F], F]:
     """Declare a message handler: `def on_vote(self, m: Vote, sender: Ref[Server])`. The sender is optional.
 
     If a `require` fails, the message stays in the network. With `@receive(keeps=True)` it also stays after the step,
@@ -111,7 +108,7 @@ def keeps_message(cls: type, name: str) -> bool:
     return next((keeps for keeps in settings if keeps is not None), False)
 
 
-def restart(method: F) -> F:
+def restart[F: Callable[..., Any]](method: F) -> F:
     """Declare the recovery method that runs after a crash resets the volatile fields: `def recover(self) -> None`.
 
     It may read durable fields, assign fields and send messages. The crash and the restart are one step, so a failed
@@ -122,7 +119,7 @@ def restart(method: F) -> F:
     return _set_role(method, MethodRole.RESTART)
 
 
-def initial(method: F) -> F:
+def initial[F: Callable[..., Any]](method: F) -> F:
     """Declare a protocol method that sets fields before the first step. Each choice of arguments gives a state.
 
     It may assign those of the protocol and of its processes: `self.nodes[primary].is_primary = True`. A crash resets a
@@ -131,7 +128,7 @@ def initial(method: F) -> F:
     return _set_role(method, MethodRole.INITIAL)
 
 
-def history(method: F) -> F:
+def history[F: Callable[..., Any]](method: F) -> F:
     """Declare a protocol method that updates ghost fields after every step: `def remember(self, before: Raft)`.
 
     It sees the states before and after the step. It writes only the protocol's ghost fields, so it cannot affect
@@ -140,18 +137,18 @@ def history(method: F) -> F:
     return _set_role(method, MethodRole.HISTORY)
 
 
-def invariant(method: F) -> F:
+def invariant[F: Callable[..., Any]](method: F) -> F:
     """Declare a protocol method that must return true in every reachable state."""
     vars(method)[_ALSO_LEMMA] = method_role(method) is MethodRole.LEMMA
     return _set_role(method, MethodRole.INVARIANT)
 
 
-def step_invariant(method: F) -> F:
+def step_invariant[F: Callable[..., Any]](method: F) -> F:
     """Declare a protocol method that must return true for every transition: `def stays(self, after: Raft)`."""
     return _set_role(method, MethodRole.STEP_INVARIANT)
 
 
-def lemma(method: F) -> F:
+def lemma[F: Callable[..., Any]](method: F) -> F:
     """Declare an auxiliary invariant that strengthens an inductive proof.
 
     A search checks a lemma only if it is selected by name, so lemmas do not slow down the default check. Add
@@ -168,7 +165,7 @@ def is_also_lemma(method: object) -> bool:
     return bool(getattr(method, _ALSO_LEMMA, False))
 
 
-def constraint(method: F) -> F:
+def constraint[F: Callable[..., Any]](method: F) -> F:
     """Declare a state constraint that bounds the search, like TLC's CONSTRAINT.
 
     States that fail it are checked, but neither counted nor expanded.
@@ -176,7 +173,7 @@ def constraint(method: F) -> F:
     return _set_role(method, MethodRole.CONSTRAINT)
 
 
-def assume(method: F) -> F:
+def assume[F: Callable[..., Any]](method: F) -> F:
     """Declare an assumption about the environment, such as clocks or failures: `def in_time(self) -> bool`.
 
     Initial states and successors that violate it are discarded without checking any property. It is evaluated after the
@@ -185,7 +182,7 @@ def assume(method: F) -> F:
     return _set_role(method, MethodRole.ASSUME)
 
 
-def fits(method: F) -> F:
+def fits[F: Callable[..., Any]](method: F) -> F:
     """Declare a constraint on the protocol's parameters: `def quorums_meet(self) -> bool`.
 
     It may read parameters and cluster sizes (`len(self.acceptors)`), but not state. If it is false, instantiating the
@@ -194,7 +191,9 @@ def fits(method: F) -> F:
     return _set_role(method, MethodRole.FITS)
 
 
-def vacuous_unless(witness: Callable[[Any], bool], *, required: bool = False) -> Callable[[F], F]:
+def vacuous_unless[F: Callable[..., Any]](
+    witness: Callable[[Any], bool], *, required: bool = False
+) -> Callable[[F], F]:
     """Declare a property *vacuous* if no reachable state satisfies `witness`.
 
     A vacuous property is a warning. Use `required=True` for a witness of basic progress, such as an elected leader or a
@@ -211,7 +210,7 @@ def vacuous_unless(witness: Callable[[Any], bool], *, required: bool = False) ->
     return mark
 
 
-def design_rule(method: F) -> F:
+def design_rule[F: Callable[..., Any]](method: F) -> F:
     """Label a property as a design rule: a means by which this design achieves its guarantees, such as voting once.
 
     A safe optimisation may break a rule, so `--waive` can skip it. Every other property is a guarantee. A rule
@@ -227,7 +226,7 @@ def is_design_rule(function: object) -> bool:
     return bool(getattr(function, _RULE, False))
 
 
-def quorum(method: F) -> F:
+def quorum[F: Callable[..., Any]](method: F) -> F:
     """Declare a protocol helper as a quorum predicate: `def is_quorum(self, some: frozenset[Value]) -> bool`.
 
     You guarantee that any two quorums intersect and that every superset of a quorum is a quorum. The result may depend
@@ -243,7 +242,7 @@ def is_quorum_predicate(method: object) -> bool:
     return bool(getattr(method, "__quorate_quorum__", False))
 
 
-def between_crashes(function: F) -> F:
+def between_crashes[F: Callable[..., Any]](function: F) -> F:
     """Exempt crash steps, which reset volatile fields, from a step invariant."""
     declare_need(function, "@between_crashes", Need.STEP_INVARIANT)
     vars(function)["__quorate_between_crashes__"] = True
@@ -262,7 +261,7 @@ class CostRole(Enum):
 _COST_ROLE = "__quorate_part__"
 
 
-def _set_cost_role(method: F, part: CostRole, need: Need) -> F:
+def _set_cost_role[F: Callable[..., Any]](method: F, part: CostRole, need: Need) -> F:
     earlier = getattr(method, _COST_ROLE, part)
     if earlier is not part:
         raise make_conflict_error(method, part.value, earlier.value)
@@ -271,17 +270,17 @@ def _set_cost_role(method: F, part: CostRole, need: Need) -> F:
     return method
 
 
-def from_client(method: F) -> F:
+def from_client[F: Callable[..., Any]](method: F) -> F:
     """Mark the action in which a process accepts a client request. `quorate cost` measures from this step."""
     return _set_cost_role(method, CostRole.REQUEST, Need.ACTION)
 
 
-def knows_decision(method: F) -> F:
+def knows_decision[F: Callable[..., Any]](method: F) -> F:
     """Mark the helper that returns whether a process knows of a decision: `def has_committed(self) -> bool`."""
     return _set_cost_role(method, CostRole.DECISION, Need.PROCESS_HELPER)
 
 
-def has_answer(method: F) -> F:
+def has_answer[F: Callable[..., Any]](method: F) -> F:
     """Mark the helper that returns whether a client has its response: `def is_served(self) -> bool`.
 
     In a model without clients, a request is answered once the process that accepted it knows the decision.
@@ -289,7 +288,7 @@ def has_answer(method: F) -> F:
     return _set_cost_role(method, CostRole.ANSWER, Need.PROCESS_HELPER)
 
 
-def failure(method: F) -> F:
+def failure[F: Callable[..., Any]](method: F) -> F:
     """Mark an action in which a process fails or wrongly suspects another.
 
     Use it for failures that are not declared in `faults`. Cost analysis excludes these steps, and so does
@@ -328,7 +327,7 @@ def require(condition: object) -> None:
         ignored.append(condition)
 
 
-def present(value: T | None) -> T:
+def present[T](value: T | None) -> T:
     """Return `value`, or disable the current step if it is None: `holder = present(self.holder)`.
 
     Unlike `require(value is not None)`, this also narrows the type for a type checker.

@@ -3,12 +3,9 @@
 from __future__ import annotations
 
 from enum import Enum
-from typing import TypeVar
-
-E = TypeVar("E", bound=Enum)
 
 
-def enum_members(cls: type[E]) -> tuple[E, ...]:
+def enum_members[E: Enum](cls: type[E]) -> tuple[E, ...]:
     """Return the distinct named members of an enum.
 
     Iterating over a `Flag` omits its zero and composite members. They come last here.

@@ -50,7 +50,7 @@ def place_of(thing: Any) -> Place | None:
     try:
         file = inspect.getsourcefile(thing)
         return Place(file, inspect.getsourcelines(thing)[1]) if file else None
-    except (OSError, TypeError):
+    except OSError, TypeError:
         return None
 
 

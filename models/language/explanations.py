@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
+from typing import Any
 
 from .characters import add_invisible
-from .decorators import F
 from .errors import ModelError, place_of
 
 PLACEHOLDER = re.compile(r"\{([^{}]+)\}")
@@ -22,7 +22,7 @@ class Phrase(str):
         return str.__str__(self)
 
 
-def explanation(*sentences: str) -> Callable[[F], F]:
+def explanation[F: Callable[..., Any]](*sentences: str) -> Callable[[F], F]:
     """Describe a violation of a property in one sentence: `@explanation("{a} and {b} both lead term {a.term}")`.
 
     Braces hold Python expressions. They see the function's variables, and those of the loops and of the `all(...)` or

@@ -5,12 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from enum import Enum
-from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast
+from typing import TYPE_CHECKING, Any, cast
 
 from .errors import ModelError
 from .values import Map, MapDefault
-
-T = TypeVar("T")
 
 
 class StorageClass(Enum):
@@ -58,7 +56,7 @@ class MapDeclaration(FieldDeclaration):
         def __get__(self, instance: object, owner: type) -> object:
             try:
                 return instance.__dict__[self.name]
-            except (AttributeError, KeyError):
+            except AttributeError, KeyError:
                 if hasattr(instance, "_copy_field") and not getattr(instance, FIELD_WATCHER, None):
                     return instance._copy_field(self.name)  # see `semantics.lazy_copies`
                 return super().__get__(instance, owner)
@@ -69,22 +67,22 @@ class MapDeclaration(FieldDeclaration):
             instance.__dict__[self.name] = value
 
 
-def durable(default: T) -> T:
+def durable[T](default: T) -> T:
     """Declare a process field that starts at `default` and survives a crash."""
     return cast(T, FieldDeclaration(default, StorageClass.DURABLE))
 
 
-def volatile(default: T) -> T:
+def volatile[T](default: T) -> T:
     """Declare a process field that a crash resets to `default`."""
     return cast(T, FieldDeclaration(default, StorageClass.VOLATILE))
 
 
-def ghost(default: T) -> T:
+def ghost[T](default: T) -> T:
     """Declare a history variable for properties. It survives crashes, and no guard or message may depend on it."""
     return cast(T, FieldDeclaration(default, StorageClass.GHOST))
 
 
-def shared(default: T) -> T:
+def shared[T](default: T) -> T:
     """Declare a global field of the protocol, which belongs to no process."""
     return cast(T, FieldDeclaration(default, StorageClass.SHARED))
 
@@ -118,7 +116,7 @@ def parameter(name: str) -> Any:
     return ParameterDescriptor(name)
 
 
-class Declarations(Generic[T]):
+class Declarations[T]:
     """A class attribute that is computed on each access, so that a later assignment to the class takes effect."""
 
     def __init__(self, collect: Callable[[Any], T]) -> None:
@@ -128,7 +126,7 @@ class Declarations(Generic[T]):
         return self._collect(owner)
 
 
-def declared_as(cls: type, kind: type[T]) -> dict[str, T]:
+def declared_as[T](cls: type, kind: type[T]) -> dict[str, T]:
     """Return the attributes of one kind, base classes first. A redeclared one follows the method resolution order."""
     return {
         name: member

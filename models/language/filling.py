@@ -13,7 +13,6 @@ from collections.abc import Collection
 from typing import Any, NamedTuple
 
 from .errors import Place
-from .parsing import parse_python
 from .values import MapDefault, find_running_model
 
 
@@ -59,7 +58,7 @@ class FillingWrapper(ast.NodeTransformer):
         if place is None or isinstance(getattr(node, "ctx", None), ast.Store):
             return node
         position = place.file, place.line, place.column, place.end
-        call = parse_python(f"__import__({__name__!r}, fromlist=['']).fill({position!r})", mode="eval").body
+        call = ast.parse(f"__import__({__name__!r}, fromlist=['']).fill({position!r})", mode="eval").body
         assert isinstance(call, ast.Call)
         assert isinstance(node, ast.expr)
         for part in ast.walk(call):

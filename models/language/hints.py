@@ -1,7 +1,8 @@
-"""Annotations, read the same way on every supported Python version."""
+"""Annotations and type aliases, whether they are quoted, deferred or evaluated."""
 
 from __future__ import annotations
 
+import annotationlib
 import sys
 import typing
 from collections.abc import Mapping
@@ -19,11 +20,7 @@ def annotated_names(cls: type) -> tuple[str, ...]:
 
 
 def _own_annotations(cls: type) -> Mapping[str, Any]:
-    if sys.version_info >= (3, 14):
-        import annotationlib
-
-        return annotationlib.get_annotations(cls, format=annotationlib.Format.FORWARDREF)
-    return dict(vars(cls).get("__annotations__", {}))
+    return annotationlib.get_annotations(cls, format=annotationlib.Format.FORWARDREF)
 
 
 def add_annotation(cls: type, name: str, hint: object) -> None:

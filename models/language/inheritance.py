@@ -6,7 +6,6 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable
 from typing import Any
 
-from .decorators import F
 from .errors import ModelError
 
 PROPERTY_LISTS = ("invariants", "step_invariants", "lemmas")
@@ -48,7 +47,7 @@ def merge_property_lists(cls: type) -> None:
             setattr(cls, name, tuple(merged.values()))
 
 
-def objects_to(objection: Callable[[Any], ModelError | None]) -> Callable[[F], F]:
+def objects_to[F: Callable[..., Any]](objection: Callable[[Any], ModelError | None]) -> Callable[[F], F]:
     """Give a reusable property a function that returns the error for a protocol class that it cannot check."""
 
     def mark(function: F) -> F:

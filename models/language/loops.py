@@ -16,7 +16,6 @@ from weakref import WeakKeyDictionary
 from . import orders
 from .errors import ModelError, Place
 from .filling import Filling, FillingWrapper
-from .parsing import parse_python
 from .rewriting import rewrite
 from .sources import REWRITTEN
 
@@ -69,7 +68,7 @@ class _Reordering(ast.NodeTransformer):
         self.generic_visit(node)
         if not isinstance(node, ast.expr) or node not in self._levels:
             return node
-        reorder = parse_python(f"__import__({orders.__name__!r}, fromlist=['']).reorder", mode="eval").body
+        reorder = ast.parse(f"__import__({orders.__name__!r}, fromlist=['']).reorder", mode="eval").body
         call = ast.Call(reorder, [ast.Constant(self._levels[node])], [])
         for part in ast.walk(call):
             ast.copy_location(part, node)
@@ -89,7 +88,7 @@ class _Counting(ast.NodeTransformer):
         stop = (
             f"__import__({__name__!r}, fromlist=['']).stop_loop({self._file!r}, {node.lineno}, {node.col_offset + 1})"
         )
-        added = parse_python(f"{count} = 0\nif ({count} := {count} + 1) > {MAX_ITERATIONS}: {stop}")
+        added = ast.parse(f"{count} = 0\nif ({count} := {count} + 1) > {MAX_ITERATIONS}: {stop}")
         for part in ast.walk(added):
             ast.copy_location(part, node.test)
         node.body.insert(0, added.body[1])

@@ -9,10 +9,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from functools import wraps
-from typing import Any, ParamSpec, TypeVar
-
-P = ParamSpec("P")
-R = TypeVar("R")
+from typing import Any
 
 _results: ContextVar[dict[object, tuple[Any, object]] | None] = ContextVar("results", default=None)
 
@@ -28,7 +25,7 @@ def unchanging_models() -> Iterator[None]:
         _results.reset(token)
 
 
-def remember(subjects: tuple[object, ...], compute: Callable[[], R]) -> R:
+def remember[R](subjects: tuple[object, ...], compute: Callable[[], R]) -> R:
     """Return `compute()`, memoised within `unchanging_models` by the identity of the subjects. Do not change it."""
     if (results := _results.get()) is None:
         return compute()
@@ -39,7 +36,7 @@ def remember(subjects: tuple[object, ...], compute: Callable[[], R]) -> R:
     return result
 
 
-def once_per_check(function: Callable[P, R]) -> Callable[P, R]:
+def once_per_check[**P, R](function: Callable[P, R]) -> Callable[P, R]:
     """Apply `remember` to the calls of a function."""
 
     @wraps(function)

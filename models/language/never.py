@@ -11,7 +11,7 @@ from typing import Any
 from .characters import add_invisible
 from .decorators import invariant
 from .errors import ModelError, Place
-from .parsing import MAX_NESTING, nested_too_deeply, parse_python, register_source
+from .parsing import MAX_NESTING, nested_too_deeply, register_source
 
 NEVER_PREFIX = "never "
 """The name prefix of these invariants. The space prevents a clash with a method name."""
@@ -56,7 +56,7 @@ class NeverInvariant:
 def parse_user_expression(text: str, file: str) -> ast.expr:
     """Parse an expression. If it is invalid, raise a `ModelError` located in `file`, which may name an option."""
     try:
-        tree = parse_python(text, file, mode="eval").body
+        tree = ast.parse(text, file, mode="eval").body
         level: list[ast.AST] = [tree]
         for _ in range(MAX_NESTING + 1):
             level = [child for node in level for child in ast.iter_child_nodes(node)]
@@ -74,7 +74,7 @@ def parse_user_expression(text: str, file: str) -> ast.expr:
 
 def _method(expression: ast.expr) -> ast.Module:
     """Wrap the negated expression in `def never(self) -> bool`, giving every new node the expression's location."""
-    tree = parse_python("def never(self) -> bool:\n    return not ...")
+    tree = ast.parse("def never(self) -> bool:\n    return not ...")
     for node in ast.walk(tree):
         if "lineno" in node._attributes:
             ast.copy_location(node, expression)

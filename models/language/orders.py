@@ -10,11 +10,9 @@ import ast
 import threading
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from itertools import product
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from .errors import Place
-
-T = TypeVar("T")
 
 _COMBINING = ("combinations", "combinations_with_replacement", "permutations", "product")
 """The functions that iterate over one argument several times. Their tuples are reordered in its place."""
@@ -38,7 +36,7 @@ class _Orders(threading.local):
 ORDERS = _Orders()
 
 
-def reorder(level: int, iterable: Iterable[T]) -> Iterator[T]:
+def reorder[T](level: int, iterable: Iterable[T]) -> Iterator[T]:
     """Return the items of a marked iteration in the order that is being tried."""
     items = list(iterable)
     if len(items) < 2:
@@ -48,7 +46,7 @@ def reorder(level: int, iterable: Iterable[T]) -> Iterator[T]:
     return iter(items[first:] + items[:first])
 
 
-def in_every_order(run: Callable[..., T], *arguments: object) -> T:
+def in_every_order[T](run: Callable[..., T], *arguments: object) -> T:
     """Call a function once for each order of its marked iterations. Each call must start from the same state."""
     sizes = ORDERS.sizes
     sizes.clear()

@@ -58,7 +58,7 @@ def _problem(view: ParameterView, rule: str) -> str:
     """Return the reason that a constraint fails, or an empty string if it holds."""
     try:
         holds = getattr(view, rule)()
-    except (AttributeError, TypeError, NameError):
+    except AttributeError, TypeError, NameError:
         return ""  # it reads state or is malformed, which the front end reports with a location
     except Exception as error:
         return f"{rule} raised {type(error).__name__}: {error}"

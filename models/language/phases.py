@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Literal, get_args
+from typing import Any, Literal, get_args
 
-from .decorators import F
 from .errors import ModelError
 from .needs import Need, declare_need
 
@@ -17,7 +16,7 @@ PHASES: tuple[Phase, ...] = get_args(Phase)
 _PHASE = "__quorate_phase__"
 
 
-def in_phase(phase: Phase) -> Callable[[F], F]:
+def in_phase[F: Callable[..., Any]](phase: Phase) -> Callable[[F], F]:
     """Assign an action or handler to a phase: `"initialise"`, `"vote"`, `"decide"` or `"notify"`.
 
     Phases label traces and identify quorums in `quorate cost`; they do not affect behaviour. An undecorated handler

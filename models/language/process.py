@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field
-from typing import Any, ClassVar, Self, TypeVar
+from typing import Any, ClassVar, Self
 
 from .errors import ModelError, place_of_attribute
 from .fields import (
@@ -17,9 +17,6 @@ from .fields import (
 )
 from .inheritance import expand_members
 from .values import Ref
-
-P = TypeVar("P", bound="Process")
-
 
 Where = Callable[[Any], object]
 """The pattern of a `heard` call."""
@@ -105,7 +102,7 @@ class Process:
         """The identities of the other processes in this cluster."""
         return self._seat.cluster - {self._seat.id}
 
-    def members(self, of: type[P]) -> frozenset[Ref[P]]:
+    def members[P: Process](self, of: type[P]) -> frozenset[Ref[P]]:
         """Return the identities of all processes of class `of`, which may include this one."""
         return frozenset(self._seat.members(of))
 

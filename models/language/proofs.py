@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ast
 import hashlib
 import textwrap
 import typing
@@ -10,7 +11,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import reduce
 from types import FunctionType
-from typing import Any, TypeVar
+from typing import Any
 
 from .decorators import MethodRole, history, lemma, method_role
 from .errors import ModelError, Place, place_of, suggest_names
@@ -18,15 +19,12 @@ from .fields import FieldDeclaration, StorageClass, ghost
 from .hints import annotated_names, expand_aliases
 from .inheritance import PROPERTY_LISTS
 from .needs import Need, declare_need
-from .parsing import parse_python, register_source
+from .parsing import register_source
 from .protocol import Extension, Protocol, model_globals, with_extension
 from .recovery import recovery_goals
 from .sources import function_of
 from .temporal import temporal_declarations
 from .values import Ref
-
-P = TypeVar("P", bound=type[Protocol])
-F = TypeVar("F", bound=Callable[..., Any])
 
 _DEFAULT = "__quorate_default_proof__"
 _PROVES = "__quorate_proves__"
@@ -50,7 +48,7 @@ class DefaultProof:
     unbounded: tuple[str, ...]
 
 
-def default_proof(*invariants: str, unbounded: Sequence[str] = ()) -> Callable[[P], P]:
+def default_proof[P: type[Protocol]](*invariants: str, unbounded: Sequence[str] = ()) -> Callable[[P], P]:
     """Declare a model's default proof: `@default_proof("agreement", unbounded=["ballots"])`.
 
     `quorate prove` proves these invariants unless others are named. It lifts the bounds of the `unbounded` parameters
@@ -78,7 +76,7 @@ def declared_proof(cls: type[Protocol]) -> DefaultProof | None:
     return getattr(cls, _DEFAULT, None)
 
 
-def proof_of(*invariants: str) -> Callable[[P], P]:
+def proof_of[P: type[Protocol]](*invariants: str) -> Callable[[P], P]:
     """Declare a *proof class*: a subclass of a model that holds the lemmas for these invariants.
 
     It may add only ghost fields, `@history` methods, `@lemma` methods and helpers, and may extend other proof classes.
@@ -125,7 +123,7 @@ def scoped_proofs(own: ProofRegistry, modules: Collection[str]) -> Iterator[None
         _REGISTERED.update((key, before[key]) for key in own if key in before)
 
 
-def follows_from(*lemma_names: str) -> Callable[[F], F]:
+def follows_from[F: Callable[..., Any]](*lemma_names: str) -> Callable[[F], F]:
     """Hint that a lemma or invariant follows from lemmas declared before it: `@follows_from("votes_are_safe")`.
 
     The prover first tries to derive it from those alone. Otherwise it may assume them in the state after each step.
@@ -140,7 +138,7 @@ def follows_from(*lemma_names: str) -> Callable[[F], F]:
     return mark
 
 
-def uses(*lemma_names: str) -> Callable[[F], F]:
+def uses[F: Callable[..., Any]](*lemma_names: str) -> Callable[[F], F]:
     """Hint which other lemmas show that steps preserve a lemma: `@uses("votes_bind")`.
 
     The prover tries those alone before it tries all. The hint affects only the speed of a proof.
@@ -296,7 +294,7 @@ class _SourceMembers(Extension):
         language = {member.__name__: member for member in (ghost, history, lemma, follows_from, Ref)}
         scope = {**language, cls.__name__: cls, **model_globals(cls), **dict(self.names)}
         try:
-            tree = parse_python(text, file)
+            tree = ast.parse(text, file)
             register_source(file, text, tree)
             made: dict[str, type] = {}
             exec(compile(tree, file, "exec", dont_inherit=True), scope, made)

@@ -8,7 +8,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from types import GenericAlias
-from typing import Any, ClassVar, Generic, Self, TypeVar, cast
+from typing import Any, ClassVar, Self, cast
 
 from .aliases import adapt_properties
 from .bytecode import reject_stale_modules
@@ -34,13 +34,6 @@ from .process import Process
 from .sizes import Size, Sizes, sizes_by_name
 from .temporal import is_fairness_setting
 from .values import Ref
-
-P_co = TypeVar("P_co", bound=Process, covariant=True)
-M = TypeVar("M")
-T = TypeVar("T")
-M_co = TypeVar("M_co", covariant=True)
-I_co = TypeVar("I_co", covariant=True)
-
 
 Faults = tuple[Fault | Clocks, ...]
 """The type of `Protocol.faults`. Use this annotation to let subclasses declare other faults."""
@@ -70,22 +63,22 @@ def cluster(size: int) -> Cluster[Any]:
     return cast("Cluster[Any]", ClusterSize(size))
 
 
-class Cluster(Generic[P_co]):
+class Cluster[P: Process]:
     """The processes of a cluster in one state. It supports iteration, `len` and indexing by identity.
 
     Indexing with an identity from another cluster is a model error.
     """
 
-    def __init__(self, processes: Sequence[P_co]) -> None:
+    def __init__(self, processes: Sequence[P]) -> None:
         self._processes = tuple(processes)
 
-    def __iter__(self) -> Iterator[P_co]:
+    def __iter__(self) -> Iterator[P]:
         return iter(self._processes)
 
     def __len__(self) -> int:
         return len(self._processes)
 
-    def __getitem__(self, process: Ref[Any]) -> P_co:
+    def __getitem__(self, process: Ref[Any]) -> P:
         member = self._processes[process.index] if process.index < len(self._processes) else None
         if member is None or member.id is not process:
             raise LookupError(f"{process} is not in this cluster")
@@ -107,11 +100,11 @@ class ProcessesOf:
         return tuple(process for process in processes if isinstance(process, self.cls))
 
 
-class Has(typing.Protocol[I_co]):
+class Has[Interface](typing.Protocol):
     """The argument type of a reusable property: a state in which some processes implement the interface `I`."""
 
     @property
-    def members(self) -> tuple[I_co, ...]:
+    def members(self) -> tuple[Interface, ...]:
         """The processes that implement the interface."""
         ...
 
@@ -125,12 +118,12 @@ class Member(typing.Protocol):
         ...
 
 
-class Sent(typing.NamedTuple, Generic[M_co]):
+class Sent[M](typing.NamedTuple):
     """A sent message with its sender and receiver."""
 
     sender: Ref[Any]
     to: Ref[Any]
-    message: M_co
+    message: M
 
 
 class Protocol:
@@ -240,7 +233,7 @@ class Protocol:
         cls = type(self)
         return _unpickle_protocol, (source_class(cls), _changes(cls)), vars(self)
 
-    def domain(self, of: type[T]) -> tuple[T, ...]:
+    def domain[T](self, of: type[T]) -> tuple[T, ...]:
         """Return all values of a field type, or all identities of a `Process` class, in a fixed order.
 
         For example, `self.domain(frozenset[Acceptor])` returns all subsets, smallest first.
@@ -249,7 +242,7 @@ class Protocol:
         """
         return self._domain(of)
 
-    def sent(self, kind: type[M], *, correct_only: bool = False) -> frozenset[Sent[M]]:
+    def sent[M](self, kind: type[M], *, correct_only: bool = False) -> frozenset[Sent[M]]:
         """Return all messages of this class sent so far. Use it in properties and history methods, not in guards.
 
         The messages of Byzantine processes are not recorded. A protocol with that fault must acknowledge this with
@@ -257,7 +250,7 @@ class Protocol:
         """
         return frozenset(Sent(s, to, m) for s, to, m in self._sent if isinstance(m, kind))
 
-    def under_way(self, kind: type[M], *, skip: int = 0, correct_only: bool = False) -> frozenset[Sent[M]]:
+    def under_way[M](self, kind: type[M], *, skip: int = 0, correct_only: bool = False) -> frozenset[Sent[M]]:
         """Return the distinct in-flight messages of this class, for use in properties and history methods.
 
         Unlike `sent`, this adds nothing to the state. On a `Fifo` it covers all queues, and on a `MessageSet` it equals

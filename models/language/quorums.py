@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from typing import Any, TypeVar, overload
+from typing import Any, overload
 
 from .errors import ModelError
 from .process import Process
 from .records import MESSAGES
 from .values import Ref
-
-M = TypeVar("M")
 
 
 def countable_clusters(classes: Mapping[str, type]) -> frozenset[str]:
@@ -26,7 +24,7 @@ def countable_clusters(classes: Mapping[str, type]) -> frozenset[str]:
 
 
 @overload
-def heard(process: Process, m: type[M], /, *, where: Callable[[M], object] | None = None) -> frozenset[Ref[Any]]: ...
+def heard[M](process: Process, m: type[M], /, *, where: Callable[[M], object] | None = None) -> frozenset[Ref[Any]]: ...
 @overload
 def heard(process: Process, m: object, /) -> frozenset[Ref[Any]]: ...
 def heard(process: Process, m: object, /, *, where: Callable[[Any], object] | None = None) -> frozenset[Ref[Any]]:

@@ -4,13 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass, fields, is_dataclass
-from typing import TypeVar, dataclass_transform, overload
-
-T = TypeVar("T")
+from typing import dataclass_transform, overload
 
 
 @dataclass_transform(frozen_default=True)
-def record(cls: type[T]) -> type[T]:
+def record[T](cls: type[T]) -> type[T]:
     """Turn a class with annotated fields into an immutable record that supports `dataclasses.replace`.
 
     Equality and hashing use all fields and cannot be overridden. `A | B` is a union of record types; narrow it with
@@ -20,11 +18,11 @@ def record(cls: type[T]) -> type[T]:
 
 
 @overload
-def message(cls: type[T]) -> type[T]: ...
+def message[T](cls: type[T]) -> type[T]: ...
 @overload
-def message(*, signed: bool) -> Callable[[type[T]], type[T]]: ...
+def message[T](*, signed: bool) -> Callable[[type[T]], type[T]]: ...
 @dataclass_transform(frozen_default=True)
-def message(cls: type[T] | None = None, *, signed: bool = False) -> type[T] | Callable[[type[T]], type[T]]:
+def message[T](cls: type[T] | None = None, *, signed: bool = False) -> type[T] | Callable[[type[T]], type[T]]:
     """Turn a class with annotated fields into a message, which is a record that processes can send.
 
     Messages of different classes are never equal. A subclass inherits the fields and needs its own handler. Methods,
@@ -49,7 +47,7 @@ def is_signed(cls: type) -> bool:
     return cls in _SIGNED
 
 
-def _make_record(cls: type[T]) -> type[T]:
+def _make_record[T](cls: type[T]) -> type[T]:
     made = dataclass(frozen=True, slots=True)(cls)
     RECORDS.add(made)
     return made

@@ -9,7 +9,7 @@ from enum import Enum
 from types import CodeType, FunctionType
 from typing import Any
 
-from .decorators import F, make_conflict_error, method_role
+from .decorators import make_conflict_error, method_role
 from .errors import ModelError, place_of
 from .needs import Need, declare_need
 from .origins import Origin, origin_of
@@ -45,7 +45,7 @@ class RecoveryGoal:
         return self.method, self.when, self.resets_timer, *filter(None, [self.forwarded])
 
 
-def recovery_goal(
+def recovery_goal[F: Callable[..., Any]](
     *,
     when: Callable[[Any], bool] | None = None,
     headroom: tuple[str, ...] = (),
@@ -96,7 +96,7 @@ class RecoveryRole(Enum):
     RETRANSMISSION = "@retransmission"
 
 
-def _set_role(method: F, role: RecoveryRole) -> F:
+def _set_role[F: Callable[..., Any]](method: F, role: RecoveryRole) -> F:
     earlier = getattr(method, _ROLE, role)
     if earlier not in (role, RecoveryRole.RETRANSMISSION):
         raise make_conflict_error(method, role.value, earlier.value)
@@ -105,17 +105,17 @@ def _set_role(method: F, role: RecoveryRole) -> F:
     return method
 
 
-def timer(method: F) -> F:
+def timer[F: Callable[..., Any]](method: F) -> F:
     """Mark an action as a timeout, which cannot fire during recovery while the goal's `resets_timer` is true."""
     return _set_role(method, RecoveryRole.TIMER)
 
 
-def operator_action(method: F) -> F:
+def operator_action[F: Callable[..., Any]](method: F) -> F:
     """Mark an action that recovery must not depend on, such as an operator's command or optional housekeeping."""
     return _set_role(method, RecoveryRole.OPERATOR)
 
 
-def retransmission(method: F) -> F:
+def retransmission[F: Callable[..., Any]](method: F) -> F:
     """Declare a process method that sends an earlier message again. Use it in place of `@action`.
 
     It is an action in every check and proof, so whatever it sends is checked. It must not change a field. Unlike

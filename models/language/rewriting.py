@@ -7,7 +7,7 @@ import copy
 from collections.abc import Callable, Sequence
 from types import CodeType, FunctionType
 
-from .parsing import parse_python, synthetic_tree
+from .parsing import synthetic_tree
 from .sources import REWRITTEN, find_def, nested_code, read_source, rewritten_definition
 
 _DETACHED = "__quorate_detached__"
@@ -27,7 +27,7 @@ def rewrite(function: FunctionType, edit: Callable[[ast.FunctionDef], bool]) -> 
         return
     try:
         module = _parse_again(code.co_filename)
-    except (OSError, SyntaxError, ValueError):
+    except OSError, SyntaxError, ValueError:
         return  # The front end reports a missing source, if it needs the function.
     node = find_def(code, module)
     if node is None:
@@ -50,9 +50,7 @@ def rewrite(function: FunctionType, edit: Callable[[ast.FunctionDef], bool]) -> 
 
 def compile_detached(definition: ast.FunctionDef, file: str, closure: Sequence[str]) -> CodeType:
     """Compile a definition that is in no module, with these variables in its closure."""
-    module = parse_python(
-        f"def outer({', '.join(closure)}):\n    if False: ({''.join(f'{name}, ' for name in closure)})"
-    )
+    module = ast.parse(f"def outer({', '.join(closure)}):\n    if False: ({''.join(f'{name}, ' for name in closure)})")
     outer, inner = module.body[0], copy.copy(definition)
     assert isinstance(outer, ast.FunctionDef)
     for node in ast.walk(outer.body[0]):
@@ -77,4 +75,4 @@ def _parse_again(file: str) -> ast.Module:
     """Return a tree that no one else uses."""
     if generated := synthetic_tree(file):
         return copy.deepcopy(generated)
-    return parse_python(read_source(file), file)
+    return ast.parse(read_source(file), file)

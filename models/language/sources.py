@@ -11,7 +11,7 @@ from functools import lru_cache
 from types import CodeType, FunctionType
 
 from .errors import Place, place_of
-from .parsing import parse_python, synthetic_tree
+from .parsing import synthetic_tree
 
 MAX_CACHED_FILES = 100
 """The caches outlive a check, because related models share most of their files."""
@@ -63,7 +63,7 @@ def read_tree(file: str) -> ast.Module:
 @lru_cache(MAX_CACHED_FILES)
 def parse_source(text: str, file: str) -> ast.Module:
     """Return the shared syntax tree of a text."""
-    return parse_python(text, file)
+    return ast.parse(text, file)
 
 
 def find_nodes(code: CodeType, tree: ast.Module) -> list[FunctionNode]:
@@ -84,7 +84,7 @@ def read_def(function: FunctionType) -> ast.FunctionDef | None:
     code = inspect.unwrap(function).__code__
     try:
         return find_def(code, read_tree(code.co_filename))
-    except (OSError, SyntaxError, ValueError):
+    except OSError, SyntaxError, ValueError:
         return None
 
 

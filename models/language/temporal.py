@@ -7,7 +7,7 @@ import sys
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from enum import Enum
-from typing import Any, ClassVar, NamedTuple, TypeVar, overload
+from typing import Any, ClassVar, NamedTuple, overload
 
 from .decorators import method_role
 from .errors import ModelError, Place, place_of
@@ -15,7 +15,6 @@ from .inheritance import most_derived
 from .sources import function_of
 
 Predicate = Callable[..., bool]
-F = TypeVar("F", bound=Predicate)
 
 _MARK = "__quorate_temporal__"
 
@@ -36,7 +35,7 @@ class TemporalDeclaration(NamedTuple):
     premise: str = ""
 
 
-def eventually(method: F) -> F:
+def eventually[F: Predicate](method: F) -> F:
     """Declare a protocol method that must become true in every fair behaviour: `<>Q` in TLA+.
 
     If the method has parameters, the property must hold for each combination of arguments. This applies to all temporal
@@ -45,7 +44,7 @@ def eventually(method: F) -> F:
     return _declare(method, Operator.EVENTUALLY, None)
 
 
-def leads_to(*, whenever: Predicate) -> Callable[[F], F]:
+def leads_to[F: Predicate](*, whenever: Predicate) -> Callable[[F], F]:
     """Declare a protocol method that must be true at or after every state that satisfies `whenever`: `P ~> Q` in TLA+.
 
     `whenever` is a method of the protocol, with the same parameters or none.
@@ -53,16 +52,18 @@ def leads_to(*, whenever: Predicate) -> Callable[[F], F]:
     return lambda method: _declare(method, Operator.LEADS_TO, whenever)
 
 
-def always_eventually(method: F) -> F:
+def always_eventually[F: Predicate](method: F) -> F:
     """Declare a protocol method that must be true infinitely often in every fair behaviour: `[]<>Q` in TLA+."""
     return _declare(method, Operator.ALWAYS_EVENTUALLY, None)
 
 
 @overload
-def eventually_always(method: F, /) -> F: ...
+def eventually_always[F: Predicate](method: F, /) -> F: ...
 @overload
-def eventually_always(*, whenever: Predicate) -> Callable[[F], F]: ...
-def eventually_always(method: F | None = None, /, *, whenever: Predicate | None = None) -> F | Callable[[F], F]:
+def eventually_always[F: Predicate](*, whenever: Predicate) -> Callable[[F], F]: ...
+def eventually_always[F: Predicate](
+    method: F | None = None, /, *, whenever: Predicate | None = None
+) -> F | Callable[[F], F]:
     """Declare a protocol method that must become true and stay true in every fair behaviour: `<>[]Q` in TLA+.
 
     With `whenever`, this is required only of behaviours in which that method is true at some point: `P ~> []Q`.
@@ -74,7 +75,7 @@ def eventually_always(method: F | None = None, /, *, whenever: Predicate | None 
     return declare if method is None else declare(method)
 
 
-def _declare(method: F, operator: Operator, premise: Predicate | None) -> F:
+def _declare[F: Predicate](method: F, operator: Operator, premise: Predicate | None) -> F:
     if _MARK in vars(method):
         raise ModelError(
             "temporal-signature",

@@ -5,19 +5,13 @@ from __future__ import annotations
 import dataclasses
 import inspect
 from collections.abc import ItemsView, Iterable, Iterator, Mapping, ValuesView
-from typing import Any, ClassVar, Generic, TypeVar, cast, final, overload
+from typing import Any, ClassVar, cast, final, overload
 
 from .errors import ModelError
 
-P_co = TypeVar("P_co", covariant=True)
-K = TypeVar("K")
-V = TypeVar("V")
-D = TypeVar("D")
-S = TypeVar("S", bound="Symbol")
-
 
 @final
-class Ref(Generic[P_co]):
+class Ref[P]:
     """The identity of a process of class `P`. It supports only equality comparison.
 
     Identities are interned, and unordered so that processes are interchangeable. Use `rank` to break ties.
@@ -29,7 +23,7 @@ class Ref(Generic[P_co]):
     cluster: str
     index: int
 
-    def __new__(cls, cluster: str, index: int) -> Ref[P_co]:
+    def __new__(cls, cluster: str, index: int) -> Ref[P]:
         known = Ref._known.get((cluster, index))
         if known is None:
             known = Ref._known[cluster, index] = object.__new__(cls)
@@ -39,7 +33,7 @@ class Ref(Generic[P_co]):
     def __repr__(self) -> str:
         return f"{self.cluster}[{self.index}]"
 
-    def __reduce__(self) -> tuple[type[Ref[P_co]], tuple[str, int]]:
+    def __reduce__(self) -> tuple[type[Ref[P]], tuple[str, int]]:
         return Ref, (self.cluster, self.index)
 
 
@@ -69,7 +63,7 @@ class Symbol:
         cls._known = {}
 
     @classmethod
-    def nth(cls: type[S], index: int) -> S:
+    def nth[S: Symbol](cls: type[S], index: int) -> S:
         """Return the member with this zero-based index."""
         known = cls._known.get(index)
         if known is None:
@@ -84,7 +78,7 @@ class Symbol:
         return type(self).nth, (self.index,)
 
 
-class Map(Mapping[K, V]):
+class Map[K, V](Mapping[K, V]):
     """A total map over a finite domain: unlike a `dict`, it has a value for every key.
 
     `m[k] = v` changes it, and `m | {k: v}` returns an updated copy. A key outside the domain is a model error.
@@ -196,7 +190,7 @@ def find_running_model() -> Any:
     return None
 
 
-def every(value: V) -> Map[Any, V]:
+def every[V](value: V) -> Map[Any, V]:
     """Return a map that has `value` for every key of the expected type: `volatile(every(1))`, `Poll(every(False))`."""
     return cast(Map[Any, V], MapDefault(value))
 
@@ -205,9 +199,9 @@ _NO_DEFAULT = object()
 
 
 @overload
-def only(items: Iterable[V], /) -> V: ...
+def only[V](items: Iterable[V], /) -> V: ...
 @overload
-def only(items: Iterable[V], /, *, default: D) -> V | D: ...
+def only[V, D](items: Iterable[V], /, *, default: D) -> V | D: ...
 def only(items: Iterable[object], /, *, default: object = _NO_DEFAULT) -> object:
     """Return the single item of an iterable: `only(vote for vote in self.votes if vote.ballot == highest)`.
 

@@ -5,12 +5,9 @@ from __future__ import annotations
 import inspect
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
-from typing import TypeVar
 
 from ..language import Process, Protocol
 from ..language.recovery import recovery_goals
-
-Changed = TypeVar("Changed", bound=type[Process] | type[Protocol])
 
 
 @dataclass(frozen=True)
@@ -56,7 +53,7 @@ def breaks_goal(known: Mutant) -> bool:
     return any(goal.name == known.breaks for goal in recovery_goals(known.original))
 
 
-def mutant(
+def mutant[Changed: type[Process] | type[Protocol]](
     name: str, original: type[Protocol], breaks: str | None = None, length: int | None = None, /, **parameters: int
 ) -> Callable[[Changed], Changed]:
     """Register a process class or protocol subclass as a mutant.
@@ -72,7 +69,7 @@ def mutant(
     return note
 
 
-def source(text: str) -> Callable[[Changed], Changed]:
+def source[Changed: type[Process] | type[Protocol]](text: str) -> Callable[[Changed], Changed]:
     """Set the citation of the `@mutant` decorators below that have none yet."""
 
     def note(changed: Changed) -> Changed:

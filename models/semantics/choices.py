@@ -70,7 +70,7 @@ def _is_always_disabled(stateless: Protocol, name: str, arguments: tuple[Any, ..
         getattr(stateless, name)(*arguments)
     except Disabled:
         return True
-    except (_StateAccessed, Exception):
+    except _StateAccessed, Exception:
         return False
     return False
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from typing import Any, Generic, TypeVar, cast
+from typing import Any, cast
 
 from ..language import MessageSet, ModelError, Ref
 from ..language.process import Hear, Where
@@ -12,8 +12,6 @@ from .domains import require_enumerable
 from .shape import Shape
 from .state import Envelope, snapshot_value
 from .steps import StepFailed
-
-T = TypeVar("T")
 
 Senders = frozenset[Ref[Any]]
 
@@ -127,7 +125,7 @@ class Question:
 _UNKNOWN = object()
 
 
-class Guarded(Generic[T]):
+class Guarded[T]:
     """The results of a step that calls `heard` in one local state, as a decision tree over the answers.
 
     `run` takes the step. It must ask the same questions after the same answers, so it always gets the same objects:

@@ -142,7 +142,7 @@ class RaisedStates:
             owners = [(high.shared, *high.processes) for high in reached.values()]
         else:
             clusters = ["", *(ref.cluster for ref in self._low.refs)]
-            owners = _combine(list(map(self.extend, clusters, (state.shared, *state.processes))))
+            owners = _combine(list(map(self.extend, clusters, (state.shared, *state.processes), strict=False)))
         states = []
         for fields, network in _combine([owners, networks]):
             states.append(state._replace(shared=fields[0], processes=fields[1:], network=network))
@@ -167,8 +167,12 @@ class RaisedStates:
             return state
         shape = self._high.shape
         defaults = (shape.shapes[ref.cluster].initial for ref in shape.refs)
-        processes = tuple(tuple(map(pad_maps, *pair)) for pair in zip(state.processes, defaults, strict=True))
-        return state._replace(shared=tuple(map(pad_maps, state.shared, shape.initial)), processes=processes)
+        processes = tuple(
+            tuple(map(pad_maps, *pair, strict=False)) for pair in zip(state.processes, defaults, strict=True)
+        )
+        return state._replace(
+            shared=tuple(map(pad_maps, state.shared, shape.initial, strict=False)), processes=processes
+        )
 
     def extend(self, cluster: str, fields: Locals) -> list[Locals]:
         """Return the possible fields of a process, or of the protocol if `cluster` is empty.

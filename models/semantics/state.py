@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from typing import Any, NamedTuple, TypeVar, cast
+from typing import Any, NamedTuple, cast
 
 from ..language import Map, Ref
 from ..language.records import is_frozen_dataclass, record_fields
 from .domains import SparseMap, present_entries
-
-T = TypeVar("T")
 
 Locals = tuple[Any, ...]
 """The fields of one process, in the order of their declaration."""
@@ -62,7 +60,7 @@ def share_unchanged(before: Locals, after: Locals) -> Locals:
     return tuple([old if isinstance(new, Map | frozenset) and new == old else new for old, new in pairs])
 
 
-def freeze_value(value: T) -> T:
+def freeze_value[T](value: T) -> T:
     """Replace mutable sets in a value by frozensets. A hashable value is returned unchanged."""
     try:
         hash(value)
@@ -71,7 +69,7 @@ def freeze_value(value: T) -> T:
     return value
 
 
-def snapshot_value(value: T) -> T:
+def snapshot_value[T](value: T) -> T:
     """Return a frozen copy. Unlike `freeze_value` it copies each `Map`, which a running method may change in place."""
     return cast(T, _freeze_recursively(value))
 

@@ -338,7 +338,7 @@ class System(Instance):
     def _looked_back(self, step: Step, before: State, outcome: Outcome) -> Tried:
         in_every_order(self._run_histories, step, before, outcome.state)
         left = self._after.shared()
-        if all(map(is_, left, outcome.state.shared)):  # most steps are not worth recording
+        if all(map(is_, left, outcome.state.shared, strict=False)):  # most steps are not worth recording
             return outcome
         shared = self.same("", freeze_value(left))
         bound = check_changed_fields(step, self.shape.fields, outcome.state.shared, shared, self.moves.slack)

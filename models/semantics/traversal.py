@@ -3,12 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Iterator
-from typing import Generic, TypeVar
-
-T = TypeVar("T")
 
 
-class BreadthFirst(Generic[T]):
+class BreadthFirst[T]:
     """An iterable of the starts, then of each other reachable node once, nearest first.
 
     A node is expanded only when the next one is requested, so the caller can stop at a goal or a limit. Nodes with

@@ -6,7 +6,6 @@ import datetime
 import os
 import signal
 import socket
-import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 
@@ -216,12 +215,9 @@ async def eager_tasks_start_at_once():
     async def nothing():
         pass
 
-    done = []
-    if sys.version_info >= (3, 14):
-        done.append(asyncio.create_task(nothing(), eager_start=True).done())
-    if sys.version_info >= (3, 12):
-        asyncio.get_running_loop().set_task_factory(asyncio.eager_task_factory)
-    return *done, asyncio.create_task(nothing()).done()
+    is_done = asyncio.create_task(nothing(), eager_start=True).done()
+    asyncio.get_running_loop().set_task_factory(asyncio.eager_task_factory)
+    return is_done, asyncio.create_task(nothing()).done()
 
 
 @probe
@@ -367,8 +363,6 @@ async def a_closed_server_keeps_its_connections():
 @probe
 async def a_server_can_close_its_clients():
     server, _, client = await connect_pair()
-    if not hasattr(server, "close_clients"):
-        return sys.version_info < (3, 13)
     server.close_clients()
     return await client.until(3)
 

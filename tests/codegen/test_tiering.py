@@ -150,7 +150,6 @@ def test_search_survives_optimiser_failure(folder: Path, monkeypatch: pytest.Mon
 
 
 def test_optimiser_thread_exits_with_search(monkeypatch: pytest.MonkeyPatch) -> None:
-    # Concurrent parsing fails in Python 3.11.
     monkeypatch.setattr(tiering, "DELAY_SECONDS", 0)
     check(DieHard(), exactly=True)
     assert [thread for thread in threading.enumerate() if isinstance(thread, BackgroundOptimiser)] == []

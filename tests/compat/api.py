@@ -77,7 +77,7 @@ def still_works(key, old):
         if not old:
             return hasattr(owner, name) or name in members(owner.__mro__)
         member = getattr(owner, name)
-    except (ImportError, AttributeError):
+    except ImportError, AttributeError:
         return False
     if isinstance(member, enum.Enum):
         return [member.value] == old

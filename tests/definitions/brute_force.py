@@ -26,7 +26,7 @@ def call(system, name, *states):
     views = [system.new_view().load(state) for state in states]
     try:
         return bool(getattr(views[0], name)(*views[1:]))
-    except (PropertyFailed, LookupError, ValueError):
+    except PropertyFailed, LookupError, ValueError:
         return None
 
 

@@ -66,7 +66,7 @@ class Automata(Protocol):
     was_top: bool = ghost(False)
 
     @history
-    def remember(self, before: "Automata") -> None:
+    def remember(self, before: Automata) -> None:
         self.was_top |= all(node.mode == 2 for node in before.nodes)
 
     @invariant
@@ -79,12 +79,12 @@ class Automata(Protocol):
 
     @step_invariant
     @design_rule
-    def rises(self, after: "Automata") -> bool:
+    def rises(self, after: Automata) -> bool:
         return all(after.nodes[node.id].mode >= node.mode or node.flag for node in self.nodes)
 
     @step_invariant
     @between_crashes
-    def stays_flagged(self, after: "Automata") -> bool:
+    def stays_flagged(self, after: Automata) -> bool:
         return all(not node.flag or after.nodes[node.id].flag or node.mode for node in self.nodes)
 
 

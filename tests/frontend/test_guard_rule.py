@@ -61,12 +61,12 @@ class Voter(Process):
     round: Round = durable(0)
     locked: Prevote | None = durable(None)
     log: Annotated[tuple[Round, ...], AtMost(2)] = durable(())
-    stake: Map[Ref["Voter"], Annotated[int, Range(1, 3)]] = durable(every(1))
+    stake: Map[Ref[Voter], Annotated[int, Range(1, 3)]] = durable(every(1))
 
-    def votes(self, r: Round) -> frozenset[Ref["Voter"]]:
+    def votes(self, r: Round) -> frozenset[Ref[Voter]]:
         return heard(self, Prevote(r))
 
-    def weight(self, voter: Ref["Voter"]) -> int:
+    def weight(self, voter: Ref[Voter]) -> int:
         if rank(voter) == 0:
             return self.heavy
         return 1
@@ -74,7 +74,7 @@ class Voter(Process):
     def share(self, index: int) -> int:
         return SHARES[index]
 
-    def is_quorum(self, members: frozenset[Ref["Voter"]]) -> bool:
+    def is_quorum(self, members: frozenset[Ref[Voter]]) -> bool:
         total = 0
         for voter in members:
             total += self.weight(voter)

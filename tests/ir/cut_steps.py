@@ -45,7 +45,7 @@ def compare_cut_steps(system, program, cuts, state):
                     actual = run(world, cut.function, step.process, (*step.arguments, point, *chosen))
                 except Disabled:
                     assert expected is None
-                except (ModelError, AssertionError):
+                except ModelError, AssertionError:
                     assert isinstance(expected or tried, Exception)
                 else:
                     assert expected is not None

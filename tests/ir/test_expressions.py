@@ -21,7 +21,7 @@ def by_python(system: System, state: State, name: str) -> Any:
     view.load(state)
     try:
         return getattr(view.processes[0], name)()
-    except (IndexError, KeyError, ValueError, ZeroDivisionError):
+    except IndexError, KeyError, ValueError, ZeroDivisionError:
         return ModelError
 
 

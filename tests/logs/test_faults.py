@@ -153,7 +153,7 @@ def test_a_condition_on_history_is_undecided_without_properties():
         voted: bool = shared(False)
 
         @history
-        def note(self, before: "Recorded") -> None:
+        def note(self, before: Recorded) -> None:
             self.voted = self.voted or any(each.voted_for is not None for each in self.nodes)
 
         def is_cold(self, node: Voter) -> bool:
@@ -170,7 +170,7 @@ def test_properties_see_lost_writes_and_processes_that_are_down():
 
         @step_invariant
         @design_rule
-        def keeps_votes(self, after: "Ruled") -> bool:
+        def keeps_votes(self, after: Ruled) -> bool:
             pairs = zip(self.nodes, after.nodes, strict=True)
             return all(old.voted_for in (None, new.voted_for) for old, new in pairs)
 
@@ -314,7 +314,7 @@ class Clerk(Process):
         self.broadcast(Note(1 - value))
 
     @receive
-    def on_note(self, m: Note, sender: Ref["Clerk"]) -> None:
+    def on_note(self, m: Note, sender: Ref[Clerk]) -> None:
         require(m.value != self.second)
         self.second = m.value
         sync(self)

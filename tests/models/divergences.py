@@ -36,7 +36,7 @@ def agree(left, right):
     if isinstance(left, dict) and isinstance(right, dict):
         return all(agree(left[key], right[key]) for key in left.keys() & right.keys())
     if isinstance(left, list) and isinstance(right, list):
-        return len(left) == len(right) and all(map(agree, left, right))
+        return len(left) == len(right) and all(map(agree, left, right, strict=True))
     return left == right
 
 

@@ -63,7 +63,7 @@ class Goal(NamedTuple):
 GOALS: dict[str, Goal] = {}
 
 
-def goal(original: type[P], length: int, /, **parameters: Any) -> Callable[[Callable[..., bool]], type[P]]:
+def goal[P: Protocol](original: type[P], length: int, /, **parameters: Any) -> Callable[[Callable[..., bool]], type[P]]:
     """Register a state or step predicate as a negated goal.
 
     The decorator returns the protocol class, so tests can instantiate it with other parameters.

@@ -3,7 +3,6 @@
 import json
 import os
 import re
-import sys
 from pathlib import Path
 
 import pytest
@@ -11,7 +10,6 @@ import pytest
 from quorate.checker.__main__ import main
 
 ENGINES = ["reference", "native"]
-needs_aliases = pytest.mark.skipif(sys.version_info < (3, 12), reason="the type statement is new in Python 3.12")
 
 
 def assert_violated(quorate, model, engine="reference"):
@@ -60,7 +58,6 @@ def test_non_ascii_identifiers(quorate, model, engine):
     assert quorate("bmc", model, "--depth", 3).exit_code == 1
 
 
-@pytest.mark.skipif(sys.version_info < (3, 14), reason="annotations are deferred since Python 3.14")
 @pytest.mark.parametrize("engine", ENGINES)
 def test_deferred_annotations(quorate, model, engine):
     model.write_text(model.read_text().replace("from __future__ import annotations", ""))
@@ -69,7 +66,6 @@ def test_deferred_annotations(quorate, model, engine):
     assert "error[plain-default]" in quorate("check", model).stderr
 
 
-@needs_aliases
 @pytest.mark.parametrize("engine", ENGINES)
 def test_type_aliases(quorate, model, engine):
     text = model.read_text().replace("Count = Annotated[int", "type Count = Annotated[Same[int]")
@@ -79,7 +75,6 @@ def test_type_aliases(quorate, model, engine):
     assert_violated(quorate, model, engine)
 
 
-@needs_aliases
 def test_a_recursive_alias_is_a_model_error(quorate, model):
     model.write_text(model.read_text() + "type Count = tuple[Count, bool] | None\n")
     result = quorate("check", model)

@@ -110,7 +110,7 @@ def test_candidate_that_only_disables_an_optional_step_holds():
     assert verdict(Raft.with_process(NoHeartbeats)(servers=2, terms=1)) is Verdict.HOLDS
 
 
-def has_decided(p: "Standalone") -> bool:
+def has_decided(p: Standalone) -> bool:
     return p.decided
 
 

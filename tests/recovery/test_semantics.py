@@ -91,21 +91,21 @@ def test_explanation_names_the_blocking_guard_and_the_unmet_part_of_the_goal():
 
 
 class Member(Process):
-    suspects: set[Ref["Member"]] = durable(set())
+    suspects: set[Ref[Member]] = durable(set())
 
     @action
     @failure
-    def suspect(self, peer: Ref["Member"]) -> None:
+    def suspect(self, peer: Ref[Member]) -> None:
         require(peer != self.id)
         self.suspects.add(peer)
 
     @action
-    def forgive(self, peer: Ref["Member"], reason: bool) -> None:
+    def forgive(self, peer: Ref[Member], reason: bool) -> None:
         require(peer != self.id and reason and len(self.suspects) > 1)
         self.suspects.discard(peer)
 
     @action
-    def greet(self, peer: Ref["Member"]) -> None:
+    def greet(self, peer: Ref[Member]) -> None:
         require(peer != self.id)
 
 

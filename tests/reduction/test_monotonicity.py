@@ -59,7 +59,7 @@ def answers(process: Process, question: str) -> Iterator[bool]:
     for count in range(len(REFS) + 1):
         try:
             yield getattr(process, question)(frozenset(REFS[:count]))
-        except (IndexError, KeyError, ValueError, ZeroDivisionError):
+        except IndexError, KeyError, ValueError, ZeroDivisionError:
             continue
 
 

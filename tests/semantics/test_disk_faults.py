@@ -70,16 +70,16 @@ class Store(Protocol):
 
     @step_invariant
     @design_rule
-    def rule(self, after: "Store") -> bool:
+    def rule(self, after: Store) -> bool:
         return after.nodes[A].saved >= self.nodes[A].saved
 
     @step_invariant
-    def guarantee(self, after: "Store") -> bool:
+    def guarantee(self, after: Store) -> bool:
         return after.nodes[A].saved >= self.nodes[A].saved
 
     @step_invariant
     @between_crashes
-    def cache_is_current(self, after: "Store") -> bool:
+    def cache_is_current(self, after: Store) -> bool:
         return after.nodes[A].cached == after.nodes[A].tried
 
 

@@ -38,7 +38,7 @@ class Nack:
     pass
 
 
-def flush(process: "Base") -> None:
+def flush(process: Base) -> None:
     process.store(3)
 
 

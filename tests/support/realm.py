@@ -58,7 +58,7 @@ class Realm(Protocol):
     revolted: Annotated[int, Range(0, "revolts + 1")] = ghost(0)
 
     @history
-    def count(self, before: "Realm") -> None:
+    def count(self, before: Realm) -> None:
         self.decreed = sum(len(each.scroll) for each in self.barons)
         self.revolted += sum(1 for old, new in zip(before.barons, self.barons, strict=True) if old.reign != new.reign)
 

@@ -43,7 +43,7 @@ class Node(Process):
     done: bool = durable(False)
 
     @action
-    def vote(self, to: Ref["Node"], r: Round) -> None:
+    def vote(self, to: Ref[Node], r: Round) -> None:
         self.send(to, Vote(r))
         self.send(to, Share(r))
 
@@ -63,7 +63,7 @@ class Node(Process):
         self.done = True
 
     @receive
-    def on_order(self, m: Order, sender: Ref["Node"]) -> None:
+    def on_order(self, m: Order, sender: Ref[Node]) -> None:
         require(len(heard(self, Vote(m.round))) >= 2)
         self.done = True
 

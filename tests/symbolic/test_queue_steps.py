@@ -44,7 +44,7 @@ class Clock(Process):
         self.send(self.id, Tick())
 
     @receive
-    def on_tick(self, message: Tick, sender: Ref["Clock"]) -> None:
+    def on_tick(self, message: Tick, sender: Ref[Clock]) -> None:
         self.shift()
         self.ticks += 1
 

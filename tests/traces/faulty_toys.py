@@ -94,7 +94,7 @@ class Grant:
 class Voter(Process):
     """It replies before its vote is on disk."""
 
-    voted_for: Ref["Voter"] | None = durable(None)
+    voted_for: Ref[Voter] | None = durable(None)
     wins: bool = durable(False)
     is_busy: bool = volatile(False)
 
@@ -103,15 +103,15 @@ class Voter(Process):
         require(self.id != self.arbiter())
         self.send(self.arbiter(), Ask())
 
-    def arbiter(self) -> Ref["Voter"]:
+    def arbiter(self) -> Ref[Voter]:
         return min(self.members(Voter), key=rank)
 
     @receive
-    def on_ask(self, m: Ask, sender: Ref["Voter"]) -> None:
+    def on_ask(self, m: Ask, sender: Ref[Voter]) -> None:
         require(self.voted_for is None)
         self.vote(sender)
 
-    def vote(self, sender: Ref["Voter"]) -> None:
+    def vote(self, sender: Ref[Voter]) -> None:
         self.voted_for, self.is_busy = sender, True
         self.send(sender, Grant())
         sync(self)  # too late

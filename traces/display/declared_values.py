@@ -39,7 +39,7 @@ def member_hint(owner: Any, name: str) -> Any:
     """Return the type of a field of a class, or with `return` that of a function's result. None if it is unknown."""
     try:
         return type_hints(owner).get(name)
-    except (NameError, TypeError):  # only the annotations of fields and steps have to be valid
+    except NameError, TypeError:  # only the annotations of fields and steps have to be valid
         return None
 
 

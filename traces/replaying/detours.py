@@ -253,7 +253,7 @@ class DetourSearch:
     def _take_recorded(self, state: State, recorded: RecordedStep) -> Moment | None:
         try:
             step = match_step(self._system, state, dict(recorded))
-        except (StepDisabled, TraceError):
+        except StepDisabled, TraceError:
             return None
         return self._take(state, step, recorded["state"], is_needed=True)
 

@@ -15,7 +15,7 @@ from ...models.semantics import Envelope, Kind, Outcome, PropertyFailed, State, 
 from ...models.semantics.domains import Renaming
 from ...models.semantics.recovery import Undecided
 from ...models.semantics.state import Locals
-from ..data import AnyTrace, TraceData
+from ..data import TraceData
 from ..moments import Moment
 from ..stored.steps import MESSAGE_KINDS, get_step_parameters, list_step_methods, make_message_step
 from .verify import retake
@@ -105,18 +105,18 @@ class PartialReplayer:
         self._closest: dict[tuple[Step, Locals], list[Step]] = {}
         self.work = 0
 
-    def follow(self, trace: AnyTrace, without: Container[int] = ()) -> AnyTrace | None:
+    def follow[T: TraceData](self, trace: T, without: Container[int] = ()) -> T | None:
         """Replay a trace except for the step numbers in `without`. Return None if the violation disappears.
 
         Steps that are disabled or break a state constraint are skipped.
         """
         return self.run(trace, [planned for planned in plan_steps(trace) if planned.position not in without])
 
-    def take(self, trace: AnyTrace, steps: Iterable[Step]) -> AnyTrace | None:
+    def take[T: TraceData](self, trace: T, steps: Iterable[Step]) -> T | None:
         """Take exactly these `steps`, or skip them, in the same way as `follow`."""
         return self.run(trace, [PlannedStep(number, step) for number, step in enumerate(steps)])
 
-    def run(self, trace: AnyTrace, plan: Sequence[PlannedStep], *, is_loose: bool = False) -> AnyTrace | None:
+    def run[T: TraceData](self, trace: T, plan: Sequence[PlannedStep], *, is_loose: bool = False) -> T | None:
         """Take the steps of a plan. If it `is_loose`, a message whose step is gone gives way to a similar one."""
         moments: list[Moment] = []
         if not self.extend(moments, plan, is_loose=is_loose):
@@ -130,7 +130,7 @@ class PartialReplayer:
             moments[-1] = replace(moments[-1], state=self._states.setdefault(moments[-1].state, moments[-1].state))
         try:
             return self._run_to_violation(moments, plan, is_loose)
-        except (PropertyFailed, Undecided):
+        except PropertyFailed, Undecided:
             return False
 
     def _run_to_violation(self, moments: list[Moment], plan: Sequence[PlannedStep], is_loose: bool) -> bool:
@@ -286,7 +286,7 @@ def _measure_distance(value: Any, other: Any) -> int:
     if type(value) is int and type(other) is int:
         return abs(value - other)
     if type(value) is tuple and type(other) is tuple:
-        return sum(map(_measure_distance, value, other)) + abs(len(value) - len(other))
+        return sum(map(_measure_distance, value, other, strict=False)) + abs(len(value) - len(other))
     if type(value) is type(other) and hasattr(value, "__dataclass_fields__"):
         return sum(_measure_distance(getattr(value, name), getattr(other, name)) for name in value.__dataclass_fields__)
     return 1

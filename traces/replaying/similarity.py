@@ -29,7 +29,7 @@ def agree(recorded: Json, now: Json) -> bool:
     if isinstance(recorded, dict) and isinstance(now, dict):
         return all(agree(recorded[name], now[name]) for name in recorded.keys() & declared_only(now))
     if isinstance(recorded, list) and isinstance(now, list):
-        return len(recorded) == len(now) and all(map(agree, recorded, now))
+        return len(recorded) == len(now) and all(map(agree, recorded, now, strict=True))
     return recorded == now and type(recorded) is type(now)
 
 
@@ -46,7 +46,7 @@ def has_value(recorded: Json, now: Json) -> bool:
         if isinstance(now, EncodedSet | EncodedDictPairs):
             has_all = all(any(has_value(member, other) for other in now) for member in recorded)
             return has_all and len(recorded) == len(now)
-        return len(recorded) == len(now) and all(map(has_value, recorded, now))
+        return len(recorded) == len(now) and all(map(has_value, recorded, now, strict=True))
     return agree(recorded, now)
 
 
@@ -60,7 +60,7 @@ def is_as_recorded(recorded: Json, now: Json) -> bool:
                 return False
         return True
     if isinstance(recorded, list) and isinstance(now, list):
-        return len(recorded) == len(now) and all(map(is_as_recorded, recorded, now))
+        return len(recorded) == len(now) and all(map(is_as_recorded, recorded, now, strict=True))
     return agree(recorded, now)
 
 

@@ -12,7 +12,7 @@ from ...models.semantics.evaluator import violated_properties
 from ...models.semantics.properties import properties
 from ...models.semantics.recovery import UNRESTRICTED, RecoveryScope
 from ...models.semantics.temporal import TemporalSpecification
-from ..data import AnyTrace, TraceData
+from ..data import TraceData
 from ..explanation.why import explain, explain_failure
 from ..explanation.why.refinement import explain_refinement, make_reason
 from ..moments import Kind, Reason
@@ -112,7 +112,7 @@ def _is_deadlock(system: System, state: State) -> bool:
         return False
 
 
-def explained(trace: AnyTrace) -> AnyTrace:
+def explained[T: TraceData](trace: T) -> T:
     """Return a copy of the trace with the reasons for its violation in `why`."""
     return replace(trace, why=_find_reasons(trace))
 

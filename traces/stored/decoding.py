@@ -35,7 +35,7 @@ def _restore_truth_values(trace: Trace) -> Trace:
     """Recompute what files do not store of each reason, such as its truth value, unless the reasons have changed."""
     try:
         current = explained(trace).why
-    except (ModelError, PropertyFailed):  # The model no longer has the property, or it now fails.
+    except ModelError, PropertyFailed:  # The model no longer has the property, or it now fails.
         return trace
     if trace.kind == "stuck" and current:  # its first reason states a certainty that needs an analysis of the model
         current = (trace.why[0], *current[1:])

@@ -44,7 +44,7 @@ def in_form_of(plain: Json, example: Json) -> Json:
     if isinstance(example, dict) and isinstance(plain, dict):
         return {name: in_form_of(item, example.get(name)) for name, item in plain.items()}
     if isinstance(example, EncodedTuple) and isinstance(plain, list) and len(plain) == len(example):
-        return EncodedTuple(map(in_form_of, plain, example))
+        return EncodedTuple(map(in_form_of, plain, example, strict=False))
     if isinstance(example, list) and isinstance(plain, list) and not isinstance(example, EncodedPairs):
         items = [in_form_of(item, example[0] if example else None) for item in plain]
         return EncodedSet(items) if isinstance(example, EncodedSet) else items

@@ -59,7 +59,7 @@ class Voter:
         """Send one request, and count a vote."""
         try:
             reply = await asyncio.wait_for(self.call(peer, method, term=term, sender=self.host), 5)
-        except (TimeoutError, ConnectionError):
+        except TimeoutError, ConnectionError:
             return
         if reply["term"] > self.term:
             self.save(reply["term"], None)

@@ -69,7 +69,7 @@ class Register:
                         return list(json.loads(await reader.readline())["entry"])
                     finally:
                         writer.close()
-            except (OSError, ValueError):
+            except OSError, ValueError:
                 await asyncio.sleep(random.uniform(0.1, 0.2))
 
     async def ask_majority(self, request: dict[str, Any]) -> list[Entry]:

@@ -35,7 +35,7 @@ def engine_key(*parts: str | bytes) -> str:
 def _environment_digest() -> bytes:
     try:
         target = [*backend.host_processor(), _version()]
-    except (ImportError, OSError):  # nothing can be compiled or loaded, and the attempt will say so
+    except ImportError, OSError:  # nothing can be compiled or loaded, and the attempt will say so
         target = []
     known = "\n".join([platform.machine(), sys.platform, *target])
     return hashlib.blake2b(known.encode() + source_digest("checker/codegen/dialect")).digest()

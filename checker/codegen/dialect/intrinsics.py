@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import ctypes
 from collections.abc import Callable
-from typing import Any, TypeAlias, TypeVar, cast
+from typing import Any, cast
 
-Word: TypeAlias = int
+type Word = int
 
 BITS = 64
 ALL = (1 << BITS) - 1
@@ -18,10 +18,8 @@ HIGHEST = 1 << (BITS - 1)
 LANES = 8
 UNDEFINED = 0x5A5A_5A5A_5A5A_5A5A  # fills fresh cells in Python, to expose uninitialised reads
 
-AnyKernel = TypeVar("AnyKernel", bound=Callable[..., int])
 
-
-def kernel(function: AnyKernel) -> AnyKernel:
+def kernel[AnyKernel: Callable[..., int]](function: AnyKernel) -> AnyKernel:
     """Register a function for `source_of` and return it unchanged."""
     KERNELS.add(function)
     return function

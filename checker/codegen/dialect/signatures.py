@@ -6,7 +6,6 @@ import ast
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from ....models.language.parsing import parse_python
 from .errors import IllegalKernel
 from .intrinsics import INTRINSICS
 
@@ -25,7 +24,7 @@ class KernelParameter(NamedTuple):
 def functions_of(text: str) -> list[ast.FunctionDef]:
     """Parse function definitions. Raises: `IllegalKernel` for any other statement."""
     try:
-        tree = parse_python(text)
+        tree = ast.parse(text)
     except SyntaxError as error:
         raise IllegalKernel(f"syntax error: {error.msg}", error.lineno or 0) from error
     functions = [node for node in tree.body if isinstance(node, ast.FunctionDef)]

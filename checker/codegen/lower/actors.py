@@ -128,8 +128,8 @@ class ActorLayout:
             case OptionalRep() | ArrayRep() | BitSet() if inner:
                 return replace(rep, item=self._mark_members(inner[0], rep.item))
             case MapRep() if len(inner) == 2:
-                key, value = map(self._mark_members, inner, rep.parts)
+                key, value = map(self._mark_members, inner, rep.parts, strict=False)
                 return replace(rep, key=key, value=value)
             case ProductRep() if not isinstance(rep, UnionRep) and len(inner) == len(rep.items):
-                return rep.of(map(self._mark_members, inner, rep.items))
+                return rep.of(map(self._mark_members, inner, rep.items, strict=False))
         return rep

@@ -73,7 +73,7 @@ def explain_if_possible(trace: Trace) -> Trace:
     except (LimitExceeded, KeyboardInterrupt) as stop:
         defer_stop(stop)
         return without_explanation(trace)
-    except (ModelError, MemoryError):
+    except ModelError, MemoryError:
         raise
     except Exception as error:
         return replace(trace, why=(FailedExplanation(describe_internal_error(error, f" while {EXPLAINING}"), "", 0),))

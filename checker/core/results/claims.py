@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
-from typing import TypeVar
 
 from ....models.language.diagnostics import Code, drop_warnings, select_warnings
 from ....traces.display.model_values import format_bounds
@@ -20,8 +19,6 @@ from .leading_search import main_search
 from .omissions import list_left_out
 from .search_result import SearchResult, Verdict
 from .vacuity import describe_idle, describe_vacuous, idle_steps
-
-R = TypeVar("R", bound=Run)
 
 
 def needs_own_network(main: SearchResult, log: Log) -> bool:
@@ -130,7 +127,7 @@ def _find_initial_cost(log: Log) -> SearchCost | None:
     return None
 
 
-def _list_results(log: Log, kind: type[R]) -> list[tuple[R, SearchResult]]:
+def _list_results[R: Run](log: Log, kind: type[R]) -> list[tuple[R, SearchResult]]:
     """Return the searches or the walks that have a result, each with it."""
     results = []
     for outcome in log.outcomes:

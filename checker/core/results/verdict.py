@@ -16,7 +16,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
-from typing import TypeVar
 
 from ....models.language.diagnostics import distinct_causes, list_open_runs
 from ....traces.display.model_values import format_bounds, pluralise
@@ -26,8 +25,6 @@ from ..statistics import Statistics
 from .claims import build_coverage, merge_usage
 from .omissions import is_unrefuted, list_fallbacks, list_gaps, list_simulated, list_unraised
 from .search_result import Doubt, SearchResult, Standing, Verdict, collect_pruned
-
-R = TypeVar("R", bound=SearchResult)
 
 UNDECIDED = Verdict.INCONCLUSIVE
 """The verdict with which a result is created."""
@@ -66,7 +63,7 @@ def decide(
     return replace(result, verdict=Verdict.HOLDS)
 
 
-def settle(result: R, expected: str = "") -> R:
+def settle[R: SearchResult](result: R, expected: str = "") -> R:
     """Return the final result, which is inconclusive if it has an open run and no unexpected violation.
 
     Call it again after warnings have been accepted.

@@ -142,7 +142,7 @@ class _Driver:
         except StopSearch:
             self.seen = None
             raise
-        except (LimitExceeded, KeyboardInterrupt, ResourceExhausted, ShardLost):
+        except LimitExceeded, KeyboardInterrupt, ResourceExhausted, ShardLost:
             with suppress(NotReducible):  # a violation counts even without a trace
                 if search.suspect:
                     self.seen = self.oracle.confirm(search.suspect)

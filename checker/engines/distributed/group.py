@@ -5,15 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import ExitStack, closing
 from dataclasses import replace
-from typing import Any, Concatenate, ParamSpec, Protocol, TypeVar
+from typing import Any, Concatenate, Protocol
 
 from ..native.base.linker import NativeProgram
 from .messages import ShardConfig, ShardStatus
 from .rows import Rows
 from .shard import Shard
-
-P = ParamSpec("P")
-T = TypeVar("T")
 
 
 class ShardLost(Exception):
@@ -23,13 +20,13 @@ class ShardLost(Exception):
 class ShardGroup(Protocol):
     """The shards of one search. Every method may raise `ShardLost` or any error of `Shard`."""
 
-    def each(self, method: Callable[Concatenate[Shard, P], T], /, *given: P.args, **named: P.kwargs) -> list[T]:
+    def each[**P, T](self, method: Callable[Concatenate[Shard, P], T], /, *given: P.args, **named: P.kwargs) -> list[T]:
         """Call `method` on every shard and return the results."""
 
     def exchange(self, given: Rows) -> list[ShardStatus]:
         """Run one round: expand states, then deliver the successors and `given` to their owners."""
 
-    def shuffle(self, send: Callable[[Shard], list[Any]], receive: Callable[..., T]) -> list[T]:
+    def shuffle[T](self, send: Callable[[Shard], list[Any]], receive: Callable[..., T]) -> list[T]:
         """Call `send` on every shard, which returns an item for each. Then call `receive` with each shard's items."""
 
     def reload(self, config: ShardConfig, program: NativeProgram) -> None:
@@ -52,14 +49,14 @@ class LocalShardGroup:
             self._shards = [held.enter_context(closing(Shard(share, program, poll))) for share in shares]
             self._held = held.pop_all()
 
-    def each(self, method: Callable[Concatenate[Shard, P], T], /, *given: P.args, **named: P.kwargs) -> list[T]:
+    def each[**P, T](self, method: Callable[Concatenate[Shard, P], T], /, *given: P.args, **named: P.kwargs) -> list[T]:
         return [method(shard, *given, **named) for shard in self._shards]
 
     def exchange(self, given: Rows) -> list[ShardStatus]:
         sent = [shard.expand(given[:0] if number else given) for number, shard in enumerate(self._shards)]
         return [shard.absorb(*buckets) for shard, *buckets in zip(self._shards, *sent, strict=True)]
 
-    def shuffle(self, send: Callable[[Shard], list[Any]], receive: Callable[..., T]) -> list[T]:
+    def shuffle[T](self, send: Callable[[Shard], list[Any]], receive: Callable[..., T]) -> list[T]:
         sent = list(map(send, self._shards))
         return [receive(shard, *items) for shard, *items in zip(self._shards, *sent, strict=True)]
 

@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from typing import TypeAlias
 
 import numpy as np
 from numpy.typing import NDArray
 
 from ..native.base.linker import Kernel, NativeProgram
 
-Rows: TypeAlias = NDArray[np.int64]
+type Rows = NDArray[np.int64]
 
 
 def allocate_rows(count: int, width: int) -> Rows:

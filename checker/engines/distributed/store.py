@@ -65,7 +65,7 @@ class LevelStore:
         is_waiting = False
         try:
             yield self._prepare(oracle, options)
-        except (SlotOverflow, FallbackRequired):
+        except SlotOverflow, FallbackRequired:
             if self._group:  # Its tables would leave the compiler no memory, and have the old fingerprints.
                 self._group.each(Shard.release)
                 is_waiting = True

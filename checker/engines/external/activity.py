@@ -128,7 +128,7 @@ class Activity:
 
     def note_change(self, named: Sequence[d.NamedDomain], before: Locals, after: Locals) -> None:
         """Note the fields that differ."""
-        self.changed.update([field.name for field in compress(named, map(ne, before, after))])
+        self.changed.update([field.name for field in compress(named, map(ne, before, after, strict=False))])
 
     def note_value(self, proposed: str, before: Locals, after: Locals) -> None:
         """Note what a node has made of a `Distinct` argument."""

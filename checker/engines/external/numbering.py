@@ -3,13 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable
-from typing import TypeVar
-
-H = TypeVar("H", bound=Hashable)
-T = TypeVar("T")
 
 
-class Numbering(dict[H, int]):
+class Numbering[H: Hashable](dict[H, int]):
     """A dict that gives each new key the next number. `listed` has the keys in that order."""
 
     def __init__(self) -> None:
@@ -21,7 +17,7 @@ class Numbering(dict[H, int]):
         return number
 
 
-class Lazy(dict[H, T]):
+class Lazy[H: Hashable, T](dict[H, T]):
     """A dict that computes a missing value from its key."""
 
     def __init__(self, compute: Callable[[H], T]) -> None:

@@ -252,7 +252,7 @@ class Observations:
 def _compare_with_plain(memo: Memoised[Any], bits: int, after: Observation, before: Observation | None = None) -> None:
     try:
         memoised = memo.of(bits, after, before)
-    except (PropertyFailed, StepFailed):  # the search has reported it
+    except PropertyFailed, StepFailed:  # the search has reported it
         return
     with suppress(PropertyFailed, StepFailed):  # to raise only on whole objects is a difference too
         if memoised == memo.on_whole_objects(after, before):

@@ -45,7 +45,7 @@ class Packing:
     def pack(self, part: int, is_down: bool, fields: Sequence[Hashable]) -> int:
         """Return the bits of one part."""
         width = self._width
-        bits: int = sum(map(getitem, self._parts[part], (is_down, *fields)))
+        bits: int = sum(map(getitem, self._parts[part], (is_down, *fields), strict=False))
         if width != self._width:
             self._on_growth()
         return bits

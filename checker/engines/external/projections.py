@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Callable
 from dataclasses import replace
 from functools import cache
-from typing import Any, Generic, NamedTuple, NoReturn, TypeVar
+from typing import Any, NamedTuple, NoReturn
 
 from ....models.language import Cluster, ModelError, Process, Protocol
 from ....models.language.fields import FieldDeclaration
@@ -19,8 +19,6 @@ from ....models.semantics.hidden_fields import watch_fields
 from ....models.semantics.state import Locals
 from .numbering import Lazy, Numbering
 from .packing import Packing
-
-T = TypeVar("T")
 
 Observation = tuple[int, ...]
 """The number of each node's view, then that of the ghost fields."""
@@ -194,7 +192,7 @@ class Projection:
         return protocol
 
 
-class Memoised(Generic[T]):
+class Memoised[T]:
     """A function of one observation, of two or of a process. `results` has its values by `bits & mask`.
 
     `argument` turns a loaded `Projection` into what the function takes. Each side of a step has its own set of fields.
@@ -239,7 +237,7 @@ class Memoised(Generic[T]):
                     result = self._function(argument(self._after.show(after)))
                 else:
                     result = self._function(argument(self._before.show(before)), argument(self._after.show(after)))
-            except (_Unread, Exception):
+            except _Unread, Exception:
                 if not unread:
                     raise
             if not unread:

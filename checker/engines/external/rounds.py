@@ -127,7 +127,9 @@ class Rounds(Sampler):
 
     def _compare(self, pair: tuple[int, int]) -> int:
         one, other = (self._shapes.listed[shape] for shape in pair)
-        return min(hash(tuple(map(relate, one, other))), hash(tuple(map(relate, other, one))))
+        return min(
+            hash(tuple(map(relate, one, other, strict=False))), hash(tuple(map(relate, other, one, strict=False)))
+        )
 
     def _save(self, start: _Start, used: int, level: int) -> None:
         """Queue a state for each kind of first step. `used` has a bit for each kind and item that led to it."""

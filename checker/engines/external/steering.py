@@ -7,14 +7,12 @@ from collections.abc import Hashable, Sequence
 from functools import lru_cache
 from itertools import combinations
 from random import Random
-from typing import Any, Generic, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 from zlib import crc32
 
 from ....models.language import Ref
 from .numbering import Lazy, Numbering
 from .tables import Move, Tables
-
-S = TypeVar("S")
 
 FRESH_RATE = 0.03
 """The share of walks that start in the initial state."""
@@ -99,7 +97,7 @@ class Features:
 
     def _compare(self, pair: tuple[int, int]) -> tuple[int, int]:
         """Return a hash of how the first view relates to the second, and one of the reverse."""
-        return _hash_both_ways(bytes(map(relate, self._fields[pair[0]], self._fields[pair[1]])))
+        return _hash_both_ways(bytes(map(relate, self._fields[pair[0]], self._fields[pair[1]], strict=False)))
 
 
 @lru_cache(2**14)
@@ -111,7 +109,7 @@ Key = tuple[int, int, int, int]
 """The kind of a step, the labels sent so far, the counts of actions and faults so far, and how the nodes compare."""
 
 
-class Corpus(Generic[S]):
+class Corpus[S]:
     """Starting points for walks, one for each `Key`. `depths` has the fewest steps in which each was reached.
 
     Most bugs need few actions and faults, but a particular order of messages. Starting points are therefore grouped

@@ -15,7 +15,6 @@ import z3
 
 from ....models.language import MessageSet, ModelError, Place, Ref
 from ....models.language.arithmetic import names_in
-from ....models.language.parsing import parse_python
 from ....models.semantics.properties import properties
 from ....models.semantics.shape import Shape
 from ... import ir
@@ -146,7 +145,7 @@ class EncodingContext(Instance):
         """Return the term for a bound that depends on a symbolic parameter, and None for any other."""
         if not self.symbolic or not isinstance(bound, str) or self.symbolic.isdisjoint(names_in(bound)):
             return None
-        return self._bound_term(parse_python(bound.strip(), mode="eval").body)
+        return self._bound_term(ast.parse(bound.strip(), mode="eval").body)
 
     def _bound_term(self, node: ast.expr) -> z3.ExprRef:
         if not self.numbers.eq(order.SORT):

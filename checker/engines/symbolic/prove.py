@@ -181,7 +181,7 @@ class Prover:
             context = replace(self.context(), failures=True)
             try:
                 self._encode_all(context, properties)
-            except (ModelError, LimitReached):  # the rest of the code has not been seen
+            except ModelError, LimitReached:  # the rest of the code has not been seen
                 yield True
             yield bool(context.list_uses)
 

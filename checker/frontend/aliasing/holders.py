@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Sequence
-from typing import TypeVar
 
 from ....models.language import ModelError
 from ....models.language.errors import JOINER
@@ -11,8 +10,6 @@ from ... import ir
 from ..errors import make_error, unsupported
 from . import objects as ob
 from .objects import PLAIN, Object, Value
-
-T = TypeVar("T")
 
 Holder = tuple[object, str]
 """A scope and a name. The scope is a frame, the class of a field, or a token for a temporary value."""
@@ -78,7 +75,7 @@ class Holders:
             if _sharing(self.held) <= _sharing(before):
                 return
 
-    def alternatives(self, evaluate: Callable[[T], Value], choices: Sequence[T]) -> Value:
+    def alternatives[T](self, evaluate: Callable[[T], Value], choices: Sequence[T]) -> Value:
         """Evaluate each choice from the current environment, and merge the outcomes."""
         if len(choices) == 1:
             return evaluate(choices[0])

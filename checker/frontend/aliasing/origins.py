@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from ... import ir
 from .objects import Path
-
-N = TypeVar("N", bound=ir.Node)
 
 
 class Operation(NamedTuple):
@@ -67,7 +65,7 @@ class Origins:
         self._marks: dict[int, tuple[ir.Place, str]] = {}
         self._meanings: dict[tuple[int, type], tuple[ir.Place, Meaning]] = {}
 
-    def mark(self, node: N, origin: str) -> N:
+    def mark[N: ir.Node](self, node: N, origin: str) -> N:
         """Record the origin of a node and return the node."""
         self._marks[id(node.place)] = node.place, origin
         return node
@@ -76,7 +74,7 @@ class Origins:
         """Return the origin of a node, or an empty string."""
         return self._marks.get(id(node.place), (None, ""))[1]
 
-    def explain(self, node: N, meaning: Meaning) -> N:
+    def explain[N: ir.Node](self, node: N, meaning: Meaning) -> N:
         """Return a copy of a node that is known to stand for a Python operation."""
         own = node.replaced(place=ir.Place(**vars(node.place)))
         self._meanings[id(own.place), type(own)] = own.place, meaning

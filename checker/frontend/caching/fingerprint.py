@@ -429,7 +429,7 @@ def _file_digest(file: str) -> bytes:
     try:
         with open(file, "rb", buffering=0) as source:
             return hashlib.blake2b(source.read()).digest()
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return b""
 
 

@@ -66,7 +66,7 @@ def _reuse_or_translate(cls: type[Protocol], inputs: Fingerprint) -> tuple[ir.Pr
     key = hashlib.blake2b(inputs.digest + checker, digest_size=20).hexdigest()
     known = _recent.pop(key, None)
     # A module that is loaded again has the same fingerprint, but other classes.
-    if known and all(map(operator.is_, known[0], inputs.objects)):
+    if known and all(map(operator.is_, known[0], inputs.objects, strict=False)):
         program, facts = known[1:]
     else:
         cache = Cache(default_folder())

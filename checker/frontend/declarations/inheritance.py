@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import ast
-import sys
 from types import FunctionType
 
 from ... import ir
@@ -69,7 +68,5 @@ def _in_nested_frame(function: ast.FunctionDef, call: ast.expr) -> bool:
     return False
 
 
-# PEP 709 inlines comprehensions from Python 3.12.
-_FRAMES: tuple[type[ast.expr], ...] = (ast.Lambda, ast.GeneratorExp)
-if sys.version_info < (3, 12):  # Later versions run a comprehension in the enclosing frame.
-    _FRAMES += (ast.ListComp, ast.SetComp, ast.DictComp)
+_FRAMES = ast.Lambda, ast.GeneratorExp
+"""The expressions with a frame of their own. Other comprehensions run in the enclosing one."""

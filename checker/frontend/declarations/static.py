@@ -63,7 +63,7 @@ def evaluate_type(scope: LocalScope, node: ast.expr) -> ir.Type | None:
         return None
     try:
         return scope.compiler.annotations.find(eval(ast.unparse(node), _namespace(scope)))
-    except (TypeError, AttributeError, LookupError):
+    except TypeError, AttributeError, LookupError:
         return None
 
 

@@ -204,7 +204,7 @@ def lower_display(scope: LocalScope, node: ast.Set | ast.Tuple | ast.List, hint:
         hint.items if isinstance(hint, ir.TupleT) and len(hint.items) == len(node.elts) else [None] * len(node.elts)
     )
     values = [scope.expr(item, want) for item, want in zip(node.elts, wanted, strict=True)]
-    items = tuple(map(apply_hint, values, wanted))
+    items = tuple(map(apply_hint, values, wanted, strict=False))
     return ir.MakeTuple(scope.place(node), ir.TupleT(tuple(item.type for item in items)), items)
 
 

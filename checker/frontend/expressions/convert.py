@@ -72,7 +72,7 @@ def _recast(value: ir.Expr, wanted: ir.Type) -> ir.Expr:
         case ir.MakeMap() | ir.MapOf(), ir.MapT() if not any(map(ir.variants, ir.parts(wanted))):
             return dict_entries(value, wanted)
         case ir.MakeTuple(items=items), ir.TupleT(items=types):
-            return ir.MakeTuple(place, wanted, tuple(map(_recast, items, types)))
+            return ir.MakeTuple(place, wanted, tuple(map(_recast, items, types, strict=False)))
         case ir.MakeTuple(items=items), ir.SeqT(item=item):
             return ir.MakeSeq(place, wanted, tuple(_recast(element, item) for element in items))
         case ir.Expr(type=ir.TupleT(items=types)), _ if not any(map(ir.variants, types)):
@@ -105,9 +105,9 @@ def _canonical(value: Any, type_: ir.Type) -> object:
         case ir.MapT():
             return Map({_canonical(key, type_.key): _canonical(part, type_.value) for key, part in value.items()})
         case ir.TupleT(items=items):
-            return tuple(map(_canonical, value, items))
+            return tuple(map(_canonical, value, items, strict=False))
     (record,) = (variant for variant in ir.variants(type_) if variant.cls is type(value))
-    return record.cls(*map(_canonical, (getattr(value, name) for name in record.names), record.items))
+    return record.cls(*map(_canonical, (getattr(value, name) for name in record.names), record.items, strict=False))
 
 
 def _has_strings(type_: ir.Type) -> bool:

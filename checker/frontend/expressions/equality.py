@@ -78,7 +78,7 @@ def may_be_equal(one: ir.Type, other: ir.Type) -> bool:
         case (ir.OptionalT(item=item), plain) | (plain, ir.OptionalT(item=item)):
             return may_be_equal(item, plain)
         case ir.TupleT(items=left), ir.TupleT(items=right):
-            return len(left) == len(right) and all(map(may_be_equal, left, right))
+            return len(left) == len(right) and all(map(may_be_equal, left, right, strict=True))
         case (ir.TupleT(items=items), ir.SeqT(item=item)) | (ir.SeqT(item=item), ir.TupleT(items=items)):
             return all(may_be_equal(own_item, item) for own_item in items)
         case (ir.SeqT(), ir.SeqT()) | (ir.SetT(), ir.SetT()) | (ir.MapT(), ir.MapT()) | (ir.Int(), ir.Int()):

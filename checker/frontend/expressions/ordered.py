@@ -74,7 +74,7 @@ def _from_key(key: ir.Expr, type_: ir.Type) -> ir.Expr:
         clause, (item,) = build.each_item(place, key, "item$")
         return ir.SeqOf(place, type_, _from_key(item, type_.item), (clause,))
     make = ir.MakeRecord if isinstance(type_, ir.RecordT) else ir.MakeTuple
-    return make(place, type_, tuple(map(_from_key, fields_of(key), ir.parts(type_))))
+    return make(place, type_, tuple(map(_from_key, fields_of(key), ir.parts(type_), strict=False)))
 
 
 def _mapped(place: ir.Place, body: ir.Expr, clause: ir.Generator) -> ir.Expr:

@@ -10,15 +10,12 @@ from __future__ import annotations
 import itertools
 import math
 from collections.abc import Sequence
-from typing import TypeVar
 
 from ... import ir
 from .. import build
 from ..checks.interchange import is_symmetric
 from ..iteration_order.loops import assigned_locals, pattern_names
 from ..scope import LocalScope
-
-Clause = TypeVar("Clause", ir.Generator, ir.For)
 
 _POSITION = "position{}$"
 
@@ -97,7 +94,9 @@ def _keyed(source: ir.Expr) -> ir.Expr | None:
     return ir.SeqOf(build.fresh(place), ir.SeqT(pair.type), pair, (clause,))
 
 
-def _in_any_order(scope: LocalScope, clause: Clause, uses: Sequence[ir.Node]) -> tuple[Clause, int]:
+def _in_any_order[Clause: (ir.Generator, ir.For)](
+    scope: LocalScope, clause: Clause, uses: Sequence[ir.Node]
+) -> tuple[Clause, int]:
     """Replace combinations by permutations if `uses` treats their items alike. Also return the repetitions of each."""
     match clause.iterable:
         case ir.SeqOf(generators=[ir.Generator(target=target, iterable=ir.Enumerate(value=source)), *rest]) if (

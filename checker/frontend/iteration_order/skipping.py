@@ -407,7 +407,7 @@ def _is_covered(actual: ir.Type, keys: ir.Type) -> bool:
     """Return whether a total map has a key for each value of a type. Only integers can be out of range."""
     if isinstance(keys, ir.Int):
         return actual == keys and keys.hi is not None
-    return all(map(_is_covered, ir.parts(actual), ir.parts(keys)))
+    return all(map(_is_covered, ir.parts(actual), ir.parts(keys), strict=False))
 
 
 def _is_index(index: ir.Expr, length: ir.Expr, facts: Facts) -> bool:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import ast
-import typing
 
 from ....models.language import every
 from ....models.language.aliases import field_name
@@ -29,7 +28,6 @@ from .variables import (
 )
 
 Block = tuple[ir.Stmt, ...]
-Binding = typing.TypeVar("Binding", ir.Pattern, ir.Variable)
 
 
 def lower_assign(scope: LocalScope, node: ast.Assign) -> Block:
@@ -153,7 +151,7 @@ def declare(scope: LocalScope, place: ir.Place, name: str, type_: ir.Type) -> Bl
     return (ir.Assign(place, (target,), (converted,)),)
 
 
-def widen_binding(scope: LocalScope, binding: Binding) -> tuple[Binding, Block]:
+def widen_binding[Binding: (ir.Pattern, ir.Variable)](scope: LocalScope, binding: Binding) -> tuple[Binding, Block]:
     """Adapt a parameter or loop target whose variable has a wider type than the value that it receives.
 
     Return a binding of a temporary, and the assignments that convert it.

@@ -122,7 +122,7 @@ class Argument:
         def is_true(view: Any) -> bool:
             try:
                 return bool(function(view))
-            except (LookupError, ModelError):
+            except LookupError, ModelError:
                 return False
 
         return is_true

@@ -6,7 +6,6 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from random import Random
-from typing import TypeVar
 
 from ....models.language import Protocol
 from ....models.language.diagnostics import Code, Diagnostic
@@ -18,8 +17,6 @@ from ...engines.reference.sampling import Survey
 from ...engines.symbolic.crosschecks.unbounded import Sample
 from ...engines.symbolic.prove import Prover
 from .search import SEARCH_TRANSITIONS, ViolationSearch
-
-T = TypeVar("T")
 
 TRANSITIONS_PER_OBLIGATION = 10
 """The addition to `SEARCH_TRANSITIONS`. The checks of a larger proof can afford more work."""
@@ -98,7 +95,7 @@ def _beyond_search(supplied: Sequence[Sample], searched: Collection[CoverageTarg
     return [*needed, *_draw(others, optional)]
 
 
-def _draw(items: Sequence[T], most: int) -> list[T]:
+def _draw[T](items: Sequence[T], most: int) -> list[T]:
     return Random(0).sample(items, min(len(items), most))
 
 

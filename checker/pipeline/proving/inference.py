@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ast
 import itertools
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
@@ -10,7 +11,7 @@ from typing import Any, NamedTuple
 
 from ....models.language import ModelError, Protocol
 from ....models.language.parameters import dependent_parameters, without_derived
-from ....models.language.parsing import parse_python, register_source
+from ....models.language.parsing import register_source
 from ....models.language.proofs import with_lemmas
 from ....models.language.protocol import explicit_parameters, model_globals
 from ....models.semantics import State, System
@@ -106,7 +107,7 @@ def infer_lemmas(
     try:
         for draft in run_forked(work, heartbeat, None if isinstance(limit, Work) else limit):
             drafts.append(draft)
-    except (TimeoutError, LimitReached):  # the last draft stands
+    except TimeoutError, LimitReached:  # the last draft stands
         drafts.append(drafts[-1]._replace(is_late=True))
     text, names, goals, stops, is_late = drafts[-1]
     lemmas = tuple(name for name in goals if name not in invariants)
@@ -239,7 +240,7 @@ class _IncrementalCompiler:
         name = f"candidate_{next(self._numbers)}"
         file = f"<{name}>"
         text = f"def {name}(self) -> bool:\n    return {expression}\n"
-        tree = parse_python(text, file)
+        tree = ast.parse(text, file)
         made = dict[str, Any]()
         register_source(file, text, tree)
         exec(compile(tree, file, "exec", dont_inherit=True), self._names, made)

@@ -88,7 +88,7 @@ def _omits_bounded_write(names: Collection[str], proof: Proof, prover: Prover) -
     program = prover.program
     try:
         omissions = prover.list_omissions(prover.find_properties(proof.invariants))
-    except (ModelError, LimitReached):
+    except ModelError, LimitReached:
         return True
     omitted = {name for omission in omissions for name in omission.fields}
     fields = [*program.shared, *(field for process in program.processes for field in process.fields)]

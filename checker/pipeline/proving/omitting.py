@@ -105,7 +105,7 @@ def _infer_again(attempts: Attempts, bounded: ScopedProof, scope: Scope) -> Proo
             lists=attempts.options.lists,
             hidden={name for omission in omissions for name in omission.fields},
         )
-    except (ModelError, LimitReached):  # the proof within the bounds stands, with its warning
+    except ModelError, LimitReached:  # the proof within the bounds stands, with its warning
         return None
     if inferred is None:
         return None

@@ -4,14 +4,12 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
-from typing import Any, Generic, Self, TypeVar
+from typing import Any, Self
 
 from ...runtime.job_control import suspended_workers
 from ...runtime.pool import ready_workers
 from ...runtime.supervisor import ForkedWorker
 from .search import Evidence
-
-T = TypeVar("T")
 
 Heartbeat = Callable[[], None]
 
@@ -27,7 +25,7 @@ class Refuted(Exception):
         self.evidence = evidence
 
 
-class Job(Generic[T]):
+class Job[T]:
     """A function that runs when its result is asked for, or earlier in a worker. It calls its argument regularly."""
 
     def __init__(self, function: Callable[[Heartbeat], T]) -> None:
@@ -86,7 +84,7 @@ class SideJobs:
         self.has_checked = False
         """Whether the default check has ended without a counterexample."""
 
-    def add(self, function: Callable[[Heartbeat], T]) -> Job[T]:
+    def add[T](self, function: Callable[[Heartbeat], T]) -> Job[T]:
         """Queue a job."""
         job = Job(function)
         self._jobs.append(job)

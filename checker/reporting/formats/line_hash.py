@@ -21,7 +21,7 @@ def hash_line(file: Path, line: int) -> str | None:
     """Return the fingerprint of a line, or None if the file cannot be read or is shorter."""
     try:
         text = file.read_text("utf-8", "replace")  # this also unifies the line endings
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None
     text = text.replace(" ", "").replace("\t", "") + _END_OF_FILE + "\0" * _WINDOW
     starts = [0, *(position + 1 for position, character in enumerate(text) if character == "\n")]

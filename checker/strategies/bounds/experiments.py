@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager, suppress
 from itertools import islice
@@ -161,7 +160,6 @@ class OperationSearch:
             self._has_run |= event == "opcode" and frame.f_lasti in offsets
             return note
 
-        sys._getframe().f_trace_opcodes = True  # Python 3.12 reports no opcodes unless some frame asks in advance.
         with Tracing(note):
             yield
 

@@ -34,7 +34,7 @@ from ....traces import Trace
 from ....traces.display.model_values import format_changes
 from ....traces.replaying.recovery import recovery_checker
 from ...core import ModelFailed, Parameters, Violation, assertion_place
-from ...core.failures import E, amend
+from ...core.failures import amend
 from ...core.results.excess import find_outgrown_specification
 from ...core.runs import Run, Search
 from ...core.source_files import locate_exception
@@ -110,7 +110,7 @@ class FailureJudge:
             return dismissal
         return self._dismiss_violation(violation, changed)
 
-    def rule_on(self, error: E, run: Run) -> Dismissal | E:
+    def rule_on[E: ModelError](self, error: E, run: Run) -> Dismissal | E:
         """Return the reason that an error in a run does not count, or else the error to report, with its bounds."""
         changed = format_changes(run.parameters, self.bounds.declared)
         if not changed:
@@ -216,7 +216,7 @@ class FailureJudge:
         advice = "if the protocol itself has that limit it is stuck, and otherwise give the range a parameter"
         try:
             stuck = checker.with_wider_ranges.find_stuck(state)
-        except (Undecided, PropertyFailed):
+        except Undecided, PropertyFailed:
             what = f"{name} is unreachable{changed}, and the search with wider literal ranges did not finish"
             return _doubt_failure(what, advice, f"ranges:{name}", trace)._replace(traces=())
         if stuck is None:

@@ -66,7 +66,7 @@ def _declined_input(system: System, recording: Recording) -> str:
 def _take(system: System, state: State | None, recorded: RecordedStep) -> Outcome | Cut | StepFailed | None:
     try:
         return system.take(state, match_step(system, state, recorded))
-    except (StepDisabled, TraceError):
+    except StepDisabled, TraceError:
         return None
     except StepFailed as failed:
         return failed

@@ -364,6 +364,6 @@ def _may_be_excused(checker: RecoveryChecker, state: State) -> bool:
         return False
     try:
         stuck = checker.with_wider_ranges.find_stuck(state)
-    except (Undecided, PropertyFailed):
+    except Undecided, PropertyFailed:
         return True
     return stuck is None or stuck.search.system.failure is not None

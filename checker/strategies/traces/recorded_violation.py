@@ -44,7 +44,7 @@ def judge_last_step(recording: Recording, program: Program, system: System, name
         if is_other_invariant and before is not None and expected.occurs(None, step, before):
             return LastStep.ALLOWED
         return LastStep.FORBIDDEN if expected.occurs(before, step, after) else LastStep.ALLOWED
-    except (TraceError, StepDisabled, PropertyFailed):
+    except TraceError, StepDisabled, PropertyFailed:
         return LastStep.UNKNOWN
 
 
@@ -82,7 +82,7 @@ def is_fixed_through_shared_code(recording: Recording, program: Program) -> bool
 def _normalise(expression: str) -> str:
     try:
         return ast.unparse(ast.parse(f"({expression})", mode="eval"))
-    except (SyntaxError, ValueError, RecursionError, MemoryError):  # a trace may contain any text
+    except SyntaxError, ValueError, RecursionError, MemoryError:  # a trace may contain any text
         return expression
 
 

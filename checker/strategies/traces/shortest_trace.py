@@ -117,7 +117,7 @@ def _search_native(
                 return _extract_trace(check_unbounded(compiled, partial(explore, "auto"), options), target, steps)
         with measuring():
             return _extract_trace(explore("auto", compiled, options), target, steps)
-    except (ModelError, NotSymmetric):
+    except ModelError, NotSymmetric:
         return ShortestTraceResult(None, False)
 
 

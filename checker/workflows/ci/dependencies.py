@@ -32,7 +32,7 @@ def known_inputs(entry: ConfiguredCheck) -> set[Path] | None:
             return None
         sources = entry.sources()
         trees = [ast.parse(file.read_bytes()) for file in entry.imported.files]
-    except (ModelError, OSError, SyntaxError, ValueError):
+    except ModelError, OSError, SyntaxError, ValueError:
         return None  # Running the check reports the error.
     names = [
         re.sub(r":\w+$", "", name) for name in (entry.asked.model, *entry.asked.candidates) if not is_bundled(name)

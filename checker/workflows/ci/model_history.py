@@ -39,7 +39,7 @@ class ModelHistory:
         """Return each former name with today's. There are none outside a repository."""
         try:
             commits = self._list_commits(since)
-        except (GitError, ModelError):
+        except GitError, ModelError:
             return set()
         if commits not in self._found:
             self._found[commits] = self._compare(commits)

@@ -112,7 +112,7 @@ def _parse_sources(program: Executable) -> Iterator[ast.Module]:
     for file in files:  # grows while it is read
         try:
             tree = ast.parse(file.read_bytes())
-        except (OSError, SyntaxError, ValueError):  # the check reports it
+        except OSError, SyntaxError, ValueError:  # the check reports it
             continue
         yield tree
         for node in ast.walk(tree):

@@ -144,7 +144,7 @@ def _read_committed(folder: Path) -> Counts:
     try:
         lines = git(folder, "cat-file", "blob", f"HEAD:./{FILE_NAME}")
         return _parse(tomllib.loads("".join(f"{line}\n" for line in lines)))
-    except (GitError, ModelError, tomllib.TOMLDecodeError, RecursionError):
+    except GitError, ModelError, tomllib.TOMLDecodeError, RecursionError:
         return {}
 
 

@@ -69,7 +69,7 @@ jobs:
           fetch-depth: 0  # --compare needs the merge base
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.12"
+          python-version: "3.15"
       - run: pip install REQUIREMENT
       - run: quorate ci --report github ${GITHUB_BASE_REF:+"--compare=origin/$GITHUB_BASE_REF"}
           ${QUEUE_BASE:+"--compare=$QUEUE_BASE"}

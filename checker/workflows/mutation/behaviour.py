@@ -58,7 +58,7 @@ class BehaviourSample:
         for graph in self._graphs:
             try:
                 difference = graph.compare()
-            except (ModelError, PropertyFailed):  # the edited model need not work at wider bounds
+            except ModelError, PropertyFailed:  # the edited model need not work at wider bounds
                 continue
             if difference.run:
                 with suppress(ModelError, PropertyFailed):  # that search goes beyond the sample

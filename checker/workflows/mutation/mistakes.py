@@ -8,8 +8,6 @@ from collections.abc import Collection, Iterator, Sequence
 from enum import Enum
 from typing import NamedTuple
 
-from ....models.language.parsing import parse_python
-
 
 class EditKind(Enum):
     """The kind of a mistake. Reports list the kinds in this order."""
@@ -260,7 +258,7 @@ def _omit(kind: EditKind, statement: ast.stmt) -> Mistake:
 
 def _fill(template: str, **parts: ast.expr) -> ast.expr:
     """Return an expression with these nodes in place of their names. Only they have a location."""
-    tree = parse_python(template, mode="eval").body
+    tree = ast.parse(template, mode="eval").body
     for node in ast.walk(tree):
         for name in node._attributes:
             delattr(node, name)

@@ -2,21 +2,17 @@
 
 from __future__ import annotations
 
-from typing import TypeVar
-
 from ..errors import JOINER
-
-T = TypeVar("T")
 
 OUTCOME = f"outcome{JOINER}"
 """The prefix of a variable that holds the state after a call, only until the next lines have taken it apart."""
 
 
-def copy_field(field: str, original: T, copy: T) -> T:
+def copy_field[T](field: str, original: T, copy: T) -> T:
     """Return the copy that a function changes in place of a field. In the user's code, the two are one object."""
     return copy
 
 
-def pair_outcome(outcome: T) -> T:
+def pair_outcome[T](outcome: T) -> T:
     """Return the pair of a state and a result. In the user's code, no tuple holds both."""
     return outcome

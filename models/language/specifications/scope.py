@@ -11,15 +11,13 @@ import copy
 import hashlib
 from collections.abc import Mapping
 from types import CellType, FunctionType
-from typing import Any, TypeVar
+from typing import Any
 
 from ..errors import GENERATED_FROM, JOINER, SPECIFICATION_FILE, ModelError, Place, place_of
 from ..hints import type_hints
-from ..parsing import parse_python, register_source
+from ..parsing import register_source
 from ..rewriting import compile_detached, detach
 from ..sources import find_def, read_tree, rewritten_definition
-
-N = TypeVar("N", bound=ast.AST)
 
 
 class GeneratedScope:
@@ -49,7 +47,7 @@ class GeneratedScope:
         file = f"{SPECIFICATION_FILE}{hashlib.sha256(text.encode()).hexdigest()[:12]}>"
         if shown := origin or self._origin:
             GENERATED_FROM[file] = shown
-        tree = parse_python(text, file)
+        tree = ast.parse(text, file)
         register_source(file, f"{text}\n", tree)
         (definition,) = tree.body
         assert isinstance(definition, ast.FunctionDef)
@@ -130,7 +128,7 @@ def locate(file: str, node: ast.stmt | ast.expr) -> Place:
 
 def statements_at(text: str, source: ast.stmt | ast.expr) -> list[ast.stmt]:
     """Parse statements, and locate them at the start of a node, where they overlap none of its parts."""
-    module = parse_python(text)
+    module = ast.parse(text)
     for node in ast.walk(module):
         if isinstance(node, ast.stmt | ast.expr):
             node.lineno = node.end_lineno = source.lineno
@@ -145,6 +143,6 @@ def expression_at(text: str, source: ast.expr) -> ast.expr:
     return ast.copy_location(statement.value, source)
 
 
-def at(node: N, source: ast.AST) -> N:
+def at[N: ast.AST](node: N, source: ast.AST) -> N:
     """Give a node, and those of its parts that have none, the location of another."""
     return ast.fix_missing_locations(ast.copy_location(node, source))

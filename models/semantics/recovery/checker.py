@@ -198,7 +198,7 @@ class RecoveryChecker:
         other.efforts, other.used_up = (Effort.SMALL, Effort.SEPARATE), self._unnamed
         try:
             return other._examine(state, [down]) is not None
-        except (Undecided, NotExtendable, PropertyFailed):
+        except Undecided, NotExtendable, PropertyFailed:
             return False
 
     def _examine(self, state: State, suspects: list[Down]) -> Stuck | None:
@@ -298,7 +298,7 @@ class RecoveryChecker:
                 if recovers:
                     self.needed.update(silent)
                     return True
-            except (Undecided, ModelError, PropertyFailed):  # the model need not support the larger instance
+            except Undecided, ModelError, PropertyFailed:  # the model need not support the larger instance
                 answer = None
         return answer
 

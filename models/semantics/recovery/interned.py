@@ -3,12 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Hashable
-from typing import Generic, TypeVar
-
-T = TypeVar("T", bound=Hashable)
 
 
-class Interned(dict[T, int], Generic[T]):
+class Interned[T: Hashable](dict[T, int]):
     """A numbering of values in the order of their first use."""
 
     def __init__(self) -> None:

@@ -45,7 +45,7 @@ def rules_out_separately(system: RecoverySystem, start: Point, count_step: Calla
                 if analysis.may_meet_goal():
                     return 0
         return 0 if analysis.may_meet_goal() else sum(map(len, analysis.reached))
-    except (PropertyFailed, ModelError):  # the combination that raises may be unreachable
+    except PropertyFailed, ModelError:  # the combination that raises may be unreachable
         return 0
 
 

@@ -40,7 +40,7 @@ class SilencedSenders:
     def find_receivers(self, number: int, fields: Locals, inbox: Inbox | None, *, takes_requests: bool) -> set[int]:
         """Return the processes to which some action of a process would send."""
         cluster = self._system.refs[number].cluster
-        variants = [tuple(map(pad_maps, fields, self._wider.shape.shapes[cluster].initial))]
+        variants = [tuple(map(pad_maps, fields, self._wider.shape.shapes[cluster].initial, strict=False))]
         with suppress(NotExtendable):
             variants = self._states.extend(cluster, fields)
         receivers: set[int] = set()

@@ -165,7 +165,7 @@ class RecoverySystem:
         """
         faulty = self.system.faulty(state)
         statuses = (Status.FAULTY if ref in faulty else Status.FRESH for ref in self.system.refs)
-        lifted = map(self.lift, range(self._shared), state.processes, statuses)
+        lifted = map(self.lift, range(self._shared), state.processes, statuses, strict=False)
         node = (*lifted, self.lift_shared(state.shared, Status.FRESH))
         allowed = self.predicates.select_applicable(self.decode(node), choices)
         return {down: self._start(state, node, down) for down in allowed}
@@ -201,7 +201,7 @@ class RecoverySystem:
         return node, self.normalise(tuple(self.messages[other.messages.value[number]] for number in point[1]))
 
     def _lift_fields(self, number: int, fields: Locals, status: Status) -> int:
-        return self.locals[Local(number, tuple(map(pad_maps, fields, self._initial[number])), status)]
+        return self.locals[Local(number, tuple(map(pad_maps, fields, self._initial[number], strict=False)), status)]
 
     def lift_shared(self, fields: Locals, status: Status, heard: int = 0) -> int:
         """Intern the shared fields, without the values of ghosts."""
@@ -252,7 +252,7 @@ class RecoverySystem:
 
     def actions(self, node: Node, *, with_fewer_senders: bool = False) -> Iterator[Move]:
         """Yield the moves of the enabled actions, with timers last. `is_timer_reset` explains the option."""
-        own = chain(map(self._own_actions, node, self.hearings(node)), [self._protocol_actions(node)])
+        own = chain(map(self._own_actions, node, self.hearings(node), strict=False), [self._protocol_actions(node)])
         # Every message that is heard means new work for each process, and a search usually takes the first move.
         passes = tee(own) if self._hears else [[*own]] * 2
         for is_timer, lists in zip((False, True), passes, strict=True):
@@ -282,14 +282,14 @@ class RecoverySystem:
         if self.goal.resets_timer is None or number == self._shared:
             return False
         hearings = self.hearings(node)
-        senders = self._list_senders(node, number, map(self._receivers, node, hearings))
+        senders = self._list_senders(node, number, map(self._receivers, node, hearings, strict=False))
         resets = partial(self.predicates.resets_timer, self.decode(node), self.down(node), number)
         if with_fewer_senders and self._hears:
             subsets = (some for count in range(len(senders) + 1) for some in combinations(senders, count))
             return all(resets(frozenset(some)) for some in subsets)
         if resets(frozenset(senders)):
             return True
-        silenced = self._list_senders(node, number, map(self.silenced_receivers, node, hearings))
+        silenced = self._list_senders(node, number, map(self.silenced_receivers, node, hearings, strict=False))
         return not set(silenced) <= set(senders) and resets(frozenset([*senders, *silenced]))
 
     def _list_senders(self, node: Node, number: int, receivers: Iterable[set[int]]) -> list[Ref[Any]]:

@@ -11,6 +11,7 @@ duration d lasts at least 100 d and at most (100 + drift) d. Every margin is tru
 
 from __future__ import annotations
 
+import ast
 import hashlib
 import re
 from collections.abc import Iterator, Mapping
@@ -22,7 +23,7 @@ from typing import Any, NamedTuple
 from ...language import Process, Protocol, Ref, is_down, require
 from ...language.arithmetic import divisors_in
 from ...language.domains import Bound
-from ...language.parsing import parse_python, register_source
+from ...language.parsing import register_source
 from ...language.timers import MAX_DURATION, MAX_TIMERS, RunningTimer
 from .timing import (
     ASSUMPTION,
@@ -54,7 +55,7 @@ def generated_code(timing: Timing, cluster: str = "") -> Mapping[str, FunctionTy
     writer = _Writer(timing)
     text = "\n".join([*writer.accessors(), *(writer.process(cluster) if cluster else writer.protocol())]) + "\n"
     file = f"{FILE_PREFIX}{hashlib.sha256(text.encode()).hexdigest()[:12]}>"
-    tree = parse_python(text, file)
+    tree = ast.parse(text, file)
     register_source(file, text, tree)
     used = Process, Protocol, Ref, RunningTimer, is_down, require
     scope: dict[str, Any] = {function.__name__: function for function in used}

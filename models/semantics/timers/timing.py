@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from itertools import product
 from types import GenericAlias
-from typing import Annotated, Any, NamedTuple, TypeVar
+from typing import Annotated, Any, NamedTuple
 
 from ...language import AtMost, Clocks, Map, Process, Protocol, Range, Ref, every
 from ...language.arithmetic import evaluate_bound, names_in
@@ -15,8 +15,6 @@ from ...language.domains import Bound
 from ...language.protocol import Extension
 from ...language.timers import MAX_TIMERS
 from ..client_history import PREFIX as HISTORY_PREFIX
-
-T = TypeVar("T")
 
 PREFIX = "_timing_"
 """The start of the names of generated fields and methods, which reports leave out."""
@@ -50,7 +48,7 @@ def is_generated_file(name: str) -> bool:
     return name.startswith(FILE_PREFIX)
 
 
-def declared_only(fields: Mapping[str, T]) -> dict[str, T]:
+def declared_only[T](fields: Mapping[str, T]) -> dict[str, T]:
     """Return the fields that the model itself declares, without those of timers, histories and refinements."""
     return {name: value for name, value in fields.items() if not name.startswith(HIDDEN)}
 

@@ -52,7 +52,7 @@ def find_entry_store(f: InlineFrame, name: str, rep: Rep, update: ir.Expr) -> En
         item = entry[1]
     with f.detached_block():
         lowered = [f.value(key) for key in keys]
-    if not all(map(has_every_key, tables, lowered)):
+    if not all(map(has_every_key, tables, lowered, strict=False)):
         return None
     if not is_large(rep) and all(isinstance(cell, int) for key in lowered for cell in materialise(f, key).cells):
         return None

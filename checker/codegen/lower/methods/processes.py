@@ -178,7 +178,7 @@ def _others(f: InlineFrame, cluster: str, process: Cell) -> Value:
     rep = Scalar(min(numbers), max(numbers), "identity", f.context.system.refs)
     all_processes = _set_of(numbers, rep)
     me = make_singleton(f.writer, add(process, -min(numbers)), all_processes.rep.cells)
-    return Flat(all_processes.rep, tuple(map(bit_and_not, all_processes.cells, me)))
+    return Flat(all_processes.rep, tuple(map(bit_and_not, all_processes.cells, me, strict=False)))
 
 
 def _majority(f: InlineFrame, e: ir.Majority) -> Value:

@@ -34,7 +34,7 @@ def read_code(f: InlineFrame, first: Cell, position: Cell = 0, pointer: str = "m
 
 def is_same_code(one: Code, other: Code) -> Cell:
     """Build an equality test."""
-    return logical_and(*map(eq, one, other))
+    return logical_and(*map(eq, one, other, strict=False))
 
 
 def decode_kind(context: Context, code: Code) -> Cell:

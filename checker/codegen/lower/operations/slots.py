@@ -104,7 +104,11 @@ class Slots:
             parts.append(self._require(value, self.rep.value, "values"))
         cells = [cell for part in parts for cell in part.cells]
         of_value = pack_member(self.rep.code, cells, range(self.rep.key.cells, len(cells)))
-        self._put(complemented(self.rep.code, list(map(bit_or, pack_key(self._f, self.rep, parts[0]), of_value))))
+        self._put(
+            complemented(
+                self.rep.code, list(map(bit_or, pack_key(self._f, self.rep, parts[0]), of_value, strict=False))
+            )
+        )
         self.on_put(parts)
 
     def _require(self, value: Value, rep: Rep, role: str) -> Flat:

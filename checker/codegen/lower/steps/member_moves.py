@@ -198,7 +198,7 @@ class DrawingAction:
             count = multiply(count, radices[-1])
 
         def at(index: Cell) -> list[Cell]:
-            positions = map(add, firsts, _split_number(f, index, radices))
+            positions = map(add, firsts, _split_number(f, index, radices), strict=False)
             chosen = (own.get(f.writer.let(position)) for own, position in zip(values, positions, strict=True))
             return [cell for value in chosen for cell in materialise(f, value).cells]
 

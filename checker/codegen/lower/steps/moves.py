@@ -308,7 +308,9 @@ class MoveBuilder(ProtocolMoves):
         titles = [self._title(self.handlers[kind, refs[target].cluster][1]) for _, target, kind in routes]
         ends = [process_actor(target) << SENDER_AT | process_actor(target) << ACTOR_AT for _, target, _ in routes]
         with self._in_menu(), self._each_forged_route() as route:
-            self._offer(self._context.lookup([*map(operator.or_, titles, ends)], route), add(route, self._next))
+            self._offer(
+                self._context.lookup([*map(operator.or_, titles, ends, strict=False)], route), add(route, self._next)
+            )
         with self._moves(len(routes)) as index:
             self._forge(index)
 

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import replace
 from itertools import cycle, islice
-from typing import Any, Concatenate, ParamSpec, TypeVar
+from typing import Any, Concatenate
 
 import ray
 from ray.exceptions import RayError, RayTaskError
@@ -19,9 +19,6 @@ from ..rows import Rows
 from .actor import ShardActor, compile_shard
 from .connection import POLL_SECONDS, Placement, first_line
 from .nodes import ClusterNode, usable_nodes
-
-P = ParamSpec("P")
-T = TypeVar("T")
 
 TIMEOUT_SECONDS = 60.0
 """Time until an unresponsive shard counts as lost. Ray detects dead processes, but not hung ones."""
@@ -54,7 +51,7 @@ class RayShardGroup:
             [started.open.remote(share, code, held_by) for started, share in zip(self._actors, shares, strict=True)]
         )
 
-    def each(self, method: Callable[Concatenate[Shard, P], T], /, *given: P.args, **named: P.kwargs) -> list[T]:
+    def each[**P, T](self, method: Callable[Concatenate[Shard, P], T], /, *given: P.args, **named: P.kwargs) -> list[T]:
         with _translate_errors():
             return self._wait([actor.call.remote(method, *given, **named) for actor in self._actors])
 
@@ -63,7 +60,7 @@ class RayShardGroup:
             sent = [self._send(actor, Shard.expand, given[:0] if n else given) for n, actor in enumerate(self._actors)]
             return self._deliver(sent, Shard.absorb)
 
-    def shuffle(self, send: Callable[[Shard], list[Any]], receive: Callable[..., T]) -> list[T]:
+    def shuffle[T](self, send: Callable[[Shard], list[Any]], receive: Callable[..., T]) -> list[T]:
         with _translate_errors():
             return self._deliver([self._send(actor, send) for actor in self._actors], receive)
 
@@ -78,7 +75,7 @@ class RayShardGroup:
         buckets = actor.send.options(num_returns=len(self._actors)).remote(method, *given)
         return buckets if isinstance(buckets, list) else [buckets]
 
-    def _deliver(self, sent: list[list[Any]], receive: Callable[..., T]) -> list[T]:
+    def _deliver[T](self, sent: list[list[Any]], receive: Callable[..., T]) -> list[T]:
         # Each shard also receives its own bucket, which orders its receiving after its sending.
         received = zip(self._actors, *sent, strict=True)
         return self._wait([actor.call.remote(receive, *buckets) for actor, *buckets in received])

@@ -62,7 +62,7 @@ def _installation() -> Callable[[], str]:
 
         try:
             root = Path(import_module("quorate").__path__[0])
-        except (ImportError, AttributeError):  # not installed, or a module of that name that is no package
+        except ImportError, AttributeError:  # not installed, or a module of that name that is no package
             return ""
         packages = (root / package for package in ("checker", "invariants", "models", "traces"))
         files = (file for package in packages for file in package.rglob("*.py"))

@@ -12,7 +12,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from multiprocessing.connection import Connection, Pipe
 from operator import methodcaller
-from typing import Any, Concatenate, ParamSpec, TypeVar, cast
+from typing import Any, Concatenate, cast
 
 from ....codegen.interfaces.packed_steps import FallbackRequired
 from ....runtime.supervisor import SpawnedWorker
@@ -20,9 +20,6 @@ from ...native.base.linker import NativeProgram
 from .. import Shard, ShardConfig, ShardLost, ShardStatus
 from ..rows import Rows
 from .connection import POLL_SECONDS, Placement, ray_connection
-
-P = ParamSpec("P")
-T = TypeVar("T")
 
 SHUTDOWN_SECONDS = 10.0
 """Time allowed for releasing the shards and stopping a local cluster."""
@@ -43,13 +40,13 @@ class RayProxy:
             self.close()
             raise
 
-    def each(self, method: Callable[Concatenate[Shard, P], T], /, *given: P.args, **named: P.kwargs) -> list[T]:
+    def each[**P, T](self, method: Callable[Concatenate[Shard, P], T], /, *given: P.args, **named: P.kwargs) -> list[T]:
         return cast(list[T], self._ask(methodcaller("each", method, *given, **named)))
 
     def exchange(self, given: Rows) -> list[ShardStatus]:
         return cast(list[ShardStatus], self._ask(methodcaller("exchange", given)))
 
-    def shuffle(self, send: Callable[[Shard], list[Any]], receive: Callable[..., T]) -> list[T]:
+    def shuffle[T](self, send: Callable[[Shard], list[Any]], receive: Callable[..., T]) -> list[T]:
         return cast(list[T], self._ask(methodcaller("shuffle", send, receive)))
 
     def reload(self, config: ShardConfig, program: NativeProgram) -> None:
@@ -61,7 +58,7 @@ class RayProxy:
             while not self._line.poll(POLL_SECONDS):
                 self._poll()
             answer = self._line.recv()
-        except (EOFError, OSError):
+        except EOFError, OSError:
             raise ShardLost("the connection to the cluster broke") from None
         if isinstance(answer, Exception):
             raise answer

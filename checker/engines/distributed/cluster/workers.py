@@ -5,7 +5,7 @@ from __future__ import annotations
 import pickle
 import time
 from collections.abc import Callable, Iterator
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 import ray
 from ray.exceptions import RayError, RayTaskError
@@ -13,9 +13,6 @@ from ray.exceptions import RayError, RayTaskError
 from ....runtime.resources import available_memory
 from .connection import POLL_SECONDS
 from .nodes import ClusterNode, usable_nodes
-
-J = TypeVar("J")
-T = TypeVar("T")
 
 MAX_REPLACEMENTS = 3
 """The number of times that the worker on one core is replaced. Its machine may be gone."""
@@ -40,7 +37,9 @@ class _Worker(NamedTuple):
     replacements: int
 
 
-def map_on_cluster(work: Callable[[J, float, int], T], jobs: Iterator[J], ends: float) -> Iterator[tuple[J, T | None]]:
+def map_on_cluster[J, T](
+    work: Callable[[J, float, int], T], jobs: Iterator[J], ends: float
+) -> Iterator[tuple[J, T | None]]:
     """Run jobs on every core until `ends`, and yield each with its result, or with None if its worker died.
 
     `work` receives the deadline on its own machine's clock, and its share of that machine's memory.

@@ -6,11 +6,9 @@ import threading
 import time
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 from ....core import LimitExceeded, Options, Statistics
-
-T = TypeVar("T")
 
 _POLL_SECONDS = 0.05
 
@@ -65,7 +63,7 @@ def check_cancellation() -> None:
         raise thread.cancellation
 
 
-def until_cancelled(items: Iterable[T]) -> Iterator[T]:
+def until_cancelled[T](items: Iterable[T]) -> Iterator[T]:
     """Yield the items of a long loop in Python, which no signal interrupts outside the main thread."""
     for item in items:
         check_cancellation()
@@ -131,8 +129,7 @@ class _WorkThread(threading.Thread):
 
 
 def _wait_uninterruptibly(thread: _WorkThread) -> None:
-    # The thread's memory is about to be freed, so wait through repeated interrupts. Avoid `join`: once interrupted, it
-    # marks the thread as finished in Python 3.11 and 3.12.
+    # The thread's memory is about to be freed, so wait through repeated interrupts.
     while thread.ident is not None and not thread.over.is_set():
         with suppress(KeyboardInterrupt, LimitExceeded):
             thread.over.wait()

@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from .....models.language import ModelError
 from .....models.language.diagnostics import Code, Diagnostic
@@ -16,8 +16,6 @@ from ....codegen.layout.slots import SlotOverflow
 from ....codegen.lower.kernel.sites import FallbackSite
 from ....core import Options
 from ....runtime.meter import note_room
-
-T = TypeVar("T")
 
 SLOTS = 16
 """Initial number of message slots for a network that declares no capacity."""
@@ -62,7 +60,7 @@ class Attempt(NamedTuple):
         return self._replace(options=replace(self.options, room=room), may_restart=may_restart)
 
 
-def with_enough_room(options: Options, run: Callable[[Attempt], T], slots: int = SLOTS) -> T:
+def with_enough_room[T](options: Options, run: Callable[[Attempt], T], slots: int = SLOTS) -> T:
     """Call `run` until it raises neither `SlotOverflow` nor `NeedsRoom`, with more slots or room each time.
 
     If the roomier model has no machine code, return to the previous one. A sharded search only gets more slots,

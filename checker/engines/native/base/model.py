@@ -6,7 +6,6 @@ import itertools
 import threading
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from typing import TypeVar
 
 from .....models.semantics import Cut, Outcome, PropertyFailed, State, Step, StepFailed, Tried
 from ....codegen.interfaces.packed_steps import (
@@ -28,8 +27,6 @@ from ....core.limits import charge_state
 from .cancellation import until_cancelled
 from .linker import NativeProgram
 from .worker import Entry
-
-T = TypeVar("T", bound=Tried | StepFailed)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -73,7 +70,7 @@ class NativeModel(Problem):
             self.on_fallback(before, any(tag & KIND == FAILURE for tag, _ in entries))
             return entries
 
-    def step(self, before: State | None, number: int, wanted: type[T]) -> tuple[Step, T]:
+    def step[T: Tried | StepFailed](self, before: State | None, number: int, wanted: type[T]) -> tuple[Step, T]:
         """Return step `number` from `before`, and its outcome, on the reference engine.
 
         Raises: `SelfCheckFailed` if the step is missing or its outcome is not a `wanted`.

@@ -6,11 +6,8 @@ from collections import deque
 from collections.abc import Callable, Iterable
 from concurrent.futures import ThreadPoolExecutor
 from types import TracebackType
-from typing import TypeVar
 
 from .cancellation import share_cancellation
-
-Task = TypeVar("Task")
 
 
 class ThreadPool:
@@ -32,7 +29,7 @@ class ThreadPool:
             if failure is not None:
                 raise failure
 
-    def share(self, tasks: Iterable[Task], work: Callable[[Task], object]) -> None:
+    def share[Task](self, tasks: Iterable[Task], work: Callable[[Task], object]) -> None:
         """Process `tasks` on all threads from a shared queue."""
         waiting = deque(tasks)
         self.all(lambda _: _until_empty(waiting, work), self.threads)
@@ -45,7 +42,7 @@ class ThreadPool:
             self._helpers.shutdown()
 
 
-def _until_empty(waiting: deque[Task], work: Callable[[Task], object]) -> None:
+def _until_empty[Task](waiting: deque[Task], work: Callable[[Task], object]) -> None:
     while waiting:
         try:
             task = waiting.popleft()

@@ -4,17 +4,14 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable, Iterable
-from typing import Generic, TypeVar
 
 from .cells import STOP
 from .fingerprint_table import FingerprintTable
 from .memory import MemoryLimitExceeded, Region
 from .threads import ThreadPool
 
-Item = TypeVar("Item")
 
-
-class WorkQueue(Generic[Item]):
+class WorkQueue[Item]:
     """Queue that distributes items to threads and grows the table between rounds."""
 
     def __init__(self, pool: ThreadPool, shared: Region, table: FingerprintTable) -> None:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
-from typing import TypeVar
 
 import z3
 
@@ -21,8 +20,6 @@ from ..system.encoding import encode_state
 from ..system.symbolic_state import SymbolicState
 from ..system.transitions import Move, Transition
 from ..system.unrolling import initial_transitions
-
-T = TypeVar("T")
 
 
 class CrossCheck:
@@ -98,7 +95,7 @@ class CrossCheck:
             return
 
 
-def enumerate_models(solver: z3.Solver, read: Callable[[Evaluate], T]) -> Iterator[T]:
+def enumerate_models[T](solver: z3.Solver, read: Callable[[Evaluate], T]) -> Iterator[T]:
     """Yield what `read` returns for each model of a solver, once for all models that it cannot tell apart."""
 
     def evaluate(formula: Formula) -> bool:

@@ -254,7 +254,7 @@ def _splice(one: State, other: State, random: Random) -> State:
     def mix(mine: tuple[object, ...], theirs: tuple[object, ...]) -> tuple[object, ...]:
         return tuple(map(random.choice, zip(mine, theirs, strict=True)))
 
-    processes = tuple(map(mix, one.processes, other.processes))
+    processes = tuple(map(mix, one.processes, other.processes, strict=False))
     network, sent = random.choice(((one.network, one.sent), (other.network, other.sent)))
     return one._replace(shared=mix(one.shared, other.shared), processes=processes, network=network, sent=sent)
 

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import permutations
-from typing import Any, TypeAlias
+from typing import Any
 
 import z3
 
 from . import terms
 from .terms import Address, make_relation, operands_at, operator_at, substitute, term_at
 
-Formula: TypeAlias = bool | z3.BoolRef
+type Formula = bool | z3.BoolRef
 """A truth value that may depend on the state."""
 
 MAX_REMEMBERED = 20_000

@@ -33,7 +33,7 @@ def _direct(wrapper: Any, result: Any, *arguments: Any) -> Any:
     """Return the C function behind one of Z3's wrappers. It keeps the interpreter's lock, so it must be brief."""
     try:
         function = ctypes.cast(wrapper.__defaults__[-1].f, _POINTER).value
-    except (AttributeError, IndexError, TypeError, ctypes.ArgumentError):  # that argument is private to Z3
+    except AttributeError, IndexError, TypeError, ctypes.ArgumentError:  # that argument is private to Z3
         function = None
     if function is None:
         return _through_wrapper(wrapper, result, arguments)
@@ -53,7 +53,7 @@ def _through_wrapper(wrapper: Any, result: Any, kinds: Sequence[Any]) -> Any:
         return value
 
     def call(_: object, *values: Any) -> Any:
-        returned = wrapper(context, *map(convert, kinds, values))
+        returned = wrapper(context, *map(convert, kinds, values, strict=False))
         return returned.value if result is pointer else returned
 
     return call

@@ -138,7 +138,10 @@ class PositionEncoding(SymbolicNetwork):
     def merge(self, test: Formula, other: Self) -> Self:
         routes, queues = dict.fromkeys((*self.held, *other.held)), dict.fromkeys((*self.spans, *other.spans))
         held = {route: choose(test, self.held.get(route, EMPTY), other.held.get(route, EMPTY)) for route in routes}
-        spans = {ends: Span(*map(partial(choose, test), self._span(ends), other._span(ends))) for ends in queues}
+        spans = {
+            ends: Span(*map(partial(choose, test), self._span(ends), other._span(ends), strict=False))
+            for ends in queues
+        }
         return replace(self, held=held, spans=spans)
 
     def envelopes(self, decoder: ModelDecoder) -> Iterator[Envelope]:

@@ -71,9 +71,9 @@ def decode_value(context: EncodingContext, type_: t.Type, value: Value, evaluate
         case t.OptionalT(item=item):
             return inner(item, value.item) if evaluate(value.present) else None
         case t.TupleT(items=items):
-            return tuple(map(inner, items, value.items))
+            return tuple(map(inner, items, value.items, strict=False))
         case t.RecordT(cls=cls, items=items):
-            return cls(*map(inner, items, value.items))
+            return cls(*map(inner, items, value.items, strict=False))
         case t.UnionT(items=records):
             pairs = zip(records, value.items, strict=True)
             return next(inner(record, variant.item) for record, variant in pairs if evaluate(variant.present))

@@ -23,7 +23,7 @@ def make_decoder(context: EncodingContext, model: z3.ModelRef) -> Callable[[ir.T
         if isinstance(value, z3.ArithRef):  # an argument of the type `int`
             return model.eval(value, model_completion=True).as_long()
         if isinstance(type_, ir.TupleT) and isinstance(value, SymTuple):
-            return tuple(map(decode, type_.items, value.items))
+            return tuple(map(decode, type_.items, value.items, strict=False))
         if isinstance(type_, ir.OptionalT) and isinstance(value, SymOptional):
             return decode(type_.item, value.item) if evaluator(model)(value.present) else None
         if not is_enumerable(value) and not isinstance(value, SymListSet):
@@ -48,8 +48,10 @@ def _without_absent_keys(type_: ir.Type, value: Any) -> Any:
         case ir.SeqT(item=item) | ir.SetT(item=item):
             return type(value)(_without_absent_keys(item, member) for member in value)
         case ir.TupleT(items=items):
-            return tuple(map(_without_absent_keys, items, value))
+            return tuple(map(_without_absent_keys, items, value, strict=False))
         case ir.RecordT() | ir.UnionT():
             (record,) = (record for record in ir.variants(type_) if record.cls is type(value))
-            return record.cls(*map(_without_absent_keys, record.items, (getattr(value, name) for name in record.names)))
+            return record.cls(
+                *map(_without_absent_keys, record.items, (getattr(value, name) for name in record.names), strict=False)
+            )
     return value

@@ -177,10 +177,10 @@ class _Comparison:
         return count
 
     def _describe_lost_sync(self, row: Sequence[Sequence[Cause]]) -> Cause:
-        (old,), matches = self._old, list(map(_is_match, self._new, row))
+        (old,), matches = self._old, list(map(_is_match, self._new, row, strict=False))
         before = self._count_points(self._step.old, self._old_arguments)
         has_fewer = [int_less(self._count_points(self._step.new, own), before) for own in self._new_arguments]
-        only_fewer = all_of(map(implies, matches, has_fewer))
+        only_fewer = all_of(map(implies, matches, has_fewer, strict=False))
         return "does the same with fewer sync points", conj(old.is_taken, any_of(matches), only_fewer)
 
     def _list_differences(self, old: Outcome, new: Outcome, fields: Collection[FieldKey]) -> Iterator[Cause]:
@@ -205,7 +205,7 @@ class _Comparison:
                 yield cause, conj(is_lost, stops)
             yield "no longer runs", is_lost
         if aspect is not Aspect.GUARD:
-            is_unmatched = conj(needs_match, neg(any_of(map(_is_match, self._new, row))))
+            is_unmatched = conj(needs_match, neg(any_of(map(_is_match, self._new, row, strict=False))))
             for new, differences in zip(self._new, row, strict=True):
                 yield from ((text, conj(is_unmatched, new.is_taken, holds)) for text, holds in differences)
 

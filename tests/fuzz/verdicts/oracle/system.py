@@ -75,7 +75,7 @@ def attempt(function, *arguments):
         failure = FailedAssertion(ASSERTION)
         *_, (_, failure.line) = walk_tb(error.__traceback__)
         return failure
-    except (ArithmeticError, AttributeError, LookupError, TypeError, ValueError):
+    except ArithmeticError, AttributeError, LookupError, TypeError, ValueError:
         return ERROR
 
 
