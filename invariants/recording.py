@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 from ..models.language import AtMost, ModelError, Protocol, Range, Ref, ghost, history, only, record
 from ..models.language.decorators import MethodRole, methods_with_role
 from ..models.language.errors import place_of, place_of_attribute
+from ..models.language.hints import own_attributes
 from ..models.language.protocol import ProcessesOf, cluster_classes
 from ..models.language.rewriting import rewrite
 from ..models.language.sources import nested_code
@@ -159,7 +160,7 @@ def _record_initial_calls(cls: Any, processes: list[type]) -> None:
     initials = [getattr(cls, name) for name in methods_with_role(cls, MethodRole.INITIAL)]
     if not initials:
         return
-    members = [item for owner in (cls, *processes) for base in owner.__mro__ for item in vars(base).items()]
+    members = [item for owner in (cls, *processes) for base in owner.__mro__ for item in own_attributes(base).items()]
     mentions = [(name, _list_names(member)) for name, member in members if isinstance(member, FunctionType)]
     recording = {"invoke", "respond", "_recorded_end"}
     while callers := {name for name, names in mentions if names & recording} - recording:

@@ -22,7 +22,7 @@ from ...models.language import AtMost, ModelError, Process, Protocol, Range
 from ...models.language.decorators import MethodRole, methods_with_role
 from ...models.language.enums import enum_members
 from ...models.language.fields import ParameterDescriptor
-from ...models.language.hints import expand_aliases, is_alias, type_hints
+from ...models.language.hints import expand_aliases, is_alias, own_attributes, type_hints
 from ...models.language.protocol import cluster_classes
 from ...models.language.records import is_record_like
 from ...models.language.sources import find_nodes, function_of, nested_code, read_tree, rewritten_definition
@@ -236,7 +236,7 @@ class SourceEncoder(ValueEncoder):
         if cls in self._members or issubclass(cls, Process | Protocol):
             return
         for base in cls.__mro__:
-            members = [] if is_in_language(base) else map(_unwrap, vars(base).values())
+            members = [] if is_in_language(base) else map(_unwrap, own_attributes(base).values())
             self.callees += [member for member in members if isinstance(member, FunctionType) and _has_source(member)]
 
 

@@ -15,6 +15,7 @@ from ...models.language import Crash, Protocol
 from ...models.language.decorators import CostRole, MethodRole, has_cost_role, methods_with_role
 from ...models.language.external import is_external
 from ...models.language.fields import StorageClass
+from ...models.language.hints import own_attributes
 from ...models.language.recovery import RecoveryGoal, RecoveryRole, recovery_goals, recovery_roles
 from ...models.language.sources import nested_code
 from ...models.language.temporal import FairnessDeclaration, fairness_settings, temporal_declarations
@@ -264,7 +265,7 @@ class Definitions:
     def _list_methods(self) -> Iterator[tuple[type, FunctionType]]:
         """Yield the methods of the protocol and its processes, except those of the language."""
         for cls in (self._model, *self.shape.classes.values()):
-            for name in dir(cls):
+            for name in sorted({name for base in cls.__mro__ for name in own_attributes(base)}):
                 method = getattr(cls, name, None)
                 if isinstance(method, FunctionType) and not is_in_language(method):
                     yield cls, method

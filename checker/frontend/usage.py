@@ -13,7 +13,7 @@ from typing import Any
 
 from ...models.language import MessageSet, ModelError, has_lost_writes, heard
 from ...models.language.faults import forging_faults
-from ...models.language.hints import expand_aliases, is_admitted
+from ...models.language.hints import expand_aliases, is_admitted, own_attributes
 from ...models.language.origins import is_bundled, is_bundled_file
 from ...models.language.recovery import recovery_functions
 from ...models.language.sources import function_of
@@ -57,7 +57,7 @@ def overridden_methods(symbols: SymbolTable) -> list[FunctionType]:
     """Return the methods of the model's process classes, if one of them overrides another."""
     found: list[FunctionType] = []
     for cls in symbols.processes:
-        members = [(name, member) for base in user_classes(cls) for name, member in vars(base).items()]
+        members = [(name, member) for base in user_classes(cls) for name, member in own_attributes(base).items()]
         methods = [(name, member) for name, member in members if isinstance(member, FunctionType | property)]
         if len(dict(methods)) < len(methods):
             found += filter(None, (function_of(method) for _, method in methods))

@@ -5,6 +5,7 @@ from __future__ import annotations
 from types import FunctionType
 
 from ...models.language import Protocol
+from ...models.language.hints import own_attributes
 from ...models.language.protocol import cluster_classes, source_class, substituted_processes
 from ...models.semantics.lineage import baselines, is_bundled_class, patched_methods
 from .callgraph import reachable_functions
@@ -27,7 +28,7 @@ def changed_classes(model: type[Protocol]) -> list[type]:
 
 def changed_functions(program: Program) -> list[Function]:
     """Return the methods of a candidate change that steps run, and the functions in its files that those call."""
-    methods = [member for cls in changed_classes(program.cls) for member in vars(cls).values()]
+    methods = [member for cls in changed_classes(program.cls) for member in own_attributes(cls).values()]
     methods += patched_methods(program.cls)
     codes = [method.__code__ for method in methods if isinstance(method, FunctionType)]
     if not codes:

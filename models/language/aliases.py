@@ -9,6 +9,7 @@ from functools import wraps
 from types import FunctionType
 from typing import Any
 
+from .hints import own_attributes
 from .origins import is_bundled
 from .sources import nested_code
 
@@ -81,7 +82,7 @@ def is_giving_way(member: object) -> bool:
 
 def keep_inherited(cls: type, base: type) -> None:
     """Keep the methods of `base` that give way from hiding what `cls` inherits from its later base classes."""
-    for name, method in vars(base).items():
+    for name, method in own_attributes(base).items():
         if is_giving_way(method):
             first, *others = (vars(owner)[name] for owner in cls.__mro__ if name in vars(owner))
             if first is method and others:
@@ -116,7 +117,7 @@ def adapt_properties(cls: Any) -> None:
 
 def methods_using(cls: type, name: str) -> list[FunctionType]:
     """Return the user-defined methods of a class and its bases that have this name or mention it."""
-    methods = (member for base in cls.__mro__ if not is_bundled(base) for member in vars(base).values())
+    methods = (member for base in cls.__mro__ if not is_bundled(base) for member in own_attributes(base).values())
     return [method for method in methods if mentions(method, name)]
 
 

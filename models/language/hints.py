@@ -13,6 +13,13 @@ from .errors import ModelError
 from .literals import expand_literal
 from .memo import once_per_check
 
+_ANNOTATION_STORAGE = "__annotate_func__", "__annotations_cache__", "__annotations__"
+
+
+def own_attributes(cls: type) -> dict[str, Any]:
+    """Return `vars(cls)` without the annotations. Python keeps those in a function, which is no method."""
+    return {name: member for name, member in vars(cls).items() if name not in _ANNOTATION_STORAGE}
+
 
 def annotated_names(cls: type) -> tuple[str, ...]:
     """Return the names that a class itself annotates, even if the annotations cannot be evaluated yet."""

@@ -7,6 +7,7 @@ from collections.abc import Callable
 from typing import Any
 
 from .errors import ModelError
+from .hints import own_attributes
 
 PROPERTY_LISTS = ("invariants", "step_invariants", "lemmas")
 
@@ -23,7 +24,7 @@ class DeferredMember(ABC):
 
 def expand_members(cls: type) -> None:
     """Expand the deferred members of a class, including those of a plain base class."""
-    members = {name: member for base in reversed(cls.__mro__) for name, member in vars(base).items()}
+    members = {name: member for base in reversed(cls.__mro__) for name, member in own_attributes(base).items()}
     for name, member in members.items():
         if DeferredMember in type(member).__mro__:  # `isinstance` is slow for an abstract class
             member.expand(cls, name)

@@ -16,7 +16,7 @@ from typing import Any
 from .decorators import MethodRole, history, lemma, method_role
 from .errors import ModelError, Place, place_of, suggest_names
 from .fields import FieldDeclaration, StorageClass, ghost
-from .hints import annotated_names, expand_aliases
+from .hints import annotated_names, expand_aliases, own_attributes
 from .inheritance import PROPERTY_LISTS
 from .needs import Need, declare_need
 from .parsing import register_source
@@ -332,16 +332,16 @@ def _own_members(cls: type) -> dict[str, Any]:
     """Return what a class body defines, without the attributes that Python and `Protocol` add."""
     return {
         name: value
-        for name, value in vars(cls).items()
-        if name not in _BOOKKEEPING and (not name.startswith("__") or _is_special_method(name, value))
+        for name, value in own_attributes(cls).items()
+        if name not in _BOOKKEEPING and (not name.startswith("__") or _is_method(value))
     }
 
 
 _BOOKKEEPING = ("_parameter_names", "_as_written", "_source_verified", "_change")
 
 
-def _is_special_method(name: str, value: object) -> bool:
-    return isinstance(value, FunctionType | classmethod | staticmethod) and not name.startswith("__annotate")
+def _is_method(value: object) -> bool:
+    return isinstance(value, FunctionType | classmethod | staticmethod)
 
 
 def _model_of(proof: type[Protocol]) -> type[Protocol]:

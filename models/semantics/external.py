@@ -43,6 +43,7 @@ from ..language.external import (
 )
 from ..language.faults import Fault
 from ..language.fields import StorageClass
+from ..language.hints import own_attributes
 from ..language.origins import Origin, origin_of
 from ..language.records import is_record_like, record_fields
 from ..language.recovery import recovery_goals
@@ -516,7 +517,9 @@ def _reject_unanswered_client(cls: type) -> None:
     if not (issubclass(cls, External) and is_recorded_client(cls)) or hasattr(cls, "_reports_answers"):
         return
     own_classes = [base for base in cls.__mro__ if origin_of(base) is not Origin.INVARIANT]
-    functions = [member for base in own_classes for member in vars(base).values() if isinstance(member, FunctionType)]
+    functions = [
+        member for base in own_classes for member in own_attributes(base).values() if isinstance(member, FunctionType)
+    ]
     functions += [value for function in functions for value in function.__globals__.values() if _is_helper(value)]
     if not any("respond" in code.co_names for function in functions for code in nested_code(function.__code__)):
         raise ModelError(

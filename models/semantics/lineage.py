@@ -5,6 +5,7 @@ from __future__ import annotations
 from types import FunctionType
 
 from ..language import Network, Protocol
+from ..language.hints import own_attributes
 from ..language.inheritance import most_derived
 from ..language.origins import Origin, is_bundled, origin_of
 from ..language.protocol import cluster_classes, is_reassigned, source_class, substituted_processes
@@ -25,7 +26,9 @@ def is_bundled_protocol(model: type[Protocol]) -> bool:
 def patched_methods(model: type[Protocol]) -> list[FunctionType]:
     """Return the user's functions that were assigned to the bundled classes of a protocol or its processes."""
     owners = (cls for owner in (source_class(model), *cluster_classes(model).values()) for cls in owner.__mro__)
-    members = (member for cls in dict.fromkeys(owners) if is_bundled_class(cls) for member in vars(cls).values())
+    members = (
+        member for cls in dict.fromkeys(owners) if is_bundled_class(cls) for member in own_attributes(cls).values()
+    )
     functions = filter(None, map(function_of, members))
     return [function for function in functions if not is_bundled(function)]
 

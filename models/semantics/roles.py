@@ -13,6 +13,7 @@ from collections.abc import Collection
 from ..language import ModelError, Process, Protocol
 from ..language.decorators import MethodRole, method_role
 from ..language.errors import place_of
+from ..language.hints import own_attributes
 from ..language.inheritance import PROPERTY_LISTS
 from ..language.memo import once_per_check
 from ..language.needs import Need, needs_of
@@ -43,7 +44,7 @@ def require_roles(model: type[Protocol]) -> None:
 
 def _require_in(cls: type) -> None:
     for owner in cls.__mro__:
-        for name, member in vars(owner).items():
+        for name, member in own_attributes(owner).items():
             method = function_of(member)
             for decorator, need in needs_of(method):
                 if _is_met(need, cls, name):  # the role may come from a subclass or a mixin

@@ -18,8 +18,7 @@ def model(tmp_path, monkeypatch):
 
 @pytest.fixture
 def quorate(model):
-    # Before 8.2, click captures standard error separately only on request.
-    runner = CliRunner(mix_stderr=False) if hasattr(CliRunner(), "mix_stderr") else CliRunner()
+    runner = CliRunner()
 
     def run(*arguments):
         with ModuleScope().activate():

@@ -66,6 +66,46 @@ def test_deferred_annotations(quorate, model, engine):
     assert "error[plain-default]" in quorate("check", model).stderr
 
 
+DEFERRED = """\
+from typing import Annotated
+from quorate.models.language import *
+
+class Base(Protocol):
+    count: Count = shared(0)
+
+    def step(self) -> int:
+        return 1
+
+    def next_count(self) -> int:
+        return self.count + self.step()
+
+    @action
+    def advance(self) -> None:
+        self.count = self.next_count() % 4
+
+    @invariant
+    def is_small(self) -> bool:
+        return self.count != 3
+
+class Model(Base):
+    width: int = 2
+
+    def next_count(self) -> int:
+        return self.count + self.width
+
+Count = Annotated[int, Range(0, 3)]
+"""
+
+
+def test_deferred_annotations_are_no_method_that_a_subclass_overrides(quorate):
+    Path("counter.py").write_text(DEFERRED)
+    result = quorate("check", "counter.py:Model", "--exactly", "--strict")
+    assert result.exit_code == 0, result.output
+    assert "annotate" not in result.output
+    Path("counter.py").write_text(DEFERRED.replace("Range(0, 3)", "Range(0, 1)"))
+    assert "becomes 2" in quorate("check", "counter.py:Model", "--exactly").output
+
+
 @pytest.mark.parametrize("engine", ENGINES)
 def test_type_aliases(quorate, model, engine):
     text = model.read_text().replace("Count = Annotated[int", "type Count = Annotated[Same[int]")

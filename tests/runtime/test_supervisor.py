@@ -6,6 +6,7 @@ import os
 import signal
 import subprocess
 import sys
+import threading
 import time
 from pathlib import Path
 
@@ -42,6 +43,18 @@ def test_a_daemonic_process_can_start_workers():
     process.start()
     process.join()
     assert process.exitcode == 7
+
+
+def test_workers_start_beside_another_thread_without_a_warning(recwarn):
+    done = threading.Event()
+    thread = threading.Thread(target=done.wait)
+    thread.start()
+    try:
+        assert sorted(map_unordered(abs, [-1, -2], 2)) == [1, 2]
+    finally:
+        done.set()
+        thread.join()
+    assert not recwarn.list
 
 
 def test_map_needs_no_shared_memory(monkeypatch):

@@ -8,6 +8,7 @@ no fingerprint if it can reach hidden state or outside input, such as `open`, `o
 
 from __future__ import annotations
 
+import annotationlib
 import ast
 import builtins
 import dis
@@ -27,7 +28,7 @@ from typing import Any, NamedTuple
 
 from ....models.language import Map, ModelError, Process, Protocol, Ref, Symbol
 from ....models.language.excuses import ExcusingModel
-from ....models.language.hints import is_alias
+from ....models.language.hints import is_alias, own_attributes
 from ....models.language.origins import Origin, origin_of_module
 from ....models.language.parsing import synthetic_tree
 from ....models.language.records import MESSAGES, RECORDS, is_signed
@@ -275,10 +276,16 @@ class _Description:
             self._parts.append(file)
             self._add_file(file)
         skipped = _IRRELEVANT | {"_known"} if issubclass(cls, Ref | Symbol) else _IRRELEVANT
-        if not vars(cls).get("__annotations__"):  # Python adds an empty one when the attribute is first read
-            skipped |= {"__annotations__"}
         self._add_all("bases", [type(cls), cls.__bases__, cls.__mro__])
-        self._add_attributes({name: value for name, value in vars(cls).items() if name not in skipped})
+        self._add_attributes({name: value for name, value in own_attributes(cls).items() if name not in skipped})
+        self._add_annotations(cls)
+
+    def _add_annotations(self, owner: type | FunctionType) -> None:
+        try:
+            annotations = annotationlib.get_annotations(owner, format=annotationlib.Format.FORWARDREF)
+        except Exception as error:  # they are the user's code, and the front end reports its errors
+            raise Opaque(owner) from error
+        self._add_attributes(annotations)
 
     def _describe_function(self, function: FunctionType) -> None:
         code, scope = function.__code__, function.__globals__
@@ -290,7 +297,7 @@ class _Description:
         if is_fixed and not function.__closure__:
             return
         self._add_all("defaults", [function.__defaults__, tuple((function.__kwdefaults__ or {}).items())])
-        self._add_attributes(function.__annotations__)
+        self._add_annotations(function)
         if is_fixed:
             return
         self._enter(scope)
@@ -370,7 +377,7 @@ _IMMUTABLE = 1 << 8  # Py_TPFLAGS_IMMUTABLETYPE
 
 
 def _is_written_in_c(cls: type) -> bool:
-    own = (member.__objclass__ is cls for member in vars(cls).values() if isinstance(member, _C_METHODS))
+    own = (member.__objclass__ is cls for member in own_attributes(cls).values() if isinstance(member, _C_METHODS))
     return bool(cls.__flags__ & _IMMUTABLE) or any(own)
 
 
@@ -379,7 +386,7 @@ def _layout(cls: type) -> tuple[Any, tuple[tuple[str, Any], ...]]:
     """Return the built-in base of a class that holds data, if any, and its slots. Raises: `Opaque`."""
     if any(base not in _PLAIN_BASES and _is_written_in_c(base) for base in cls.__mro__):
         raise Opaque(cls)
-    members = (member for base in cls.__mro__ if base not in _PLAIN_BASES for member in vars(base).items())
+    members = (member for base in cls.__mro__ if base not in _PLAIN_BASES for member in own_attributes(base).items())
     slots = tuple((name, member) for name, member in members if isinstance(member, types.MemberDescriptorType))
     return next((base for base in cls.__mro__ if base in (int, str, *_CONTAINERS)), None), slots
 

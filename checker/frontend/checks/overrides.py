@@ -8,6 +8,7 @@ from types import FunctionType
 from ....models.language import Protocol
 from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.errors import place_of
+from ....models.language.hints import own_attributes
 from ....models.language.memo import once_per_check
 from ....models.language.protocol import cluster_classes
 from ....models.language.recovery import goal_functions, recovery_goals
@@ -74,7 +75,7 @@ def _warn_overridden(program: ir.Program, bases: list[type[Protocol]]) -> Iterat
 def _own_methods(program: ir.Program, original: set[type]) -> Iterator[tuple[str, str]]:
     """Yield the IR name of each method of the candidate change, and a description if it is an override."""
     for cls in (program.cls, *cluster_classes(program.cls).values()):
-        for name in dir(cls):
+        for name in sorted({name for base in cls.__mro__ for name in own_attributes(base)}):
             owners = [base for base in cls.__mro__ if name in vars(base)]
             method = vars(owners[0])[name]
             if isinstance(method, FunctionType) and owners[0] not in original and not is_bundled_class(owners[0]):

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from ....models.language import ModelError
 from ....models.language.decorators import MethodRole, methods_with_role
+from ....models.language.hints import own_attributes
 from ....models.language.proofs import proof_ghosts, proof_members
 from ... import ir
 from ...ir.callgraph import reachable_functions
@@ -27,7 +28,7 @@ def check_proof_histories(program: ir.Program) -> Iterator[ModelError]:
 
 def check_premises(program: ir.Program) -> Iterator[ModelError]:
     """Report premises that are not lemmas declared earlier. This order excludes circular reasoning."""
-    methods = list(dict.fromkeys(name for base in reversed(program.cls.__mro__) for name in vars(base)))
+    methods = list(dict.fromkeys(name for base in reversed(program.cls.__mro__) for name in own_attributes(base)))
     listed = {invariant.__name__ for invariant in (*program.cls.invariants, *program.cls.lemmas)}
     lemmas = [*(invariant for invariant in program.invariants if invariant.helps), *program.lemmas]
     lemmas.sort(key=lambda lemma: -1 if lemma.name in listed else methods.index(lemma.name))

@@ -18,6 +18,7 @@ from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.errors import place_of
 from ....models.language.excess import excess_of
 from ....models.language.fields import FieldDeclaration, ParameterDescriptor
+from ....models.language.hints import own_attributes
 from ....models.language.memo import once_per_check, unchanging_models
 from ....models.language.needs import needs_of
 from ....models.language.origins import Origin, origin_of, origin_of_module
@@ -190,7 +191,7 @@ class _UnusedFinder:
         for below in self._classes:
             if not issubclass(below, cls):
                 continue
-            for other in dict.fromkeys(attribute for base in cls.__mro__ for attribute in vars(base)):
+            for other in dict.fromkeys(attribute for base in cls.__mro__ for attribute in own_attributes(base)):
                 inherited, now = find_method(cls, other), find_method(below, other)
                 if inherited and now and now[1] not in cls.__mro__ and self._refers_to(inherited[0], name):
                     return True

@@ -16,7 +16,7 @@ from ....models.language import Cluster, ModelError, Process, Protocol, Symbol
 from ....models.language.aliases import is_giving_way
 from ....models.language.decorators import MethodRole, methods_with_role
 from ....models.language.fields import FieldDeclaration, ParameterDescriptor
-from ....models.language.hints import annotated_names, type_hints
+from ....models.language.hints import annotated_names, own_attributes, type_hints
 from ....models.language.records import is_frozen_dataclass, is_named_tuple, record_fields
 from ....models.language.temporal import is_fairness_setting
 from ....models.semantics.shape import message_classes
@@ -293,7 +293,7 @@ def declared_fields(cls: type) -> Mapping[str, FieldDeclaration]:
 
 def declared_parameters(cls: type) -> Mapping[str, ParameterDescriptor]:
     """Return the parameter attributes of a process class, inherited ones first."""
-    names = dict.fromkeys(name for base in reversed(cls.__mro__) for name in vars(base))
+    names = dict.fromkeys(name for base in reversed(cls.__mro__) for name in own_attributes(base))
     declared = {name: vars(defining_class(cls, name))[name] for name in names}
     return {name: value for name, value in declared.items() if isinstance(value, ParameterDescriptor)}
 

@@ -9,6 +9,7 @@ from typing import Any
 
 from ....models.language import Map, ModelError, Place, Process, Ref, Symbol
 from ....models.language.fields import FieldDeclaration, ParameterDescriptor
+from ....models.language.hints import own_attributes
 from ....models.language.literals import expand_literal
 from ....models.language.records import is_named_tuple
 from ....models.language.values import MapDefault
@@ -52,7 +53,9 @@ def _overrides_builtin(value: object) -> bool:
     base = next((base for base in (int, tuple, frozenset, Map) if isinstance(value, base)), None)
     if base is None or type(value) is base:
         return False
-    methods = {name for cls in user_classes(type(value)) for name, member in vars(cls).items() if callable(member)}
+    methods = {
+        name for cls in user_classes(type(value)) for name, member in own_attributes(cls).items() if callable(member)
+    }
     return any(name.startswith("__") or hasattr(base, name) for name in methods - _HARMLESS)
 
 

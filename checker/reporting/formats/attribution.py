@@ -12,6 +12,7 @@ from types import FunctionType
 from ....models.language import Place, Process, Protocol
 from ....models.language.decorators import method_role
 from ....models.language.errors import place_of
+from ....models.language.hints import own_attributes
 from ....models.language.origins import PACKAGE_ROOT, Origin, origin_of_file
 from ....models.semantics import Kind, Outcome, State, Step, StepFailed, System
 from ....models.semantics.facts import set_facts
@@ -142,7 +143,7 @@ def _method(system: System, step: Step) -> FunctionType | None:
 def _overrides(cls: type) -> Iterator[tuple[FunctionType, FunctionType]]:
     """Yield (override, library method) pairs for helpers. Steps are excluded, since they are blamed directly."""
     for name, method in inspect.getmembers(cls, inspect.isfunction):
-        written = [vars(base)[name] for base in cls.__mro__ if inspect.isfunction(vars(base).get(name))]
+        written = list(filter(inspect.isfunction, (own_attributes(base).get(name) for base in cls.__mro__)))
         below = [definition for definition in written if not _is_user_method(definition)]
         if below and _is_user_method(method) and not any(map(method_role, written)):
             yield method, below[0]

@@ -19,6 +19,7 @@ from types import FunctionType, ModuleType
 
 from ....models.language import Protocol
 from ....models.language.fields import ParameterDescriptor
+from ....models.language.hints import own_attributes
 from ....models.language.limits import declared_bounds, declared_limits
 from ....models.language.origins import Origin, is_bundled, origin_of
 from ....models.language.parameters import dependent_parameters, source_parameters
@@ -68,7 +69,7 @@ def _list_mentions(value: object, seen: set[object]) -> Iterator[str]:
         for base in value.__mro__:
             if base not in seen and not is_bundled(base):
                 seen.add(base)
-                yield from _list_mentions(list(vars(base).values()), seen)
+                yield from _list_mentions(list(own_attributes(base).values()), seen)
     elif (function := function_of(value)) is not None and function not in seen:
         seen.add(function)
         yield from _list_mentions_in_function(function, seen)

@@ -14,6 +14,7 @@ from types import FunctionType
 from ....models.language import Crash, ModelError, Place, Process, Protocol
 from ....models.language.class_source import find_assignment
 from ....models.language.fields import FieldDeclaration, StorageClass
+from ....models.language.hints import own_attributes
 from ....models.language.loops import forget_loops
 from ....models.language.origins import is_bundled
 from ....models.language.protocol import cluster_classes, source_class, substituted_processes
@@ -134,7 +135,7 @@ def _select_functions(
 
 
 def _methods_of(cls: type) -> Iterator[FunctionType]:
-    return filter(None, map(function_of, vars(cls).values()))
+    return filter(None, map(function_of, own_attributes(cls).values()))
 
 
 def _ghosts(program: ir.Program) -> set[str]:
@@ -218,7 +219,7 @@ def _lose_fields(program: ir.Program, classes: Sequence[type], bounds: Parameter
     """Yield an edit for each durable field that one of these classes declares."""
     processes = list(cluster_classes(program.cls).values())
     for cls in classes:
-        for name, declared in vars(cls).items():
+        for name, declared in own_attributes(cls).items():
             if not isinstance(declared, FieldDeclaration) or declared.keeping is not StorageClass.DURABLE:
                 continue
             owners = [process for process in processes if getattr(process, name, None) is declared]

@@ -13,7 +13,7 @@ from ..decorators import REFINEMENT_PREFIX, MethodRole, methods_with_role
 from ..domains import AtMost, Range
 from ..enums import enum_members
 from ..errors import ModelError, place_of, suggest_names
-from ..hints import expand_aliases
+from ..hints import expand_aliases, own_attributes
 from ..parameters import Derived
 from ..process import Process
 from ..protocol import Protocol
@@ -154,7 +154,7 @@ def _describe_record(cls: type) -> str:
 def _list_own_methods(cls: type) -> Iterator[tuple[str, FunctionType]]:
     """Yield the methods and properties that the user has written in a class or its bases."""
     for base in cls.__mro__:
-        for name, member in vars(base).items() if _is_type(base) else ():
+        for name, member in own_attributes(base).items() if _is_type(base) else ():
             method = function_of(member)
             if method is not None and not name.startswith("__") and method.__module__ == base.__module__:
                 yield name, method

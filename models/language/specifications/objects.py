@@ -16,7 +16,7 @@ from typing import Any, ClassVar
 from ..decorators import MethodRole, methods_with_role
 from ..errors import ModelError, Place, place_of
 from ..fields import FieldDeclaration, ParameterDescriptor
-from ..hints import expand_aliases
+from ..hints import expand_aliases, own_attributes
 from ..process import Process
 from ..protocol import Protocol
 from ..records import is_frozen_dataclass
@@ -55,7 +55,7 @@ class SequentialObject:
         self.has_choices = any(method.choices for method in self.methods)
 
     def _list_methods(self) -> Iterator[Method]:
-        members = {name: member for base in reversed(self.cls.__mro__) for name, member in vars(base).items()}
+        members = {name: member for base in reversed(self.cls.__mro__) for name, member in own_attributes(base).items()}
         for name, function in members.items():
             if name.startswith("_") or not isinstance(function, FunctionType):
                 continue
