@@ -1,7 +1,6 @@
 """Read the pages of the manual, and run their examples as a reader would."""
 
 import doctest
-import inspect
 import re
 import shlex
 import subprocess
@@ -79,8 +78,7 @@ def commands(document):
 
 
 def run(*arguments):
-    is_mixed = "mix_stderr" in inspect.signature(CliRunner).parameters  # before click 8.2
-    runner = CliRunner(mix_stderr=False) if is_mixed else CliRunner()
+    runner = CliRunner()
     result = runner.invoke(main, list(arguments), prog_name="quorate")
     return result.exit_code, result.stdout
 

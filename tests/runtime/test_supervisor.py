@@ -35,6 +35,7 @@ def test_map_raises_if_one_worker_is_killed(number):
         list(map_unordered(work, [0, 1], 2))
 
 
+@pytest.mark.filterwarnings("ignore:.*is multi-threaded")  # the test's own fork, beside the watchdog of pytest
 def test_a_daemonic_process_can_start_workers():
     def work():
         sys.exit(sum(map_unordered(abs, [-3, 4], 2)))
