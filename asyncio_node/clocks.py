@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import copyreg
 import datetime
 import math
 import time
@@ -79,15 +80,21 @@ class Clocks:
         return {name: staticmethod(function) for name, function in functions.items()}
 
 
-def make_virtual_datetime() -> type:
-    """Return a class in place of `datetime`, whose C code reads the real clock. `date.today` asks `time.time`."""
-    real = datetime.datetime
+def make_virtual_dates() -> dict[str, type]:
+    """Return classes in place of `date` and `datetime`, whose C code reads the real clock."""
+    real_date, real_datetime = datetime.date, datetime.datetime
 
     class Alike(type):
         def __instancecheck__(cls, instance: object) -> bool:
-            return isinstance(instance, real) if cls is Virtual else super().__instancecheck__(instance)
+            return cls.__subclasscheck__(type(instance))
 
-    class Virtual(real, metaclass=Alike):  # type: ignore[misc, valid-type]  # the class that it replaces
+        def __subclasscheck__(cls, other: type) -> bool:
+            return issubclass(other, cls.__bases__) if cls in (Date, DateTime) else super().__subclasscheck__(other)
+
+    class Date(real_date, metaclass=Alike):  # type: ignore[misc, valid-type]  # the class that it replaces
+        """`today` asks `time.time` only in a subclass."""
+
+    class DateTime(real_datetime, metaclass=Alike):  # type: ignore[misc, valid-type]
         @classmethod
         def now(cls, tz: Any = None) -> Any:
             return cls.fromtimestamp(time.time(), tz)
@@ -96,5 +103,9 @@ def make_virtual_datetime() -> type:
         def utcnow(cls) -> Any:
             return cls.now(datetime.UTC).replace(tzinfo=None)
 
-    Virtual.__name__ = Virtual.__qualname__ = Virtual.__module__ = "datetime"  # pickle looks it up by these
-    return Virtual
+    # `datetime.date()` still returns the real class, which pickle can no longer find by its name.
+    copyreg.pickle(real_date, lambda day: (Date, (day.year, day.month, day.day)))
+    classes: dict[str, type] = {"date": Date, "datetime": DateTime}
+    for name, cls in classes.items():
+        cls.__name__, cls.__qualname__, cls.__module__ = name, name, "datetime"  # pickle looks it up by these
+    return classes

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import socket
+from contextvars import Context, copy_context
 from typing import Any, NoReturn
 
 from . import reports
@@ -56,9 +57,17 @@ class Endpoints(asyncio.AbstractEventLoop):
             await server.start_serving()
         return server
 
-    def _start_serving(self, factory: Any, bound: Socket, ssl: None, server: asyncio.Server, *limits: object) -> None:
-        """Begin to accept connections. `asyncio.Server` calls this."""
-        self.network.tcp.listen(bound.own[1], server, factory)
+    def _start_serving(
+        self,
+        factory: Any,
+        bound: Socket,
+        ssl: None,
+        server: asyncio.Server,
+        *limits: object,
+        context: Context | None = None,
+    ) -> None:
+        """Begin to accept connections. `asyncio.Server` calls this, since Python 3.15 with its own `context`."""
+        self.network.tcp.listen(bound.own[1], server, factory, copy_context() if context is None else context)
 
     def _stop_serving(self, bound: Socket) -> None:
         """Stop accepting connections. `asyncio.Server` calls this."""

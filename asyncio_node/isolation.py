@@ -21,7 +21,7 @@ from typing import Any, NoReturn
 from . import changes, files, reports
 from .boundary import STREAMS, Boundary
 from .bytecode import divert_bytecode
-from .clocks import Clocks, make_virtual_datetime
+from .clocks import Clocks, make_virtual_dates
 from .diverted_logs import DivertedLogs
 from .landlock import restrict_changes
 from .loop import REPLACE_SUBPROCESS, Loop
@@ -86,7 +86,7 @@ class Isolation:
             random: {"_urandom": self._draw_bytes},
             threading.Thread: {"start": lambda thread: _refuse("_thread.start_new_thread")},
             time: self.clocks.list_functions(),
-            datetime: {"datetime": make_virtual_datetime()},
+            datetime: make_virtual_dates(),
         }
         for owner, members in replacements.items():
             for name, member in members.items():

@@ -45,9 +45,9 @@ class Tcp:
             raise OSError(errno.EADDRINUSE, "Address already in use")
         return Socket.between(socket.SOCK_STREAM, (self.wire.host, port), None)
 
-    def listen(self, port: int, server: asyncio.Server, factory: Any) -> None:
+    def listen(self, port: int, server: asyncio.Server, factory: Any, context: Context) -> None:
         """Accept the connections to a port, also those that are waiting."""
-        self.listeners[port] = Listener(server, factory, copy_context())
+        self.listeners[port] = Listener(server, factory, context)
         asyncio.get_running_loop().call_soon(self.accept)
 
     def lacks_own_listener(self, host: str, port: int) -> bool:

@@ -4,6 +4,7 @@ import asyncio
 import contextvars
 import datetime
 import os
+import pickle
 import signal
 import socket
 import time
@@ -138,6 +139,14 @@ async def all_clocks_tell_one_time():
     texts = time.strftime("%Y"), time.ctime(), time.asctime(), str(datetime.date.today())
     has_moved = time.clock_gettime_ns(time.CLOCK_MONOTONIC) - start > 2e7
     return [year in text for text in texts], has_moved, abs(time.clock_gettime(time.CLOCK_REALTIME) - time.time()) < 9
+
+
+@probe
+async def dates_keep_their_classes():
+    now = datetime.datetime.now()
+    days = now.date(), datetime.date.today(), datetime.date.min
+    kinds = isinstance(now, datetime.date), issubclass(datetime.datetime, datetime.date)
+    return kinds, [(isinstance(day, datetime.date), pickle.loads(pickle.dumps(day)) == day) for day in days]
 
 
 @probe
