@@ -6,7 +6,6 @@ An override with another signature is legal if its callers accept it, so this ru
 from __future__ import annotations
 
 import ast
-import inspect
 import re
 from collections.abc import Iterator
 from contextlib import suppress
@@ -15,6 +14,7 @@ from itertools import pairwise
 from types import FunctionType
 
 from ...models.language import ModelError
+from ...models.language.hints import signature_of
 from ...models.language.origins import is_bundled_file
 from ...models.language.sources import walk_ast_statements
 from ...models.semantics.lineage import is_bundled_class
@@ -132,7 +132,7 @@ def _explain(override: _Override, errors: list[ModelError], compiler: FunctionCo
     advice = error.instead if override.compatible or _is_at(error, override) else f"declare it as {base} does"
     if isinstance(original, FunctionType) and not override.compatible:
         hints = {key: format_annotation(hint) for key, hint in compiler.hints(original).items()}
-        parameters = ", ".join(f"{p}: {hints[p]}" if p in hints else p for p in inspect.signature(original).parameters)
+        parameters = ", ".join(f"{p}: {hints[p]}" if p in hints else p for p in signature_of(original).parameters)
         advice = f"write def {name}({parameters}) -> {hints.get('return')}"
     return ModelError(
         error.code,

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import annotationlib
 import traceback
+import typing
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace
@@ -16,11 +18,13 @@ from ..core.source_files import is_model_file, locate_exception
 
 def as_model_error(error: Exception) -> ModelError | None:
     """Convert an exception from the model's code or annotations to a `ModelError`. Return None for any other."""
-    frames = traceback.extract_tb(error.__traceback__)
+    # Python evaluates annotations and type aliases on demand, so a malformed one fails inside `typing`.
+    frames = [frame for frame in traceback.extract_tb(error.__traceback__) if frame.filename != typing.__file__]
     innermost = frames[-1].filename if frames else ""
     message = f"the model raised {type(error).__name__}: {error}"
     # `typing` evaluates annotations at module level in "<string>". Dataclass methods share only that file name.
-    if any((frame.filename, frame.name) == ("<string>", "<module>") for frame in frames):
+    is_quoted = any((frame.filename, frame.name) == ("<string>", "<module>") for frame in frames)
+    if is_quoted or innermost == annotationlib.__file__:
         return ModelError("failed-model", message, because="an annotation of the model cannot be evaluated")
     trusted = Path(innermost).is_relative_to(PACKAGE_ROOT) or "site-packages" in innermost
     return (

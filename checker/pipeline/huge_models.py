@@ -111,7 +111,7 @@ def describe_huge_model(protocol: Protocol) -> str:
     """Return what is huge about a model and what to lower, or "" if nothing is."""
     if is_external(protocol):
         return ""
-    with suppress(ModelError):  # the check reports that
+    with suppress(ModelError, NameError):  # the check reports those, the latter in an annotation
         sizes = _Sizes(type(protocol), protocol.parameters)
         for measure, many, text in _MEASURES:
             counts = measure(sizes)

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import annotationlib
+import inspect
 import sys
 import typing
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from types import SimpleNamespace, UnionType
 from typing import Any
 
@@ -28,6 +29,11 @@ def annotated_names(cls: type) -> tuple[str, ...]:
 
 def _own_annotations(cls: type) -> Mapping[str, Any]:
     return annotationlib.get_annotations(cls, format=annotationlib.Format.FORWARDREF)
+
+
+def signature_of(function: Callable[..., object], *, follow_wrapped: bool = True) -> inspect.Signature:
+    """Return the signature of a user's function, even if a name in its annotations is not defined."""
+    return inspect.signature(function, follow_wrapped=follow_wrapped, annotation_format=annotationlib.Format.FORWARDREF)
 
 
 def add_annotation(cls: type, name: str, hint: object) -> None:

@@ -11,6 +11,7 @@ from typing import Any
 
 from .decorators import make_conflict_error, method_role
 from .errors import ModelError, place_of
+from .hints import signature_of
 from .needs import Need, declare_need
 from .origins import Origin, origin_of
 from .parameters import parameter_type
@@ -194,7 +195,7 @@ def _validate(goal: RecoveryGoal, cls: Any) -> RecoveryGoal:
         place = place_of(goal.method if inspect.isfunction(goal.method) else cls)
         return ModelError("recovery-goal", f"the goal {goal.name} {what}", place=place, instead=instead)
 
-    if not inspect.isfunction(goal.method) or len(inspect.signature(goal.method).parameters) != 1:
+    if not inspect.isfunction(goal.method) or len(signature_of(goal.method).parameters) != 1:
         raise reject("is not a method without arguments", f"write def {goal.name}(self) -> bool")
     bounds = [name for name, value in cls._defaults.items() if parameter_type(value) is int]
     if not isinstance(goal.headroom, tuple) or not set(goal.headroom) <= set(bounds):

@@ -11,6 +11,7 @@ from ..language import ModelError
 from ..language.aliases import FieldAlias, add_field_alias, methods_using
 from ..language.errors import place_of
 from ..language.fields import FieldDeclaration
+from ..language.hints import signature_of
 from ..language.rewriting import rewrite
 from . import steady_transfer
 from ._messages import AppendReply
@@ -31,7 +32,7 @@ def _init_server_subclass(cls: Any, /, **options: Any) -> None:
         cls.heard = cls._declared["heard"]  # The alias must not hide the field of a later base class.
     for method in methods_using(cls, "retry"):
         rewrite(method, _upgrade_retry)
-        if _REPLY in inspect.signature(method).parameters:
+        if _REPLY in signature_of(method).parameters:
             method.__annotations__ = {_REPLY: AppendReply, **method.__annotations__}
         if "_refusal" in method.__code__.co_names:
             method.__globals__["_refusal"] = _refusal

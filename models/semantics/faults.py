@@ -12,6 +12,7 @@ from ..language import Byzantine, Crash, LostDisk, ModelError, Partition, Proces
 from ..language.domains import Bound
 from ..language.errors import place_of_attribute
 from ..language.faults import Fault
+from ..language.hints import signature_of
 from .state import Envelope
 from .steps import Kind, Step
 
@@ -227,7 +228,7 @@ def validate_faults(model: type[Protocol], members: Callable[[type[Process]], tu
             continue
         versions = [vars(base).get(str(fault.condition)) for base in model.__mro__]
         method = next(filter(None, versions), None)
-        is_method = inspect.isfunction(method) and len(inspect.signature(method).parameters) == 2
+        is_method = inspect.isfunction(method) and len(signature_of(method).parameters) == 2
         if not is_method or not (isinstance(fault.when, str) or fault.when in versions):
             raise ModelError(
                 "fault-condition",

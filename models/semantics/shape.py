@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import inspect
 import itertools
 import types
 import typing
@@ -17,7 +16,7 @@ from ..language.disks import DiskFields, disk_fields
 from ..language.errors import place_of
 from ..language.fields import FieldDeclaration, StorageClass
 from ..language.forwarding import FORWARDED
-from ..language.hints import is_admitted, type_hints
+from ..language.hints import is_admitted, signature_of, type_hints
 from ..language.loops import prepare_loops
 from ..language.protocol import cluster_classes, reject_assignments
 from ..language.records import MESSAGES, union_order
@@ -366,7 +365,7 @@ def hints_of(cls: type, name: str) -> dict[str, Any]:
     hints: dict[str, Any] = {}
     for method in methods:
         hints |= type_hints(method, include_extras=True)
-    parameters = list(inspect.signature(methods[-1], follow_wrapped=False).parameters)[1:]
+    parameters = list(signature_of(methods[-1], follow_wrapped=False).parameters)[1:]
     for parameter in parameters:
         if parameter not in hints:
             raise ModelError(

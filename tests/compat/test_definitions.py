@@ -19,5 +19,8 @@ from ..compare.sources import CACHE, PRINTER
 )
 def test_the_parts_are_those_of_their_scheme(tmp_path, source, name, digest):
     definitions = Definitions(getattr(load(tmp_path, source), name)())
-    parts = [sorted(definitions.get(key).parts) for key in definitions.keys]
+    # Only the gate has the declarations behind uncompiled code.
+    parts = [sorted(part for part in definitions.get(key).parts if not part.is_meaning) for key in definitions.keys]
     assert (SCHEME, digest_of([parts, definitions.list_steps()])) == (2, digest)
+    stored = Definitions(getattr(load(tmp_path, source), name)(), is_stored=True)
+    assert not any(part.is_meaning for key in stored.keys for part in stored.get(key).parts)

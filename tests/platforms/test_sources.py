@@ -8,6 +8,9 @@ from pathlib import Path
 import pytest
 
 from quorate.checker.__main__ import main
+from quorate.checker.frontend.caching.fingerprint import fingerprint_of
+from quorate.checker.loading.importing import ModuleScope
+from quorate.checker.loading.model import ModelSpec
 
 ENGINES = ["reference", "native"]
 
@@ -104,6 +107,37 @@ def test_deferred_annotations_are_no_method_that_a_subclass_overrides(quorate):
     assert "annotate" not in result.output
     Path("counter.py").write_text(DEFERRED.replace("Range(0, 3)", "Range(0, 1)"))
     assert "becomes 2" in quorate("check", "counter.py:Model", "--exactly").output
+
+
+@pytest.mark.parametrize(
+    ("header", "hint"),
+    [
+        ("from __future__ import annotations", "Annotated[int]"),
+        ("", "Annotated[int]"),
+        ("type Bad = Annotated[int]", "Bad"),
+    ],
+    ids=["quoted", "deferred", "alias"],
+)
+def test_a_malformed_annotation_is_a_model_error(quorate, header, hint):
+    Path("counter.py").write_text(f"{header}\n{DEFERRED.replace('count: Count', f'count: {hint}')}")
+    result = quorate("check", "counter.py:Model")
+    assert result.exit_code == 2, result.output
+    assert "Annotated[...] should be used with at least two arguments" in result.stderr
+
+
+@pytest.mark.parametrize("header", ["", "from __future__ import annotations\n"], ids=["deferred", "quoted"])
+def test_an_undefined_name_in_a_signature_is_a_model_error(quorate, header):
+    Path("counter.py").write_text(header + DEFERRED.replace("def advance(self)", "def advance(self, by: Cont)"))
+    result = quorate("check", "counter.py:Model")
+    assert result.exit_code == 2, result.output
+    assert "error[unknown-name]" in result.stderr
+
+
+@pytest.mark.parametrize("header", ["", "from __future__ import annotations\n"], ids=["deferred", "quoted"])
+def test_a_model_with_records_can_be_cached(model, header):
+    model.write_text(f"{header}{DEFERRED}\n@record\nclass Entry:\n    count: Count\n\nModel.entry_class = Entry\n")
+    with ModuleScope().activate():
+        assert fingerprint_of(type(ModelSpec(f"{model}:Model", (), None, {}).protocol())) is not None
 
 
 @pytest.mark.parametrize("engine", ENGINES)

@@ -15,6 +15,7 @@ from ...models.language import heard
 from ...models.language.decorators import Disabled
 from ...models.language.excuses import ExcusingModel
 from ...models.language.fields import ParameterDescriptor
+from ...models.language.hints import signature_of
 from ...models.language.origins import Origin, origin_of_file
 from ...models.semantics import Kind, Outcome, Step, System
 from ...models.semantics.recovery import Stuck
@@ -315,7 +316,7 @@ def _may_read_field(system: System, step: Step, site: StopSite) -> bool:
     """Return whether a guard may depend on the state. One such as `to != self.id` fails in every state alike."""
     owner = type(system.protocol) if step.process is None else system.shape.classes[step.process.cluster]
     method = inspect.unwrap(getattr(owner, step.name))
-    own, *arguments = inspect.signature(method).parameters
+    own, *arguments = signature_of(method).parameters
     constants = {**vars(builtins), **method.__globals__}
     expression = site.because[0].expression if site.because else site.statement
     if site.because and site.because[0].value is None:

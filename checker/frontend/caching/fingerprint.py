@@ -55,7 +55,10 @@ _IRRELEVANT = frozenset({"__init_subclass__", "__slotnames__", "_abc_impl", "_re
 """Class attributes that have already had their effect, or that only remember something."""
 
 _ATOMS = frozenset({type(None), bool, int, float, complex, bytes, type(...)})
-_CONTAINERS = (tuple, list, set, frozenset, dict)
+_MAPPINGS: tuple[Any, ...] = (dict,)
+if sys.version_info >= (3, 15):
+    _MAPPINGS += (builtins.frozendict,)
+_CONTAINERS = (tuple, list, set, frozenset, *_MAPPINGS)
 _PLAIN_BASES = (object, typing.Generic, int, str, *_CONTAINERS)
 _C_METHODS = (types.WrapperDescriptorType, types.MethodDescriptorType, types.ClassMethodDescriptorType)
 _C_DESCRIPTORS = (*_C_METHODS, types.MemberDescriptorType, types.GetSetDescriptorType)
@@ -65,7 +68,7 @@ _PARTS: dict[type, tuple[str, ...]] = {
     classmethod: ("__func__",),
     partial: ("func", "args", "keywords", "__dict__"),
     types.NotImplementedType: (),
-    type(getattr(typing, "NoDefault", NotImplemented)): (),
+    type(typing.NoDefault): (),
     range: ("start", "stop", "step"),
     types.MethodType: ("__func__", "__self__"),
     types.UnionType: ("__args__",),
@@ -74,6 +77,9 @@ _PARTS: dict[type, tuple[str, ...]] = {
     **dict.fromkeys(_C_DESCRIPTORS, ("__objclass__", "__name__")),
 }
 """The attributes that make up the objects of some classes that are written in C."""
+
+if sys.version_info >= (3, 15):
+    _PARTS[builtins.sentinel] = ("__module__", "__name__")  # such as `dataclasses.MISSING`
 
 _CODE_PARTS = attrgetter(
     *("co_code", "co_flags", "co_exceptiontable", "co_argcount", "co_posonlyargcount", "co_kwonlyargcount"),
@@ -249,8 +255,8 @@ class _Description:
         self._add_all("instance", [kind])
         if container is int or container is str:
             self._add(int.__int__(value) if container is int else str.__str__(value))
-        elif container is dict:
-            self._add_all("items", tuple(dict.items(value)))
+        elif container in _MAPPINGS:
+            self._add_all("items", tuple(container.items(value)))
         elif container is not None:
             items = list(container.__iter__(value))
             self._add_all("items", sorted(items, key=repr) if container in (set, frozenset) else items)
@@ -281,11 +287,7 @@ class _Description:
         self._add_annotations(cls)
 
     def _add_annotations(self, owner: type | FunctionType) -> None:
-        try:
-            annotations = annotationlib.get_annotations(owner, format=annotationlib.Format.FORWARDREF)
-        except Exception as error:  # they are the user's code, and the front end reports its errors
-            raise Opaque(owner) from error
-        self._add_attributes(annotations)
+        self._add_attributes(annotationlib.get_annotations(owner, format=annotationlib.Format.FORWARDREF))
 
     def _describe_function(self, function: FunctionType) -> None:
         code, scope = function.__code__, function.__globals__

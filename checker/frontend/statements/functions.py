@@ -13,7 +13,7 @@ from types import FunctionType, MappingProxyType
 
 from ....models.language import Has, ModelError, Place
 from ....models.language.decorators import is_quorum_predicate
-from ....models.language.hints import type_hints
+from ....models.language.hints import signature_of, type_hints
 from ....models.language.sources import function_of
 from ....models.semantics.properties import interface
 from ... import ir
@@ -361,7 +361,7 @@ def forget_signatures() -> None:
 
 @cache
 def _parameters(function: FunctionType) -> tuple[inspect.Parameter, ...]:
-    return tuple(inspect.signature(function, follow_wrapped=False).parameters.values())
+    return tuple(signature_of(function, follow_wrapped=False).parameters.values())
 
 
 @cache

@@ -6,7 +6,6 @@ The functions are ordinary Python, so the reference engine runs them and the fro
 from __future__ import annotations
 
 import ast
-import inspect
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from itertools import takewhile
@@ -14,6 +13,7 @@ from types import FunctionType, GenericAlias, NoneType
 from typing import Any
 
 from ..errors import JOINER, ModelError, Place, place_of
+from ..hints import signature_of
 from ..loops import prepare_loops
 from ..protocol import Protocol
 from .effects import Aliases, Effects, changes_arguments
@@ -264,5 +264,5 @@ class PureFunctions:
             what = f"the result of {function.__qualname__} has no annotation"
             advice = f"write def {function.__name__}(...) -> bool, or -> None"
             raise ModelError("missing-annotation", what, place=place_of(function), instead=advice)
-        own = (*inspect.signature(function, follow_wrapped=False).parameters, "return")
+        own = (*signature_of(function, follow_wrapped=False).parameters, "return")
         return {name: hint for name, hint in hints.items() if name in own}

@@ -8,7 +8,6 @@ A variable that holds the specification, such as `self`, is a *receiver*. In gen
 from __future__ import annotations
 
 import ast
-import inspect
 import sys
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -18,6 +17,7 @@ from typing import Any
 
 from ..decorators import present, require
 from ..errors import JOINER, ModelError, suggest_names
+from ..hints import signature_of
 from ..protocol import Protocol
 from ..sources import function_of
 from ..values import every
@@ -188,7 +188,7 @@ class References(ast.NodeTransformer):
     def _call(self, node: ast.Call, function: FunctionType) -> ast.Call:
         """Turn a call into one of the generated function. Its receivers stay plain names."""
         named = {keyword.arg or "": keyword.value for keyword in node.keywords}
-        signature = inspect.signature(function, follow_wrapped=False)
+        signature = signature_of(function, follow_wrapped=False)
         try:
             bound = signature.bind(*node.args, **named).arguments
         except TypeError as error:

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import ast
-import inspect
 import types
 from dataclasses import replace
 from typing import Any
 
+from ....models.language.hints import signature_of
 from ....models.language.origins import Origin, origin_of
 from ....models.language.sources import FunctionNode
 from ...display.model_values import order_values
@@ -151,7 +151,7 @@ def _enter_function(
     function: types.FunctionType, this: Any, node: ast.Call, scope: EvaluationScope
 ) -> tuple[EvaluationScope, FunctionNode]:
     receiver = [] if this is None else [this]
-    signature = inspect.signature(function)
+    signature = signature_of(function)
     values = [*receiver, *map(scope.value, node.args)]
     given = match_arguments(node, list(signature.parameters)[len(receiver) :])
     if given is None:

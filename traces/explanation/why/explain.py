@@ -8,6 +8,7 @@ from dataclasses import replace
 from types import FunctionType
 from typing import Any
 
+from ....models.language.hints import signature_of
 from ....models.semantics import Property, View
 from ...moments import Reason
 from .blame import blame_body
@@ -33,7 +34,7 @@ def explain_call(function: Callable[..., Any], *arguments: Any) -> tuple[Reason,
 
 def _explain_function(function: Callable[..., Any], arguments: list[Any]) -> tuple[Reason, ...]:
     plain = _unwrap(function)
-    scope = make_function_scope(plain, dict(zip(inspect.signature(plain).parameters, arguments, strict=True)))
+    scope = make_function_scope(plain, dict(zip(signature_of(plain).parameters, arguments, strict=True)))
     reasons = blame_body(find_function_node(plain.__code__, scope.source), scope, False)
     if scope.sentences and not any(reason.sentence for reason in reasons):
         note = f"{reasons[0].summary} (the @explanation of {plain.__name__} cannot be evaluated there)"
