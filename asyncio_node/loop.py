@@ -179,7 +179,7 @@ class Loop(Executors):
         task: asyncio.Task[Any]
         if self._task_factory is None:
             task = Task(coro, loop=self, **options)
-        elif self._task_factory is getattr(asyncio, "eager_task_factory", None):
+        elif self._task_factory is asyncio.eager_task_factory:
             task = Task(coro, loop=self, **{**options, "eager_start": options.get("eager_start") is not False})
         else:
             task = self._call_task_factory(coro, options)

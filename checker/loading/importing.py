@@ -274,7 +274,7 @@ def _closest_construct(name: str) -> str:
 
 
 _ADVICE = {
-    "is not defined": "define it above, or, for an annotation, begin with: from __future__ import annotations",
+    "is not defined": "define it above; only an annotation can refer to a later name",
     "relative import": "write absolute imports, such as: from quorate.models.language import Protocol",
     "missing 1 required positional argument: 'method'": "write @action, @receive and the others without parentheses",
 }
