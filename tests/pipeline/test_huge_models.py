@@ -186,7 +186,7 @@ def test_a_translation_that_a_limit_has_ended_does_not_start_again(monkeypatch):
 @pytest.mark.usefixtures("no_earlier_stops")
 def test_a_limit_ends_the_preparation_of_tables(monkeypatch):
     """That runs in another thread, which no signal reaches."""
-    decoded, decode = [], LocalTables._envelope
+    decoded, decode = [], LocalTables.decode
 
     def decode_slowly(tables, code):
         if sys._getframe(1).f_code.co_qualname.startswith("LocalTables.letters"):
@@ -195,7 +195,7 @@ def test_a_limit_ends_the_preparation_of_tables(monkeypatch):
             wait_until(lambda: threading.current_thread().cancellation)
         return decode(tables, code)
 
-    monkeypatch.setattr(LocalTables, "_envelope", decode_slowly)
+    monkeypatch.setattr(LocalTables, "decode", decode_slowly)
     result = check(Raft(servers=2, terms=1), any_messages=True, limits=Limits(seconds=3600), exactly=True)
     assert (result.verdict, result.stop_reason, len(decoded)) == (Verdict.INCONCLUSIVE, StopReason.TIME, 1)
 
