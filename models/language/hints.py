@@ -8,7 +8,7 @@ import sys
 import typing
 from collections.abc import Callable, Mapping
 from types import SimpleNamespace, UnionType
-from typing import Any
+from typing import Any, get_origin
 
 from .errors import ModelError
 from .literals import expand_literal
@@ -28,7 +28,20 @@ def annotated_names(cls: type) -> tuple[str, ...]:
 
 
 def _own_annotations(cls: type) -> Mapping[str, Any]:
-    return annotationlib.get_annotations(cls, format=annotationlib.Format.FORWARDREF)
+    was_evaluated = "__annotations_cache__" in vars(cls)
+    annotations = annotationlib.get_annotations(cls, format=annotationlib.Format.FORWARDREF)
+    if not was_evaluated:
+        defer_annotations(cls)
+    return annotations
+
+
+def defer_annotations(cls: type) -> None:
+    """Make Python forget the values of deferred annotations that were read while the module ran.
+
+    At that time, a name may still have had an earlier meaning, such as that of a star import.
+    """
+    if vars(cls).get("__annotate_func__") and "__annotations_cache__" in vars(cls):
+        delattr(cls, "__annotations_cache__")
 
 
 def signature_of(function: Callable[..., object], *, follow_wrapped: bool = True) -> inspect.Signature:
@@ -57,8 +70,19 @@ def type_hints(owner: Any, *, include_extras: bool = False) -> dict[str, Any]:
 
 @once_per_check
 def _type_hints(owner: Any, include_extras: bool) -> dict[str, Any]:
-    hints = typing.get_type_hints(owner, include_extras=include_extras)
+    hints = typing.get_type_hints(owner, localns=_find_shadowing(owner) or None, include_extras=include_extras)
     return {name: expand_aliases(hint, include_extras=include_extras) for name, hint in hints.items()}
+
+
+def _find_shadowing(method: object) -> dict[str, Any]:
+    """Return the types of a method's class that hide a global name. `typing` does not look there for quoted names."""
+    scope = names = getattr(method, "__globals__", {})
+    for name in getattr(method, "__qualname__", "").split(".")[:-1]:
+        scope = getattr(scope.get(name), "__dict__", {})
+    shadowing = {name: scope[name] for name in scope.keys() & names.keys() if scope[name] is not names[name]}
+    return {
+        name: hint for name, hint in shadowing.items() if is_alias(hint) or get_origin(hint) or isinstance(hint, type)
+    }
 
 
 def is_alias(hint: object) -> bool:

@@ -6,6 +6,8 @@ from collections.abc import Callable
 from dataclasses import dataclass, fields, is_dataclass
 from typing import dataclass_transform, overload
 
+from .hints import defer_annotations
+
 
 @dataclass_transform(frozen_default=True)
 def record[T](cls: type[T]) -> type[T]:
@@ -49,6 +51,7 @@ def is_signed(cls: type) -> bool:
 
 def _make_record[T](cls: type[T]) -> type[T]:
     made = dataclass(frozen=True, slots=True)(cls)
+    defer_annotations(made)
     RECORDS.add(made)
     return made
 

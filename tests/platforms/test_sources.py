@@ -140,6 +140,48 @@ def test_a_model_with_records_can_be_cached(model, header):
         assert fingerprint_of(type(ModelSpec(f"{model}:Model", (), None, {}).protocol())) is not None
 
 
+SHADOWED = """\
+from typing import Annotated
+from quorate.models.language import *
+
+Level = Annotated[int, Range(0, 1)]
+
+@record
+class Request:
+    level: Level
+
+class Model(Protocol):
+    {own}
+    is_high: bool = shared(False)
+
+    @action
+    def put(self, given: {hint}) -> None:
+        self.is_high = {level} == 2
+
+    @invariant
+    def is_low(self) -> bool:
+        return not self.is_high
+
+{later}
+"""
+WIDER = "Level = Annotated[int, Range(0, 2)]"
+
+
+@pytest.mark.parametrize("header", ["", "from __future__ import annotations\n"], ids=["deferred", "quoted"])
+@pytest.mark.parametrize(
+    "parts",
+    [
+        {"own": "", "hint": "Request", "level": "given.level", "later": WIDER},
+        {"own": f"type {WIDER}", "hint": "Level", "level": "given", "later": ""},
+    ],
+    ids=["bound again", "in the class"],
+)
+def test_an_annotation_has_the_last_and_innermost_meaning_of_a_name(quorate, header, parts):
+    Path("shadowed.py").write_text(header + SHADOWED.format(**parts))
+    result = quorate("check", "shadowed.py", "--exactly", "--engine", "reference")
+    assert result.exit_code == 1, result.output
+
+
 @pytest.mark.parametrize("engine", ENGINES)
 def test_type_aliases(quorate, model, engine):
     text = model.read_text().replace("Count = Annotated[int", "type Count = Annotated[Same[int]")
