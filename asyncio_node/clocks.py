@@ -94,7 +94,7 @@ def make_virtual_dates() -> dict[str, type]:
     class Date(real_date, metaclass=Alike):  # type: ignore[misc, valid-type]  # the class that it replaces
         """`today` asks `time.time` only in a subclass."""
 
-    class DateTime(real_datetime, metaclass=Alike):  # type: ignore[misc, valid-type]
+    class DateTime(real_datetime, metaclass=Alike):  # type: ignore[misc, valid-type]  # the class that it replaces
         @classmethod
         def now(cls, tz: Any = None) -> Any:
             return cls.fromtimestamp(time.time(), tz)
