@@ -32,6 +32,7 @@ from ..core.reduction.dead_messages import LargeTables
 from ..core.run_kinds import FallbackCause, SearchKind, WalkEngine
 from ..core.runs import SLOW_ANALYSIS, TOO_MANY_STATES, NetworkFallback, Outcome, Run, Search, Walks
 from ..core.watchdog import enforce_time_limit
+from ..engines.native.views.search import ViewWalks
 from ..engines.native.walks.linking import WALK_KERNELS
 from ..engines.native.walks.simulation import NativeWalker
 from ..engines.reference import Walker
@@ -232,9 +233,13 @@ def _walk(run: Run, problem: CompiledProblem, options: Options) -> tuple[SearchR
         return Walker(given, options, walks)
 
     engine: Engine = "reference" if run.engine is WalkEngine.REFERENCE else "auto"
-    finished = run_on_engine(
-        engine, problem, options, reference, partial(NativeWalker, walks=walks), kernels=WALK_KERNELS
-    )
+    if run.has_views:
+        finished = run_on_engine(
+            engine, problem, options, reference, partial(NativeWalker, walks=walks, task=ViewWalks)
+        )
+    else:
+        native = partial(NativeWalker, walks=walks)
+        finished = run_on_engine(engine, problem, options, reference, native, kernels=WALK_KERNELS)
     result = finished.result()
     if options.limits.is_out_of_work or result.violations:
         return result, finished.statistics.walks / run.count

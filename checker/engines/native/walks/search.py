@@ -3,16 +3,12 @@
 from __future__ import annotations
 
 import math
-from array import array
 from collections import Counter
 from collections.abc import Callable
-from dataclasses import replace
-from itertools import islice
 
-from .....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, State, StepFailed, Tried
-from ....codegen.interfaces.packed_steps import CUT, FAILURE, KIND, NUMBER_AT, WITHIN, FallbackRequired, undecided_error
-from ....core import Finding, LimitExceeded, Options, Statistics, WalkOptions, erase_loops, failed_step, first_violation
-from ....core.counterexamples.finding import is_known_failure, name_by_place
+from .....models.semantics import State
+from ....codegen.interfaces.packed_steps import CUT, FAILURE, KIND, NUMBER_AT, WITHIN, undecided_error
+from ....core import Finding, LimitExceeded, Options, Statistics, WalkOptions
 from ....core.focus import ALL_STATES, WalkStyle
 from ....core.stored_state import StoredState
 from ....runtime.meter import COUNTER, PER_SECOND, uncounted
@@ -44,13 +40,14 @@ from ..base.cells import (
 )
 from ..base.fingerprint_table import FingerprintTable
 from ..base.memory import RegionAllocator, signed
-from ..base.model import NativeModel, disagreement_error
+from ..base.model import NativeModel
 from ..base.selfcheck import SelfCheck
 from ..base.threads import ThreadPool
 from ..base.work_queue import WorkQueue
 from ..base.worker import NO_LIMIT, KernelWorker
 from .archive import WalkArchive, family_size
 from .cells import NO_BOUND
+from .findings import WalkFindings
 
 _SAMPLE = 4
 
@@ -88,10 +85,7 @@ class WalkWorker(KernelWorker):
 
 
 class RandomWalks:
-    """Task that runs `count` walks, stopping once the lowest-numbered walk with a finding is known.
-
-    `found` holds that walk's index and finding, and `known` the same for the known assertion, which ends no walk.
-    """
+    """Task that runs `count` walks, stopping once the lowest-numbered walk with a finding is known."""
 
     def __init__(
         self,
@@ -106,7 +100,6 @@ class RandomWalks:
         self._model = model
         self._limits = options.limits
         self._known_assertion = options.known_assertion
-        self._guides = options.focus.guides
         self._is_phased = options.focus.style >= WalkStyle.PHASED
         # One thread can pause within a family, since it also runs the rest of it.
         is_alone = options.ceiling is not None and threads == 1 and options.limits.states is None
@@ -130,38 +123,20 @@ class RandomWalks:
         self._workers = [WalkWorker(model, options, memory, walks) for _ in range(threads)]
         self._table = FingerprintTable(model.program, memory, self._shared, threads * WALK_BATCH)
         self._queue: WorkQueue[WalkWorker] = WorkQueue(self._pool, self._shared, self._table)
-        self.found: tuple[int, Finding] | None = None
-        self.known: tuple[int, Finding] | None = None
+        self.findings = WalkFindings(model, options, memory)
 
     def begin(self, poll: Callable[[], None]) -> None:
-        """Collect the initial states within the constraints, recording any failure, and call `poll` for each.
-
-        Raises: `MemoryLimitExceeded`; anything from `poll`.
-        """
-        starts = array("q")
-        state: State | None = None
-        try:
-            for _, tried in self._model.system.attempts(None):
-                poll()
-                if isinstance(tried, StepFailed) and not self._note_known(0, tried, list):
-                    self._find(0, failed_step(tried, None), [])
-                    break
-                state = tried.state if isinstance(tried, Outcome) else None
-                if state is not None and self._model.system.within(state):
-                    starts.extend(map(signed, self._model.code.encode(state)))
-        except PropertyFailed as failed:
-            self._find(0, Finding("error", failed.name, None, state, failed.cause), [])
-        self._starts = self._memory.take(max(1, len(starts)), "desks")
-        self._starts.cells[: len(starts)] = memoryview(starts)
+        """Collect the initial states. Raises: as `collect_starts`."""
+        self.findings.collect_starts(poll)
         for worker in self._workers:
-            worker.cells[STARTS] = len(starts) // self._model.code.words
+            worker.cells[STARTS] = self.findings.start_count
 
     def run(self) -> None:
         """Run the walks. Raises: `LimitExceeded`, `FallbackRequired`, `SelfCheckFailed`, or the argument of `stop`."""
         with self._pool:
-            if self.found is None:
+            if self.findings.found is None:
                 self._queue.work(self._workers, len(self._workers), lambda _, worker: self._walk(worker))
-            if self.found is None:
+            if self.findings.found is None:
                 self._check_self()  # a finding is replayed anyway
 
     def stop(self, why: BaseException) -> None:
@@ -185,7 +160,7 @@ class RandomWalks:
     def _walk(self, worker: WalkWorker) -> bool:
         """Run walks until none remain. Return False if the current one must wait for the next round."""
         while worker.busy or self._claim_walks(worker):
-            regions = worker.region, self._starts, worker.path, worker.archive.region, self._table.region
+            regions = worker.region, self.findings.starts, worker.path, worker.archive.region, self._table.region
             code = self._model.program.walk(self._shared, *regions)
             worker.busy = code != DONE
             if code < FAILED:  # a finding is replayed anyway
@@ -206,7 +181,8 @@ class RandomWalks:
         for index in range(max(0, length - new), length):
             if is_target(StoredState(self._reader, worker.path.read_integer(index * words, words))):
                 path = [self._model.code.decode(worker.path.read(step * words, words)) for step in range(index + 1)]
-                self._find(worker.cells[WALK] - 1, Finding("run", "run", path[-1]), path)
+                self.findings.record(worker.cells[WALK] - 1, Finding("run", "run", path[-1]), path)
+                self._shared.cells[LOWEST] = worker.cells[WALK] - 1
                 return
 
     def _claim_walks(self, worker: WalkWorker) -> bool:
@@ -214,7 +190,7 @@ class RandomWalks:
         is_going_round = worker.cells[ARRIVED] >= REVISITS * worker.distinct
         if (
             self._may_search
-            and self.found is None
+            and self.findings.found is None
             and is_going_round
             and self._next_search <= first <= self._count // 2
         ):
@@ -229,7 +205,7 @@ class RandomWalks:
         """Search in place of the remaining walks, unless that costs more than the walks so far."""
         width, slots = self._model.code.words + 1, 1 << (4 * worker.distinct + 256).bit_length()
         queue, table = (self._memory.take(size, "table") for size in (slots // 2 * width, slots))
-        regions = worker.region, worker.archive.region, self._starts, queue, table
+        regions = worker.region, worker.archive.region, self.findings.starts, queue, table
         limit = 2 * COUNTER.value - self._first_reading
         with uncounted():  # If it gives up, the walks are those that they would have been.
             states = self._model.program.exhaust(*regions, slots - 1, limit)
@@ -240,10 +216,10 @@ class RandomWalks:
                 path.insert(0, self._model.code.decode(words))
             entry = worker.cells[ENTRY]
             if worker.tag(entry) & KIND == FAILURE:
-                finding = failed_step(self._model.step(path[-1], entry, StepFailed)[1], path[-1])
+                self.findings.confirm_failure(walk, path, entry)
             else:
-                finding = self._violation(path[-1], entry)
-            self._find(walk, finding, path)
+                self.findings.confirm_violation(walk, path, entry)
+            self._shared.cells[LOWEST] = walk
         else:
             self._selfcheck.cover(worker.samples())
         if states > 0:
@@ -273,22 +249,16 @@ class RandomWalks:
         """Let a walk choose again without the steps that fail the known assertion. Return whether it chose one."""
         if self._known_assertion is None:
             return False
-        decode, walk = self._model.code.decode, worker.cells[WALK]
-        before, skipped = decode(worker.last_state()), []
-        for number, (_, tried) in enumerate(islice(self._model.system.attempts(before), worker.cells[ENTRIES])):
-            if self._note_known(walk, tried, lambda: list(map(decode, worker.states()))):
-                worker.skip(number)
-                skipped.append(number)
+        decode = self._model.code.decode
+        skipped = self.findings.list_known_failures(
+            worker.cells[WALK],
+            decode(worker.last_state()),
+            worker.cells[ENTRIES],
+            lambda: list(map(decode, worker.states())),
+        )
+        for entry in skipped:
+            worker.skip(entry)
         return worker.cells[ENTRY] in skipped
-
-    def _note_known(self, walk: int, tried: Tried | StepFailed, path: Callable[[], list[State]]) -> bool:
-        """Return whether a step fails the known assertion, and record the lowest-numbered walk in which one does."""
-        if not isinstance(tried, StepFailed) or not is_known_failure(tried, self._known_assertion):
-            return False
-        if self.known is None or walk < self.known[0]:
-            states = path()
-            self.known = walk, self._with_path(failed_step(tried, states[-1] if states else None), states)
-        return True
 
     def _check_self(self) -> None:
         """Cross-check a few states of the last walks on the reference engine."""
@@ -301,41 +271,11 @@ class RandomWalks:
     def _confirm(self, worker: WalkWorker, code: int) -> None:
         """Confirm a walk's finding on the reference engine and record it. Raises: `SelfCheckFailed`."""
         path = list(map(self._model.code.decode, worker.states()))
+        walk = worker.cells[WALK]
         if code == FAILED:
-            _, failed = self._model.step(path[-1], worker.cells[ENTRY], StepFailed)
-            self._find(worker.cells[WALK], failed_step(failed, path[-1]), path)
-            return
-        if worker.cells[VERDICT] & WITHIN:
-            path.pop()
-        finding = self._violation(path[-1] if path else None, worker.cells[ENTRY])
-        self._find(worker.cells[WALK], finding, path)
-
-    def _violation(self, before: State | None, number: int) -> Finding:
-        """Return the violation in step `number` from `before`, or in that initial state for None."""
-        step, k = None, self._model.code.words
-        if before is None:
-            after = self._model.code.decode(self._starts.read(number * k, k))
+            self.findings.confirm_failure(walk, path, worker.cells[ENTRY])
         else:
-            step, outcome = self._model.step(before, number, Outcome)
-            after = outcome.state
-        problem = self._model
-        if self._guides:
-            checked = [
-                checked_property.name
-                for checked_property in problem.evaluator.properties
-                if checked_property.name not in self._guides
-            ]
-            problem = replace(problem, evaluator=PropertyEvaluator(problem.system, checked))
-        finding = first_violation(problem, before, step, after)
-        if finding is None and self._guides:
-            raise FallbackRequired("a design rule that guides the walks raised an error")
-        if finding is None:
-            raise disagreement_error("a violation", "none", after)
-        return finding
-
-    def _find(self, walk: int, finding: Finding, path: list[State]) -> None:
-        self.found = walk, self._with_path(finding, path)
+            if worker.cells[VERDICT] & WITHIN:
+                path.pop()
+            self.findings.confirm_violation(walk, path, worker.cells[ENTRY])
         self._shared.cells[LOWEST] = walk
-
-    def _with_path(self, finding: Finding, path: list[State]) -> Finding:
-        return replace(name_by_place(finding, self._known_assertion), path=erase_loops(path), shortest=False)

@@ -3,23 +3,41 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from typing import Protocol
 
 from ....core import Finding, Options, Statistics, Usage, WalkOptions, run_until_stopped
 from ....runtime.stop import COMPLETED, Stop
-from ..base.cancellation import run_cancellable
+from ..base.cancellation import CancellableTask, run_cancellable
 from ..base.memory import SIZES, AllocationSizes, RegionAllocator
 from ..base.model import NativeModel
+from .findings import WalkFindings
 from .search import RandomWalks
+
+
+class WalkTask(CancellableTask, Protocol):
+    """A way to take walks."""
+
+    findings: WalkFindings
+
+
+MakeTask = Callable[[NativeModel, Options, WalkOptions, int, RegionAllocator, int, Statistics], WalkTask]
+"""The constructor of such a task. Its numbers are those of the walks and of the threads."""
 
 
 class NativeWalker:
     """Multithreaded simulation that reports the lowest-numbered walk with a finding."""
 
     def __init__(
-        self, model: NativeModel, options: Options, walks: WalkOptions, sizes: AllocationSizes = SIZES
+        self,
+        model: NativeModel,
+        options: Options,
+        walks: WalkOptions,
+        sizes: AllocationSizes = SIZES,
+        task: MakeTask = RandomWalks,
     ) -> None:
+        self._task = task
         self._model = model
         self._options = options
         self._walks = walks
@@ -54,16 +72,16 @@ class NativeWalker:
         """Run `walks` walks and return the index of the one with a finding, if any."""
         memory = RegionAllocator(self._options.limits.memory, self._sizes)
         try:
-            work = RandomWalks(self._model, self._options, self._walks, walks, memory, threads, self.statistics)
-            with self._record_finding(work):
+            work = self._task(self._model, self._options, self._walks, walks, memory, threads, self.statistics)
+            with self._record_finding(work.findings):
                 run_cancellable(work, self._options, self.statistics)
         finally:
             self._memory |= memory.peak
             memory.close()
-        return work.found and work.found[0]
+        return work.findings.found and work.findings.found[0]
 
     @contextmanager
-    def _record_finding(self, work: RandomWalks) -> Iterator[None]:
+    def _record_finding(self, work: WalkFindings) -> Iterator[None]:
         """Record the finding even if the run is cancelled before all threads finish."""
         try:
             yield

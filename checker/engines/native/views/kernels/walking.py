@@ -1,0 +1,336 @@
+"""Kernels that take the steps of a walk by their priorities."""
+
+from __future__ import annotations
+
+from .....codegen.dialect.intrinsics import (
+    Word,
+    Words,
+    at,
+    copy,
+    ctz,
+    invoke,
+    kernel,
+    load,
+    lshr,
+    meter_reading,
+    pointer,
+    wrap,
+    zero_fill,
+)
+from .....codegen.interfaces.packed_steps import (
+    CUT,
+    FAILURE,
+    KIND,
+    NUMBER,
+    NUMBER_AT,
+    SAME,
+    STATE,
+    STEP_ERROR,
+    STEPS_AT,
+    UNSURE,
+    WITHIN,
+)
+from ...base.cells import (
+    ARRIVED,
+    ASK,
+    BAD_STATE,
+    BAD_STEP,
+    DONE,
+    ENTRIES,
+    ENTRY,
+    FAILED,
+    GAVE_UP,
+    LAST,
+    LAST_READING,
+    LENGTH,
+    LIMIT,
+    LONGEST,
+    PENDING,
+    STARTS,
+    STEPS,
+    STOP,
+    STOPPED,
+    VERDICT,
+    WALK,
+)
+from ...base.kernels import mix
+from ...walks.kernels.chance import draw
+from ...walks.kernels.walking import is_violating
+from ..cells import (
+    AGE,
+    ALIKE,
+    BIASES,
+    CERTAIN_BITS,
+    CHANGES,
+    DRIFT,
+    ENABLED,
+    EPOCH_END,
+    FIELD_COUNT,
+    FIRST_VIEW,
+    FRESH_SHARE,
+    FRUITLESS_WALKS,
+    HERE,
+    IDLE_STEPS,
+    IDLE_WALKS,
+    LINK,
+    LINK_AT,
+    LINK_COUNT,
+    LINKS,
+    MAX_LINKS,
+    MODEL_SCRATCH,
+    NAME_CELLS,
+    NAME_HASH,
+    NAME_PRIORITY,
+    NAME_SLOTS,
+    NAME_STAMP,
+    NAMES,
+    NO_PRIORITY,
+    NODE_CELLS,
+    NODE_HEAD,
+    NODE_LINK,
+    NODES,
+    NODES_USED,
+    OMITTED_SHARE,
+    PATIENCE,
+    PRIORITIES,
+    PRUNING,
+    STAMP,
+    STATE_WORDS,
+    STEP_CODE,
+    SUCCESSOR_TAGS,
+    SUCCESSORS,
+    TITLE_COUNT,
+    TITLE_COUNTS,
+    VALUE_LENGTH,
+    VALUE_NODE,
+    VERDICT_CODE,
+    VIEW_CELLS,
+    VIEW_COUNT,
+    VIEWS,
+)
+from .archive import begin_epoch, choose_value, save_run
+from .digests import find_touched, hash_mail, name_step, update_digests
+
+
+@kernel
+def walk_by_views(shared: Words, worker: Words, starts: Words, archive: Words) -> Word:
+    """Take walks until the last one, a finding, or the need for the driver. Return a status code."""
+    code = DONE
+    while code == DONE and worker[WALK] < worker[LAST]:
+        if load(shared, STOP):
+            code = STOPPED
+        elif meter_reading() > shared[LAST_READING]:
+            code = LIMIT
+        elif worker[LENGTH] == 0:
+            code = begin_walk(worker, starts, archive)
+        elif archive[IDLE_STEPS] >= PATIENCE or worker[LENGTH] > worker[STEPS]:
+            worker[WALK] += 1
+            worker[LENGTH] = 0
+        else:
+            code = advance(worker, archive)
+    return code
+
+
+@kernel
+def begin_walk(worker: Words, starts: Words, archive: Words) -> Word:
+    """Draw the manner of a walk, and a saved run or an initial state to begin with."""
+    words = archive[STATE_WORDS]
+    has_links = archive[LINK_COUNT] + worker[STEPS] + 1 < archive[MAX_LINKS]
+    has_nodes = archive[NODES_USED] + worker[STEPS] * (NODE_HEAD + words) < archive[NODE_CELLS]
+    archive[IDLE_WALKS] += 1
+    if worker[ARRIVED] >= archive[EPOCH_END] or archive[IDLE_WALKS] > FRUITLESS_WALKS or not (has_links and has_nodes):
+        begin_epoch(worker, archive)
+    draw_manner(worker, archive)
+    here = pointer(archive[HERE])
+    view = at(archive, FIRST_VIEW + draw(worker, VIEWS) * VIEW_CELLS)
+    if view[VIEW_COUNT] and draw(worker, FRESH_SHARE):
+        value = at(view, choose_value(worker, view))
+        node = at(pointer(archive[NODES]), value[VALUE_NODE])
+        copy(here, at(node, NODE_HEAD), words)
+        archive[LINK] = node[NODE_LINK]
+        worker[LENGTH] = value[VALUE_LENGTH]
+    else:
+        worker[ENTRY] = draw(worker, worker[STARTS])
+        copy(here, at(starts, worker[ENTRY] * words), words)
+        worker[VERDICT] = invoke(archive[VERDICT_CODE], here, pointer(archive[MODEL_SCRATCH]))
+        if is_violating(0, worker[VERDICT]):
+            return GAVE_UP if worker[VERDICT] & UNSURE else BAD_STATE
+        archive[LINK] = 0
+        extend_run(worker, archive)
+    update_digests(archive, here, (1 << archive[FIELD_COUNT]) - 1)
+    return DONE
+
+
+@kernel
+def draw_manner(worker: Words, archive: Words) -> Word:
+    """Draw how much a walk favours each action, and the steps that are newly enabled."""
+    archive[IDLE_STEPS] = 0
+    archive[AGE] = 0
+    archive[STAMP] += 2
+    # The drift is 0, or a 32nd, an 11th or a quarter of the range of a priority.
+    level = draw(worker, 4)
+    archive[DRIFT] = (level * level * (1 << CERTAIN_BITS)) >> 5
+    biases = pointer(archive[BIASES])
+    for title in range(archive[TITLE_COUNT]):
+        if draw(worker, OMITTED_SHARE):
+            biases[title] = draw(worker, 1 << (CERTAIN_BITS - 1))
+        else:
+            biases[title] = NO_PRIORITY >> 1
+    return 0
+
+
+@kernel
+def extend_run(worker: Words, archive: Words) -> Word:
+    """Append the ENTRY to the current run."""
+    links = pointer(archive[LINKS])
+    links[archive[LINK_COUNT]] = archive[LINK] << LINK_AT | worker[ENTRY]
+    archive[LINK_COUNT] += 1
+    archive[LINK] = archive[LINK_COUNT]
+    worker[LENGTH] += 1
+    worker[ARRIVED] += 1
+    if worker[LENGTH] > worker[LONGEST]:
+        worker[LONGEST] = worker[LENGTH]
+    return 0
+
+
+@kernel
+def advance(worker: Words, archive: Words) -> Word:
+    """Take the step with the highest priority that stays within the constraints, or else end the walk."""
+    here = pointer(archive[HERE])
+    m = pointer(archive[MODEL_SCRATCH])
+    successors = pointer(archive[SUCCESSORS])
+    if worker[PENDING] == 0:
+        worker[ENTRIES] = invoke(archive[STEP_CODE], here, m, successors, pointer(archive[SUCCESSOR_TAGS]))
+        if worker[ENTRIES] < 0:
+            return ASK
+    worker[PENDING] = 0
+    code = name_entries(worker, archive)
+    if code != DONE:
+        return code
+    draw_priorities(worker, archive)
+    while withdraw_highest(worker, archive):
+        after = at(successors, worker[ENTRY] * archive[STATE_WORDS])
+        worker[VERDICT] = invoke(archive[VERDICT_CODE], after, m)
+        if is_violating(0, worker[VERDICT]):
+            return GAVE_UP if worker[VERDICT] & UNSURE else BAD_STATE
+        if worker[VERDICT] & WITHIN:
+            return take_step(worker, archive, after)
+    archive[IDLE_STEPS] = PATIENCE
+    return DONE
+
+
+@kernel
+def name_entries(worker: Words, archive: Words) -> Word:
+    """Name the steps that change the state. Return a status code, with the ENTRY of a step that is a finding."""
+    here = pointer(archive[HERE])
+    tags = pointer(archive[SUCCESSOR_TAGS])
+    names = pointer(archive[NAMES])
+    alike = pointer(archive[ALIKE])
+    zero_fill(alike, 0, archive[TITLE_COUNT])
+    mail = hash_mail(archive, here)
+    for entry in range(worker[ENTRIES]):
+        tag = tags[entry]
+        title = (tag >> NUMBER_AT) & NUMBER
+        names[entry] = 0
+        worker[ENTRY] = entry
+        if tag & KIND == FAILURE:
+            return FAILED
+        if tag & KIND != STATE:
+            archive[PRUNING] |= (tag & CUT) << (title & 63)
+            continue
+        after = at(pointer(archive[SUCCESSORS]), entry * archive[STATE_WORDS])
+        if lshr(tag, STEPS_AT) or tag & STEP_ERROR:
+            worker[VERDICT] = WITHIN
+            if tag & SAME == 0:
+                worker[VERDICT] = invoke(archive[VERDICT_CODE], after, pointer(archive[MODEL_SCRATCH]))
+            if is_violating(tag, worker[VERDICT]):
+                return GAVE_UP if worker[VERDICT] & UNSURE else BAD_STEP
+        elif tag & SAME == 0:
+            name = name_step(archive, here, mail, after)
+            if name:
+                names[entry] = mix(wrap(name + title)) | 1
+                alike[title] += 1
+    return DONE
+
+
+@kernel
+def draw_priorities(worker: Words, archive: Words) -> Word:
+    """Give each named step its priority: the one that it had in the last state, or else a new one."""
+    tags = pointer(archive[SUCCESSOR_TAGS])
+    names = pointer(archive[NAMES])
+    priorities = pointer(archive[PRIORITIES])
+    alike = pointer(archive[ALIKE])
+    biases = pointer(archive[BIASES])
+    archive[STAMP] += 1
+    for entry in range(worker[ENTRIES]):
+        priorities[entry] = NO_PRIORITY
+        if names[entry]:
+            known = at(archive, ENABLED + (lshr(names[entry], 1) & (NAME_SLOTS - 1)) * NAME_CELLS)
+            if known[NAME_HASH] != names[entry] or known[NAME_STAMP] < archive[STAMP] - 1:
+                title = (tags[entry] >> NUMBER_AT) & NUMBER
+                known[NAME_HASH] = names[entry]
+                known[NAME_PRIORITY] = draw_luck(worker, alike[title]) + biases[title] + archive[DRIFT] * archive[AGE]
+            known[NAME_STAMP] = archive[STAMP]
+            priorities[entry] = known[NAME_PRIORITY]
+    return 0
+
+
+@kernel
+def draw_luck(worker: Words, rivals: Word) -> Word:
+    """Return a uniform fraction to the power of `rivals`.
+
+    The highest of so many is uniform again, so an action gains nothing from having many arguments.
+    """
+    base = draw(worker, 1 << CERTAIN_BITS)
+    luck = 1 << CERTAIN_BITS
+    while rivals != 0:
+        if rivals & 1:
+            luck = (luck * base) >> CERTAIN_BITS
+        base = (base * base) >> CERTAIN_BITS
+        rivals >>= 1
+    return luck
+
+
+@kernel
+def withdraw_highest(worker: Words, archive: Words) -> Word:
+    """Make the step with the highest priority the ENTRY, and clear that priority. Return 0 if no step has one."""
+    priorities = pointer(archive[PRIORITIES])
+    highest = NO_PRIORITY
+    for entry in range(worker[ENTRIES]):
+        if priorities[entry] > highest:
+            highest = priorities[entry]
+            worker[ENTRY] = entry
+    if highest == NO_PRIORITY:
+        return 0
+    priorities[worker[ENTRY]] = NO_PRIORITY
+    return 1
+
+
+@kernel
+def take_step(worker: Words, archive: Words, after: Words) -> Word:
+    """Go to the successor of the ENTRY, and save the run if a view has use for it."""
+    here = pointer(archive[HERE])
+    names = pointer(archive[NAMES])
+    tags = pointer(archive[SUCCESSOR_TAGS])
+    counts = pointer(archive[TITLE_COUNTS])
+    counts[(tags[worker[ENTRY]] >> NUMBER_AT) & NUMBER] += 1
+    # If the same step is enabled again, it draws again.
+    archive[ENABLED + (lshr(names[worker[ENTRY]], 1) & (NAME_SLOTS - 1)) * NAME_CELLS + NAME_HASH] = 0
+    changed = update_digests(archive, after, find_touched(archive, here, after))
+    copy(here, after, archive[STATE_WORDS])
+    extend_run(worker, archive)
+    archive[AGE] += 1
+    if save_run(worker, archive, changed):
+        archive[IDLE_STEPS] >>= 1
+        archive[IDLE_WALKS] = 0
+    archive[IDLE_STEPS] += 1
+    while changed != 0:
+        archive[CHANGES + ctz(changed)] += 1
+        changed &= changed - 1
+    return DONE
+
+
+KERNELS = (
+    *(walk_by_views, begin_walk, draw_manner, extend_run, advance, name_entries),
+    *(draw_priorities, draw_luck, withdraw_highest, take_step),
+)
