@@ -4,6 +4,7 @@ A view is a few random fields, such as `term`, `votes` and the messages of class
 each actor has in those fields, whatever the order of the actors. Each view keeps the shortest run to each of its
 values, and the views take turns to continue a rare one. A small view therefore gets as many walks as a large one, whose
 values would crowd it out of a common archive (compare type-based exploration: Xie, Müller, Holte and Imai, 2014).
+A view that has run out of new values gains a field.
 
 A walk computes all successors, and names each step by what it changes. A step draws a priority when it becomes enabled,
 and the highest runs. So an unlucky message waits for a whole round, and needs no rule that holds it back.

@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 VIEWS = 16
-LEAST_FIELDS = 2
-MOST_FIELDS = 5
+FIRST_FIELDS = 2
+"""A view begins with this many fields, or with one more."""
+VALUES_PER_TURN = 4
+SPARE_TURNS = 4
+"""A view gains a field after one turn for this many of its values, and this many more turns."""
 READ_SHARE = 3
 """One field of a view in this many is drawn from those that a property reads."""
 FIRST_EPOCH = 4096
@@ -22,10 +25,18 @@ PATIENCE = 24
 REPLACED_SHARE = 4
 """One run in this many replaces a saved one of the same length."""
 OMITTED_SHARE = 10
-"""A walk takes one action in this many only if no other is enabled."""
+"""A walk omits one action in this many, which it then takes only if no other is enabled."""
+OMITTED_PERCENT = 60
+"""It also omits this part of the actions that are always enabled, and of others in proportion to how often they are.
+
+Restarts and losses would otherwise break up most exchanges of messages.
+"""
 CERTAIN_BITS = 16
 """Chances and priorities are fractions with this many bits."""
 NO_PRIORITY = -(1 << 40)
+NEW_VALUE_PRIORITY = 1 << 24
+"""What a step gains if it leads to a new or shorter run. An omitted one still stays behind the others."""
+FINDING_PRIORITY = 1 << 41
 
 MAX_VALUES = 1 << 15
 VALUE_SLOTS = 1 << 16
@@ -74,10 +85,11 @@ END_FIRST = 4
 END_CELLS = 5
 MAX_MESSAGE_WORDS = 64
 
-# A saved run has its last link, the number of values that refer to it, and then its last state.
+# A saved run has the link before its last step, that step, the number of values that refer to it, and its last state.
 NODE_LINK = 0
-NODE_USERS = 1
-NODE_HEAD = 2
+NODE_ENTRY = 1
+NODE_USERS = 2
+NODE_HEAD = 3
 LINK_AT = 24
 """A link is the index of a step among those of its state and, from this bit, the link before it, counted from 1."""
 
@@ -85,6 +97,7 @@ LINK_AT = 24
 VALUE_KEY = 0
 VALUE_NODE = 1
 VALUE_LENGTH = 2
+"""The steps of its run."""
 VALUE_HITS = 3
 VALUE_CELLS = 4
 
@@ -92,7 +105,9 @@ VALUE_CELLS = 4
 VIEW_FIELDS = 0
 """Mask of its fields."""
 VIEW_COUNT = 1
-VIEW_SLOTS = 2
+VIEW_TURNS = 2
+"""The turns since it last gained a field."""
+VIEW_SLOTS = 3
 """For each slot of the hash table, the position of a value within the view, or 0."""
 VIEW_VALUES = VIEW_SLOTS + VALUE_SLOTS
 VIEW_CELLS = VIEW_VALUES + MAX_VALUES * VALUE_CELLS
@@ -116,54 +131,59 @@ PRIORITIES = 7
 BIASES = 8
 """For each title, what this walk adds to its priorities. ALIKE has the number of its entries in this state."""
 ALIKE = 9
-MODEL_SCRATCH = 10
-SUCCESSORS = 11
-SUCCESSOR_TAGS = 12
-TITLE_COUNTS = 13
+ENABLED_COUNTS = 10
+"""For each title, the states in which it was enabled."""
+MODEL_SCRATCH = 11
+SUCCESSORS = 12
+SUCCESSOR_TAGS = 13
+TITLE_COUNTS = 14
 
 # These are sizes.
-STATE_WORDS = 14
-TITLE_COUNT = 15
-FIELD_COUNT = 16
-ACTOR_COUNT = 17
-STORE_COUNT = 18
-MAX_LINKS = 19
-NODE_CELLS = 20
+STATE_WORDS = 15
+TITLE_COUNT = 16
+FIELD_COUNT = 17
+ACTOR_COUNT = 18
+STORE_COUNT = 19
+MAX_LINKS = 20
+NODE_CELLS = 21
+"""An epoch ends at this many links or cells of nodes. Both regions have room for the entries of one more state."""
 
 # These are positions in the TABLES.
-ROW_STARTS = 21
+ROW_STARTS = 22
 """For each field and one more, the position of its first row."""
-CHANGE_STARTS = 22
+CHANGE_STARTS = 23
 """For each word and one more, the position of its first pair of some bits and the mask of the fields that they have."""
-MAIL_BITS = 23
+MAIL_BITS = 24
 """For each word, the bits that belong to a store."""
-STORES = 24
+STORES = 25
 
 # These are masks of fields.
-MAIL_FIELDS = 25
-READ_FIELDS = 26
+MAIL_FIELDS = 26
+READ_FIELDS = 27
 
 # Cells that the kernels set.
-PRUNING = 27
+PRUNING = 28
 """Mask of the bounds that have pruned a step."""
-LINK = 28
-LINK_COUNT = 29
-NODES_USED = 30
-FREE_NODE = 31
+LINK = 29
+LINK_COUNT = 30
+NODES_USED = 31
+FREE_NODE = 32
 """The position of an unused node, plus 1, or 0. Its NODE_LINK has the next."""
-EPOCH_END = 32
-EPOCH_STEPS = 33
-MAIL_SALT = 34
-IDLE_STEPS = 35
-IDLE_WALKS = 36
-AGE = 37
-DRIFT = 38
+EPOCH_END = 33
+EPOCH_STEPS = 34
+MAIL_SALT = 35
+IDLE_STEPS = 36
+IDLE_WALKS = 37
+AGE = 38
+DRIFT = 39
 """What this walk adds to a new priority for each step of its AGE. More favours the newly enabled steps."""
-STAMP = 39
-CHANGES = 40
+STAMP = 40
+STALE_FIELDS = 41
+"""Mask of the fields whose DIGESTS may be those of a successor."""
+CHANGES = 42
 """For each field, the steps that have changed it."""
 SUMS = CHANGES + MAX_FIELDS
-"""For each field, a hash of its DIGESTS."""
+"""For each field, a hash of its DIGESTS in the current state."""
 DIGESTS = SUMS + MAX_FIELDS
 """For each field and actor, a hash of what the actor has there, or is named for."""
 ENABLED = DIGESTS + MAX_FIELDS * MAX_ACTORS

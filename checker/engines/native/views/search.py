@@ -90,11 +90,11 @@ class ViewWalks:
         self._worker.cells[STEPS] = walks.steps
         self._worker.cells[RANDOM] = mix(signed(walks.seed % 2**64))
         self._worker.begin_walks(0, count)
-        self._links = memory.take(MAX_LINKS, "paths")
+        self._links = memory.take(MAX_LINKS + 2, "paths")
         self._here = memory.take(model.code.words, "desks")
-        self._archive = self._make_archive(memory, walks.steps)
+        self._archive = self._make_archive(memory)
 
-    def _make_archive(self, memory: RegionAllocator, steps: int) -> Region:
+    def _make_archive(self, memory: RegionAllocator) -> Region:
         code = self._model.code
         machine = self._model.program.machine
         assert isinstance(code, Code)
@@ -102,13 +102,13 @@ class ViewWalks:
         tables = ViewTables(code.packing, (declared.name for declared in self._model.evaluator.properties))
         words = memory.take(len(tables.words), "desks")
         words.cells[:] = memoryview(array("q", map(signed, tables.words)))
-        node_cells = max(NODE_CELLS, 4 * steps * (cells.NODE_HEAD + code.words))
         sizes = {
-            cells.NODES: node_cells,
+            cells.NODES: NODE_CELLS + (code.out + 1) * (cells.NODE_HEAD + code.words),
             cells.NAMES: code.out,
             cells.PRIORITIES: code.out,
             cells.BIASES: len(code.titles) + 1,
             cells.ALIKE: len(code.titles) + 1,
+            cells.ENABLED_COUNTS: len(code.titles) + 1,
         }
         in_worker = {
             cells.MODEL_SCRATCH: "SCRATCH",
@@ -129,7 +129,7 @@ class ViewWalks:
             cells.STATE_WORDS: code.words,
             cells.TITLE_COUNT: len(code.titles),
             cells.MAX_LINKS: MAX_LINKS,
-            cells.NODE_CELLS: node_cells,
+            cells.NODE_CELLS: NODE_CELLS,
         }
         region = memory.take(cells.ARCHIVE_CELLS, "paths")
         for cell, value in header.items():

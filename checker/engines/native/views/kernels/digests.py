@@ -44,6 +44,7 @@ from ..cells import (
     ROW_SALT,
     ROW_STARTS,
     ROW_TARGET,
+    STALE_FIELDS,
     STATE_WORDS,
     STORE_CELLS,
     STORE_CODES,
@@ -78,10 +79,14 @@ def find_touched(archive: Words, before: Words, after: Words) -> Word:
 
 @kernel
 def update_digests(archive: Words, s: Words, touched: Word) -> Word:
-    """Compute the DIGESTS of the `touched` fields, and return the mask of those that have changed."""
+    """Compute the DIGESTS of a state that differs from the current one in the `touched` fields."""
     tables = pointer(archive[TABLES])
     starts = at(tables, archive[ROW_STARTS])
-    left = touched
+    left = touched | archive[STALE_FIELDS]
+    archive[STALE_FIELDS] = touched
+    has_mail = left & archive[MAIL_FIELDS]
+    if has_mail:
+        left |= archive[MAIL_FIELDS]
     while left != 0:
         field = ctz(left)
         left &= left - 1
@@ -93,9 +98,15 @@ def update_digests(archive: Words, s: Words, touched: Word) -> Word:
             position += ROW_CELLS
             if row[ROW_GUARD + 2] == 0 or lshr(s[row[ROW_GUARD]], row[ROW_GUARD + 1]) & row[ROW_GUARD + 2]:
                 add_cell(digests, row, lshr(s[row[0]], row[1]) & row[2])
-    if touched & archive[MAIL_FIELDS]:
+    if has_mail:
         for number in range(archive[STORE_COUNT]):
             add_store(archive, s, at(tables, archive[STORES] + number * STORE_CELLS))
+    return 0
+
+
+@kernel
+def find_changed(archive: Words, touched: Word, is_taken: Word) -> Word:
+    """Return the `touched` fields whose DIGESTS differ from the current state's. If it `is_taken`, they become that."""
     changed = 0
     while touched != 0:
         field = ctz(touched)
@@ -104,8 +115,11 @@ def update_digests(archive: Words, s: Words, touched: Word) -> Word:
         for actor in range(archive[ACTOR_COUNT]):
             total = wrap(mul(total, FIRST) + archive[DIGESTS + field * MAX_ACTORS + actor])
         if total != archive[SUMS + field]:
-            archive[SUMS + field] = total
             changed |= 1 << field
+            if is_taken:
+                archive[SUMS + field] = total
+    if is_taken:
+        archive[STALE_FIELDS] = 0
     return changed
 
 
@@ -213,4 +227,4 @@ def name_step(archive: Words, before: Words, mail: Word, after: Words) -> Word:
     return name
 
 
-KERNELS = find_touched, update_digests, add_cell, add_store, add_message, hash_mail, name_step
+KERNELS = find_touched, update_digests, find_changed, add_cell, add_store, add_message, hash_mail, name_step

@@ -14,6 +14,7 @@ from .....codegen.dialect.intrinsics import (
     lshr,
     meter_reading,
     pointer,
+    udiv,
     wrap,
     zero_fill,
 )
@@ -64,9 +65,10 @@ from ..cells import (
     CHANGES,
     DRIFT,
     ENABLED,
+    ENABLED_COUNTS,
     EPOCH_END,
     FIELD_COUNT,
-    FIRST_VIEW,
+    FINDING_PRIORITY,
     FRESH_SHARE,
     FRUITLESS_WALKS,
     HERE,
@@ -84,12 +86,15 @@ from ..cells import (
     NAME_SLOTS,
     NAME_STAMP,
     NAMES,
+    NEW_VALUE_PRIORITY,
     NO_PRIORITY,
     NODE_CELLS,
+    NODE_ENTRY,
     NODE_HEAD,
     NODE_LINK,
     NODES,
     NODES_USED,
+    OMITTED_PERCENT,
     OMITTED_SHARE,
     PATIENCE,
     PRIORITIES,
@@ -104,12 +109,10 @@ from ..cells import (
     VALUE_LENGTH,
     VALUE_NODE,
     VERDICT_CODE,
-    VIEW_CELLS,
     VIEW_COUNT,
-    VIEWS,
 )
-from .archive import begin_epoch, choose_value, save_run
-from .digests import find_touched, hash_mail, name_step, update_digests
+from .archive import begin_epoch, choose_value, is_wanted, save_run, take_turn
+from .digests import find_changed, find_touched, hash_mail, name_step, update_digests
 
 
 @kernel
@@ -123,7 +126,7 @@ def walk_by_views(shared: Words, worker: Words, starts: Words, archive: Words) -
             code = LIMIT
         elif worker[LENGTH] == 0:
             code = begin_walk(worker, starts, archive)
-        elif archive[IDLE_STEPS] >= PATIENCE or worker[LENGTH] > worker[STEPS]:
+        elif archive[IDLE_STEPS] >= PATIENCE or worker[LENGTH] > worker[STEPS] or is_full(archive):
             worker[WALK] += 1
             worker[LENGTH] = 0
         else:
@@ -132,22 +135,27 @@ def walk_by_views(shared: Words, worker: Words, starts: Words, archive: Words) -
 
 
 @kernel
+def is_full(archive: Words) -> Word:
+    """Return whether the epoch has no room for further steps."""
+    return archive[LINK_COUNT] >= archive[MAX_LINKS] or archive[NODES_USED] >= archive[NODE_CELLS]
+
+
+@kernel
 def begin_walk(worker: Words, starts: Words, archive: Words) -> Word:
     """Draw the manner of a walk, and a saved run or an initial state to begin with."""
     words = archive[STATE_WORDS]
-    has_links = archive[LINK_COUNT] + worker[STEPS] + 1 < archive[MAX_LINKS]
-    has_nodes = archive[NODES_USED] + worker[STEPS] * (NODE_HEAD + words) < archive[NODE_CELLS]
     archive[IDLE_WALKS] += 1
-    if worker[ARRIVED] >= archive[EPOCH_END] or archive[IDLE_WALKS] > FRUITLESS_WALKS or not (has_links and has_nodes):
+    if worker[ARRIVED] >= archive[EPOCH_END] or archive[IDLE_WALKS] > FRUITLESS_WALKS or is_full(archive):
         begin_epoch(worker, archive)
     draw_manner(worker, archive)
     here = pointer(archive[HERE])
-    view = at(archive, FIRST_VIEW + draw(worker, VIEWS) * VIEW_CELLS)
+    view = at(archive, take_turn(worker, archive))
     if view[VIEW_COUNT] and draw(worker, FRESH_SHARE):
         value = at(view, choose_value(worker, view))
         node = at(pointer(archive[NODES]), value[VALUE_NODE])
         copy(here, at(node, NODE_HEAD), words)
         archive[LINK] = node[NODE_LINK]
+        worker[ENTRY] = node[NODE_ENTRY]
         worker[LENGTH] = value[VALUE_LENGTH]
     else:
         worker[ENTRY] = draw(worker, worker[STARTS])
@@ -156,8 +164,11 @@ def begin_walk(worker: Words, starts: Words, archive: Words) -> Word:
         if is_violating(0, worker[VERDICT]):
             return GAVE_UP if worker[VERDICT] & UNSURE else BAD_STATE
         archive[LINK] = 0
-        extend_run(worker, archive)
-    update_digests(archive, here, (1 << archive[FIELD_COUNT]) - 1)
+        worker[ARRIVED] += 1
+    extend_run(worker, archive)
+    fields = (1 << archive[FIELD_COUNT]) - 1
+    update_digests(archive, here, fields)
+    find_changed(archive, fields, 1)
     return DONE
 
 
@@ -167,12 +178,14 @@ def draw_manner(worker: Words, archive: Words) -> Word:
     archive[IDLE_STEPS] = 0
     archive[AGE] = 0
     archive[STAMP] += 2
-    # The drift is 0, or a 32nd, an 11th or a quarter of the range of a priority.
+    # The drift is 0, 1, 4 or 9 thirty-seconds of the range of a priority.
     level = draw(worker, 4)
     archive[DRIFT] = (level * level * (1 << CERTAIN_BITS)) >> 5
     biases = pointer(archive[BIASES])
+    enabled = pointer(archive[ENABLED_COUNTS])
     for title in range(archive[TITLE_COUNT]):
-        if draw(worker, OMITTED_SHARE):
+        percent = udiv(OMITTED_PERCENT * enabled[title], worker[ARRIVED] + 1)
+        if draw(worker, OMITTED_SHARE) and draw(worker, 100) >= percent:
             biases[title] = draw(worker, 1 << (CERTAIN_BITS - 1))
         else:
             biases[title] = NO_PRIORITY >> 1
@@ -187,7 +200,6 @@ def extend_run(worker: Words, archive: Words) -> Word:
     archive[LINK_COUNT] += 1
     archive[LINK] = archive[LINK_COUNT]
     worker[LENGTH] += 1
-    worker[ARRIVED] += 1
     if worker[LENGTH] > worker[LONGEST]:
         worker[LONGEST] = worker[LENGTH]
     return 0
@@ -226,6 +238,7 @@ def name_entries(worker: Words, archive: Words) -> Word:
     tags = pointer(archive[SUCCESSOR_TAGS])
     names = pointer(archive[NAMES])
     alike = pointer(archive[ALIKE])
+    enabled = pointer(archive[ENABLED_COUNTS])
     zero_fill(alike, 0, archive[TITLE_COUNT])
     mail = hash_mail(archive, here)
     for entry in range(worker[ENTRIES]):
@@ -249,6 +262,7 @@ def name_entries(worker: Words, archive: Words) -> Word:
             name = name_step(archive, here, mail, after)
             if name:
                 names[entry] = mix(wrap(name + title)) | 1
+                enabled[title] += alike[title] == 0
                 alike[title] += 1
     return DONE
 
@@ -265,14 +279,44 @@ def draw_priorities(worker: Words, archive: Words) -> Word:
     for entry in range(worker[ENTRIES]):
         priorities[entry] = NO_PRIORITY
         if names[entry]:
-            known = at(archive, ENABLED + (lshr(names[entry], 1) & (NAME_SLOTS - 1)) * NAME_CELLS)
+            known = at(archive, locate_name(names[entry]))
+            bonus = 0
             if known[NAME_HASH] != names[entry] or known[NAME_STAMP] < archive[STAMP] - 1:
                 title = (tags[entry] >> NUMBER_AT) & NUMBER
                 known[NAME_HASH] = names[entry]
                 known[NAME_PRIORITY] = draw_luck(worker, alike[title]) + biases[title] + archive[DRIFT] * archive[AGE]
+                worker[ENTRY] = entry
+                bonus = look_ahead(worker, archive)
             known[NAME_STAMP] = archive[STAMP]
-            priorities[entry] = known[NAME_PRIORITY]
+            priorities[entry] = known[NAME_PRIORITY] + bonus
     return 0
+
+
+@kernel
+def locate_name(name: Word) -> Word:
+    """Return the position of the cells for the step with this name."""
+    return ENABLED + (lshr(name, 1) & (NAME_SLOTS - 1)) * NAME_CELLS
+
+
+@kernel
+def look_ahead(worker: Words, archive: Words) -> Word:
+    """Save the run with the newly enabled ENTRY if a view has use for it, and return what that adds to its priority.
+
+    The successor has been computed anyway, which costs more than to look at it.
+    """
+    after = at(pointer(archive[SUCCESSORS]), worker[ENTRY] * archive[STATE_WORDS])
+    touched = find_touched(archive, pointer(archive[HERE]), after)
+    update_digests(archive, after, touched)
+    changed = find_changed(archive, touched, 0)
+    if is_wanted(worker, archive, changed) == 0:
+        return 0
+    verdict = invoke(archive[VERDICT_CODE], after, pointer(archive[MODEL_SCRATCH]))
+    if is_violating(0, verdict):
+        return FINDING_PRIORITY
+    if verdict & WITHIN == 0:
+        return 0
+    save_run(worker, archive, after, changed)
+    return NEW_VALUE_PRIORITY
 
 
 @kernel
@@ -315,14 +359,16 @@ def take_step(worker: Words, archive: Words, after: Words) -> Word:
     counts = pointer(archive[TITLE_COUNTS])
     counts[(tags[worker[ENTRY]] >> NUMBER_AT) & NUMBER] += 1
     # If the same step is enabled again, it draws again.
-    archive[ENABLED + (lshr(names[worker[ENTRY]], 1) & (NAME_SLOTS - 1)) * NAME_CELLS + NAME_HASH] = 0
-    changed = update_digests(archive, after, find_touched(archive, here, after))
+    archive[locate_name(names[worker[ENTRY]]) + NAME_HASH] = 0
+    touched = find_touched(archive, here, after)
+    update_digests(archive, after, touched)
+    changed = find_changed(archive, touched, 1)
+    if save_run(worker, archive, after, changed):
+        archive[IDLE_STEPS] >>= 1
     copy(here, after, archive[STATE_WORDS])
     extend_run(worker, archive)
+    worker[ARRIVED] += 1
     archive[AGE] += 1
-    if save_run(worker, archive, changed):
-        archive[IDLE_STEPS] >>= 1
-        archive[IDLE_WALKS] = 0
     archive[IDLE_STEPS] += 1
     while changed != 0:
         archive[CHANGES + ctz(changed)] += 1
@@ -331,6 +377,6 @@ def take_step(worker: Words, archive: Words, after: Words) -> Word:
 
 
 KERNELS = (
-    *(walk_by_views, begin_walk, draw_manner, extend_run, advance, name_entries),
-    *(draw_priorities, draw_luck, withdraw_highest, take_step),
+    *(walk_by_views, is_full, begin_walk, draw_manner, extend_run, advance, name_entries),
+    *(draw_priorities, locate_name, look_ahead, draw_luck, withdraw_highest, take_step),
 )
