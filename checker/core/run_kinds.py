@@ -11,7 +11,7 @@ class Purpose(StrEnum):
     INITIAL = "initial bounds"
     EXTENDED = "overtime"
     """The declared bounds again, with the extended budget."""
-    LOWER_BOUNDS = "lower bounds"
+    LEAN_BOUNDS = "lean bounds"
     NETWORK_COMPARISON = "comparison of networks"
     NEAREST = "nearest bounds"
     LEADER_CHANGE = "change of leader"
@@ -59,6 +59,8 @@ class SearchKind(Enum):
     """It has other bounds, and only adds to the coverage."""
     DOUBLED = auto()
     """It only adds to the coverage of one range, far above the other searches."""
+    LONG = auto()
+    """It has lean bounds, and so much work that machine code for just these bounds pays."""
 
 
 class SearchNetwork(Enum):
@@ -107,7 +109,6 @@ class BudgetAccount(Enum):
     CHECK_IF_FINISHED = auto()
     """An unfinished run is free, and so leaves its allowance to the search on the protocol's own network."""
     UNBOUNDED_ATTEMPTS = auto()
-    LOWER_BOUNDS = auto()
     NONE = auto()
     """The run has a limit of its own, and the later runs get no less because of it."""
 

@@ -171,7 +171,7 @@ def _attempt(query: SearchQuery, run: Run, end: float) -> Outcome | Dismissal:
         return Outcome(run, fallback=SLOW_ANALYSIS)
     if result.violations and (dismissal := _judge(query).dismiss_all(result.violations, run)):
         return dismissal
-    if isinstance(run, Search) and run.stands_for is not None and result.violations:
+    if run.stands_for is not None and result.violations:
         return _confirm_on_declared_clusters(query, run, result)
     return Outcome(run, result, is_untraced=not all(violation.found for violation in result.violations), share=share)
 
@@ -191,7 +191,7 @@ def _is_brief(run: Run) -> bool:
     return not isinstance(run, Search) or (run.limit > 0 and run.kind is not SearchKind.EXTENDED)
 
 
-def _confirm_on_declared_clusters(query: SearchQuery, run: Search, result: SearchResult) -> Outcome:
+def _confirm_on_declared_clusters(query: SearchQuery, run: Run, result: SearchResult) -> Outcome:
     violation = result.violations[0]
     if violation.found is None:
         return Outcome(run, UnconfirmedTrace(result).result, is_untraced=True)

@@ -40,7 +40,8 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
 
     searches = [result for _, result in _list_results(log, Search)]
     explored = [search for search in searches if search.exhaustive and not search.violations]
-    passing = [search.parameters for search in explored if search.verdict is Verdict.HOLDS]
+    passing = [search for search in explored if search.verdict is Verdict.HOLDS]
+    lower = [search for search in passing if is_below(search.parameters, scope.declared)]
     others = _uncovered(explored, [] if main is None else [main], scope)
     begun = _list_begun(searches, base)
 
@@ -78,7 +79,7 @@ def build_coverage(log: Log, scope: Scope) -> Coverage:
         runs=tuple(map(_summarise, log.outcomes)),
         literals=() if main is None else scope.literals(main),
         left_out=tuple(list_left_out(log, scope, is_final=main is not None and not frontier.next)),
-        passes_with=passing[-1] if main is None and passing else None,
+        passes_with=max(reversed(lower), key=_count_states).parameters if main is None and lower else None,
         walked_beyond=walked_beyond,
         reasons={**scope.reasons, **dict.fromkeys(rejected, "the model does not support the next value")},
         network_level=level,
@@ -116,6 +117,15 @@ def lead_with(coverage: Coverage, main: SearchResult, first: SearchResult) -> Co
         also_explored=tuple(others),
         begun=tuple(map(rebase, coverage.begun)),
     )
+
+
+def is_below(searched: Parameters, declared: Parameters) -> bool:
+    """Return whether a search has no higher bound than the declared ones, apart from those that it has ignored."""
+    return is_within({name: declared[name] if value is ANY else value for name, value in searched.items()}, declared)
+
+
+def _count_states(search: SearchResult) -> int:
+    return search.distinct_states
 
 
 def _find_initial_cost(log: Log) -> SearchCost | None:

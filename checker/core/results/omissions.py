@@ -175,7 +175,7 @@ def is_unrefuted(suspect: Outcome, later: Sequence[Outcome]) -> bool:
 
 def _is_settled(shrunk: Outcome, log: Log) -> bool:
     """Return whether a search of the declared clusters has ruled out a violation that a shrunk one had."""
-    if not isinstance(shrunk.run, Search) or not shrunk.needs_declared:
+    if not shrunk.needs_declared:
         return False
     return any(outcome.is_exhaustive and outcome.run.parameters == shrunk.run.stands_for for outcome in log.outcomes)
 
@@ -301,6 +301,8 @@ def _list_uncovered_nearest(log: Log, scope: Scope, explored: Sequence[Parameter
             continue
         numbers = {name: value for name, value in run.parameters.items() if type(value) is int}
         wanted = {name: value for name, value in numbers.items() if name not in scope.on_messages}
+        if any(_adds_no_state(run.parameters, result, scope) for result in log.results):
+            continue
         if not any(_reaches(parameters, wanted) for parameters in explored):
             raised = {name: value for name, value in wanted.items() if value > scope.declared[name]}
             yield format_bounds(raised), {**scope.declared, **raised}
@@ -319,6 +321,8 @@ def _list_reduced_runs(log: Log) -> Iterator[str]:
     for outcome in log.outcomes:
         run = outcome.run
         result = outcome.result
+        if isinstance(run, Walks) and outcome.is_skipped and run.is_required:
+            planned += run.count * run.steps
         if result is None or not run.is_required:
             continue
         if isinstance(run, Walks) and not result.violations and run.engine is not WalkEngine.REFERENCE:

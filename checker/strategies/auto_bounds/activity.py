@@ -8,6 +8,7 @@ from dataclasses import dataclass
 
 from ....traces.display.model_values import format_bounds, pluralise
 from ...core import Parameters, SearchResult, Statistics, Verdict
+from ...core.results.claims import is_below
 from ...core.results.diagnosis import Diagnosis
 from ...core.run_kinds import Purpose, SearchKind
 from ...core.runs import Outcome, Run, Search
@@ -35,7 +36,7 @@ class Activity:
     _unfinished: SearchResult | None = None
     """The last search at the declared bounds that ran out of work."""
     _lower_pass: SearchResult | None = None
-    """The last search below the declared bounds that holds. Each is higher than the one before."""
+    """The search with the most states of those below the declared bounds that hold."""
     _interim: str = ""
     _memory: int = 0
     _measured_at: float = 0.0
@@ -53,7 +54,10 @@ class Activity:
             self.first_result = f"searched {pluralise(result.distinct_states, 'state')} at the declared bounds"
         if outcome.run.is_initial and outcome.is_out_of_work:
             self._unfinished = result
-        if outcome.run.purpose is Purpose.LOWER_BOUNDS and result.exhaustive and result.verdict is Verdict.HOLDS:
+        is_lower = outcome.run.purpose is Purpose.LEAN_BOUNDS and is_below(result.parameters, self.declared)
+        has_passed = result.exhaustive and result.verdict is Verdict.HOLDS
+        most = 0 if self._lower_pass is None else self._lower_pass.distinct_states
+        if is_lower and has_passed and result.distinct_states >= most:
             self._lower_pass = result
 
     def statistics(self, running: Sequence[Run], initial_states: int) -> Statistics:

@@ -49,7 +49,10 @@ THOROUGH_SETUP_SECONDS = 3.0
 """The nominal seconds added to a run's allowance for its set-up: cross-checks and the analysis of each process."""
 
 MAX_SEARCH_SECONDS = 15.0
-"""The most for one search at raised bounds, unless they are the nearest."""
+"""The most for one search at raised bounds, unless they are the nearest or it is a long one at lean bounds."""
+
+LEAN_SEARCH_SECONDS = 26.0
+"""The share of those long searches. It reaches two million states of a specification of production size."""
 
 LEAST_WALKS_SHARE = 0.5
 """The part of their usual allowance that walks get even if the budget is used up. They cover what no search does."""
@@ -105,7 +108,7 @@ def usual_allowance(run: Run) -> float:
     assert isinstance(run, Search)
     setup = THOROUGH_SETUP_SECONDS if run.is_thorough else SEARCH_SETUP_SECONDS
     seconds = setup + SECONDS_PER_STATE * run.limit
-    if run.kind is SearchKind.NEAREST:
+    if run.kind in (SearchKind.NEAREST, SearchKind.LONG):
         return seconds
     return min(seconds, MAX_SEARCH_SECONDS)
 

@@ -16,7 +16,7 @@ from ...core.runs import Outcome, Run, Search, is_within
 from ...ir.roles import ParameterRole
 from ..bounds.facts import Bounds
 from .budget import Series
-from .series import Known, confirming, on_network_of, search
+from .series import Known, on_network_of, search, settle_shrunk
 
 _Sizes = tuple[int, ...]
 
@@ -33,9 +33,7 @@ def search_affordable(attempts: Sequence[Run], bounds: Bounds, known: Known) -> 
         if known.answer(run) or spent + predict_states(run, bounds, earlier) >= run.limit:
             continue
         outcome: Outcome = yield from search(replace(run, limit=run.limit - spent), known)
-        if outcome.needs_declared and run.stands_for is not None:
-            declared = replace(run, parameters=run.stands_for, stands_for=None)
-            outcome = yield from search(confirming(declared))
+        outcome = yield from settle_shrunk(outcome)
         if outcome.result is not None:
             if not outcome.is_exhaustive:
                 return

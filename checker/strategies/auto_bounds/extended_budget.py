@@ -1,7 +1,7 @@
 """The extended budget, which the search at the declared bounds may get because no pass is possible without it.
 
 A search that has used up its allowance is repeated with twenty times as much. One whose growth predicts far more states
-than that ends at once, and `too_large.py` takes over. The output calls the extended budget `overtime`.
+than that ends at once, and `lean.py` takes over. The output calls the extended budget `overtime`.
 """
 
 from __future__ import annotations

@@ -110,20 +110,13 @@ def initial_outcomes(outcomes: Iterable[Outcome]) -> list[Outcome]:
 
 
 def drop_preliminary(outcomes: Sequence[Outcome], expected: str) -> list[Outcome]:
-    """Return the outcomes without those that only gave an early answer, unless they have an unexpected violation.
+    """Return the outcomes without the short turn, unless it has an unexpected violation or is the only answer.
 
-    Those are the short turn, and the searches at lower bounds once the declared ones have finished. Without them, the
-    coverage and the warnings of a result do not depend on whether they ran.
+    Without it, the coverage and the warnings of a result do not depend on whether it ran.
     """
-    later = [outcome for outcome in initial_outcomes(outcomes) if not _is_short_turn(outcome)]
-    is_decided = any(outcome.is_exhaustive for outcome in later)
-
-    def is_superseded(outcome: Outcome) -> bool:
-        if _is_short_turn(outcome):
-            return bool(later)
-        return is_decided and outcome.run.purpose is Purpose.LOWER_BOUNDS
-
-    return [outcome for outcome in outcomes if is_violation(outcome, expected) or not is_superseded(outcome)]
+    if all(map(_is_short_turn, initial_outcomes(outcomes))):
+        return list(outcomes)
+    return [outcome for outcome in outcomes if is_violation(outcome, expected) or not _is_short_turn(outcome)]
 
 
 def _is_short_turn(outcome: Outcome) -> bool:

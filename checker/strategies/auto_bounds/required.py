@@ -16,7 +16,8 @@ from ....models.language import Byzantine, Fifo
 from ....models.language.memo import once_per_check
 from ....models.language.protocol import explicit_parameters
 from ...core import Parameters
-from ...core.run_kinds import Purpose, SearchKind, SearchNetwork
+from ...core.focus import Focus
+from ...core.run_kinds import Purpose, SearchKind, SearchNetwork, WalkEngine
 from ...core.runs import MAX_MEMBERS, WALK_STEPS, Run, Search, Walks, covers, is_within
 from ...ir import Program, walk
 from ...ir.features import heard_classes
@@ -29,7 +30,7 @@ from ..unbounded_network import has_messages
 from . import table
 from .budget import Series
 from .series import Known, descend
-from .table import STYLES, SearchRow, WalkRow
+from .table import LONG_STEPS, STYLES, SearchRow, WalkRow
 from .templates import (
     HIGH,
     MAX_WORDS,
@@ -57,6 +58,9 @@ SMALL_MODEL_NODES = 800
 
 BYZANTINE_WALKS = 8192
 """The most long walks of a row for a Byzantine protocol with rounds. Gradual ones find the same bugs as soon."""
+
+VIEW_WALKS = 14_336
+"""The walks of a run by views."""
 
 STEPS_PER_RAISE = 25
 """The steps that a walk needs to use up one more round or entry."""
@@ -323,6 +327,13 @@ def plan_walks(bounds: Bounds, row: WalkRow, starred: str = "", base: Parameters
     if row.purpose is Purpose.BY_ROUNDS and row.template.faults == "." and bounds.program.timing is not None:
         walks //= 8
     return Walks(parameters, row.purpose, count=walks, steps=steps, focus=style.focus, left_out=left_out)
+
+
+def plan_views(parameters: Parameters, purpose: Purpose) -> Walks:
+    """Return walks by views. They need machine code, and get no more room for messages than a search."""
+    return Walks(
+        parameters, purpose, engine=WalkEngine.NATIVE, count=VIEW_WALKS, steps=LONG_STEPS, focus=Focus(), has_views=True
+    )
 
 
 def list_unplanned(query: SearchQuery, bounds: Bounds) -> Iterator[str]:

@@ -15,7 +15,7 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 from typing import NamedTuple, overload
 
-from ...core import SearchResult, Verdict
+from ...core import Parameters, SearchResult, Verdict
 from ...core.run_kinds import FallbackCause, SearchKind
 from ...core.runs import Outcome, Run, Search, Walks, covers, find_plateaus, is_within
 from ..bounds.facts import Bounds
@@ -51,7 +51,10 @@ class Known(NamedTuple):
             own_crashes = done.any_crashes and done.any_messages
             wanted_crashes = run.any_crashes and run.any_messages
             if result.exhaustive and not result.doubts:
-                if own_crashes >= wanted_crashes and covers(result.parameters, run.parameters, self.only_pruning):
+                # A small search is repeated at a bound that it never met, so that the result shows that value.
+                unmet = outcome.unmet if 2 * result.generated_states > run.limit > 0 else ()
+                reach = _find_reach(result, run.parameters, unmet)
+                if own_crashes >= wanted_crashes and covers(reach, run.parameters, self.only_pruning):
                     return outcome
             elif own_crashes == wanted_crashes and done.parameters == run.parameters and 0 < run.limit <= done.limit:
                 return outcome
@@ -135,6 +138,19 @@ class Known(NamedTuple):
         passed = _list_passes(self.outcomes)
         return any(covers(result.parameters, run.parameters, self.only_pruning) for result in passed)
 
+    def has_reached(self, parameters: Parameters) -> bool:
+        """Return whether a finished search has all states of these bounds, if only because it never met its own."""
+        for outcome in self.outcomes:
+            if outcome.result is not None and outcome.is_exhaustive:
+                if covers(_find_reach(outcome.result, parameters, outcome.unmet), parameters, self.only_pruning):
+                    return True
+        return False
+
+
+def _find_reach(result: SearchResult, wanted: Parameters, unmet: Collection[str]) -> Parameters:
+    """Return the bounds of a search, with each of the `unmet` ones as it is `wanted`."""
+    return {**result.parameters, **{name: wanted[name] for name in unmet}}
+
 
 NOTHING_KNOWN = Known()
 
@@ -193,6 +209,17 @@ def search_bounded(first: Outcome) -> Series:
         roomier = replace(run, capacity=CAPACITY_FACTOR * first.needs, kind=SearchKind.SIDE)
         yield from perform_run(replace(roomier, limit=run.limit or CONFIRMING_LIMIT // 10))
     return outcome
+
+
+def settle_shrunk(outcome: Outcome) -> Series:
+    """Search the declared clusters if only shrunk ones had a violation. Return the last outcome."""
+    run = outcome.run
+    if not outcome.needs_declared or run.stands_for is None:
+        return outcome
+    if not isinstance(run, Search):
+        run = Search(run.parameters, run.purpose, limit=CONFIRMING_LIMIT, stands_for=run.stands_for)
+    assert run.stands_for is not None
+    return (yield from search(confirming(replace(run, parameters=run.stands_for, stands_for=None))))
 
 
 def confirming(run: Search) -> Search:

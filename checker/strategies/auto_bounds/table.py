@@ -40,102 +40,149 @@ class WalkRow(NamedTuple):
     """A batch of walks. Its purpose selects one of the `STYLES`.
 
     A batch stays on one core: each walk continues from earlier ones, so a split would make the verdict depend on the
-    machine.
+    machine. If it `may_wait`, a model with costly steps takes it last, and only if the budget still has all its work.
     """
 
     purpose: Purpose
     template: BoundTemplate
     walks: int
+    may_wait: bool = False
 
 
-# fmt: off
+THREE_VOTERS = BoundTemplate(voters="3+", events=FIT, ranges="1+", faults=0)
+"""The base of most searches."""
+
 SEARCHES = (
-    #                          voters others rounds items events ranges faults symbols
-    SearchSeries(Purpose.LEADER_CHANGE, [
-        SearchRow(BoundTemplate("3+", ".",  "2+",  "2-",  "1+",  "1+",  ".",  "."),  1200,  9600, 8192),
-        SearchRow(BoundTemplate("3+", ".",  "2+",  "1-",  "1+",  "1+",  0,    "."),  2400,  9600),
-    ]),
-    SearchSeries(Purpose.TOGETHER, [
-        SearchRow(BoundTemplate("3+", ".",  "1+",  "1-",  ".",   ".",   "+1", "."),  600,   300),
-        SearchRow(BoundTemplate("3+", ".",  "2+",  2,     FIT,   "1+",  "1+", "."),  600,   1500),
-        SearchRow(BoundTemplate("3+", ".",  "3+",  2,     FIT,   "1+",  "1+", "."),  10000, 300,  12288),
-        SearchRow(BoundTemplate("3+", ".",  2,     1,     FIT,   "1+",  "1+", "."),  600,   300),
-        SearchRow(BoundTemplate("3+", ".",  2,     2,     FIT,   "1+",  0,    "."),  1800,  600),
-        SearchRow(BoundTemplate("3+", ".",  3,     2,     FIT,   "1+",  0,    "."),  1800,  1500),
-    ]),
-    SearchSeries(Purpose.ALONE, [
-        SearchRow(BoundTemplate("3+", ".",  3,     1,     FIT,   "1+",  0,    "."),  1200,  750),
-        SearchRow(BoundTemplate("3+", ".",  4,     1,     FIT,   "1+",  0,    "."),  3000,  300,  8192),
-    ]),
-    SearchSeries(Purpose.ALONE, [
-        SearchRow(BoundTemplate("3+", ".",  1,     3,     FIT,   "1+",  "1+", "."),  3600,  300,  8192),
-        SearchRow(BoundTemplate("3+", ".",  1,     3,     1,     "1+",  "1+", "."),  600,   300),
-        SearchRow(BoundTemplate("3+", ".",  2,     3,     FIT,   "2+",  0,    "."),  600,   300),
-    ]),
-    SearchSeries(Purpose.ALONE, [
-        SearchRow(BoundTemplate("4+", ".",  2,     1,     FIT,   "1+",  0,    "."),  600,   300),
-        SearchRow(BoundTemplate("4+", ".",  3,     1,     FIT,   "1+",  0,    "."),  600,   300,  8192),
-    ]),
-    SearchSeries(Purpose.ALONE, [
-        SearchRow(BoundTemplate("3+", ".",  2,     2,     FIT,   "+1*", 0,    "."),  1800,  300),
-        SearchRow(BoundTemplate("3+", ".",  2,     1,     FIT,   "+2*", 0,    "."),  600,   300),
-    ]),
-    SearchSeries(Purpose.ALONE, [
-        SearchRow(BoundTemplate("3+", ".",  3,     1,     FIT,   "1+",  0,    "2+"), 600,   300,  8192),
-    ]),
-    SearchSeries(Purpose.ALONE, [
-        SearchRow(BoundTemplate("3+", ".",  "2+",  2,     FIT,   "1+",  "1+", "."),  5000,  1500),
-    ]),
-    SearchSeries(Purpose.ALONE, [
-        SearchRow(BoundTemplate(".",  ".",  "2+",  ".",   ".",   ".",   ".",  "."),  1200,  300),
-        SearchRow(BoundTemplate(".",  ".",  "3+",  ".",   ".",   ".",   ".",  "."),  1200,  300),
-        SearchRow(BoundTemplate(".",  ".",  "4+",  ".",   ".",   ".",   ".",  "."),  1200,  300),
-    ]),
-    SearchSeries(Purpose.NEXT_SIZES, [
-        SearchRow(BoundTemplate(".",  ".",  "+1",  "+1",  "+1",  "+1",  ".",  "."),  50,    400),
-        SearchRow(BoundTemplate(".",  ".",  "+2",  "+2",  "+2",  "+2",  ".",  "."),  50,    400),
-    ]),
-    SearchSeries(Purpose.ROUNDS_AND_ITEMS, [
-        SearchRow(BoundTemplate("3+", 1,    3,     3,     FIT,   "1+",  0,    "."),  3000,  750),
-        SearchRow(BoundTemplate("3+", ".",  3,     3,     FIT,   "1+",  0,    "."),  3000,  750),
-        SearchRow(BoundTemplate("3+", ".",  3,     3,     FIT,   "1+",  "1+", "."),  3000,  750),
-    ]),
-    SearchSeries(Purpose.FIVE_VOTERS, [
-        SearchRow(BoundTemplate("5+", ".",  2,     1,     FIT,   "1+",  0,    "."),  3000,  750),
-        SearchRow(BoundTemplate("5+", ".",  2,     1,     FIT,   "1+",  "1+", "."),  3000,  750),
-        SearchRow(BoundTemplate("5+", ".",  3,     1,     FIT,   "1+",  0,    "."),  3000,  750),
-    ]),
+    SearchSeries(
+        Purpose.LEADER_CHANGE,
+        [
+            SearchRow(THREE_VOTERS._replace(rounds="2+", items="2-", events="1+", faults="."), 1200, 9600, walks=8192),
+            SearchRow(THREE_VOTERS._replace(rounds="2+", items="1-", events="1+"), 2400, 9600),
+        ],
+    ),
+    SearchSeries(
+        Purpose.TOGETHER,
+        [
+            SearchRow(THREE_VOTERS._replace(rounds="1+", items="1-", events=".", ranges=".", faults="+1"), 600, 300),
+            SearchRow(THREE_VOTERS._replace(rounds="2+", items=2, faults="1+"), 600, 1500),
+            SearchRow(THREE_VOTERS._replace(rounds="3+", items=2, faults="1+"), 10000, 300, walks=12288),
+            SearchRow(THREE_VOTERS._replace(rounds=2, items=1, faults="1+"), 600, 300),
+            SearchRow(THREE_VOTERS._replace(rounds=2, items=2), 1800, 600),
+            SearchRow(THREE_VOTERS._replace(rounds=3, items=2), 1800, 1500),
+        ],
+    ),
+    SearchSeries(
+        Purpose.ALONE,
+        [
+            SearchRow(THREE_VOTERS._replace(rounds=3, items=1), 1200, 750),
+            SearchRow(THREE_VOTERS._replace(rounds=4, items=1), 3000, 300, walks=8192),
+        ],
+    ),
+    SearchSeries(
+        Purpose.ALONE,
+        [
+            SearchRow(THREE_VOTERS._replace(rounds=1, items=3, faults="1+"), 3600, 300, walks=8192),
+            SearchRow(THREE_VOTERS._replace(rounds=1, items=3, events=1, faults="1+"), 600, 300),
+            SearchRow(THREE_VOTERS._replace(rounds=2, items=3, ranges="2+"), 600, 300),
+        ],
+    ),
+    SearchSeries(
+        Purpose.ALONE,
+        [
+            SearchRow(THREE_VOTERS._replace(voters="4+", rounds=2, items=1), 600, 300),
+            SearchRow(THREE_VOTERS._replace(voters="4+", rounds=3, items=1), 600, 300, walks=8192),
+        ],
+    ),
+    SearchSeries(
+        Purpose.ALONE,
+        [
+            SearchRow(THREE_VOTERS._replace(rounds=2, items=2, ranges="+1*"), 1800, 300),
+            SearchRow(THREE_VOTERS._replace(rounds=2, items=1, ranges="+2*"), 600, 300),
+        ],
+    ),
+    SearchSeries(
+        Purpose.ALONE,
+        [
+            SearchRow(THREE_VOTERS._replace(rounds=3, items=1, symbols="2+"), 600, 300, walks=8192),
+        ],
+    ),
+    SearchSeries(
+        Purpose.ALONE,
+        [
+            SearchRow(THREE_VOTERS._replace(rounds="2+", items=2, faults="1+"), 5000, 1500),
+        ],
+    ),
+    SearchSeries(
+        Purpose.ALONE,
+        [
+            SearchRow(BoundTemplate(rounds="2+"), 1200, 300),
+            SearchRow(BoundTemplate(rounds="3+"), 1200, 300),
+            SearchRow(BoundTemplate(rounds="4+"), 1200, 300),
+        ],
+    ),
+    SearchSeries(
+        Purpose.NEXT_SIZES,
+        [
+            SearchRow(BoundTemplate(rounds="+1", items="+1", events="+1", ranges="+1"), 50, 400),
+            SearchRow(BoundTemplate(rounds="+2", items="+2", events="+2", ranges="+2"), 50, 400),
+        ],
+    ),
+    SearchSeries(
+        Purpose.ROUNDS_AND_ITEMS,
+        [
+            SearchRow(THREE_VOTERS._replace(others=1, rounds=3, items=3), 3000, 750),
+            SearchRow(THREE_VOTERS._replace(rounds=3, items=3), 3000, 750),
+            SearchRow(THREE_VOTERS._replace(rounds=3, items=3, faults="1+"), 3000, 750),
+        ],
+    ),
+    SearchSeries(
+        Purpose.FIVE_VOTERS,
+        [
+            SearchRow(THREE_VOTERS._replace(voters="5+", rounds=2, items=1), 3000, 750),
+            SearchRow(THREE_VOTERS._replace(voters="5+", rounds=2, items=1, faults="1+"), 3000, 750),
+            SearchRow(THREE_VOTERS._replace(voters="5+", rounds=3, items=1), 3000, 750),
+        ],
+    ),
 )
+ONE_HIGHER = BoundTemplate(others="3+", rounds="+1", items="+1", events="+1", ranges="+1", faults="1+", symbols="2+")
+TWO_HIGHER = BoundTemplate(others="3+", rounds="+2", items="+2", events="+2", ranges="+2", faults="2+", symbols="2+")
+TWO_OF_EACH = BoundTemplate(rounds="2+", items="2+", events="2+", ranges="2+", faults="1+")
+ALL_HIGH = BoundTemplate(rounds=HIGH, items=HIGH, events=HIGH, ranges=HIGH, faults="3+", symbols="5+")
+FOUR_ROUNDS = BoundTemplate(rounds="4+", items="3+", events="4+", ranges="+1", faults="1+", symbols="2+")
+FOUR_ROUNDS_ON_FIVE = BoundTemplate(voters="5+", rounds="4+", items="3+", events="4+", ranges="1+")
+LONG = BoundTemplate(voters="3+", rounds="15+", items="5+", events="15+", ranges="+1", faults="2+", symbols="2+")
+LONG_ON_FIVE = BoundTemplate(voters="5+", rounds="15+", items="5+", events="15+")
+
 WALKS = (
-    #                                                  voters others rounds items events ranges faults symbols
-    WalkRow(Purpose.WIDER_BOUNDS,        BoundTemplate("3+", "3+", "+1",  "+1",  "+1",  "+1",  "1+", "2+"), 4096),
-    WalkRow(Purpose.WIDER_BOUNDS,        BoundTemplate(4,    ".",  "2+",  "2+",  "2+",  "2+",  "1+", "."),  8192),
-    WalkRow(Purpose.WIDER_BOUNDS,        BoundTemplate("3+", "3+", "+2",  "+2",  "+2",  "+2",  "2+", "2+"), 16384),
-    WalkRow(Purpose.WIDER_BOUNDS,        BoundTemplate(1,    "3+", "+1",  "+1",  "+1",  "+1",  "1+", "2+"), 4096),
-    WalkRow(Purpose.WIDER_BOUNDS,        BoundTemplate(2,    "3+", "+1",  "+1",  "+1",  "+1",  "1+", "2+"), 4096),
-    WalkRow(Purpose.WIDER_BOUNDS,        BoundTemplate(3,    "3+", "+1",  "+1",  "+1",  "+1",  "1+", "2+"), 4096),
-    WalkRow(Purpose.WIDER_BOUNDS,        BoundTemplate("+1", "+1", "2+",  "2+",  "2+",  "2+",  "1+", "."),  4096),
-    WalkRow(Purpose.WIDER_BOUNDS,        BoundTemplate("4+", "4+", "2+",  "2+",  "2+",  "2+",  "1+", "."),  4096),
-    WalkRow(Purpose.WIDER_BOUNDS,        BoundTemplate("5+", "5+", "2+",  "2+",  "2+",  "2+",  "3+", "5+"), 4096),
+    WalkRow(Purpose.WIDER_BOUNDS, ONE_HIGHER._replace(voters="3+"), 4096),
+    WalkRow(Purpose.WIDER_BOUNDS, TWO_OF_EACH._replace(voters=4), 8192),
+    WalkRow(Purpose.WIDER_BOUNDS, TWO_HIGHER._replace(voters="3+"), 16384),
+    WalkRow(Purpose.WIDER_BOUNDS, ONE_HIGHER._replace(voters=1), 4096),
+    WalkRow(Purpose.WIDER_BOUNDS, ONE_HIGHER._replace(voters=2), 4096),
+    WalkRow(Purpose.WIDER_BOUNDS, ONE_HIGHER._replace(voters=3), 4096),
+    WalkRow(Purpose.WIDER_BOUNDS, TWO_OF_EACH._replace(voters="+1", others="+1"), 4096),
+    WalkRow(Purpose.WIDER_BOUNDS, TWO_OF_EACH._replace(voters="4+", others="4+"), 4096),
+    WalkRow(Purpose.WIDER_BOUNDS, TWO_OF_EACH._replace(voters="5+", others="5+", faults="3+", symbols="5+"), 4096),
     # With timers, each further process makes every step far more costly, so this row keeps the declared clusters.
-    WalkRow(Purpose.BY_ROUNDS,           BoundTemplate(".",  ".",  "4+",  "3+",  "4+",  "+1",  "1+", "2+"), 16384),
-    WalkRow(Purpose.HIGH_BOUNDS,         BoundTemplate(".",  ".",  HIGH,  HIGH,  HIGH,  HIGH,  HIGH, "5+"), 512),
-    WalkRow(Purpose.HIGH_BOUNDS,         BoundTemplate(".",  ".",  HIGH,  HIGH,  HIGH,  HIGH,  "3+", "5+"), 2048),
-    WalkRow(Purpose.HIGH_BOUNDS,         BoundTemplate(".",  ".",  "hi*", "hi*", HIGH,  "hi*", "1+", "5+"), 512),
-    WalkRow(Purpose.NEW_VALUES,          BoundTemplate("3+", ".",  "4+",  "3+",  "4+",  "+1",  "1+", "2+"), 32768),
-    WalkRow(Purpose.NEW_VALUES,          BoundTemplate("5+", ".",  "4+",  "2+",  "4+",  "1+",  ".",  "."),  32768),
-    WalkRow(Purpose.LONG_WALKS,          BoundTemplate("5+", ".",  "15+", "5+",  "15+", ".",   ".",  "."),  32768),
-    WalkRow(Purpose.LONG_WALKS,          BoundTemplate("3+", ".",  "15+", "5+",  "15+", "+1",  "2+", "2+"), 8192),
-    WalkRow(Purpose.BY_ROUNDS,           BoundTemplate("3+", ".",  "4+",  "3+",  "4+",  "+1",  "1+", "2+"), 16384),
-    WalkRow(Purpose.BY_ROUNDS,           BoundTemplate("5+", ".",  "4+",  "3+",  "4+",  "1+",  ".",  "."),  32768),
+    WalkRow(Purpose.BY_ROUNDS, FOUR_ROUNDS, 16384),
+    WalkRow(Purpose.HIGH_BOUNDS, ALL_HIGH._replace(faults=HIGH), 512, may_wait=True),
+    WalkRow(Purpose.HIGH_BOUNDS, ALL_HIGH, 2048),
+    WalkRow(
+        Purpose.HIGH_BOUNDS, ALL_HIGH._replace(rounds="hi*", items="hi*", ranges="hi*", faults="1+"), 512, may_wait=True
+    ),
+    WalkRow(Purpose.NEW_VALUES, FOUR_ROUNDS._replace(voters="3+"), 32768, may_wait=True),
+    WalkRow(Purpose.NEW_VALUES, FOUR_ROUNDS_ON_FIVE._replace(items="2+"), 32768, may_wait=True),
+    WalkRow(Purpose.LONG_WALKS, LONG_ON_FIVE, 32768, may_wait=True),
+    WalkRow(Purpose.LONG_WALKS, LONG, 8192),
+    WalkRow(Purpose.BY_ROUNDS, FOUR_ROUNDS._replace(voters="3+"), 16384),
+    WalkRow(Purpose.BY_ROUNDS, FOUR_ROUNDS_ON_FIVE, 32768, may_wait=True),
 )
-FORKS = WalkRow(Purpose.GRADUAL_ROUNDS,  BoundTemplate("3+", ".",  "9+",  "4+",  "9+",  "+1",  "1+", "2+"), 4096)
+FORKS = WalkRow(Purpose.GRADUAL_ROUNDS, FOUR_ROUNDS._replace(voters="3+", rounds="9+", items="4+", events="9+"), 4096)
 """The walks of a model with rounds. A fork in a protocol that commits a chain of three blocks takes eight rounds.
 
 If no parameter bounds a counter, the round numbers are the fields whose range ends at a literal 4 or more, and the
 walks stay within that range.
 """
-# fmt: on
 
 
 class Style(NamedTuple):
@@ -146,12 +193,14 @@ class Style(NamedTuple):
     messages: int
 
 
+LONG_STEPS = 250
+"""A long walk has enough steps for several elections on five servers."""
+
 STYLES = {
     Purpose.WIDER_BOUNDS: Style(None, 60, 0),
-    Purpose.HIGH_BOUNDS: Style(Focus(style=WalkStyle.PHASED), 250, 3),
-    Purpose.NEW_VALUES: Style(Focus(style=WalkStyle.BY_VALUES), 250, 3),
-    Purpose.LONG_WALKS: Style(Focus(style=WalkStyle.PHASED), 250, 5),
-    Purpose.BY_ROUNDS: Style(Focus(style=WalkStyle.BY_ROUNDS), 250, 3),
-    Purpose.GRADUAL_ROUNDS: Style(Focus(style=WalkStyle.GRADUAL), 250, 3),
+    Purpose.HIGH_BOUNDS: Style(Focus(style=WalkStyle.PHASED), LONG_STEPS, 3),
+    Purpose.NEW_VALUES: Style(Focus(style=WalkStyle.BY_VALUES), LONG_STEPS, 3),
+    Purpose.LONG_WALKS: Style(Focus(style=WalkStyle.PHASED), LONG_STEPS, 5),
+    Purpose.BY_ROUNDS: Style(Focus(style=WalkStyle.BY_ROUNDS), LONG_STEPS, 3),
+    Purpose.GRADUAL_ROUNDS: Style(Focus(style=WalkStyle.GRADUAL), LONG_STEPS, 3),
 }
-"""A long walk has enough steps for several elections on five servers."""

@@ -61,14 +61,14 @@ class BoundTemplate(NamedTuple):
     `others` are the clusters that do not vote, and `ranges` the ranges that have no other column.
     """
 
-    voters: Level
-    others: Level
-    rounds: Level
-    items: Level
-    events: Level
-    ranges: Level
-    faults: Level
-    symbols: Level
+    voters: Level = "."
+    others: Level = "."
+    rounds: Level = "."
+    items: Level = "."
+    events: Level = "."
+    ranges: Level = "."
+    faults: Level = "."
+    symbols: Level = "."
 
 
 def _columns(bounds: Bounds, template: BoundTemplate) -> Iterator[tuple[str, Level]]:

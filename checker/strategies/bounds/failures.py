@@ -36,7 +36,7 @@ from ....traces.replaying.recovery import recovery_checker
 from ...core import ModelFailed, Parameters, Violation, assertion_place
 from ...core.failures import amend
 from ...core.results.excess import find_outgrown_specification
-from ...core.runs import Run, Search
+from ...core.runs import Run
 from ...core.source_files import locate_exception
 from ...frontend import compile_model
 from ...ir import Program
@@ -121,7 +121,7 @@ class FailureJudge:
         if not isinstance(counted, ModelFailed):  # the model cannot even be built
             return Dismissal(Diagnostic(f"{_SKIPPED}: {counted.what}", Code.SKIPPED_BOUNDS, counted.code))
         trace = counted.found
-        if isinstance(run, Search) and run.stands_for is not None:
+        if run.stands_for is not None:
             if trace and not counted.is_overflow and replay_on_declared_clusters(run, trace):
                 return counted
             return _doubt_failure(counted.what, FITS_HINT, counted.place, trace)
@@ -307,8 +307,8 @@ def _doubt_failure(finding: str, remedy: str, subject: Place | str | None, trace
     return Dismissal(warning, (trace,) if trace else ())
 
 
-def replay_on_declared_clusters(run: Search, trace: Trace) -> Trace | None:
-    """Return a counterexample on the clusters that a search `stands_for`, if the same steps give one."""
+def replay_on_declared_clusters(run: Run, trace: Trace) -> Trace | None:
+    """Return a counterexample on the clusters that a run `stands_for`, if the same steps give one."""
     assert run.stands_for is not None
     sizes = {name: value for name, value in run.stands_for.items() if value != run.parameters[name]}
     return replay_with_sizes(trace, sizes)

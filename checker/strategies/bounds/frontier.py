@@ -66,6 +66,12 @@ def _limiting_parameters(bounds: Bounds, search: SearchResult) -> frozenset[str]
     return bounds.uses.limiting([name for name, times in search.cut.items() if times])
 
 
+def find_unmet(bounds: Bounds, search: SearchResult) -> frozenset[str]:
+    """Return the bounds of which no higher value could add a state or a violation to an exhaustive search."""
+    numbers = (name for name in bounds.only_pruning if type(search.parameters[name]) is int)
+    return frozenset(numbers) - _limiting_parameters(bounds, search)
+
+
 def _name_roles(bounds: Bounds) -> dict[str, tuple[str, ...]]:
     rounds = bounds.rounds or bounds.fixed_rounds
     return {

@@ -62,6 +62,8 @@ PLAIN = 0
 NAMES_ONE = 1
 NAMES_SET = 2
 KEYED = 3
+COARSE = 4
+"""It only shows whether its cell is at the lower end of its range."""
 
 # A store has messages. It begins with the place of their count or, if they are a bit set, of their bits.
 STORE_SLOTS = 3

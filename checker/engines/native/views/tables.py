@@ -6,6 +6,7 @@ are the actors that have them. An error here only makes some runs rarer.
 
 from __future__ import annotations
 
+import math
 from collections import defaultdict
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from typing import NamedTuple
@@ -22,6 +23,9 @@ from ....codegen.lower.actors import ActorLayout, process_actor
 from ....ir.callgraph import fields_read
 from ..base.kernels import mix
 from . import cells
+
+MAX_FINE_VALUES = 8
+"""A number with more values gives a second field, which only tells 0 from the others, as a countdown needs."""
 
 _NO_PLACE = (0, 0, 0)
 
@@ -138,6 +142,8 @@ class ViewTables:
             self._add_mailbox(name, rep, first, (owner,))
         else:
             self._add_rows(name, list(self._list_rows(rep, first, 1, None)), owner)
+        if isinstance(rep, Scalar) and rep.kind == "int" and (rep.size or math.inf) > MAX_FINE_VALUES:
+            self._add_rows((name, cells.COARSE), [_Row(first, 1, cells.COARSE)], owner)
 
     def _add_rows(self, name: Hashable, rows: Sequence[_Row], owner: int) -> None:
         for row in rows:

@@ -21,6 +21,7 @@ from ...base.kernels import mix
 from ..cells import (
     ACTOR_COUNT,
     CHANGE_STARTS,
+    COARSE,
     DIGESTS,
     END_CELLS,
     END_FIRST,
@@ -136,6 +137,8 @@ def add_cell(digests: Words, row: Words, cell: Word) -> Word:
         cell = popcount(cell)
     elif row[ROW_KIND] == KEYED:
         named = 1
+    elif row[ROW_KIND] == COARSE:
+        cell = cell != 0
     if cell == 0:
         return 0
     digest = mix(wrap(cell + row[ROW_SALT]))
