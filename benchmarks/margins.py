@@ -15,7 +15,7 @@ example, no seed could find `lone_commit`. Two rows that can each go may not go 
 would miss. A row that finds no bug first can still be needed: a pass names its cluster sizes and bounds as simulated.
 
 Updates `margins.json` after each bug, skips the work that it already holds, and writes `margins.md`. A bug that two
-seeds miss gets no further seed. Exits with 1 if there is such a bug, unless it is in `NEVER_FOUND`.
+seeds miss gets no further seed. Exits with 1 if there is such a bug.
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ from quorate.checker.core.runs import Outcome, Run, Search, Walks
 from quorate.checker.frontend import compile_model
 from quorate.checker.runtime.meter import Cost
 from quorate.checker.runtime.pool import map_unordered, run_forked
-from quorate.checker.strategies.auto_bounds.budget import SEARCHES_SECONDS, total_cost
+from quorate.checker.strategies.auto_bounds.budget import LEAN_SEARCH_SECONDS, SEARCHES_SECONDS, total_cost
 from quorate.checker.strategies.auto_bounds.driver import AutomaticCheck
 from quorate.checker.strategies.auto_bounds.table import WALKS
 from quorate.checker.strategies.bounds.facts import Bounds
@@ -66,9 +66,6 @@ SEEDS, LEAST_SEEDS = 5, 4
 
 OUT_OF_REACH = ("raft-learners-counts-learners",)
 """The bugs that are left out, because they need a parameter which no check raises."""
-
-NEVER_FOUND = ("planted-wal-reconfig-catches-up-by-length", "planted-etcd-counts-old-votes")
-"""The bugs that the last release does not find either. They are listed as misses, but cannot be lost."""
 
 WHOLE_CHECK = "the whole check"
 
@@ -101,7 +98,7 @@ def run_some(
             yield outcomes[-1]
         elif isinstance(run, Search) and run.is_initial and not run.is_unbounded_attempt:
             # The later walks get what the searches leave, so assume that they leave nothing.
-            yield replace(skipped, cost=Cost(SEARCHES_SECONDS))
+            yield replace(skipped, cost=Cost(SEARCHES_SECONDS + LEAN_SEARCH_SECONDS))
         else:
             yield skipped
 
@@ -188,11 +185,6 @@ def is_missed(row: Row) -> bool:
     return len(row["seeds"]) - len(list_shares(row)) > SEEDS - LEAST_SEEDS
 
 
-def is_lost(row: Row) -> bool:
-    """Return whether a bug is missed that the default check is known to find."""
-    return is_missed(row) and row["name"] not in NEVER_FOUND
-
-
 def markdown(table: Sequence[Row]) -> str:
     """Render the deep bugs, from the thinnest margin to the widest."""
     deep = [row for row in table if row["seeds"]]
@@ -254,7 +246,7 @@ def main() -> None:
         text += "\n" + describe_rows(list(rows.values()))
     args.out.with_suffix(".md").write_text(text)
     print(text, end="")
-    sys.exit(any(map(is_lost, rows.values())))
+    sys.exit(any(map(is_missed, rows.values())))
 
 
 if __name__ == "__main__":

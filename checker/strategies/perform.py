@@ -52,6 +52,9 @@ from .unbounded_network import SpuriousTrace, UnconfirmedTrace, check_unbounded,
 MOVES_PER_STATE = 8
 """The local moves that the analysis before a search may try for each state of its limit."""
 
+MAX_VIEW_WALKS = 2**17
+"""Walks by views go on until their allowance is spent, since they build on each other. This many end them anyway."""
+
 
 class _NeedsReference(Exception):
     pass
@@ -224,7 +227,7 @@ def _search(run: Search, problem: CompiledProblem, options: Options) -> SearchRe
 def _walk(run: Run, problem: CompiledProblem, options: Options) -> tuple[SearchResult, float]:
     """Return the result of the walks, and the part of them that was taken."""
     assert isinstance(run, Walks)
-    walks = WalkOptions(run.count, run.steps, run.seed)
+    walks = WalkOptions(MAX_VIEW_WALKS if run.has_views else run.count, run.steps, run.seed)
 
     def reference(given: Problem, options: Options) -> Runner:
         if run.engine is WalkEngine.NATIVE:
@@ -241,6 +244,6 @@ def _walk(run: Run, problem: CompiledProblem, options: Options) -> tuple[SearchR
         native = partial(NativeWalker, walks=walks)
         finished = run_on_engine(engine, problem, options, reference, native, kernels=WALK_KERNELS)
     result = finished.result()
-    if options.limits.is_out_of_work or result.violations:
-        return result, finished.statistics.walks / run.count
+    if result.violations or (options.limits.is_out_of_work and not run.has_views):
+        return result, min(1.0, finished.statistics.walks / run.count)
     return result, 1.0

@@ -33,7 +33,7 @@ from .budget import (
     within,
 )
 from .initial import initial_outcomes
-from .lean_rows import DEEP_ROUNDS, LeanRow, list_lean_rows
+from .lean_rows import DEEP_ROUNDS, LeanRow, list_lean_rows, plan_ample_events
 from .required import plan_views
 from .series import Known, search, settle_shrunk
 
@@ -55,7 +55,7 @@ LEAST_VIEW_RUNS = 3
 
 
 class LeanRuns:
-    """The lean runs of one check. Without `walks_far`, there are only the short searches of bounds that are too large."""
+    """The lean runs of one check. Without `walks_far`, it only gets short searches, if its bounds are too large."""
 
     def __init__(self, query: SearchQuery, bounds: Bounds, seed: int, *, walks_far: bool) -> None:
         self._query = query
@@ -86,7 +86,7 @@ class LeanRuns:
             rows = self._list_open(())
             # The extended search has the declared bounds, and a row above them would get no further.
             lower = [row for row in rows if not is_within(self._bounds.declared, row.parameters)]
-            walked = [LeanRow(self._bounds.declared, None, 0, ()), *_order_for_walks(rows)]
+            walked = [LeanRow(self._bounds.declared, None, 0, ()), *self._order_for_walks(rows)]
             yield from self._go_deep(lower if network is SearchNetwork.OWN else [], walked, VIEWS_SECONDS)
 
     def is_needed(self, earlier: Sequence[Outcome]) -> bool:
@@ -120,7 +120,7 @@ class LeanRuns:
             yield from self._do(within(SHORT_SECONDS, self._search_briefly(SearchNetwork.OWN, earlier)))
             left -= SHORT_SECONDS + LEAN_SEARCH_SECONDS
         rows = self._list_open(earlier)
-        yield from self._go_deep(rows if searches else [], _order_for_walks(rows), min(left, VIEWS_SECONDS))
+        yield from self._go_deep(rows if searches else [], self._order_for_walks(rows), min(left, VIEWS_SECONDS))
 
     def _do(self, *schedules: Schedule) -> Schedule:
         self._outcomes += yield from in_parallel(schedules)
@@ -171,6 +171,13 @@ class LeanRuns:
             if not (outcomes[-1].is_exhaustive or outcomes[-1].invalid):
                 return
 
+    def _order_for_walks(self, rows: Sequence[LeanRow]) -> list[LeanRow]:
+        """Put the rows with ample events or one raised bound first. The long search has the rounds alone."""
+        ordered = sorted(rows, key=lambda row: len(row.raised) != 1)
+        if ample := plan_ample_events(self._bounds):
+            ordered.insert(1, ample)
+        return ordered
+
     def _plan_walks(self, rows: Sequence[LeanRow], seconds: float) -> Iterator[Walks]:
         """Yield the walks of the first rows, as many as fit into the `seconds`."""
         for number, row in enumerate(rows):
@@ -212,11 +219,6 @@ def _plan_search(parameters: Parameters, stands_for: Parameters | None, network:
     return Search(
         parameters, Purpose.LEAN_BOUNDS, network=network, limit=limit, bounded_limit=limit, stands_for=stands_for
     )
-
-
-def _order_for_walks(rows: Sequence[LeanRow]) -> list[LeanRow]:
-    """Put the rows with one raised bound first. The long search has the rounds alone."""
-    return sorted(rows, key=lambda row: len(row.raised) != 1)
 
 
 def _walk(run: Walks) -> Series:

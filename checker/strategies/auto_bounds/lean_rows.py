@@ -30,6 +30,8 @@ DEEP_ROUNDS = 3, 4
 LEAST_ITEMS = 2
 """The floor of a count of items or of messages. With one, no two processes can differ, and no message can wait."""
 
+EVENTS_PER_ROUND = 2
+
 LEAST_VOTERS = 3
 """The size to which a row may raise the voters, so that a quorum can do without one."""
 
@@ -71,6 +73,22 @@ def list_lean_rows(bounds: Bounds, *, may_shrink: bool) -> list[LeanRow]:
         if all(parameters != row.parameters for row in rows) and not is_costly(bounds, parameters):
             rows.append(LeanRow(parameters, None if parameters == whole else whole, rounds, raised))
     return rows
+
+
+def plan_ample_events(bounds: Bounds) -> LeanRow | None:
+    """Return the row with the most rounds, and with so many faults and events that a walk can waste some, if any.
+
+    A change of leader may take two crashes. A walk that spends one where it does no harm would end early.
+    """
+    names = *bounds.budgets, *bounds.names_with_role(ParameterRole.FAULTS)
+    rounds = DEEP_ROUNDS[-1]
+    lean = adjust.raise_to(bounds, find_floor(bounds), dict.fromkeys(bounds.round_counters, rounds))
+    ample = adjust.raise_to(
+        bounds, lean, {name: EVENTS_PER_ROUND * rounds for name in names if name not in bounds.item_counts}
+    )
+    if ample == lean or is_costly(bounds, ample):
+        return None
+    return LeanRow(ample, None, rounds, names)
 
 
 def find_floor(bounds: Bounds) -> Parameters:

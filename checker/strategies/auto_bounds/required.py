@@ -60,7 +60,7 @@ BYZANTINE_WALKS = 8192
 """The most long walks of a row for a Byzantine protocol with rounds. Gradual ones find the same bugs as soon."""
 
 VIEW_WALKS = 14_336
-"""The walks of a run by views."""
+"""The walks for which a run by views gets work. Half as much work finds a deep bug far less than half as often."""
 
 STEPS_PER_RAISE = 25
 """The steps that a walk needs to use up one more round or entry."""

@@ -141,9 +141,10 @@ class Known(NamedTuple):
     def has_reached(self, parameters: Parameters) -> bool:
         """Return whether a finished search has all states of these bounds, if only because it never met its own."""
         for outcome in self.outcomes:
-            if outcome.result is not None and outcome.is_exhaustive:
-                if covers(_find_reach(outcome.result, parameters, outcome.unmet), parameters, self.only_pruning):
-                    return True
+            if outcome.result is None or not outcome.is_exhaustive:
+                continue
+            if covers(_find_reach(outcome.result, parameters, outcome.unmet), parameters, self.only_pruning):
+                return True
         return False
 
 

@@ -15,7 +15,7 @@ FIRST_EPOCH = 4096
 EPOCH = 400_000
 """The steps of the second set of views. Each later set has twice as many, unless its archive is full before."""
 FRUITLESS_WALKS = 1024
-"""The walks in a row without a new or shorter run after which the views are drawn again."""
+"""The walks in a row without a new or shorter run after which all end. The views have grown wide by then."""
 FRESH_SHARE = 64
 """One walk in this many begins in an initial state."""
 CONTENDERS = 8

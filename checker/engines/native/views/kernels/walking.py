@@ -145,7 +145,10 @@ def begin_walk(worker: Words, starts: Words, archive: Words) -> Word:
     """Draw the manner of a walk, and a saved run or an initial state to begin with."""
     words = archive[STATE_WORDS]
     archive[IDLE_WALKS] += 1
-    if worker[ARRIVED] >= archive[EPOCH_END] or archive[IDLE_WALKS] > FRUITLESS_WALKS or is_full(archive):
+    if archive[IDLE_WALKS] > FRUITLESS_WALKS:
+        worker[LAST] = worker[WALK]
+        return DONE
+    if worker[ARRIVED] >= archive[EPOCH_END] or is_full(archive):
         begin_epoch(worker, archive)
     draw_manner(worker, archive)
     here = pointer(archive[HERE])
